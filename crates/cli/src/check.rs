@@ -11,7 +11,7 @@ use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::swarm::SwarmResult;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::exported_text;
+use faultscope_framework::run::session::with_export_wording;
 use faultscope_lab::Correctness;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::units::format_seconds;
@@ -419,7 +419,6 @@ fn report_json(
 }
 
 fn counterexample_json(lab: &'static Lab, seed: u64, id: &str, shrunk: &ShrunkRun) -> Value {
-    let display = |text: String| exported_text(lab, &shrunk.run, &text, Lang::En).into();
     let mut fields = Map::new();
     fields.insert("seed".into(), seed.into());
     if let Some(step) = shrunk.run.cursor {
@@ -427,10 +426,12 @@ fn counterexample_json(lab: &'static Lab, seed: u64, id: &str, shrunk: &ShrunkRu
     }
     if let PropertyVerdict::Violated { evidence, at_us, .. } = &shrunk.verdict {
         fields.insert("at_us".into(), (*at_us).into());
-        fields.insert("evidence".into(), display(lab.describe_evidence(id, evidence, Lang::En)));
+        let text =
+            with_export_wording(lab, &shrunk.run, Lang::En, |it| lab.describe_evidence(id, evidence, it));
+        fields.insert("evidence".into(), text.into());
     }
-    if let Some(reason) = shrunk.reason(Lang::En) {
-        fields.insert("reason".into(), display(reason));
+    if let Some(reason) = with_export_wording(lab, &shrunk.run, Lang::En, |it| shrunk.reason(it)) {
+        fields.insert("reason".into(), reason.into());
     }
     fields.insert("actions".into(), shrunk.run.actions.len().into());
     fields.insert("replays".into(), shrunk.replays.into());
@@ -551,12 +552,12 @@ fn write_counterexample(
     shrunk: &ShrunkRun,
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
-    let message = match &shrunk.verdict {
-        PropertyVerdict::Violated { evidence, .. } => Some(lab.describe_evidence(id, evidence, Lang::En)),
-        _ => shrunk.reason(Lang::En),
-    };
+    let message = with_export_wording(lab, &shrunk.run, Lang::En, |wording| match &shrunk.verdict {
+        PropertyVerdict::Violated { evidence, .. } => Some(lab.describe_evidence(id, evidence, wording)),
+        _ => shrunk.reason(wording),
+    });
     if let Some(message) = message {
-        writeln!(out, "  {}", exported_text(lab, &shrunk.run, &message, Lang::En))?;
+        writeln!(out, "  {message}")?;
     }
     let minimal = if shrunk.is_minimal { "all necessary" } else { "possibly not minimal" };
     let (actions, replays) = (shrunk.run.actions.len(), shrunk.replays);

@@ -105,7 +105,7 @@ fn write_report(
     writeln!(
         out,
         "{title}{step_label}: {}",
-        search.session().exported_text(&search.describe_violation(lang), lang)
+        search.describe_violation(search.session().export_wording(lang))
     )?;
     for step in faultscope_program_check::traced_steps(search, lang).unwrap_or_default() {
         writeln!(out, "   [{}] {}", step.number, step.label())?;
@@ -115,7 +115,7 @@ fn write_report(
             out,
             "{number}. [{}] {}",
             cause.step(),
-            search.session().exported_text(&search.describe_cause(cause, lang), lang)
+            search.describe_cause(cause, search.session().export_wording(lang))
         )?;
     }
     writeln!(out, "{}", search.describe_verification(explanation, lang))
@@ -133,7 +133,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
         "verdict": verdict,
         "step": search.verdict().step_and_time().map(|(step, _)| step),
         "at_us": search.verdict().step_and_time().map(|(_, at_us)| at_us),
-        "evidence": search.session().exported_text(&search.describe_violation(lang), lang),
+        "evidence": search.describe_violation(search.session().export_wording(lang)),
         "causes": causes.collect::<Vec<_>>(),
         "replays": explanation.replays,
         "complete": !explanation.hit_replay_limit,
@@ -148,7 +148,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
 fn cause_json(search: &CauseSearch, cause: &Cause, lang: Lang) -> Value {
     let part = |part: &faultscope_framework::analysis::explain::CauseFactor| json!({"step": part.step, "at_us": part.at_us, "kind": change_kind_name(&part.change)});
     json!({
-        "description": search.session().exported_text(&search.describe_cause(cause, lang), lang),
+        "description": search.describe_cause(cause, search.session().export_wording(lang)),
         "factors": cause.factors.iter().map(part).collect::<Vec<_>>(),
         "counterfactual": search.counterfactual(cause).map(|spec| format!("#{spec}")),
     })

@@ -16,7 +16,7 @@ pub fn factors(lab: &'static Lab, spec: &str, id: &str) -> Vec<(CounterfactualEd
     let causes = search.run(MAX_REPLAYS).expect("the search should finish").causes.clone();
     let describe = |cause: &Cause| {
         assert_cause_is_minimal(lab, &search, cause);
-        let text = search.describe_cause(cause, Lang::En);
+        let text = search.describe_cause(cause, Lang::En.into());
         cause.factors.iter().map(|factor| (factor.change.clone(), text.clone())).collect::<Vec<_>>()
     };
     causes.iter().flat_map(describe).collect()
@@ -59,11 +59,11 @@ fn play_spec(lab: &'static Lab, spec: &str) -> Session {
 fn explain(lab: &'static Lab, session: &Session, id: &str) -> bool {
     let Some(mut search) = CauseSearch::new(session, id) else { return false };
     let explanation = search.run(MAX_REPLAYS).expect("the search should finish").clone();
-    assert!(!search.describe_violation(Lang::En).is_empty(), "{} {id}", session.spec());
+    assert!(!search.describe_violation(Lang::En.into()).is_empty(), "{} {id}", session.spec());
     assert!(explanation.causes.len() <= MAX_CAUSES);
     for cause in &explanation.causes {
         for lang in Lang::ALL {
-            let description = search.describe_cause(cause, lang);
+            let description = search.describe_cause(cause, lang.into());
             assert!(!description.is_empty() && !description.contains(['{', '}']), "{description:?}");
         }
         assert_cause_is_minimal(lab, &search, cause);

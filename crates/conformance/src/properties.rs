@@ -268,9 +268,9 @@ pub fn liveness_is_decided_only_after_healing(lab: &'static Lab) {
         run.play_with_observer(trial.until_us, 500_000, |state, _| {
             match verdict::evaluate(&never(), state, state.world.now_us(), false, needed_us) {
                 PropertyVerdict::Inconclusive(reason) => {
-                    if early.insert(reason.describe(Lang::En)) {
+                    if early.insert(reason.describe(Lang::En.into())) {
                         for lang in Lang::ALL {
-                            let description = reason.describe(lang);
+                            let description = reason.describe(lang.into());
                             assert!(!description.contains(['{', '}']), "{description}");
                         }
                     }

@@ -74,7 +74,7 @@ pub fn acting_in_the_past_forks_a_branch(lab: &'static Lab) {
         let info = session.branch(fork).expect("the branch should exist");
         assert_eq!((info.parent, info.fork_step), (Some(opened), len / 3));
         for lang in Lang::ALL {
-            assert!(info.title(lang).contains("n1"), "{}", info.title(lang));
+            assert!(info.title(lang.into()).contains("n1"), "{}", info.title(lang.into()));
         }
         assert_branch_round_trips(lab, &session, fork);
         assert_branch_round_trips(lab, &session, opened);

@@ -204,7 +204,7 @@ pub fn states_messages_and_notes_are_described(lab: &'static Lab) {
                 if let (StepKind::Command | StepKind::Reply, Some(body)) = (step.kind, &step.body) {
                     for lang in Lang::ALL {
                         assert!(
-                            !variant.describe_command(body, lang).trim().is_empty(),
+                            !variant.describe_command(body, lang.into()).trim().is_empty(),
                             "{context}: {body:?}"
                         );
                     }
@@ -240,7 +240,10 @@ pub fn states_messages_and_notes_are_described(lab: &'static Lab) {
 fn check_message(lab: &Lab, variant: &dyn Variant, body: &Payload, context: &str) {
     assert!(lab.message_kind(body.name()).is_some(), "{context}: the message {} has no kind", body.name());
     for verbose in [false, true] {
-        assert!(!variant.describe_message(body, verbose).trim().is_empty(), "{context}: {body:?}");
+        assert!(
+            !variant.describe_message(body, verbose, Lang::En.into()).trim().is_empty(),
+            "{context}: {body:?}"
+        );
     }
     let value = body.value();
     assert_no_floats(&value, context);
@@ -252,7 +255,8 @@ fn check_message(lab: &Lab, variant: &dyn Variant, body: &Payload, context: &str
 
 fn check_note(lab: &Lab, variant: &dyn Variant, note: &Payload, context: &str) {
     assert!(!note.name().is_empty(), "{context}: {note:?}");
-    let (en, zh) = (variant.describe_note(note, Lang::En), variant.describe_note(note, Lang::Zh));
+    let (en, zh) =
+        (variant.describe_note(note, Lang::En.into()), variant.describe_note(note, Lang::Zh.into()));
     assert!(!en.trim().is_empty() && !has_chinese(&en), "{context}: {note:?}: {en:?}");
     assert!(has_chinese(&zh), "{context}: {note:?}: {zh:?}");
     assert!(!en.contains(['{', '}']) && !zh.contains(['{', '}']), "{context}: {en:?} {zh:?}");

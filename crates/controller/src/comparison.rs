@@ -218,7 +218,7 @@ fn branch_label(main: &Session, session: &Session, lang: Lang) -> String {
     let found = main.branches().into_iter().find(|branch| has_same_actions(branch.id));
     found.map_or_else(
         || session.variant().info().title.get(lang).to_owned(),
-        |branch| session.branch_title(&branch, lang),
+        |branch| branch.title(session.wording(lang)),
     )
 }
 

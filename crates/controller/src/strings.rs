@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Breakpoint;
-use faultscope_lab::i18n::Lang;
+use faultscope_lab::i18n::{Lang, Wording};
 
 include!(concat!(env!("OUT_DIR"), "/strings.rs"));
 
@@ -32,10 +32,11 @@ pub fn verb_label(verb: &str, lang: Lang) -> String {
 }
 
 /// Returns the localised name of a run-to target.
-pub fn stop_label(stop: Breakpoint, lang: Lang) -> String {
+pub fn stop_label(stop: Breakpoint, wording: Wording<'_>) -> String {
     use faultscope_lab::i18n::LocalizedText;
 
-    let with_node = |text: LocalizedText, node: NodeId| text.fill(lang, &[("node", &node.to_string())]);
+    let lang = wording.lang;
+    let with_node = |text: LocalizedText, node: NodeId| text.fill_display(wording, &[("node", &node)]);
     match stop {
         Breakpoint::Message => MESSAGE_STOP.get(lang).to_owned(),
         Breakpoint::Note => NOTE_STOP.get(lang).to_owned(),

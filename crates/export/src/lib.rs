@@ -47,7 +47,7 @@ use faultscope_framework::analysis::verdict::{PropertyResult, PropertyVerdict};
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::render::{diagram, spacetime};
 use faultscope_framework::run::predicate::status_name;
-use faultscope_framework::run::session::{Session, exported_text};
+use faultscope_framework::run::session::{Session, with_export_wording};
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_framework::run::vector_clock::{VectorClock, VectorClocks};
 use faultscope_lab::Lab;
@@ -319,7 +319,7 @@ fn note_value(session: &Session, note: &Payload) -> Value {
     }
     fields.insert(
         "words".into(),
-        session.exported_text(&session.describe_note(note, Lang::En), Lang::En).into(),
+        session.variant().describe_note(note, session.export_wording(Lang::En)).into(),
     );
     Value::Object(fields)
 }
@@ -553,20 +553,16 @@ impl RunSummary {
                 if let Some(evidence) = result.reportable_evidence() {
                     fields.insert(
                         "evidence".into(),
-                        exported_text(
-                            self.lab,
-                            &self.run,
-                            &self.lab.describe_evidence(result.id, evidence, Lang::En),
-                            Lang::En,
-                        )
+                        with_export_wording(self.lab, &self.run, Lang::En, |wording| {
+                            self.lab.describe_evidence(result.id, evidence, wording)
+                        })
                         .into(),
                     );
                 }
-                if let Some(reason) = result.reason(Lang::En) {
-                    fields.insert(
-                        "reason".into(),
-                        exported_text(self.lab, &self.run, &reason, Lang::En).into(),
-                    );
+                if let Some(reason) =
+                    with_export_wording(self.lab, &self.run, Lang::En, |it| result.reason(it))
+                {
+                    fields.insert("reason".into(), reason.into());
                 }
                 Value::Object(fields)
             })
@@ -604,17 +600,18 @@ impl RunSummary {
         }
         for &(node, error_us) in self.clock_errors_us.iter().filter(|(_, error_us)| *error_us != 0) {
             let text = if error_us > 0 { strings::IMPACT_CLOCK_AHEAD } else { strings::IMPACT_CLOCK_BEHIND };
-            let error = fill!(text, lang, node, time = format_duration(error_us.unsigned_abs()));
+            let time = format_duration(error_us.unsigned_abs());
             lines.push(self.format_field(
                 strings::IMPACT_CLOCK_ERROR,
-                exported_text(self.lab, &self.run, &error, lang),
+                with_export_wording(self.lab, &self.run, lang, |wording| fill!(text, wording, node, time)),
                 lang,
             ));
         }
         lines.extend(self.longest_gap.map(|(client, gap_us)| {
+            let client = with_export_wording(self.lab, &self.run, lang, |wording| wording.value(&client));
             self.format_field(
                 strings::SUMMARY_LONGEST_GAP,
-                exported_text(self.lab, &self.run, &format!("{} ({client})", format_seconds(gap_us)), lang),
+                format!("{} ({client})", format_seconds(gap_us)),
                 lang,
             )
         }));
@@ -696,11 +693,12 @@ impl RunSummary {
         if let Some((step, at_us)) = result.verdict.step_and_time() {
             line.push_str(&fill!(strings::SUMMARY_AT_STEP, lang, step, time = format_seconds(at_us)));
         }
-        let found = result
-            .reportable_evidence()
-            .map(|evidence| self.lab.describe_evidence(result.id, evidence, lang));
-        if let Some(detail) = found.or_else(|| result.reason(lang)) {
-            let reason = exported_text(self.lab, &self.run, &detail, lang);
+        let reason =
+            with_export_wording(self.lab, &self.run, lang, |wording| match result.reportable_evidence() {
+                Some(evidence) => Some(self.lab.describe_evidence(result.id, evidence, wording)),
+                None => result.reason(wording),
+            });
+        if let Some(reason) = reason {
             line.push_str(&fill!(strings::SUMMARY_REASON, lang, reason));
         }
         if !result.is_claimed {

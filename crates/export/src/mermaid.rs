@@ -83,13 +83,13 @@ fn step_lines(session: &Session, step: &Step, all_participants: &str, lang: Lang
             (false, false) => "->>",
             (false, true) => "-->>",
         };
-        let message = session.with_custom_names(&session.describe_message(body, true), lang);
+        let message = session.variant().describe_message(body, true, session.export_wording(lang));
         lines.push_str(&format!("{from}{arrow}{to}: {}\n", escape(&message)));
     } else if step.action.is_some() || matches!(step.kind, StepKind::Command | StepKind::Reply) {
         return format!("Note over {target}: {}\n", escape(&session.describe_step(step, lang)));
     }
     for note in &step.notes {
-        let text = session.exported_text(&session.describe_note(note, lang), lang);
+        let text = session.variant().describe_note(note, session.export_wording(lang));
         lines.push_str(&format!("Note over {target}: {}\n", escape(&text)));
     }
     lines

@@ -208,8 +208,11 @@
 //! `FIELD=VALUE`, where the value is `none`, `some`, a pattern or another field, or a call that returns `bool`.
 //!
 //! Text that is not translated, such as a message label, uses `short:` and `long:` (the function then takes
-//! `verbose` instead of `lang`) or `all:`. Only these may contain Rust expressions in braces. If every arm uses
-//! `all:`, the header `format NAME TYPE lang` keeps the language parameter.
+//! `verbose` instead of `lang`) or `all:`. Only these may contain Rust expressions in braces.
+//!
+//! The blocks `message`, `note`, `command` and `reply` take `wording`, a `Wording`, in place of `lang`. So does a block
+//! with the header `format NAME TYPE wording`. A guard can use it to choose a text by a setting. Node ids in values become
+//! names, except that the value of an expression that uses `wording` is final. Use that for the user's data, such as a key.
 
 pub mod codegen;
 pub mod locales;

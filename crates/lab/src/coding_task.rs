@@ -9,7 +9,7 @@ use faultscope_core::NodeId;
 use faultscope_sim::{Property, PropertyId, Run, Step, World};
 
 use crate::failure_trace::FailureTrace;
-use crate::i18n::{Lang, LocalizedText};
+use crate::i18n::{Lang, LocalizedText, Wording};
 use crate::schema::{Preset, SettingValue, Settings};
 use crate::{Lab, Variant, code_setting};
 
@@ -38,7 +38,7 @@ pub struct CodingTask {
     pub handler_call: fn(&World, &Step, Lang) -> Option<HandlerCall>,
     /// Finds the steps that led to the failure of a property at a step. The property is in its state after that
     /// step.
-    pub trace_failure: fn(&Run, &Property, u64, Lang) -> FailureTrace,
+    pub trace_failure: fn(&Run, &Property, u64, Wording<'_>) -> FailureTrace,
     /// Returns the words of a client's command for a request that a check adds to the workload.
     pub probe: fn(Probe, &Settings) -> Vec<String>,
     /// What a check varies from run to run.

@@ -2,9 +2,10 @@
 
 use std::fmt::{Display, Write};
 
+use faultscope_core::Protocol;
 use faultscope_sim::{
-    Action, ActiveFault, FaultKind, InboxOrder, Latency, LatencyDistribution, LinkSelector, NodeAction,
-    ParseError, ParseErrorKind, PropertyKind, Status, StepKind,
+    Action, ActiveFault, Evidence, FaultKind, InboxOrder, Latency, LatencyDistribution, LinkSelector,
+    NodeAction, ParseError, ParseErrorKind, PropertyKind, Status, StepKind, TypedWorld, World,
 };
 
 pub use crate::fill;
@@ -76,13 +77,94 @@ impl LocalizedText {
     }
 
     /// Like [`LocalizedText::fill`], for values of any type. It is usually called through [`fill!`](crate::fill!).
-    pub fn fill_display(self, lang: Lang, values: &[(&str, &dyn Display)]) -> String {
-        substitute(self.get(lang), values)
+    pub fn fill_display<'a>(
+        self,
+        wording: impl Into<Wording<'a>>,
+        values: &[(&str, &dyn Display)],
+    ) -> String {
+        let wording = wording.into();
+        wording.fill(self.get(wording.lang), values)
+    }
+}
+
+/// What a formatter needs besides its value: the language, and the settings and node names of a run.
+///
+/// A text gets its names while its template is filled, and is final from then on. A [`Lang`] converts to a wording
+/// without a run, which calls nodes by their ids.
+#[derive(Clone, Copy, Default)]
+pub struct Wording<'a> {
+    /// The language.
+    pub lang: Lang,
+    /// Any state of the run, for [`Wording::params`].
+    pub world: Option<&'a World>,
+    /// The names of the run's nodes.
+    pub names: Option<&'a dyn Naming>,
+    /// Whether nodes that the author has not named keep their ids, as in exports.
+    pub prefers_ids: bool,
+}
+
+/// The names that a run gives to its nodes.
+pub trait Naming {
+    /// Implements [`Wording::fill_with_verbatim`].
+    fn fill(
+        &self,
+        wording: Wording<'_>,
+        template: &str,
+        values: &[(&str, &dyn Display)],
+        verbatim: &[(&str, &dyn Display)],
+    ) -> String;
+}
+
+impl From<Lang> for Wording<'_> {
+    fn from(lang: Lang) -> Self {
+        Self { lang, ..Self::default() }
+    }
+}
+
+impl<'a> Wording<'a> {
+    /// Returns the run's settings as the protocol reads them, or `None` without a run.
+    pub fn params<P: Protocol>(self) -> Option<&'a P::Params> {
+        TypedWorld::<P>::from(self.world?).params()
+    }
+
+    /// Formats a value that may have node ids, such as `n1`, `n1, n2` or `c1.2`.
+    pub fn value(self, value: &dyn Display) -> String {
+        self.fill("{value}", &[("value", value)])
+    }
+
+    /// Replaces each `{name}` in `template` with its value, in which nodes get their names.
+    pub fn fill(self, template: &str, values: &[(&str, &dyn Display)]) -> String {
+        self.fill_with_verbatim(template, values, &[])
+    }
+
+    /// Fills a property's template. The value of `{key}` is data, even if it spells a node's id.
+    pub(crate) fn fill_evidence(self, template: LocalizedText, evidence: &Evidence) -> String {
+        let fields = Vec::from_iter(evidence.iter());
+        let (keys, values): (Vec<_>, Vec<_>) = fields
+            .iter()
+            .map(|(name, value)| (*name, value as &dyn Display))
+            .partition(|(name, _)| *name == "key");
+        self.fill_with_verbatim(template.get(self.lang), &values, &keys)
+    }
+
+    /// Like [`Wording::fill`], with further values that are inserted unchanged: the user's data, and finished texts.
+    pub fn fill_with_verbatim(
+        self,
+        template: &str,
+        values: &[(&str, &dyn Display)],
+        verbatim: &[(&str, &dyn Display)],
+    ) -> String {
+        match self.names {
+            Some(names) => names.fill(self, template, values, verbatim),
+            None => substitute(template, values, verbatim),
+        }
     }
 }
 
 /// Returns a [`LocalizedText`] in one language, with its placeholders substituted. A name without a value stands for
 /// the variable of that name. Values implement [`Display`] and are borrowed.
+///
+/// With a [`Wording`] in place of the language, nodes get their names. Values after a semicolon are inserted unchanged.
 ///
 /// ```
 /// # use faultscope_lab::i18n::{Lang, LocalizedText, fill};
@@ -96,6 +178,13 @@ macro_rules! fill {
     (@value $name:ident $value:expr) => { &$value };
     ($template:expr, $lang:expr $(, $name:ident $(= $value:expr)?)+ $(,)?) => {
         $template.fill_display($lang, &[$((stringify!($name), $crate::fill!(@value $name $($value)?))),+])
+    };
+    ($template:expr, $wording:ident $(, $name:ident $(= $value:expr)?)*; $($key:ident $(= $text:expr)?),+) => {
+        $wording.fill_with_verbatim(
+            $template.get($wording.lang),
+            &[$((stringify!($name), $crate::fill!(@value $name $($value)?))),*],
+            &[$((stringify!($key), $crate::fill!(@value $key $($text)?))),+],
+        )
     };
 }
 
@@ -125,16 +214,10 @@ impl LocalizedString {
 
 /// Replaces each `{name}` in `template` with its value. Unknown placeholders are left unchanged.
 pub fn fill(template: &str, values: &[(&str, &str)]) -> String {
-    substitute(template, values)
+    substitute(template, values, &[])
 }
 
-/// Rewrites `text` with a table of the form `old > new | old > new`, whose pairs apply in order.
-pub fn replace_phrases(text: String, table: &str) -> String {
-    let pairs = table.split('|').filter_map(|pair| pair.trim().split_once(" > "));
-    pairs.fold(text, |text, (old, new)| text.replace(old, new))
-}
-
-fn substitute(template: &str, values: &[(&str, impl Display)]) -> String {
+fn substitute<T: Display>(template: &str, values: &[(&str, T)], more_values: &[(&str, T)]) -> String {
     let mut filled = String::with_capacity(template.len() + 16);
     let mut rest = template;
     while let Some((before, after)) = rest.split_once('{') {
@@ -142,7 +225,7 @@ fn substitute(template: &str, values: &[(&str, impl Display)]) -> String {
         match after.split_once('}') {
             Some((name, tail)) => {
                 // Writing to a string cannot fail.
-                let _ = match values.iter().find(|(known, _)| *known == name) {
+                let _ = match values.iter().chain(more_values).find(|(known, _)| *known == name) {
                     Some((_, value)) => write!(filled, "{value}"),
                     None => write!(filled, "{{{name}}}"),
                 };
@@ -276,20 +359,25 @@ pub const fn fault_kind_label(kind: FaultKind) -> LocalizedText {
     }
 }
 
-/// Describes an action after the id of the node at which it occurs, if there is one.
-pub fn describe_action_with_node(action: &Action, lang: Lang) -> String {
-    action.node().map(|node| format!("{node} ")).unwrap_or_default() + &describe_action(action, lang)
+/// Describes an action after the node at which it occurs, if there is one.
+pub fn describe_action_with_node(action: &Action, wording: Wording<'_>) -> String {
+    let what = describe_action(action, wording);
+    match action.node() {
+        Some(node) => wording.fill_with_verbatim("{node} {what}", &[("node", &node)], &[("what", &what)]),
+        None => what,
+    }
 }
 
 /// Describes an action as a sentence without its subject.
-pub fn describe_action(action: &Action, lang: Lang) -> String {
+pub fn describe_action(action: &Action, wording: Wording<'_>) -> String {
+    let lang = wording.lang;
     let list = |nodes: &[faultscope_core::NodeId]| {
         nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
     };
     match action {
         Action::Crash { keep: 0, .. } => strings::STEP_CRASH.get(lang).to_owned(),
         Action::Crash { keep, .. } => {
-            fill!(strings::ACTION_CRASH_KEEPING_WRITES, lang, keep)
+            fill!(strings::ACTION_CRASH_KEEPING_WRITES, wording, keep)
         }
         Action::Restart(_) => strings::STEP_RESTART.get(lang).to_owned(),
         Action::Pause(_) => strings::STEP_PAUSE.get(lang).to_owned(),
@@ -303,31 +391,31 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
                 (true, true) => strings::ACTION_ISOLATE_ONE_WAY,
                 (true, false) => strings::ACTION_PARTITION_ONE_WAY,
             };
-            fill!(text, lang, from, to)
+            fill!(text, wording, from, to)
         }
         Action::Heal => strings::ACTION_HEAL.get(lang).to_owned(),
-        Action::HealPartition(cut) => fill!(strings::ACTION_HEAL_PARTITION, lang, cut),
+        Action::HealPartition(cut) => fill!(strings::ACTION_HEAL_PARTITION, wording, cut),
         Action::Latency { links, latency } => fill!(
             strings::ACTION_LATENCY,
-            lang,
+            wording,
             links = links_label(*links, lang),
             latency = describe_latency(latency, lang)
         ),
         Action::Loss { links, probability_ppm } => fill!(
             strings::ACTION_LOSS,
-            lang,
+            wording,
             links = links_label(*links, lang),
             percent = format_percent(*probability_ppm)
         ),
         Action::Duplication { links, probability_ppm } => fill!(
             strings::ACTION_DUPLICATION,
-            lang,
+            wording,
             links = links_label(*links, lang),
             percent = format_percent(*probability_ppm)
         ),
         Action::Reordering { links, probability_ppm } => fill!(
             strings::ACTION_REORDERING,
-            lang,
+            wording,
             links = links_label(*links, lang),
             percent = format_percent(*probability_ppm)
         ),
@@ -338,24 +426,24 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         Action::Automatic => strings::ACTION_AUTOMATIC.get(lang).to_owned(),
         Action::Load(_) => strings::ACTION_LOAD.get(lang).to_owned(),
         Action::StepClock { by_us, .. } => {
-            fill!(strings::ACTION_STEP_CLOCK, lang, by = format_signed(*by_us, format_duration))
+            fill!(strings::ACTION_STEP_CLOCK, wording, by = format_signed(*by_us, format_duration))
         }
         Action::Processor { high_us: 0, .. } => strings::ACTION_RESET_PROCESSOR.get(lang).to_owned(),
         Action::Processor { low_us, high_us, .. } => {
             fill!(
                 strings::ACTION_PROCESSOR,
-                lang,
+                wording,
                 low = format_duration(*low_us),
                 high = format_duration(*high_us)
             )
         }
         Action::Delay { message, by_us } => {
-            fill!(strings::ACTION_DELAY, lang, name = message, by = format_duration(*by_us))
+            fill!(strings::ACTION_DELAY, wording, name = message, by = format_duration(*by_us))
         }
         Action::Disk { low_us, high_us, .. } => {
             fill!(
                 strings::ACTION_DISK,
-                lang,
+                wording,
                 low = format_duration(*low_us),
                 high = format_duration(*high_us)
             )
@@ -364,16 +452,16 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         Action::Clock { offset_us, rate_ppm, .. } => {
             fill!(
                 strings::ACTION_CLOCK,
-                lang,
+                wording,
                 offset = format_signed(*offset_us, format_duration),
                 rate = rate_ppm
             )
         }
-        Action::Drop(name) => fill!(strings::ACTION_DROP, lang, name),
-        Action::Hold(name) => fill!(strings::ACTION_HOLD, lang, name),
-        Action::Release(name) => fill!(strings::ACTION_RELEASE, lang, name),
-        Action::Deliver(name) => fill!(strings::ACTION_DELIVER, lang, name),
-        Action::Duplicate(name) => fill!(strings::ACTION_DUPLICATE, lang, name),
+        Action::Drop(name) => fill!(strings::ACTION_DROP, wording, name),
+        Action::Hold(name) => fill!(strings::ACTION_HOLD, wording, name),
+        Action::Release(name) => fill!(strings::ACTION_RELEASE, wording, name),
+        Action::Deliver(name) => fill!(strings::ACTION_DELIVER, wording, name),
+        Action::Duplicate(name) => fill!(strings::ACTION_DUPLICATE, wording, name),
         Action::SetInboxOrder { order, .. } => match order {
             InboxOrder::Oldest => strings::ACTION_OLDEST_FIRST,
             InboxOrder::Timers => strings::ACTION_TIMERS_FIRST,
@@ -383,8 +471,8 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
         .to_owned(),
         Action::Fire { .. } => strings::ACTION_FIRE.get(lang).to_owned(),
         Action::FinishWrite(_) => strings::ACTION_FINISH_WRITE.get(lang).to_owned(),
-        Action::Pick { value, .. } => fill!(strings::ACTION_PICK, lang, value),
-        Action::Command { tokens, .. } => fill!(strings::ACTION_COMMAND, lang, text = tokens.join(" ")),
+        Action::Pick { value, .. } => fill!(strings::ACTION_PICK, wording, value),
+        Action::Command { tokens, .. } => fill!(strings::ACTION_COMMAND, wording, text = tokens.join(" ")),
     }
 }
 
@@ -425,25 +513,26 @@ fn describe_zone_action(zone: u16, fault: NodeAction, lang: Lang) -> String {
         NodeAction::Partition { one_way: true } => {
             return fill!(strings::ACTION_ISOLATE_ZONE_ONE_WAY, lang, zone);
         }
-        other => describe_action(&other.for_node(faultscope_core::NodeId::server(1)), lang),
+        other => describe_action(&other.for_node(faultscope_core::NodeId::server(1)), lang.into()),
     };
     fill!(strings::ACTION_ZONE, lang, zone, what = text)
 }
 
 /// Briefly describes an active fault.
-pub fn describe_active_fault(fault: &ActiveFault, lang: Lang) -> String {
+pub fn describe_active_fault(fault: &ActiveFault, wording: Wording<'_>) -> String {
+    let lang = wording.lang;
     match fault {
-        ActiveFault::Partition(cut) => fill!(strings::ACTIVE_PARTITION, lang, cut),
+        ActiveFault::Partition(cut) => fill!(strings::ACTIVE_PARTITION, wording, cut),
         ActiveFault::Network => strings::ACTIVE_NETWORK.get(lang).to_owned(),
         ActiveFault::Link { from, to } => {
-            fill!(strings::ACTIVE_LINK, lang, link = format_args!("{from}→{to}"))
+            fill!(strings::ACTIVE_LINK, wording, link = format_args!("{from}→{to}"))
         }
-        ActiveFault::Held(name) => fill!(strings::ACTIVE_HELD, lang, name),
-        ActiveFault::Down(node) => fill!(strings::ACTIVE_DOWN, lang, node),
-        ActiveFault::Paused(node) => fill!(strings::ACTIVE_PAUSED, lang, node),
-        ActiveFault::Disk(node) => fill!(strings::ACTIVE_DISK, lang, node),
-        ActiveFault::Clock(node) => fill!(strings::ACTIVE_CLOCK, lang, node),
-        ActiveFault::Processor(node) => fill!(strings::ACTIVE_PROCESSOR, lang, node),
+        ActiveFault::Held(name) => fill!(strings::ACTIVE_HELD, wording, name),
+        ActiveFault::Down(node) => fill!(strings::ACTIVE_DOWN, wording, node),
+        ActiveFault::Paused(node) => fill!(strings::ACTIVE_PAUSED, wording, node),
+        ActiveFault::Disk(node) => fill!(strings::ACTIVE_DISK, wording, node),
+        ActiveFault::Clock(node) => fill!(strings::ACTIVE_CLOCK, wording, node),
+        ActiveFault::Processor(node) => fill!(strings::ACTIVE_PROCESSOR, wording, node),
         ActiveFault::Lossy => strings::ACTIVE_LOSSY.get(lang).to_owned(),
     }
 }

@@ -55,7 +55,7 @@ use self::coding_task::CodingTask;
 use self::control::Control;
 use self::diagram::{Diagram, MessageStyle};
 use self::experiment::{Experiment, ProductPreset};
-use self::i18n::{Lang, LocalizedText};
+use self::i18n::{Lang, LocalizedText, Wording};
 use self::metric::{MetricSpec, ModelScope, SourcedClaim};
 #[cfg(doc)]
 use self::model::{LabAssumptions, LabModel};
@@ -199,9 +199,14 @@ impl Lab {
     }
 
     /// Describes the evidence recorded when a property was violated or witnessed.
-    pub fn describe_evidence(&self, id: &str, evidence: &Evidence, lang: Lang) -> String {
+    pub fn describe_evidence<'a>(
+        &self,
+        id: &str,
+        evidence: &Evidence,
+        wording: impl Into<Wording<'a>>,
+    ) -> String {
         let template = self.property(id).and_then(|strings| strings.evidence);
-        template.map(|template| template.fill(lang, &Vec::from_iter(evidence.iter()))).unwrap_or_default()
+        template.map(|template| wording.into().fill_evidence(template, evidence)).unwrap_or_default()
     }
 
     /// Looks up a rule by id.
@@ -679,22 +684,22 @@ pub trait Variant: Sync {
 
     /// Returns a short label for a message, such as `AppendEntries T2`. `verbose` allows the unabbreviated
     /// name.
-    fn describe_message(&self, body: &Payload, verbose: bool) -> String;
+    fn describe_message(&self, body: &Payload, verbose: bool, wording: Wording<'_>) -> String;
 
     /// Describes a note as a sentence without its subject, such as `votes for n3 in term 2`.
-    fn describe_note(&self, note: &Payload, lang: Lang) -> String;
+    fn describe_note(&self, note: &Payload, wording: Wording<'_>) -> String;
 
     /// Describes a command or reply, such as `x ← 3` or `ok`.
-    fn describe_command(&self, body: &Payload, lang: Lang) -> String;
+    fn describe_command(&self, body: &Payload, wording: Wording<'_>) -> String;
 
     /// See [`LabModel::conserved_quantity`].
     fn conserved_quantity(&self, node: &Node) -> Option<ConservedQuantity>;
 
     /// See [`LabView::console`].
-    fn console(&self, world: &World, lang: Lang) -> Option<OnCallConsole>;
+    fn console(&self, world: &World, wording: Wording<'_>) -> Option<OnCallConsole>;
 
-    /// See [`LabView::with_own_words`].
-    fn with_own_words(&self, text: String, settings: &Settings) -> String;
+    /// See [`LabView::legend_text`].
+    fn legend_text(&self, symbol: LegendSymbol, settings: &Settings) -> Option<LocalizedText>;
 
     /// See [`LabView::node_name`].
     fn node_name(&self, world: &World, node: &Node, lang: Lang) -> String;

@@ -25,7 +25,7 @@ pub use crate::experiment::{
     TrialSeries,
 };
 pub use crate::fields::FieldGroup;
-pub use crate::i18n::{Lang, LocalizedText, fill};
+pub use crate::i18n::{Lang, LocalizedText, Wording, fill};
 pub use crate::impact::ImpactMeter;
 pub use crate::interaction::{Hotspot, Interaction};
 pub use crate::linearizability::{KeyOperation, KeyResult};

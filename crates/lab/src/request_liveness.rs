@@ -13,7 +13,7 @@ use faultscope_sim::{
     Evidence, FnMonitor, Observation, Property, PropertyId, PropertyKind, Status, Step, StepKind, World,
 };
 
-use crate::i18n::{Lang, LocalizedText};
+use crate::i18n::{LocalizedText, Wording};
 use crate::schema::Settings;
 use crate::strings;
 use crate::units::format_duration;
@@ -51,9 +51,9 @@ impl StallReason {
         Some(Self { template: lab.property(property.id)?.evidence?, values })
     }
 
-    /// Formats the reason in `lang`.
-    pub fn describe(&self, lang: Lang) -> String {
-        self.template.fill(lang, &Vec::from_iter(self.values.iter()))
+    /// Formats the reason.
+    pub fn describe<'a>(&self, wording: impl Into<Wording<'a>>) -> String {
+        wording.into().fill_evidence(self.template, &self.values)
     }
 }
 

@@ -12,7 +12,7 @@ use crate::coding_task::CodingTask;
 use crate::control::Control;
 use crate::diagram::{Diagram, MessageStyle, parts};
 use crate::fields::FieldGroup;
-use crate::i18n::{Lang, LocalizedText};
+use crate::i18n::{Lang, LocalizedText, Wording};
 use crate::impact::ImpactMeter;
 use crate::model::{LabAssumptions, VariantRow};
 use crate::on_call_console::OnCallConsole;
@@ -136,17 +136,20 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         self.model.partial_state(node.into(), key)
     }
 
-    fn describe_message(&self, body: &Payload, verbose: bool) -> String {
-        body.get().map_or_else(|| body.name().to_owned(), |message| (M::FORMATTERS.message)(message, verbose))
+    fn describe_message(&self, body: &Payload, verbose: bool, wording: Wording<'_>) -> String {
+        body.get().map_or_else(
+            || body.name().to_owned(),
+            |message| (M::FORMATTERS.message)(message, verbose, wording),
+        )
     }
 
-    fn describe_note(&self, note: &Payload, lang: Lang) -> String {
-        note.get().map_or_else(|| note.name().to_owned(), |note| (M::FORMATTERS.note)(note, lang))
+    fn describe_note(&self, note: &Payload, wording: Wording<'_>) -> String {
+        note.get().map_or_else(|| note.name().to_owned(), |note| (M::FORMATTERS.note)(note, wording))
     }
 
-    fn describe_command(&self, body: &Payload, lang: Lang) -> String {
-        let command = body.get().map(|command| (M::FORMATTERS.command)(command, lang));
-        let text = command.or_else(|| body.get().map(|reply| (M::FORMATTERS.reply)(reply, lang)));
+    fn describe_command(&self, body: &Payload, wording: Wording<'_>) -> String {
+        let command = body.get().map(|command| (M::FORMATTERS.command)(command, wording));
+        let text = command.or_else(|| body.get().map(|reply| (M::FORMATTERS.reply)(reply, wording)));
         text.unwrap_or_else(|| body.name().to_owned())
     }
 
@@ -154,12 +157,12 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         self.model.conserved_quantity(node.into())
     }
 
-    fn console(&self, world: &World, lang: Lang) -> Option<OnCallConsole> {
-        self.model.console(world.into(), lang)
+    fn console(&self, world: &World, wording: Wording<'_>) -> Option<OnCallConsole> {
+        self.model.console(world.into(), wording)
     }
 
-    fn with_own_words(&self, text: String, settings: &Settings) -> String {
-        self.model.with_own_words(text, settings)
+    fn legend_text(&self, symbol: LegendSymbol, settings: &Settings) -> Option<LocalizedText> {
+        self.model.legend_text(symbol, settings)
     }
 
     fn node_name(&self, world: &World, node: &Node, lang: Lang) -> String {

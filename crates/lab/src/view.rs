@@ -8,7 +8,7 @@ use crate::appearance::{LegendSymbol, NodeAppearance};
 use crate::control::Control;
 use crate::diagram::{Diagram, MessageStyle};
 use crate::fields::FieldGroup;
-use crate::i18n::{Lang, LocalizedText};
+use crate::i18n::{Lang, LocalizedText, Wording};
 use crate::model::LabModel;
 use crate::on_call_console::OnCallConsole;
 use crate::schema::Settings;
@@ -16,21 +16,22 @@ use crate::schema::Settings;
 /// A function that returns a node's state as JSON fields. See [`LabView::STATE`].
 pub type StateFn<P> = fn(TypedNode<'_, P>) -> Map<String, Value>;
 
-/// The functions that describe a protocol's values, usually generated from the lab's `.i18n` file.
+/// The functions that describe a protocol's values, usually generated from the lab's `.i18n` file. They take names and
+/// settings from the [`Wording`], because their results are shown unchanged.
 pub struct Formatters<P: Protocol> {
-    pub(super) message: fn(&P::Message, bool) -> String,
-    pub(super) note: fn(&P::Note, Lang) -> String,
-    pub(super) command: fn(&P::Command, Lang) -> String,
-    pub(super) reply: fn(&P::Reply, Lang) -> String,
+    pub(super) message: fn(&P::Message, bool, Wording<'_>) -> String,
+    pub(super) note: fn(&P::Note, Wording<'_>) -> String,
+    pub(super) command: fn(&P::Command, Wording<'_>) -> String,
+    pub(super) reply: fn(&P::Reply, Wording<'_>) -> String,
 }
 
 impl<P: Protocol> Formatters<P> {
     /// Creates the formatters of messages, notes, commands and replies.
     pub const fn new(
-        message: fn(&P::Message, bool) -> String,
-        note: fn(&P::Note, Lang) -> String,
-        command: fn(&P::Command, Lang) -> String,
-        reply: fn(&P::Reply, Lang) -> String,
+        message: fn(&P::Message, bool, Wording<'_>) -> String,
+        note: fn(&P::Note, Wording<'_>) -> String,
+        command: fn(&P::Command, Wording<'_>) -> String,
+        reply: fn(&P::Reply, Wording<'_>) -> String,
     ) -> Self {
         Self { message, note, command, reply }
     }
@@ -39,8 +40,8 @@ impl<P: Protocol> Formatters<P> {
 impl<P: Protocol<Command = Uninhabited, Reply = Uninhabited>> Formatters<P> {
     /// Creates the formatters of a protocol that has no commands.
     pub const fn without_commands(
-        message: fn(&P::Message, bool) -> String,
-        note: fn(&P::Note, Lang) -> String,
+        message: fn(&P::Message, bool, Wording<'_>) -> String,
+        note: fn(&P::Note, Wording<'_>) -> String,
     ) -> Self {
         Self::new(message, note, |command, _| match *command {}, |reply, _| match *reply {})
     }
@@ -94,16 +95,15 @@ pub trait LabView: LabModel {
     }
 
     /// Returns the on-call console, built from the data that one node has received, if the lab has one.
-    fn console(&self, world: TypedWorld<'_, Self::Machine>, lang: Lang) -> Option<OnCallConsole> {
-        let _ = (world, lang);
+    fn console(&self, world: TypedWorld<'_, Self::Machine>, wording: Wording<'_>) -> Option<OnCallConsole> {
+        let _ = (world, wording);
         None
     }
 
-    /// Puts the words that the settings choose, such as the names of keys, into a text of [`LabView::FORMATTERS`], the
-    /// narrator or the legend.
-    fn with_own_words(&self, text: String, settings: &Settings) -> String {
-        let _ = settings;
-        text
+    /// Returns the description of a legend's symbol, if the settings call for another than the catalogue's.
+    fn legend_text(&self, symbol: LegendSymbol, settings: &Settings) -> Option<LocalizedText> {
+        let _ = (symbol, settings);
+        None
     }
 
     /// Returns a node's name, such as "Bank A", or an empty string if it is known only by its id. The name must
@@ -154,8 +154,8 @@ pub trait LabView: LabModel {
         sent: InFlight<'_, <Self::Machine as Protocol>::Message>,
         lang: Lang,
     ) -> MessageStyle {
-        let _ = (world, lang);
-        MessageStyle::labeled((Self::FORMATTERS.message)(sent.body, false))
+        let wording = Wording { world: Some(*world), ..lang.into() };
+        MessageStyle::labeled((Self::FORMATTERS.message)(sent.body, false, wording))
     }
 
     /// Returns the two to four direct controls. Their number and kinds must not change during a run.

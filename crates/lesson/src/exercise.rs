@@ -497,20 +497,18 @@ impl ButtonGroup {
             actions.extend(ids.iter().filter_map(|id| Action::parse(&at_node(id)).ok()));
         }
         let label = LocalizedString::from_fn(&|lang| {
-            let text = match action {
+            let wording = session.wording(lang);
+            match action {
                 Action::Command { tokens, .. } => {
                     let (name, arguments) =
                         tokens.split_first().map_or(("", &[][..]), |(it, rest)| (it, rest));
                     let schema = session.variant().commands().iter().find(|schema| schema.name == name);
-                    format!(
-                        "{} {}",
-                        schema.map_or(name, |schema| schema.title.get(lang)),
-                        arguments.join(" ")
-                    )
+                    let title = schema.map_or(name, |schema| schema.title.get(lang));
+                    let words = [title].into_iter().chain(arguments.iter().map(String::as_str));
+                    Vec::from_iter(words.map(|word| wording.value(&word))).join(" ")
                 }
-                _ => describe_action(action, lang),
-            };
-            session.with_node_names(text.trim_end(), lang)
+                _ => describe_action(action, wording),
+            }
         });
         Self::new(label, actions, true)
     }

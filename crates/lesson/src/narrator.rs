@@ -33,6 +33,7 @@ pub use self::retarget::retargeted_spec;
 pub use self::script::{Challenge, Script};
 pub use self::start::Traffic;
 pub(super) use self::start::open_leniently;
+use super::placeholders;
 use super::sentence::MarkedText;
 use crate::strings;
 
@@ -93,13 +94,15 @@ impl Remark {
     /// Makes a sentence of a clause in which nodes are placeholders, such as `{n1}`.
     fn new(kind: RemarkKind, line: Option<usize>, clause: &str, voice: Voice<'_>) -> Self {
         let Voice { script, session, lang } = voice;
-        let clause: &str = &session.with_own_words(clause);
         let node = |key: &str| key.parse::<NodeId>().ok();
         let with_article = |id| script.noun(session, id, lang).unwrap_or_else(|| session.node_name(id, lang));
         // A clause has no markup, and may quote any text, such as a key that the user has typed.
         let sentence = strings::NARRATOR_SENTENCE.fill(lang, &[("clause", clause)]);
-        let sentence = session.replace_named_nodes(&sentence, lang, &|custom| format!("{{{}}}", custom.node));
-        let mut text = MarkedText::plain(&sentence).fill(&|key| Some(with_article(node(key)?)), &node);
+        let value = |key: &str| match key {
+            placeholders::BRACE_KEY => Some(key.to_owned()),
+            _ => node(key).map(with_article),
+        };
+        let mut text = MarkedText::plain(&sentence).fill(&value, &node);
         let mut starts_sentence = true;
         for (_, span) in &mut text.0 {
             if starts_sentence && span.starts_with("the ") {
@@ -217,7 +220,7 @@ impl Story {
     pub fn remarks(&self, script: &Script, session: &Session, lang: Lang) -> Vec<Remark> {
         let voice = Voice { script, session, lang };
         let written = |kind, role| Some(voice.first_remark(kind, script.lines(role, session))?.0);
-        let general = |kind, clause: &str| Remark::new(kind, None, clause, voice);
+        let general = |kind, clause: &str| Remark::new(kind, None, &session.template(clause, lang), voice);
         let mut remarks = vec![match &self.acknowledgement {
             Some((clause, line)) => Remark::new(RemarkKind::Move, *line, clause.get(lang), voice),
             None => written(RemarkKind::Opening, Role::Opening).unwrap_or_else(|| {
@@ -236,7 +239,7 @@ impl Story {
             remarks.push(general(RemarkKind::Opening, general::as_clause(own.description, lang)));
         }
         remarks.extend(self.events.iter().filter(|event| event.step() <= session.step()).map(|event| {
-            let clause = event.clause(session.step(), lang);
+            let clause = event.clause(session.step(), session, lang);
             let is_superseded = event.superseded_step.is_some_and(|step| step <= session.step());
             Remark {
                 is_superseded,
@@ -289,7 +292,7 @@ impl Story {
         if let Some(outcome) =
             self.outcome.as_ref().filter(|it| is_healthy_rest && it.step() <= session.step())
         {
-            let clause = outcome.clause(session.step(), lang);
+            let clause = outcome.clause(session.step(), session, lang);
             return Remark::new(RemarkKind::Event(outcome.step()), outcome.line, &clause, voice).text();
         }
         let fits = |remark: &Remark| remark.text().chars().count() <= MAX_CAPTION_CHARS;
@@ -324,7 +327,7 @@ impl Story {
         let is_under_way = |id: &str| self.successes.iter().any(|(met, _)| met == id);
         let challenges = script.offered_challenges(session, is_met);
         let open = challenges.into_iter().filter(|it| !is_met(&it.id) && !is_under_way(&it.id));
-        let is_new = |line: &&Line| self.button.is_none_or(|label| !line.names_button(session, label));
+        let is_new = |line: &&Line| self.button.is_none_or(|label| !line.names_button(label));
         let lines = open.flat_map(|challenge| &challenge.suggestions).filter(is_new);
         let (remark, line) = Voice { script, session, lang }.first_remark(RemarkKind::Suggestion, lines)?;
         Some((remark, line.button.as_ref().and_then(|label| script::find_button(session, label))))
@@ -380,10 +383,15 @@ impl Script {
             return None;
         }
         let (voice, label) = (Voice { script: self, session, lang }, control.label.get(Lang::En));
-        let lines = self.lines(Role::Refusal, session).filter(|line| line.names_button(session, label));
+        let lines = self.lines(Role::Refusal, session).filter(|line| line.names_button(label));
         let written = voice.first_remark(RemarkKind::Refusal, lines).map(|(remark, _)| remark);
         written.or_else(|| {
-            Some(Remark::new(RemarkKind::Refusal, None, &general::describe_refusal(&control, lang), voice))
+            Some(Remark::new(
+                RemarkKind::Refusal,
+                None,
+                &general::describe_refusal(&control, session, lang),
+                voice,
+            ))
         })
     }
 }
@@ -454,3 +462,4 @@ fn rest_step(script: &Script, forecast: &Forecast<'_>, told_step: u64) -> u64 {
 
 #[cfg(test)]
 mod tests;
+mod words;

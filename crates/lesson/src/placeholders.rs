@@ -5,7 +5,7 @@ use faultscope_framework::run::names::NodeNames;
 use faultscope_framework::run::predicate::Query;
 use faultscope_framework::run::renaming::push_name;
 use faultscope_framework::run::session::Session;
-use faultscope_lab::i18n::{Lang, format_list};
+use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, format_list};
 use faultscope_lab::units::{format_duration, format_thousands};
 use faultscope_sim::SimState;
 use serde_json::Value;
@@ -84,6 +84,29 @@ pub(super) fn named_node(name: &str, bindings: &[(String, NodeId)]) -> Option<No
 pub(super) fn plural_form(key: &str, is_one: bool) -> Option<&str> {
     let (singular, plural) = key.split_once('|')?.1.split_once('|')?;
     Some(if is_one { singular } else { plural })
+}
+
+/// Evaluates a key such as `NODE|run.steps`: the entries of `nodes` in that map of the run's summary, in parentheses. The
+/// text is empty unless each node has one. Returns `None` for any other key.
+pub(super) fn aside(key: &str, nodes: &[NodeId], session: &Session, lang: Lang) -> Option<String> {
+    let (_, field) = key.split_once("|run.")?;
+    let summary = session.variant().summary(session.state(), session.settings());
+    let map = summary.get(field)?;
+    let entries: Option<Vec<&str>> = nodes.iter().map(|node| map.get(node.to_string())?.as_str()).collect();
+    let text = entries.map(|entries| escape(&entries.join(LIST_SEPARATOR.get(lang))));
+    Some(match (text, lang) {
+        (None, _) => String::new(),
+        (Some(text), Lang::En) => format!(" ({text})"),
+        (Some(text), Lang::Zh) => format!("（{text}）"),
+    })
+}
+
+/// The key of the placeholder that stands for an opening brace.
+pub(super) const BRACE_KEY: &str = "{";
+
+/// Escapes the user's text for a template that still has placeholders to fill.
+pub(super) fn escape(text: &str) -> String {
+    text.replace(BRACE_KEY, "{{}")
 }
 
 /// Returns a value in words. `with_names` replaces the ids of nodes in a text.

@@ -24,23 +24,20 @@ pub struct FailureReport {
 impl FailureReport {
     /// Replays a run that violates the property `id`. There are no steps unless its variant is a coding task.
     pub fn new(lab: &'static Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> Self {
-        let message = describe_failure(lab, id, shrunk, lang);
         let Ok(mut session) = Session::at_start(lab, &shrunk.run) else {
-            return Self { message, steps: Vec::new() };
+            return Self { message: describe_failure(lab, id, shrunk, lang), steps: Vec::new() };
         };
         let trace = shrunk.run.cursor.and_then(|last| trace(&mut session, id, last, lang));
-        Self::from_trace(message, trace.unwrap_or_default(), &session, lang)
+        let message = describe_failure(lab, id, shrunk, session.export_wording(lang));
+        Self::from_trace(message, trace.unwrap_or_default(), lang)
     }
 
-    fn from_trace(mut message: String, trace: FailureTrace, session: &Session, lang: Lang) -> Self {
-        let FailureTrace { detail, mut steps } = trace;
+    fn from_trace(mut message: String, trace: FailureTrace, lang: Lang) -> Self {
+        let FailureTrace { detail, steps } = trace;
         if let Some(detail) = detail {
             message = message + if lang == Lang::En { "; " } else { "；" } + &detail;
         }
-        for step in &mut steps {
-            step.text = session.with_display_ids(&step.text);
-        }
-        Self { message: session.with_display_ids(&message), steps }
+        Self { message, steps }
     }
 
     /// Describes the failure of a session's program: a violated invariant, or a liveness property that is unmet at the
@@ -49,16 +46,12 @@ impl FailureReport {
         let task = session.variant().coding_task()?;
         let result = Some(evaluate_property(session, property)).filter(|it| it.verdict.is_violated())?;
         let step = result.verdict.step_and_time().map_or(session.len(), |(step, _)| step);
+        let wording = session.export_wording(lang);
         let message = match result.verdict.evidence() {
-            Some(evidence) => session.lab().describe_evidence(property.id, evidence, lang),
-            None => result.reason(lang).unwrap_or_default(),
+            Some(evidence) => session.lab().describe_evidence(property.id, evidence, wording),
+            None => result.reason(wording).unwrap_or_default(),
         };
-        Some(Self::from_trace(
-            message,
-            (task.trace_failure)(session.run(), property, step, lang),
-            session,
-            lang,
-        ))
+        Some(Self::from_trace(message, (task.trace_failure)(session.run(), property, step, wording), lang))
     }
 
     /// Returns the steps as an array of objects with the keys `step`, `at_us` and `text`.
@@ -80,5 +73,10 @@ fn trace(session: &mut Session, id: &str, last: u64, lang: Lang) -> Option<Failu
     session.play_ahead(u64::MAX, last.saturating_sub(session.len()));
     let state = session.run().state_after(last);
     let property = state.properties.iter().find(|property| property.id == id)?;
-    Some((session.variant().coding_task()?.trace_failure)(session.run(), property, last, lang))
+    Some((session.variant().coding_task()?.trace_failure)(
+        session.run(),
+        property,
+        last,
+        session.export_wording(lang),
+    ))
 }

@@ -16,7 +16,7 @@ use std::rc::Rc;
 use faultscope_framework::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
 use faultscope_framework::analysis::shrink::{Shrinker, ShrunkRun};
 use faultscope_framework::analysis::verdict::{PropertyResult, PropertyVerdict};
-use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::i18n::{LocalizedText, Wording};
 use faultscope_lab::operation_cost::OperationCost;
 use faultscope_lab::{Lab, liveness_timeout_us};
 use faultscope_sim::FaultKind;
@@ -182,10 +182,15 @@ impl Violation {
 }
 
 /// Describes how a shrunk run violates the property `id`.
-pub fn describe_failure(lab: &Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> String {
+pub fn describe_failure<'a>(
+    lab: &Lab,
+    id: &str,
+    shrunk: &ShrunkRun,
+    wording: impl Into<Wording<'a>>,
+) -> String {
     match &shrunk.verdict {
-        PropertyVerdict::Violated { evidence, .. } => lab.describe_evidence(id, evidence, lang),
-        _ => shrunk.reason(lang).unwrap_or_default(),
+        PropertyVerdict::Violated { evidence, .. } => lab.describe_evidence(id, evidence, wording),
+        _ => shrunk.reason(wording).unwrap_or_default(),
     }
 }
 

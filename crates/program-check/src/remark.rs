@@ -1,7 +1,7 @@
 //! Violations of rules that go beyond a challenge. They are reported, but neither fail a check nor end a run.
 
 use faultscope_framework::analysis::verdict::PropertyResult;
-use faultscope_framework::run::session::exported_text;
+use faultscope_framework::run::session::with_export_wording;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
 use faultscope_sim::RunSpec;
@@ -39,6 +39,8 @@ pub(super) fn describe_result(
     result: &PropertyResult,
     lang: Lang,
 ) -> String {
-    let evidence = result.reportable_evidence().map(|it| lab.describe_evidence(result.id, it, lang));
-    exported_text(lab, run, &evidence.or_else(|| result.reason(lang)).unwrap_or_default(), lang)
+    with_export_wording(lab, run, lang, |wording| {
+        let evidence = result.reportable_evidence().map(|it| lab.describe_evidence(result.id, it, wording));
+        evidence.or_else(|| result.reason(wording)).unwrap_or_default()
+    })
 }

@@ -3,6 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_lab::fill;
+use faultscope_lab::i18n::Wording;
 use faultscope_lab::units::format_thousands;
 use faultscope_protocol::commit::{
     self as protocol, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State,
@@ -39,20 +40,16 @@ fn transfer(parts: &[TransferPart], lang: faultscope_lab::i18n::Lang) -> String 
     )
 }
 
-/// Rewrites a text about banks and transfers as one about services and transactions. Nodes must not have their names yet,
-/// because an author may call one "Bank".
-pub(super) fn about_services(mut text: String) -> String {
-    for lang in faultscope_lab::i18n::Lang::ALL {
-        // Of a command, only the nodes remain: the amount and its direction mean nothing to services.
-        let is_command = TRANSFER.get(lang).split_once('{').is_some_and(|(start, _)| text.starts_with(start));
-        if is_command && text.contains('$') {
-            let words = text.split(|ch: char| !ch.is_ascii_alphanumeric());
-            let services = list(words.filter(|word| word.parse::<NodeId>().is_ok()), lang);
-            return fill!(UPDATE, lang, services);
-        }
-        text = faultscope_lab::i18n::replace_phrases(text, SERVICE_PHRASES.get(lang));
-    }
-    text
+/// Lists the nodes of a transfer, those that pay first.
+fn participants(parts: &[TransferPart], lang: faultscope_lab::i18n::Lang) -> String {
+    let nodes =
+        |pays: bool| parts.iter().filter(move |part| (part.amount < 0) == pays).map(|part| part.participant);
+    list(nodes(true).chain(nodes(false)), lang)
+}
+
+/// Returns whether the run has `look=services`.
+fn has_services(wording: Wording<'_>) -> bool {
+    wording.params::<protocol::Commit>().is_some_and(|params| !params.has_money)
 }
 
 /// Returns the letter of a bank: `A` for the first participant.

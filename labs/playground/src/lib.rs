@@ -94,8 +94,8 @@ macro_rules! challenge {
             has_binary: faultscope_sandbox::binary::is_loaded,
             uses_stdio: properties::program_kind::uses_stdio,
             handler_call,
-            trace_failure: |run, property, last, lang| {
-                view::trace_failure(Challenge::$challenge, run, property, last, lang)
+            trace_failure: |run, property, last, wording| {
+                view::trace_failure(Challenge::$challenge, run, property, last, wording)
             },
             probe: |probe, settings| search::probe(Challenge::$challenge, probe, settings),
             search: search::space(Challenge::$challenge),

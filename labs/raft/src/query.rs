@@ -1,7 +1,7 @@
 //! Typed reads of the servers' state: the leader, its election and pending writes.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::raft::{Log, Message, Note, Role};
+use faultscope_protocol::raft::{Entry, InitialState, Log, LogOperation, Message, Note, Params, Role};
 
 use super::{Node, Step, World};
 
@@ -60,4 +60,17 @@ pub(super) fn first_copy_index(log: &Log) -> Option<u64> {
 /// Returns whether the node has a forced write pending.
 pub(super) fn is_writing(node: Node<'_>) -> bool {
     node.pending_writes().any(|write| write.force)
+}
+
+/// Returns the entry at an index of a setup's log.
+pub(super) fn initial_entry(state: &InitialState, index: u64) -> Option<Entry> {
+    let term = *state.entry_terms.get(index.checked_sub(1)? as usize)?;
+    (term > 0).then_some(Entry { term: term.into(), op: LogOperation::Noop })
+}
+
+/// Returns whether an entry comes from a setup. Such entries differ only in their terms, and are no leader's no-op.
+pub(super) fn is_initial(params: Option<&Params>, index: u64, entry: &Entry) -> bool {
+    params.is_some_and(|params| {
+        params.initial_states.iter().any(|state| initial_entry(state, index).as_ref() == Some(entry))
+    })
 }

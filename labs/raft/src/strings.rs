@@ -1,8 +1,9 @@
 //! Localised strings generated from `raft.i18n`.
 
+use faultscope_lab::i18n::Wording;
 use faultscope_protocol::raft::{
-    Command, LogOperation, MemberSet, Message, Note, Params, Reply, Value as Found, VoteDenialReason,
-    key_name,
+    Command, Entry, LogOperation, MemberSet, Message, Note, Params, Raft, Reply, Value as Found,
+    VoteDenialReason, key_name,
 };
 
 include!(concat!(env!("OUT_DIR"), "/raft.rs"));
@@ -26,8 +27,7 @@ pub(super) fn format_op_short(op: &LogOperation) -> String {
     }
 }
 
-/// Formats the only entry of a message. One without an operation is just counted, because the message does not tell a
-/// leader's no-op from a setup's entry.
-fn format_sole_op(op: &LogOperation) -> String {
-    if *op == LogOperation::Noop { "+1".to_owned() } else { format_op_short(op) }
+/// Returns whether a log of the run's setup has `entry` after the index `previous`.
+fn follows_in_setup(previous: u64, entry: &Entry, wording: Wording<'_>) -> bool {
+    crate::query::is_initial(wording.params::<Raft>(), previous + 1, entry)
 }

@@ -1,8 +1,9 @@
 //! Localised strings generated from `ring.i18n`, and their formatting helpers.
 
+use faultscope_lab::i18n::Wording;
 use faultscope_protocol::ring::placement::Proxy;
 use faultscope_protocol::ring::{
-    self as protocol, ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name,
+    self as protocol, ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, Ring,
 };
 
 use super::query::MemberStatus;
@@ -31,10 +32,15 @@ pub(super) const fn is_preloaded(item: &Item) -> bool {
     item.stamp.writer.is_none()
 }
 
+/// Returns a key's name, which may be a word of the user's.
+fn key_name(key: u32, wording: Wording<'_>) -> String {
+    wording.params::<Ring>().map_or_else(|| protocol::key_name(key), |params| params.key_name(key))
+}
+
 /// Describes a batch by its only key or by its size.
-fn batch_label(items: &[(u32, Item)]) -> String {
+fn batch_label(items: &[(u32, Item)], wording: Wording<'_>) -> String {
     match items {
-        [(key, _)] => key_name(*key),
+        [(key, _)] => key_name(*key, wording),
         _ => format!("×{}", items.len()),
     }
 }

@@ -1,5 +1,6 @@
 //! Localised strings generated from `saga.i18n`, and their formatting helpers.
 
+use faultscope_lab::i18n::Wording;
 use faultscope_lab::units::format_thousands;
 use faultscope_protocol::saga::{self as protocol, Command, Message, Note, Order, Params, Reply, StepAction};
 
@@ -17,20 +18,9 @@ const fn rejects_all(count: &u32) -> bool {
     count.cast_signed() == -crate::UNLIMITED
 }
 
-/// Rewrites a text about trips as one about orders. Nodes must not have their names yet, because an author may call
-/// one "Bookings".
-pub(super) fn about_services(mut text: String) -> String {
-    // A note ends with its amount.
-    if let Some(start) = [" (+", " (−", "（+", "（−"].into_iter().find_map(|amount| text.find(amount)) {
-        text.truncate(start);
-    }
-    for lang in faultscope_lab::i18n::Lang::ALL {
-        if text.starts_with(reply(&Reply::Balance(0), lang).trim_end_matches('0')) {
-            return CURRENT_STATE.get(lang).to_owned();
-        }
-        text = faultscope_lab::i18n::replace_phrases(text, SERVICE_PHRASES.get(lang));
-    }
-    text
+/// Returns whether the run has `look=services`.
+fn has_services(wording: Wording<'_>) -> bool {
+    !crate::query::is_travel(wording.params::<protocol::Saga>())
 }
 
 /// Formats an amount with an explicit sign, such as `+200` or `−300`.

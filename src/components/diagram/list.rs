@@ -126,12 +126,13 @@ fn message_items(session: &Session, lang: Lang) -> (Vec<ListEntry>, usize) {
 
 /// Describes a message's content and endpoints, and its arrival time or why it is delayed.
 pub(crate) fn describe_message(session: &Session, flight: &InFlightMessage, lang: Lang) -> String {
-    let message = session.describe_message(&flight.body, true);
+    let wording = session.wording(lang);
+    let message = session.variant().describe_message(&flight.body, true, wording);
     let text = match (flight.held, flight.waiting) {
         (true, _) => strings::MESSAGE_HELD,
         (false, true) => strings::MESSAGE_WAITING,
         (false, false) => strings::MESSAGE_IN_FLIGHT,
     };
     let time = format_time(flight.arrives_us.saturating_sub(session.now_us()));
-    session.with_node_names(&fill!(text, lang, message, from = flight.from, to = flight.to, time), lang)
+    fill!(text, wording, from = flight.from, to = flight.to; message, time)
 }

@@ -27,8 +27,7 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
     let last = visible.min(first + MAX_LISTED);
     let row = |index: usize| {
         let scheduled = &actions[index];
-        let description =
-            session.with_node_names(&i18n::describe_action_with_node(&scheduled.action, lang), lang);
+        let description = i18n::describe_action_with_node(&scheduled.action, session.wording(lang));
         let (at_us, all) = (scheduled.time.at_us, actions.to_vec());
         let remove = {
             let mut rest = all.clone();

@@ -55,7 +55,7 @@ fn branch_row(
     );
     html! {
         <li key={id.0} class={branch.is_current.then_some("current")} aria-current={branch.is_current.then_some("true")}>
-            <RenameField id={id} title={session.branch_title(branch, lang)} name={branch.name.clone().unwrap_or_default()} {lang} on_intent={props.on_intent.clone()} />
+            <RenameField id={id} title={branch.title(session.wording(lang))} name={branch.name.clone().unwrap_or_default()} {lang} on_intent={props.on_intent.clone()} />
             <p class="muted">{ range_label }</p>
             <div class="btn-row">
                 if branch.is_current {
@@ -107,7 +107,7 @@ fn comparison_table(
     let step = comparison.fork_step;
     let seek = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
     let title = |side: &ComparedBranch| {
-        session.branch(side.branch).map(|branch| session.branch_title(&branch, lang)).unwrap_or_default()
+        session.branch(side.branch).map(|branch| branch.title(session.wording(lang))).unwrap_or_default()
     };
     let count_row = |name: &'static str, ours: u64, theirs: u64| {
         html! { <tr><th scope="row">{ name }</th><td>{ format_thousands(ours) }</td><td>{ format_thousands(theirs) }</td></tr> }

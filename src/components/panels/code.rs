@@ -372,8 +372,8 @@ fn action_list(session: &Session, props: &PanelProps) -> Html {
     let items = session.run().actions().iter().take(MAX_LISTED_ACTIONS).map(|scheduled| {
         let at_us = scheduled.time.at_us;
         let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::SeekTime(at_us));
-        let action = describe_action_with_node(&scheduled.action, props.lang);
-        let label = format!("{} {}", format_duration(at_us), session.with_node_names(&action, props.lang));
+        let action = describe_action_with_node(&scheduled.action, session.wording(props.lang));
+        let label = format!("{} {action}", format_duration(at_us));
         html! { <button type="button" class="text-btn" {onclick}>{ label }</button> }
     });
     // The report above may be of another run.

@@ -138,7 +138,7 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
             <ul class="choices">
                 { for branches.into_iter().map(|branch| html! {
                     <li><button type="button" class="choice" onclick={branch_comparison(&session, branch.id).map(versus)}>
-                        { icon(Icon::Branch) }<b>{ session.branch_title(branch, lang) }</b><span>{ format_time(branch.end_us) }</span>
+                        { icon(Icon::Branch) }<b>{ branch.title(session.wording(lang)) }</b><span>{ format_time(branch.end_us) }</span>
                     </button></li>
                 }) }
             </ul>

@@ -20,7 +20,9 @@ const LATE_THRESHOLD_US: u64 = 500_000;
 pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     let lang = props.lang;
     let session = props.handle.read();
-    let Some(console) = session.variant().console(session.world(), lang) else { return html! {} };
+    let Some(console) = session.variant().console(session.world(), session.wording(lang)) else {
+        return html! {};
+    };
     let gauge = |gauge: &MetricReading| {
         let ago = fill!(
             strings::CONSOLE_AGO,
@@ -41,7 +43,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
                 <b>{ session.node_name(line.from, lang) }</b>
                 <span>
                     if line.is_alert { { icon(Icon::Pending) }<span class="visually-hidden">{ strings::CONSOLE_ALERT.get(lang) }</span> }
-                    { session.with_node_names(&line.text, lang) }
+                    { line.text.clone() }
                     if delay_us >= LATE_THRESHOLD_US { <i>{ fill!(strings::CONSOLE_LATE, lang, time = format_time(delay_us)) }</i> }
                 </span>
             </li>

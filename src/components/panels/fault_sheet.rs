@@ -47,7 +47,7 @@ fn active_faults(session: &Session, lang: Lang, on_intent: &Callback<Intent>) ->
         <>
             <h3 class="label">{ strings::ACTIVE_FAULTS.get(lang) }</h3>
             if faults.is_empty() { <p class="note">{ strings::NO_ACTIVE_FAULTS.get(lang) }</p> }
-            <ul class="active-faults">{ for faults.iter().map(|fault| html! { <li>{ session.with_node_names(&i18n::describe_active_fault(fault, lang), lang) }</li> }) }</ul>
+            <ul class="active-faults">{ for faults.iter().map(|fault| html! { <li>{ i18n::describe_active_fault(fault, session.wording(lang)) }</li> }) }</ul>
             <button type="button" class="btn" onclick={repair} disabled={nothing_to_repair}>{ icon(Icon::Heal) }{ strings::REPAIR_ALL.get(lang) }</button>
         </>
     }

@@ -108,7 +108,7 @@ fn verdict_row(
             } else if let Some(violation) = session.describe_violation(property, lang) {
                 <div class="why"><p class="found">{ violation }</p></div>
             } else if let Some(cause) = &result.stall_reason {
-                <p class="why">{ session.with_node_names(&cause.describe(lang), lang) }</p>
+                <p class="why">{ cause.describe(session.wording(lang)) }</p>
             }
             if has_history { { history_button(property.id, props) } }
             if outcome.is_violated() {
@@ -130,9 +130,10 @@ fn history_button(id: &'static str, props: &PanelProps) -> Html {
 
 /// Renders a property's definition, its finding or the reason there is none, and how often it was checked.
 fn verdict_details(session: &Session, result: &PropertyResult, info: &PropertyStrings, lang: Lang) -> Html {
-    let found =
-        result.reportable_evidence().map(|evidence| session.lab().describe_evidence(info.id, evidence, lang));
-    let found = found.or_else(|| result.reason(lang)).map(|text| session.with_node_names(&text, lang));
+    let found = result
+        .reportable_evidence()
+        .map(|evidence| session.lab().describe_evidence(info.id, evidence, session.wording(lang)));
+    let found = found.or_else(|| result.reason(session.wording(lang)));
     let premises = fill!(strings::CHECK_COUNT, lang, count = format_thousands(result.premises));
     html! {
         <>

@@ -5,6 +5,7 @@
 //! the result.
 
 use faultscope_controller::worker::request::Request;
+use faultscope_framework::run::session::set_node_names;
 use faultscope_lab::failure_trace::TracedStep;
 use serde_json::Value;
 
@@ -55,6 +56,14 @@ thread_local! {
     static CACHE: RefCell<Vec<(Query, Status)>> = const { RefCell::new(Vec::new()) };
 }
 
+/// Returns the run spec with a lesson's names too, because the worker writes the sentences.
+fn named_spec(session: &Session, lang: Lang) -> String {
+    let names = session.custom_names().iter().map(|it| (it.node, it.name.get(lang).to_owned()));
+    let mut spec = session.spec_without_cursor();
+    set_node_names(&mut spec, &Vec::from_iter(names));
+    spec.to_string()
+}
+
 fn cached_status(query: &Query) -> Status {
     CACHE.with_borrow_mut(|cache| {
         cache.retain(|((run, ..), _)| *run == query.0);
@@ -67,7 +76,7 @@ fn cached_status(query: &Query) -> Status {
 pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
     let CauseAnalysisProps { handle, lang, id, on_intent } = props.clone();
     let status = use_state(Status::default);
-    let query: Query = (handle.read().spec_without_cursor().to_string(), id, lang);
+    let query: Query = (named_spec(&handle.read(), lang), id, lang);
     // The cancellation flag of the running analysis.
     let stop = use_mut_ref(|| Rc::new(Cell::new(false)));
     {
@@ -104,7 +113,7 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
                     notice::action_buttons(&[compare], "context-action", lang, &on_intent)
                 }
                 Status::Done { causes, .. } => html! {
-                    <ol>{ for causes.iter().map(|(step, description)| cause_item(*step, &props.handle.read().with_node_names(description, lang), causes, &on_intent)) }</ol>
+                    <ol>{ for causes.iter().map(|(step, description)| cause_item(*step, description, causes, &on_intent)) }</ol>
                 },
                 Status::Failed(_) => Html::default(),
             } }

@@ -6,7 +6,7 @@ use faultscope_framework::render::diagram::{self, TextView};
 use faultscope_framework::render::spacetime::{self, SpacetimeOptions, TimeWindow};
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog};
-use faultscope_framework::run::session::{MAX_NODE_NAME_CHARS, exported_text, set_node_names};
+use faultscope_framework::run::session::{MAX_NODE_NAME_CHARS, set_node_names, with_export_wording};
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::narrator::{Remark, Script, Story};
@@ -253,7 +253,10 @@ fn names_survive_the_link_and_keep_the_fingerprint() {
     reopened.set_custom_names(Vec::new());
     assert_eq!([1, 2, 3, 4, 5].map(|it| reopened.node_name(NodeId::server(it), Lang::Zh)), names);
     assert!(session.link().contains(";n1=store-a;"));
-    assert_eq!(exported_text(session.lab(), &session.spec(), "n1 leads", Lang::En), "store-a leads");
+    let exported = with_export_wording(session.lab(), &session.spec(), Lang::En, |wording| {
+        wording.fill("{node} leads", &[("node", &NodeId::server(1))])
+    });
+    assert_eq!(exported, "store-a leads");
     for bad in ["n1=a;n1=b", "n1=", &format!("n1={}", ["a"; 200].join("+"))] {
         assert!(format!("raft:basic;{bad}").parse::<RunSpec>().is_err(), "{bad}");
     }
@@ -341,4 +344,44 @@ fn no_abbreviation_is_the_id_of_a_client() {
     for texts in SIZES.map(|size| texts_at(&session, size)) {
         assert!(texts.iter().filter(|text| *text == "c1").count() <= 1, "{texts:?}");
     }
+}
+
+/// Returns the event log of a run's first second.
+fn event_log(mut session: Session) -> String {
+    session.play_ahead(1_000_000, 400);
+    Vec::from_iter(session.rows(1, session.len(), Lang::En).into_iter().map(|row| row.description)).join("\n")
+}
+
+#[test]
+fn a_key_in_the_event_log_is_not_taken_for_a_node_or_another_key() {
+    for key in ["c1", "n2", "Client", "#1", "{n1}"] {
+        let words = faultscope_lab::text_setting::encode(&format!("apple {key}"));
+        let log = event_log(open_named(&format!("ring:ring;clients=1;key_words={words}"), &["Oslo", "Lima"]));
+        assert!(log.contains(&format!("get {key}")), "{key}: {log}");
+    }
+}
+
+#[test]
+fn templates_and_values_get_names_but_data_does_not() {
+    let session = open_named("quorum:strict;servers=3;t6", &["Oslo", "n1"]);
+    for (lang, template, node, expected) in [
+        (Lang::En, "asks the replica {node} for {data}", 1, "asks Oslo for n1 {n2}"),
+        (Lang::En, "asks replica {node}, not n1", 3, "asks replica n3, not Oslo"),
+        (Lang::En, "{node} stores “{node}”", 2, "n1 stores “n2”"),
+        (Lang::Zh, "收到 {node} 的回复", 3, "收到副本 n3 的回复"),
+    ] {
+        let (wording, node) = (session.wording(lang), NodeId::server(node));
+        assert_eq!(
+            wording.fill_with_verbatim(template, &[("node", &node)], &[("data", &"n1 {n2}")]),
+            expected
+        );
+    }
+}
+
+#[test]
+fn a_leaders_no_op_is_named_but_an_initial_entry_is_counted() {
+    let log = event_log(open_named("raft:read-index;s1;servers=3;clients=0", &[]));
+    assert!(log.contains("AppendEntries no-op") && !log.contains("AppendEntries +1"), "{log}");
+    let log = event_log(open_named("raft:basic;s1;clients=0;logs=1.1_1.1_1", &[]));
+    assert!(log.contains("AppendEntries +1") && !log.contains("no-op"), "{log}");
 }

@@ -33,8 +33,9 @@ fn explanations_describe_only_what_happened() {
         session.advance(10_000_000, u64::MAX);
         let mut search = CauseSearch::new(&session, id).expect("the property should be violated");
         let causes = search.run(u32::MAX).expect("the search should finish").causes.clone();
-        let causes: String = causes.iter().map(|cause| search.describe_cause(cause, Lang::En)).collect();
-        (search.describe_violation(Lang::En), causes)
+        let causes: String =
+            causes.iter().map(|cause| search.describe_cause(cause, Lang::En.into())).collect();
+        (search.describe_violation(Lang::En.into()), causes)
     };
     let (violation, causes) = explain("raft:fixed-timeout;r1;s1", "leader-elected");
     assert!(violation.starts_with("the cluster has no") && !violation.contains("repaired"), "{violation}");

@@ -14,7 +14,7 @@ fn branches_can_be_renamed_deleted_and_restored() {
     session.apply_action(crash(2)).expect("the action should be accepted");
     let fork = session.current_branch();
     assert!(session.rename(fork, "  two\tis \u{0} down ") && !session.rename(BranchId(99), "x"));
-    assert_eq!(session.branch(fork).expect("the branch should exist").title(Lang::En), "two is down");
+    assert_eq!(session.branch(fork).expect("the branch should exist").title(Lang::En.into()), "two is down");
     // A named branch is preserved, so acting in its past forks.
     session.seek_step(30);
     session.apply_action(crash(1)).expect("the action should be accepted");

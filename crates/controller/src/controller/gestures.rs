@@ -140,7 +140,7 @@ impl Controller {
             Some(_) => strings::DRAG_FURTHER,
             None => strings::ALREADY_ISOLATED,
         };
-        let reason = session.with_node_names(&reason.fill(lang, &[("node", &node.to_string())]), lang);
+        let reason = reason.fill_display(session.wording(lang), &[("node", &node)]);
         drop(session);
         self.refuse_gesture(reason);
     }

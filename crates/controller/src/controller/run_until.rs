@@ -22,7 +22,7 @@ impl Controller {
     /// Runs to the next event of a kind.
     pub(super) fn run_to(&mut self, breakpoint: Breakpoint) {
         let lang = self.environment.lang;
-        let description = self.run.read().with_node_names(&strings::stop_label(breakpoint, lang), lang);
+        let description = strings::stop_label(breakpoint, self.run.read().wording(lang));
         self.start_search(StopAt::Breakpoint(breakpoint), description);
     }
 

@@ -135,10 +135,11 @@ fn a_written_block_has_the_setup_of_its_run() {
 #[test]
 fn commas_separate_the_names_of_steps_and_keys() {
     let saga = open("lab saga|set steps Reserve stock, Charge card|control order").unwrap();
-    assert_eq!(saga.with_own_words("fails (steps: {n3})"), "fails (Charge card)");
+    assert_eq!(saga.variant().summary(saga.state(), saga.settings())["steps"]["n3"], "Charge card");
     let keys = ["alice bob eve", "alice, bob，eve"].map(|words| {
-        open(&format!("lab ring|set key_words {words}|control add-server")).unwrap().with_own_words("#1 #2")
+        let ring = open(&format!("lab ring|set key_words {words}|control add-server")).unwrap();
+        faultscope_conformance::testing::texts_at(&ring, faultscope_conformance::testing::DESKTOP)
     });
     assert_eq!(keys[0], keys[1]);
-    assert!(keys[0].contains("bob"), "{keys:?}");
+    assert!(keys[0].iter().any(|text| text == "bob"), "{keys:?}");
 }

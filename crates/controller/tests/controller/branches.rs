@@ -37,7 +37,7 @@ fn acting_in_the_past_creates_branch() {
         assert!(!page.url().contains("crash."), "{}", page.url());
         assert_eq!(page.session().step(), 60, "{}", lab.id);
         page.send(Intent::Branch(BranchIntent::Rename(fork, "without n1".to_owned())));
-        assert_eq!(page.session().branch(fork).unwrap().title(Lang::En), "without n1");
+        assert_eq!(page.session().branch(fork).unwrap().title(Lang::En.into()), "without n1");
         page.send(Intent::Branch(BranchIntent::Delete(fork)));
         assert_eq!(branch_count(&page), 1, "{}", lab.id);
         page.key("u");

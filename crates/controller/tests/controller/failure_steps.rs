@@ -43,8 +43,12 @@ fn trace(
     let property = session.run().head().properties.iter().find(|property| property.id == id).unwrap();
     let violation = property.status.step_and_time().filter(|_| property.is_violated());
     let last = violation.map_or(session.len(), |(step, _)| step);
-    let trace =
-        (session.variant().coding_task().unwrap().trace_failure)(session.run(), property, last, Lang::En);
+    let trace = (session.variant().coding_task().unwrap().trace_failure)(
+        session.run(),
+        property,
+        last,
+        Lang::En.into(),
+    );
     (trace.steps, session)
 }
 

@@ -26,7 +26,7 @@ impl MoveRecording {
         let passage = page.controller.playback().fast_forward(&session);
         self.diagram.add_frame(&session, passage.and_then(FastForward::count_label).is_some());
         if let Some(changes) = &mut self.dashboard {
-            let console = session.variant().console(session.world(), Lang::En).unwrap();
+            let console = session.variant().console(session.world(), Lang::En.into()).unwrap();
             let severities: Vec<u8> = console.gauges.iter().map(|gauge| gauge.severity as u8).collect();
             if changes.last().is_none_or(|(latest, _)| *latest != severities) {
                 changes.push((severities, page.now_ms));

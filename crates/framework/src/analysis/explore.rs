@@ -11,7 +11,7 @@ use faultscope_sim::{
 };
 
 use crate::analysis::counterexample::{KnownViolation, known_violation};
-use crate::run::session::{Session, exported_text};
+use crate::run::session::{Session, with_export_wording};
 use crate::strings;
 
 /// A state-space search that starts from one state of a run.
@@ -269,8 +269,10 @@ impl Explorer {
 
     /// Describes the evidence for a property, using the lab's template.
     pub fn describe_evidence(&self, explored: &ExploredProperty, lang: Lang) -> Option<String> {
-        let text = self.lab.describe_evidence(explored.id, explored.evidence()?, lang);
-        Some(exported_text(self.lab, &self.spec, &text, lang))
+        let evidence = explored.evidence()?;
+        Some(with_export_wording(self.lab, &self.spec, lang, |wording| {
+            self.lab.describe_evidence(explored.id, evidence, wording)
+        }))
     }
 
     /// States whether the search was exhaustive and, if not, why.

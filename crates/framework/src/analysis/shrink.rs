@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_lab::config_builder::build_config;
-use faultscope_lab::i18n::Lang;
+use faultscope_lab::i18n::Wording;
 use faultscope_lab::request_liveness::StallReason;
 use faultscope_sim::{Action, LinkSelector, PropertyKind, Run, RunSpec, ScheduledAction, sort_by_time};
 
@@ -60,8 +60,8 @@ impl ShrunkRun {
     }
 
     /// Explains a verdict that has no evidence of its own.
-    pub fn reason(&self, lang: Lang) -> Option<String> {
-        explain_verdict(&self.verdict, self.stall_reason.as_ref(), lang)
+    pub fn reason<'a>(&self, wording: impl Into<Wording<'a>>) -> Option<String> {
+        explain_verdict(&self.verdict, self.stall_reason.as_ref(), wording.into())
     }
 }
 

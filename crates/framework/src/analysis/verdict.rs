@@ -19,7 +19,7 @@
 //!   assumptions, in a run that the closest correct variant withstands. A `Referee` applies the last two conditions, in
 //!   the page as in `faultscope grade`.
 
-use faultscope_lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_lab::i18n::{LocalizedText, Wording, fill};
 use faultscope_lab::obligation::{stalled_since_us, waiting_since_us};
 use faultscope_lab::request_liveness::{self, StallReason};
 use faultscope_lab::schema::Settings;
@@ -135,8 +135,8 @@ impl PropertyResult {
     }
 
     /// Explains a verdict that has no evidence of its own.
-    pub fn reason(&self, lang: Lang) -> Option<String> {
-        explain_verdict(&self.verdict, self.stall_reason.as_ref(), lang)
+    pub fn reason<'a>(&self, wording: impl Into<Wording<'a>>) -> Option<String> {
+        explain_verdict(&self.verdict, self.stall_reason.as_ref(), wording.into())
     }
 
     /// Returns whether a safety property was violated or a liveness property is unmet.
@@ -240,13 +240,14 @@ impl PropertyVerdict {
     }
 
     /// Explains an unmet, inconclusive or undecided verdict.
-    pub fn reason(&self, lang: Lang) -> Option<String> {
+    pub fn reason(&self, wording: Wording<'_>) -> Option<String> {
+        let lang = wording.lang;
         Some(match self {
             Self::Unmet { quiet_us: Some(quiet_us) } => {
                 fill!(strings::REASON_STABLE, lang, time = format_duration(*quiet_us))
             }
             Self::Unmet { quiet_us: None } => strings::REASON_QUIESCENT.get(lang).to_owned(),
-            Self::Inconclusive(reason) => reason.describe(lang),
+            Self::Inconclusive(reason) => reason.describe(wording),
             Self::GaveUp { states: 0, .. } => strings::REASON_STALE_REPLY.get(lang).to_owned(),
             Self::GaveUp { states, .. } => {
                 fill!(strings::REASON_STATE_LIMIT, lang, count = states)
@@ -258,10 +259,11 @@ impl PropertyVerdict {
 
 impl InconclusiveReason {
     /// Describes the reason in one sentence.
-    pub fn describe(self, lang: Lang) -> String {
+    pub fn describe(self, wording: Wording<'_>) -> String {
+        let lang = wording.lang;
         match self {
             Self::ManualSchedule => strings::REASON_MANUAL.get(lang).to_owned(),
-            Self::FaultActive(fault) => describe_active_fault(fault, lang),
+            Self::FaultActive(fault) => describe_active_fault(fault, wording),
             Self::TooSoon { quiet_us, needed_us } => fill!(
                 strings::REASON_TOO_SOON,
                 lang,
@@ -276,14 +278,18 @@ impl InconclusiveReason {
 }
 
 /// Explains a verdict, starting with the stall reason if there is one.
-pub fn explain_verdict(verdict: &PropertyVerdict, cause: Option<&StallReason>, lang: Lang) -> Option<String> {
-    let reason = verdict.reason(lang);
-    let Some(cause) = cause.map(|cause| cause.describe(lang)) else { return reason };
-    let both = |reason: String| fill!(strings::REASON_WITH_CAUSE, lang, cause, reason);
+pub fn explain_verdict(
+    verdict: &PropertyVerdict,
+    cause: Option<&StallReason>,
+    wording: Wording<'_>,
+) -> Option<String> {
+    let reason = verdict.reason(wording);
+    let Some(cause) = cause.map(|cause| cause.describe(wording)) else { return reason };
+    let both = |reason: String| fill!(strings::REASON_WITH_CAUSE, wording.lang, cause, reason);
     Some(reason.map_or_else(|| cause.clone(), both))
 }
 
-fn describe_active_fault(fault: ActiveFault, lang: Lang) -> String {
+fn describe_active_fault(fault: ActiveFault, wording: Wording<'_>) -> String {
     let (text, node) = match fault {
         ActiveFault::Partition(_) => (strings::REASON_PARTITION, None),
         ActiveFault::Network => (strings::REASON_NETWORK, None),
@@ -297,7 +303,7 @@ fn describe_active_fault(fault: ActiveFault, lang: Lang) -> String {
         ActiveFault::Lossy => (strings::REASON_LOSSY, None),
     };
     let node = node.map(|node| node.to_string()).unwrap_or_default();
-    fill!(text, lang, node)
+    fill!(text, wording, node)
 }
 
 /// Returns the verdict on `property` at the session's last simulated step.

@@ -1,4 +1,4 @@
-//! Finds the words by which a lab's text refers to nodes, and puts an author's names in their place.
+//! Finds the words by which a template, a value or a label refers to nodes, and puts an author's names in their place.
 //!
 //! A node is known by its id, by a name that no other node has ("Bank A", "the coordinator"), by the letter that ends such
 //! a name, or by a shared name with its id ("client c1"). A role in general, such as "a coordinator", names no node.
@@ -65,8 +65,25 @@ impl Renamer {
 
     /// Replaces each reference to a named node by what `name` returns for the index of its custom name.
     pub(crate) fn replace<'a>(&self, source: &str, name: &dyn Fn(usize) -> &'a str) -> String {
+        self.scan(source, false, name)
+    }
+
+    /// Like [`Renamer::replace`], but leaves placeholders as they are.
+    pub(crate) fn replace_in_template<'a>(&self, source: &str, name: &dyn Fn(usize) -> &'a str) -> String {
+        self.scan(source, true, name)
+    }
+
+    fn scan<'a>(&self, source: &str, is_template: bool, name: &dyn Fn(usize) -> &'a str) -> String {
         let (mut text, mut rest) = (String::with_capacity(source.len()), source);
         while let Some(next) = rest.chars().next() {
+            if is_template
+                && next == '{'
+                && let Some(end) = rest.find('}')
+            {
+                text.push_str(&rest[..=end]);
+                rest = &rest[end + 1..];
+                continue;
+            }
             let before = &source[..source.len() - rest.len()];
             let may_start =
                 self.is_first_byte[usize::from(rest.as_bytes()[0])] && !is_within_word(before, rest);
@@ -128,7 +145,7 @@ fn is_ideograph(ch: char) -> bool {
 }
 
 /// Appends a space to `text` if Chinese would otherwise touch a Latin word or a placeholder.
-fn separate_scripts(text: &mut String, next: &str) {
+pub(crate) fn separate_scripts(text: &mut String, next: &str) {
     let is_latin = |ch: char| ch.is_ascii_alphanumeric() || matches!(ch, '{' | '}');
     if (text.ends_with(is_ideograph) && next.starts_with(is_latin))
         || (text.ends_with(is_latin) && next.starts_with(is_ideograph))

@@ -26,7 +26,7 @@ use faultscope_lab::config_builder::{
     ResolvedSpec, changed_settings, overridden_settings, resolve, validate_action, validate_actions,
 };
 pub use faultscope_lab::cursor::CursorPosition;
-use faultscope_lab::i18n::{self, Lang, LocalizedText, fill};
+use faultscope_lab::i18n::{self, Lang, Wording, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::{Setting, Settings};
 use faultscope_lab::units::format_seconds;
@@ -35,7 +35,7 @@ use faultscope_sim::{
     MAX_PANELS, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
 pub use moves::join_moves;
-pub use node_names::{MAX_NODE_NAME_CHARS, NodeName, authors_names, exported_text, set_node_names};
+pub use node_names::{MAX_NODE_NAME_CHARS, NodeName, authors_names, set_node_names, with_export_wording};
 pub use node_roles::NodeRoles;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, StopAt};
@@ -691,71 +691,48 @@ impl Session {
 
     /// Describes a step as a sentence without its subject. Nodes are called by their names.
     pub fn describe_step(&self, step: &Step, lang: Lang) -> String {
-        self.with_node_names(&self.describe_step_with_ids(step, lang), lang)
+        self.describe_step_in(step, self.wording(lang))
     }
 
-    /// Describes a command or reply for use in quotation marks, within which ids are not replaced later.
-    pub(crate) fn quotable_command(&self, body: &faultscope_sim::Payload, lang: Lang) -> String {
-        let text = self.with_display_ids(&self.variant.describe_command(body, lang));
-        self.variant.with_own_words(text, &self.settings)
-    }
-
-    /// Returns a text of the lab's in the words that the run's settings choose.
-    pub fn with_own_words(&self, text: &str) -> String {
-        self.variant.with_own_words(text.to_owned(), &self.settings)
-    }
-
-    /// Describes a message, with the user's own words for its keys.
-    pub fn describe_message(&self, body: &faultscope_sim::Payload, verbose: bool) -> String {
-        self.variant.with_own_words(self.variant.describe_message(body, verbose), &self.settings)
-    }
-
-    /// Describes a node's note, as the event log does.
-    pub fn describe_note(&self, note: &faultscope_sim::Payload, lang: Lang) -> String {
-        self.variant.with_own_words(self.variant.describe_note(note, lang), &self.settings)
-    }
-
-    pub(crate) fn describe_step_with_ids(&self, step: &Step, lang: Lang) -> String {
-        let description = self.describe_trigger(step, lang);
-        let notes: Vec<String> = step.notes.iter().map(|note| self.describe_note(note, lang)).collect();
-        if notes.is_empty() {
-            return description;
+    pub(crate) fn describe_step_in(&self, step: &Step, wording: Wording<'_>) -> String {
+        if step.notes.is_empty() {
+            return self.describe_trigger(step, wording);
         }
-        let notes = notes.join(strings::CLAUSE_SEPARATOR.get(lang));
+        let notes = self.describe_notes(step, wording);
         if matches!(step.kind, StepKind::Deliver | StepKind::Durable) {
             return notes;
         }
-        fill!(strings::EVENT_WITH_NOTES, lang, event = description, notes)
+        fill!(strings::EVENT_WITH_NOTES, wording.lang, event = self.describe_trigger(step, wording), notes)
     }
 
-    fn describe_trigger(&self, step: &Step, lang: Lang) -> String {
-        let from = step.from.map(|id| id.to_string()).unwrap_or_default();
-        let localize = |template: LocalizedText, values: &[(&str, &str)]| template.fill(lang, values);
+    pub(crate) fn describe_notes(&self, step: &Step, wording: Wording<'_>) -> String {
+        let notes = step.notes.iter().map(|note| self.variant.describe_note(note, wording));
+        Vec::from_iter(notes).join(strings::CLAUSE_SEPARATOR.get(wording.lang))
+    }
+
+    fn describe_trigger(&self, step: &Step, wording: Wording<'_>) -> String {
+        let (lang, from) = (wording.lang, step.from.map(|id| id.to_string()).unwrap_or_default());
         if let Some(action) = &step.action
             && !matches!(step.kind, StepKind::Timer | StepKind::Deliver)
             && !matches!((step.kind, &step.body), (StepKind::Command, Some(_)))
         {
-            return i18n::describe_action(action, lang);
+            return i18n::describe_action(action, wording);
         }
+        let message = |body| self.variant.describe_message(body, true, wording);
+        let command = |body| self.variant.describe_command(body, wording);
         match (step.kind, &step.body) {
-            (StepKind::Deliver, Some(body)) => localize(
-                strings::EVENT_DELIVER,
-                &[("message", &self.describe_message(body, true)), ("from", &from)],
-            ),
-            (StepKind::Lost, Some(body)) => localize(
-                strings::EVENT_LOST,
-                &[("message", &self.describe_message(body, true)), ("from", &from)],
-            ),
-            (StepKind::Command, Some(body)) => {
-                localize(strings::EVENT_COMMAND, &[("command", &self.quotable_command(body, lang))])
+            (StepKind::Deliver, Some(body)) => {
+                fill!(strings::EVENT_DELIVER, wording, from; message = message(body))
             }
-            (StepKind::Reply, Some(body)) => {
-                localize(strings::EVENT_REPLY, &[("reply", &self.quotable_command(body, lang))])
+            (StepKind::Lost, Some(body)) => {
+                fill!(strings::EVENT_LOST, wording, from; message = message(body))
             }
-            (StepKind::Timer, _) => localize(
-                strings::EVENT_TIMER,
-                &[("timer", self.lab.timer_label(step.timer.unwrap_or_default(), lang))],
-            ),
+            (StepKind::Command, Some(body)) => fill!(strings::EVENT_COMMAND, lang, command = command(body)),
+            (StepKind::Reply, Some(body)) => fill!(strings::EVENT_REPLY, lang, reply = command(body)),
+            (StepKind::Timer, _) => {
+                let timer = self.lab.timer_label(step.timer.unwrap_or_default(), lang);
+                fill!(strings::EVENT_TIMER, wording, timer)
+            }
             (kind, _) => i18n::step_kind_label(kind).get(lang).to_owned(),
         }
     }

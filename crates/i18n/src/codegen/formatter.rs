@@ -6,13 +6,17 @@ use super::text::{
 };
 use crate::Entry;
 
+/// The blocks that become a view's formatters, and so always take a `Wording`.
+const VIEW_FORMATTERS: [&str; 4] = ["message", "note", "command", "reply"];
+
 /// Generates a function that formats each variant of an enum.
 pub(super) fn generate(file: &str, block: &Entry<'_>) -> Result<String, CodegenError> {
-    let (name, enum_name, mut extra_param) = match block.rest.split_whitespace().collect::<Vec<_>>()[..] {
-        [name, enum_name] => (name, enum_name, ""),
-        [name, enum_name, "lang"] => (name, enum_name, ", _: faultscope_lab::i18n::Lang"),
+    let (name, enum_name, has_wording) = match block.rest.split_whitespace().collect::<Vec<_>>()[..] {
+        [name, enum_name] => (name, enum_name, VIEW_FORMATTERS.contains(&name)),
+        [name, enum_name, "wording"] => (name, enum_name, true),
         _ => return Err(CodegenError::new(block.line, "expected format NAME TYPE")),
     };
+    let mut extra_param = "";
     let mut arms = String::new();
     for entry in &block.children {
         let location = location_comment(file, entry);
@@ -26,24 +30,45 @@ pub(super) fn generate(file: &str, block: &Entry<'_>) -> Result<String, CodegenE
             _ => format!("{:?}", templates[0]),
         };
         extra_param = match labels {
-            LANGUAGES => ", lang: faultscope_lab::i18n::Lang",
+            LANGUAGES if !has_wording => ", lang: faultscope_lab::i18n::Lang",
             LENGTHS => ", verbose: bool",
             _ => extra_param,
         };
         let heading = format!("{} {}", entry.keyword, heading(entry));
         let pattern = match_pattern(enum_name, &heading, placeholders.variables)
             .map_err(|message| CodegenError::new(entry.line, message))?;
-        let placeholders: String =
-            placeholders.arguments.iter().map(|(_, value)| format!("{location}{value},\n")).collect();
-        arms += &format!(
-            "{location}{pattern} =>\nfaultscope_lab::i18n::fill({template}, &[\n{placeholders}]),\n"
-        );
+        let list = |is_verbatim: bool| -> String {
+            let values =
+                placeholders.arguments.iter().filter(|(_, value)| uses_wording(value) == is_verbatim);
+            values.map(|(_, value)| format!("{location}{value},\n")).collect()
+        };
+        let (values, verbatim) = (list(false), list(true));
+        let call = if !verbatim.is_empty() {
+            format!("wording.fill_with_verbatim({template}, &[\n{values}], &[\n{verbatim}])")
+        } else if has_wording {
+            format!("wording.fill({template}, &[\n{values}])")
+        } else {
+            format!("faultscope_lab::i18n::fill({template}, &[\n{values}])")
+        };
+        arms += &format!("{location}{pattern} =>\n{call},\n");
     }
     let location = location_comment(file, block);
+    let (wording_param, prologue) = match has_wording {
+        true => (
+            ", wording: faultscope_lab::i18n::Wording<'_>",
+            "#[allow(unused_variables, reason = \"not every text is translated\")]\nlet lang = wording.lang;\n",
+        ),
+        false => ("", ""),
+    };
     Ok(format!(
-        "#[allow(clippy::unneeded_struct_pattern, clippy::unnecessary_to_owned, reason = \"one form for all values\")]\n\
-             {location}pub(crate) fn {name}(it: &{enum_name}{extra_param}) -> String {{\n{location}match it {{\n{arms}}}\n}}\n"
+        "#[allow(unused_qualifications, clippy::unneeded_struct_pattern, clippy::unnecessary_to_owned, reason = \"one form for all values\")]\n\
+             {location}pub(crate) fn {name}(it: &{enum_name}{extra_param}{wording_param}) -> String {{\n{prologue}{location}match it {{\n{arms}}}\n}}\n"
     ))
+}
+
+/// Returns whether Rust code uses the parameter `wording`.
+fn uses_wording(code: &str) -> bool {
+    code.split(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_').any(|word| word == "wording")
 }
 
 /// Returns the name and expression of each of an arm's `let` lines.
@@ -143,7 +168,7 @@ fn free_variables(expression: &str) -> Vec<String> {
         let is_variable = name.starts_with(|ch: char| ch.is_ascii_lowercase())
             && !matches!(before, '.' | ':')
             && !after.starts_with(['(', ':'])
-            && !["lang", "verbose", "true", "false"].contains(&name);
+            && !["lang", "wording", "verbose", "true", "false"].contains(&name);
         if is_variable {
             names.push(name.to_owned());
         }

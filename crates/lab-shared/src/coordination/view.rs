@@ -122,7 +122,7 @@ pub fn message_style(message: &Message, lang: Lang) -> MessageStyle {
         // Without a payload, the label is kept even when a whole herd is notified at once.
         Message::WatchEvent { .. } => MessageStyle::labeled(faultscope_core::Message::name(message)),
         Message::Request { .. } | Message::Response { .. } | Message::SessionExpired { .. } => {
-            MessageStyle::labeled(strings::message(message, false))
+            MessageStyle::labeled(strings::message(message, false, Wording::default()))
         }
         _ => MessageStyle::background(),
     }

@@ -206,8 +206,7 @@ impl Figure {
             let label = match &offer.label {
                 Some(label) if !is_repair => label.clone(),
                 _ if names.is_empty() => session.with_custom_names(label.get(lang), lang),
-                _ => session
-                    .with_node_names(&fill!(label, lang, name = names.join(LIST_SEPARATOR.get(lang))), lang),
+                _ => fill!(label, session.wording(lang), name = names.join(LIST_SEPARATOR.get(lang))),
             };
             let kind = if is_repair { ControlKind::Button(repair) } else { own.kind };
             Some(ShownControl { index, label, kind, is_repair, is_waiting: false })

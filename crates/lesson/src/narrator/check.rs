@@ -15,6 +15,7 @@ use super::forecast::Forecast;
 use super::retarget::retargeted_spec;
 use super::script::{Instruction, find_button, parse_entries};
 use super::start::{open_leniently, set};
+use super::words::Words;
 use super::{Challenge, Remark, RemarkKind, Script, Story, random_moves, working_copy};
 use crate::MAX_UNTIL_STEPS;
 use crate::directive::{Bindings, Directive, DirectiveKind};
@@ -275,6 +276,12 @@ fn all_lines(script: &Script) -> impl Iterator<Item = &Line> {
 /// Returns the mistakes that need no simulation, each with its line number.
 pub fn text_problems(lab: &Lab, script: &Script) -> Vec<String> {
     let mut problems = Vec::new();
+    if let Some(Words { line, setting: (key, option), .. }) = &script.words {
+        let has_option = |kind| matches!(kind, SettingKind::Choice { options } if options.iter().any(|(id, _)| id == option));
+        if !lab.variants.iter().flat_map(|it| it.settings()).any(|it| it.key == key && has_option(it.kind)) {
+            problems.push(format!("line {line}: there is no setting “{key}” with the option “{option}”"));
+        }
+    }
     for section in &script.sections {
         let unknown = section.variants.iter().filter(|id| lab.variant(id).is_none());
         problems.extend(unknown.map(|id| format!("line {}: there is no variant “{id}”", section.line)));

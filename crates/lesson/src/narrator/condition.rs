@@ -10,6 +10,7 @@ use faultscope_lab::units::parse_duration_us;
 use faultscope_sim::{Action, Payload, SimState};
 use serde_json::{Map, Value};
 
+use super::words::{self, Alternative};
 use crate::directive::{Bindings, Directive, DirectiveKind, build_directive, substitute_bindings};
 use crate::miss::{MOVED, Made};
 use crate::placeholders::Placeholder;
@@ -52,6 +53,7 @@ pub(super) struct Line {
     pub(super) trigger: Option<Trigger>,
     pub(super) conditions: Vec<Condition>,
     pub(super) text: LocalizedString,
+    pub(super) alternative: Option<Alternative>,
     /// The English label of the button that a suggestion needs, or that a refusal explains.
     pub(super) button: Option<String>,
     /// Whether its event sums up a move, so that a figure ends with it.
@@ -300,13 +302,14 @@ impl<'a> Context<'a> {
                 return None;
             }
         }
-        let is_complete = |lang| {
-            placeholders::keys(line.text.get(lang))
-                .all(|key| self.value(key, line.text.get(lang), lang).is_some())
+        let fill = |lang| {
+            let source = words::choose(&line.text, line.alternative.as_ref(), self.session, lang);
+            let template = self.session.template(source, lang);
+            let value = |key: &str| self.value(key, &template, lang);
+            let is_complete = placeholders::keys(&template).all(|key| value(key).is_some());
+            is_complete.then(|| placeholders::fill(&template, &value))
         };
-        let filled =
-            |lang| placeholders::fill(line.text.get(lang), &|key| self.value(key, line.text.get(lang), lang));
-        Lang::ALL.into_iter().all(is_complete).then(|| LocalizedString::from_fn(&filled))
+        Some(LocalizedString { en: fill(Lang::En)?, zh: fill(Lang::Zh)? })
     }
 
     /// Returns the value of a test, or `None` if it names an unbound node.
@@ -360,12 +363,14 @@ impl<'a> Context<'a> {
             return placeholders::named_node(name, &self.bindings).map(|_| format!("{{{key}}}"));
         }
         let is_quoted = template.contains(&format!("“{{{key}}}”"));
-        let with_names =
-            |text: &str| if is_quoted { text.to_owned() } else { self.session.with_node_placeholders(text) };
+        let with_names = |text: &str| match is_quoted {
+            true => placeholders::escape(text),
+            false => self.session.template(&self.session.with_node_placeholders(text), lang),
+        };
         let text = if let Some(path) = name.strip_prefix(BODY) {
             placeholders::describe(&self.field(path)?, path.ends_with("_us"), &with_names, lang)
         } else if let Some(node) = placeholders::named_node(name, &self.bindings) {
-            format!("{{{node}}}")
+            placeholders::aside(key, &[node], self.session, lang).unwrap_or_else(|| format!("{{{node}}}"))
         } else {
             match Placeholder::query(name, self.session, self.state, &self.bindings, &with_names, lang) {
                 Placeholder::Filled(text) => text,

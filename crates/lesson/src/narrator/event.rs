@@ -69,7 +69,7 @@ impl Event {
     }
 
     /// Returns the clause about the occurrences up to `step`.
-    pub(super) fn clause(&self, step: u64, lang: Lang) -> String {
+    pub(super) fn clause(&self, step: u64, session: &Session, lang: Lang) -> String {
         let event = self.text.get(lang);
         let text = match &self.prefix {
             Some(Prefix::Scope(scope)) => {
@@ -81,6 +81,9 @@ impl Event {
         };
         placeholders::fill(&text, &|key| {
             let nodes = self.nodes(role_of(key)?, step);
+            if let Some(aside) = placeholders::aside(key, &nodes, session, lang) {
+                return Some(aside);
+            }
             let list = || format_list(&Vec::from_iter(nodes.iter().map(|node| format!("{{{node}}}"))), lang);
             Some(placeholders::plural_form(key, nodes.len() == 1).map_or_else(list, str::to_owned))
         })
@@ -218,7 +221,8 @@ fn remove_leftovers(events: &mut Vec<Event>, unrelated: &[Event], script: &Scrip
         let latest_us = event.position.now_us.saturating_add(merged_us(forecast.before()));
         let is_same = |other: &Event| {
             other.position.now_us <= latest_us
-                && other.clause(other.step(), Lang::En) == event.clause(event.step(), Lang::En)
+                && other.clause(other.step(), session, Lang::En)
+                    == event.clause(event.step(), session, Lang::En)
         };
         !event.is_violation
             && (is_undo || event.step() > forecast.move_step() && unrelated.iter().any(is_same))

@@ -150,6 +150,7 @@ pub(super) fn describe_linked_move(
 fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang: Lang) -> String {
     let has_command =
         |actions: &[ScheduledAction]| actions.iter().any(|it| matches!(it.action, Action::Command { .. }));
+    let template = |label: &LocalizedText| forecast.session().template(label.get(lang), lang);
     match kind {
         MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
             let has = |is_match: fn(&Action) -> bool| actions.iter().any(|it| is_match(&it.action));
@@ -165,7 +166,7 @@ fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang
         MoveKind::Actions(actions, Some(label))
             if actions.len() > MAX_LISTED_ACTIONS || has_command(actions) =>
         {
-            fill!(strings::NARRATOR_PRESSED, lang, label = label.get(lang))
+            fill!(strings::NARRATOR_PRESSED, lang, label = template(label))
         }
         MoveKind::Actions(actions, _) if actions.len() > MAX_LISTED_ACTIONS => {
             fill!(strings::NARRATOR_ACTED_OFTEN, lang, count = actions.len())
@@ -180,7 +181,7 @@ fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang
         },
         MoveKind::Reschedule => strings::NARRATOR_RESCHEDULED.get(lang).to_owned(),
         MoveKind::Undo(undone, Some(label)) if has_command(undone) || undone.len() > 1 => {
-            fill!(strings::NARRATOR_UNDID_PRESS, lang, label = label.get(lang))
+            fill!(strings::NARRATOR_UNDID_PRESS, lang, label = template(label))
         }
         // The text of a command names nodes by their ids.
         MoveKind::Undo(undone, None) if has_command(undone) => strings::NARRATOR_UNDID.get(lang).to_owned(),
@@ -201,19 +202,20 @@ fn describe_change(key: &str, session: &Session, lang: Lang) -> String {
     let Some(setting) = session.schema().iter().find(|setting| setting.key == key && key != VARIANT_KEY)
     else {
         let info = session.variant().info();
-        let action = fill!(strings::NARRATOR_SWITCHED, lang, title = info.title.get(lang));
+        let action =
+            fill!(strings::NARRATOR_SWITCHED, lang, title = session.template(info.title.get(lang), lang));
         // The description of a coding task is its specification.
         if session.traits().has_editor {
             return action;
         }
         // Later sentences of a description are about products, and would crowd the panel.
         let mut sentences = as_clause(info.description, lang).split(". ").flat_map(|it| it.split('。'));
-        let idea = sentences.next().unwrap_or_default();
+        let idea = session.template(sentences.next().unwrap_or_default(), lang);
         return fill!(strings::NARRATOR_WITH_IDEA, lang, action, idea);
     };
-    let title = setting.title.get(lang);
+    let title = session.template(setting.title.get(lang), lang);
     match session.settings().get(key).and_then(|value| describe_value(setting, value, lang)) {
-        Some(value) => fill!(strings::NARRATOR_SET, lang, title, value),
+        Some(value) => fill!(strings::NARRATOR_SET, lang, title, value = session.template(&value, lang)),
         None => fill!(strings::NARRATOR_CHANGED, lang, title),
     }
 }
@@ -276,13 +278,13 @@ pub(super) fn describe_rest(session: &Session, lang: Lang) -> &'static str {
 pub(super) fn describe_violation(session: &Session, property: &Property) -> LocalizedString {
     LocalizedString::from_fn(&|lang| {
         let what = session.lab().property(property.id).map_or(property.id, |it| it.title.get(lang));
-        fill!(strings::NARRATOR_VIOLATION, lang, what)
+        fill!(strings::NARRATOR_VIOLATION, lang, what = session.template(what, lang))
     })
 }
 
 /// Returns a clause that says that a button cannot act.
-pub(super) fn describe_refusal(control: &Control, lang: Lang) -> String {
+pub(super) fn describe_refusal(control: &Control, session: &Session, lang: Lang) -> String {
     let template =
         if control.is_heal() { strings::NARRATOR_NOTHING_TO_HEAL } else { strings::NARRATOR_UNAVAILABLE };
-    fill!(template, lang, label = control.label.get(lang))
+    fill!(template, lang, label = session.template(control.label.get(lang), lang))
 }

@@ -11,6 +11,7 @@ use faultscope_sim::{Action, RunSpec};
 
 use super::condition::{Condition, Line, Role, parse_conditions};
 use super::control::{ControlRule, control_id, initial_controls};
+use super::words::{self, Alternative, Words};
 use crate::directive::{Bindings, Directive, DirectiveKind, build_directive};
 use crate::syntax::{EntryExt, Translations, set_once};
 use crate::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
@@ -22,6 +23,8 @@ pub struct Script {
     pub lab: String,
     /// The English node names that are common nouns, and so need an article.
     pub(super) nouns: Vec<String>,
+    /// The words that depend on a setting.
+    pub(super) words: Option<Words>,
     /// The blocks, in the order of the file.
     pub(super) sections: Vec<Section>,
 }
@@ -58,6 +61,7 @@ pub struct Challenge {
     pub id: String,
     /// The display name.
     pub title: LocalizedString,
+    alternative_title: Option<Alternative>,
     /// Whether it is offered only once the others have been met.
     pub is_hard: bool,
     /// The one-based line number in the file.
@@ -90,7 +94,7 @@ impl Script {
         if text.len() > MAX_LESSON_BYTES {
             return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
         }
-        let (mut lab, mut nouns, mut sections) = (None, Vec::new(), Vec::new());
+        let (mut lab, mut nouns, mut words, mut sections) = (None, Vec::new(), None, Vec::new());
         for entry in &parse_entries(text)? {
             let mut section = Section { is_exclusive: true, ..Section::default() };
             match entry.keyword {
@@ -99,12 +103,23 @@ impl Script {
                     let names = entry.expect_argument("nouns NAME, …")?.split(',');
                     nouns.extend(names.map(|name| name.trim().to_owned()));
                 }
+                "words" => set_once(&mut words, Words::parse(entry)?, entry)?,
                 "variants" => section = Section::parse(entry)?,
                 _ => section.add(entry)?,
             }
             sections.push(section);
         }
-        Ok(Self { lab: lab.ok_or(LessonError::new(1, LessonErrorKind::Missing("lab")))?, nouns, sections })
+        if let Some(words) = &words {
+            for section in &mut sections {
+                section.fill_words(words);
+            }
+        }
+        Ok(Self {
+            lab: lab.ok_or(LessonError::new(1, LessonErrorKind::Missing("lab")))?,
+            nouns,
+            words,
+            sections,
+        })
     }
 
     /// Returns the challenges of the session's variant, in order.
@@ -170,6 +185,16 @@ impl Section {
         Ok(section)
     }
 
+    fn fill_words(&mut self, words: &Words) {
+        for challenge in &mut self.challenges {
+            challenge.alternative_title = words.fill(&mut challenge.title);
+        }
+        let suggestions = self.challenges.iter_mut().flat_map(|challenge| &mut challenge.suggestions);
+        for line in self.lines.iter_mut().chain(suggestions) {
+            line.alternative = words.fill(&mut line.text);
+        }
+    }
+
     fn add(&mut self, entry: &Entry<'_>) -> Result<(), LessonError> {
         const KEYWORDS: &[&str] = &[
             "start",
@@ -232,8 +257,8 @@ impl Start {
 
 impl Line {
     /// Returns whether the line is about the button that has this English label in the session.
-    pub(super) fn names_button(&self, session: &Session, label: &str) -> bool {
-        self.button.as_ref().is_some_and(|button| session.with_own_words(button) == label)
+    pub(super) fn names_button(&self, label: &str) -> bool {
+        self.button.as_deref() == Some(label)
     }
 
     fn parse(block: &Entry<'_>, role: Role) -> Result<Self, LessonError> {
@@ -259,7 +284,16 @@ impl Line {
             return Err(block.error(LessonErrorKind::Syntax("situation CONDITIONS | move CONDITIONS")));
         }
         let text = translations.finish(block)?;
-        Ok(Self { number: block.line, role, trigger, conditions, text, button, is_outcome })
+        Ok(Self {
+            number: block.line,
+            role,
+            trigger,
+            conditions,
+            text,
+            alternative: None,
+            button,
+            is_outcome,
+        })
     }
 }
 
@@ -282,7 +316,10 @@ fn accept_shared_sentence(say: &Entry<'_>, translations: &mut Translations) -> R
 impl Challenge {
     /// Returns the title with the words and names of the session's run.
     pub fn title_in(&self, session: &Session, lang: Lang) -> String {
-        session.with_custom_names(&session.with_own_words(self.title.get(lang)), lang)
+        session.with_custom_names(
+            words::choose(&self.title, self.alternative_title.as_ref(), session, lang),
+            lang,
+        )
     }
 
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
@@ -311,7 +348,16 @@ impl Challenge {
             return Err(block.error(LessonErrorKind::Missing(keyword)));
         }
         let title = translations.finish(block)?;
-        Ok(Self { id, title, is_hard, line: block.line, reach, suggestions, solution })
+        Ok(Self {
+            id,
+            title,
+            alternative_title: None,
+            is_hard,
+            line: block.line,
+            reach,
+            suggestions,
+            solution,
+        })
     }
 }
 
@@ -345,7 +391,6 @@ pub(super) fn parse_entries(text: &str) -> Result<Vec<Entry<'_>>, LessonError> {
 
 /// Returns the index, among the lab's controls at the cursor, of the button with this English label.
 pub(super) fn find_button(session: &Session, label: &str) -> Option<usize> {
-    let label = session.with_own_words(label);
     let controls = session.variant().controls(session.world(), session.settings());
     controls
         .iter()

@@ -234,3 +234,17 @@ fn line_can_say_a_shared_sentence() {
     assert!(error.line == 4 && error.to_string().contains("crashed-leader"), "{error}");
     assert_eq!(Script::parse(&script("en: You did\n  say crashed-leader")).unwrap_err().line, 5);
 }
+
+#[test]
+fn only_marked_words_follow_a_setting() {
+    for (players, expected) in [(3, "Two discs, one ball."), (4, "Two red balls, one ball.")] {
+        let script = format!(
+            "lab ball\nstart s1;players={players}\nwords players 3\n  red balls = discs\n\
+             move made crash\n  en: Two {{count status = up|x|{{red balls}}}}, one ball\n"
+        );
+        let said = said(&script, "again", "do crash.n3");
+        assert!(said.starts_with(expected), "{said}");
+        let problems = check::text_problems(&LAB, &Script::parse(&script).unwrap());
+        assert_eq!(problems, ["line 3: there is no setting “players” with the option “3”"]);
+    }
+}

@@ -82,7 +82,10 @@ impl LabView for CacheModel {
             Set { version, .. } => Some(price_chip(version)),
             _ => None,
         };
-        MessageStyle { payload, ..MessageStyle::labeled(strings::message(sent.body, false)) }
+        MessageStyle {
+            payload,
+            ..MessageStyle::labeled(strings::message(sent.body, false, Wording::default()))
+        }
     }
 
     fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {

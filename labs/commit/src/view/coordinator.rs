@@ -316,6 +316,9 @@ fn summarize_votes(
     let activity = transfer.and_then(|transfer| acceptor_activity(node, transfer.id));
     let (long, short) = activity.unwrap_or(match node.machine() {
         _ if query::is_one_phase(node) && has_forgotten => (strings::NO_RECORD, strings::NO_RECORD),
+        _ if query::is_one_phase(node) && node.params().is_some_and(|params| !params.has_money) => {
+            (strings::SERVICE_COMMITS_CONFIRMED, strings::COMMITS_CONFIRMED_SHORT)
+        }
         _ if query::is_one_phase(node) => (strings::COMMITS_CONFIRMED, strings::COMMITS_CONFIRMED_SHORT),
         _ if has_forgotten && has_ended => (strings::VOTES_DISCARDED, strings::NO_VOTES),
         _ if has_forgotten && (node.role() == ACCEPTOR || !has_counted_vote) => {

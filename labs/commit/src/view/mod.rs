@@ -117,9 +117,9 @@ impl LabView for CommitModel {
         }
     }
 
-    fn with_own_words(&self, text: String, settings: &Settings) -> String {
+    fn legend_text(&self, symbol: LegendSymbol, settings: &Settings) -> Option<LocalizedText> {
         let has_money = settings.read(setting::LOOK);
-        if has_money { text } else { strings::about_services(text) }
+        (!has_money && matches!(symbol, LegendSymbol::Blocked)).then_some(strings::BLOCKED_SERVICE_LEGEND)
     }
 
     fn draws_symbol(&self, symbol: LegendSymbol, settings: &Settings) -> bool {
@@ -147,7 +147,7 @@ impl LabView for CommitModel {
                     && coordinator.is_some_and(|it| it.transactions.keys().any(is_later));
                 appearance.role = match is_earlier {
                     true if query::has_money(world) => strings::COMMITTING_EARLIER.get(lang).to_owned(),
-                    true => strings::about_services(strings::COMMITTING_EARLIER.get(lang).to_owned()),
+                    true => strings::COMMITTING_EARLIER_TRANSACTION.get(lang).to_owned(),
                     false => strings::role(&status, lang),
                 };
             }
@@ -302,7 +302,7 @@ impl LabView for CommitModel {
     /// not follow are drawn as background traffic.
     fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let message = sent.body;
-        let style = MessageStyle::labeled(strings::message(message, false));
+        let style = MessageStyle::labeled(strings::message(message, false, Wording::default()));
         let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);
         let amount = |amount| Chip::new(signed_dollars(amount), MONEY);
         match message {

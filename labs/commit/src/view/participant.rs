@@ -102,7 +102,8 @@ impl<'a> Progress<'a> {
             }
             None if transfer.is_some_and(Transfer::lacks_vote) => same(strings::NEVER_VOTED),
             None if bank.is_some_and(|bank| !bank.locks.is_empty()) => {
-                (strings::OTHER_TRANSFER, strings::BUSY)
+                let has_money = self.node.params().is_none_or(|params| params.has_money);
+                (if has_money { strings::OTHER_TRANSFER } else { strings::OTHER_TRANSACTION }, strings::BUSY)
             }
             None => same(strings::IDLE),
             Some(TransactionStatus::Committed) if is_backup => {

@@ -144,12 +144,9 @@ fn draw_status(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, texts: &[&
     // The text view states the fault by itself.
     let has_fault = node.status != Status::Up && !diagram.options.is_text_view;
     let fault = has_fault.then(|| diagram.localize(status_label(node.status)));
-    let line = |text: &&str| {
-        let detail = strings::about_services((*text).to_owned());
-        match fault {
-            Some(fact) => fill!(strings::WITH_DETAIL, diagram.lang(), fact, detail),
-            None => detail,
-        }
+    let line = |detail: &&str| match fault {
+        Some(fact) => fill!(strings::WITH_DETAIL, diagram.lang(), fact, detail),
+        None => (*detail).to_owned(),
     };
     let (rect, mut lines) = (rect.inset(3.0, 0.0), texts.iter().map(line).chain(fault.map(str::to_owned)));
     let Some(line) =

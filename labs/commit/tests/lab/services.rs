@@ -153,12 +153,18 @@ fn only_the_choice_of_look_mentions_banks_among_the_settings() {
 fn every_line_that_services_can_reach_is_reworded() {
     const NEEDS_MONEY: [&str; 4] =
         ["look = banks", "run.missing != 0", "breaks money-conserved", "insufficient-funds"];
-    let (session, mut heading) = (session_at(&LAB, "commit:2pc;r1;s1;look=services;transfers=0", 0), "");
+    let block = SCRIPT.lines().skip_while(|line| *line != "words look services").skip(1);
+    let words = Vec::from_iter(block.map_while(|line| line.trim().split_once(" = ")));
+    let mut heading = "";
     for line in SCRIPT.lines().map(str::trim) {
         if !line.starts_with("en:") && !line.starts_with("zh:") {
             heading = line;
         } else if !NEEDS_MONEY.iter().any(|condition| heading.contains(condition)) {
-            let text = session.with_own_words(line);
+            let text = words
+                .iter()
+                .fold(line.to_owned(), |text, (own, other)| text.replace(&format!("{{{own}}}"), other));
+            // The name of a field is not shown.
+            let text = text.replace("_banks", "");
             assert!(!is_about_banks(&text), "{text}");
         }
     }

@@ -95,7 +95,7 @@ impl Screen<'_> {
         }
         let mut actions = self.take_over.clone();
         actions.push(Action::Command { node: self.id, tokens });
-        self.hotspot(&strings::command(&command, self.frame.lang), Interaction::Act(actions))
+        self.hotspot(&strings::command(&command, self.frame.lang.into()), Interaction::Act(actions))
     }
 
     /// Names the limit because of which the replica refuses edits, if any.

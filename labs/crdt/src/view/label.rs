@@ -14,7 +14,7 @@ pub(super) fn short_command(command: Command, lang: Lang) -> String {
         Command::Set(value) => value.to_string(),
         Command::Insert { character, .. } => format!("+{character}"),
         Command::Delete { .. } => strings::view::DELETE.get(lang).to_owned(),
-        _ => strings::command(&command, lang),
+        _ => strings::command(&command, lang.into()),
     }
 }
 

@@ -70,7 +70,7 @@ impl LabView for DetectorModel {
     /// Labels the observer's evidence and SWIM's probes. All other traffic is background.
     fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let (from, to, message) = (sent.from, sent.to, sent.body);
-        let style = MessageStyle::labeled(strings::message(message, false));
+        let style = MessageStyle::labeled(strings::message(message, false, Wording::default()));
         if world.params().is_some_and(|params| params.method == DetectionMethod::Swim) {
             return MessageStyle { payload: swim::gossip_chip(message, lang), ..style };
         }

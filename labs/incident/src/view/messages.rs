@@ -9,7 +9,7 @@ use crate::{World, query, strings};
 
 pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
     let to = sent.to;
-    let label = strings::message(sent.body, false);
+    let label = strings::message(sent.body, false, Wording::default());
     let labeled = |is_notable: bool| MessageStyle {
         is_background: !is_notable,
         ..MessageStyle::labeled(label.clone())

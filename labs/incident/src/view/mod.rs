@@ -45,14 +45,14 @@ impl LabView for IncidentModel {
         &["purchases", "replicas", "machines", "streams", "stages", "timeline", "results"];
 
     /// Returns the console's contents, or `None` if remediation is automatic.
-    fn console(&self, world: World<'_>, lang: Lang) -> Option<OnCallConsole> {
+    fn console(&self, world: World<'_>, wording: Wording<'_>) -> Option<OnCallConsole> {
         let (id, console) = find(world)?;
         let received = console.lines.iter().map(|line| OnCallLogEntry {
             written_us: line.written_us,
             received_us: line.received_us,
             is_alert: line.event.is_alert(),
             from: line.from,
-            text: strings::console_event(&line.event, lang),
+            text: strings::console_event(&line.event, wording),
             severity: if line.event.is_alert() { Severity::Danger } else { Severity::Normal },
         });
         let entered = console.entered.iter().map(|(at_us, action)| OnCallLogEntry {
@@ -60,13 +60,17 @@ impl LabView for IncidentModel {
             received_us: *at_us,
             is_alert: false,
             from: id,
-            text: fill!(strings::COMMAND_SENT, lang, command = strings::operator_action(action, lang)),
+            text: fill!(
+                strings::COMMAND_SENT,
+                wording,
+                command = strings::operator_action(action, wording.lang)
+            ),
             severity: Severity::Warn,
         });
         let mut lines: Vec<OnCallLogEntry> = received.chain(entered).collect();
         sort_by_key(&mut lines, |line| line.received_us);
         let now_us = world.node(id)?.clock.wall_us(world.now_us());
-        Some(OnCallConsole { now_us, gauges: gauges(world, console, lang), lines })
+        Some(OnCallConsole { now_us, gauges: gauges(world, console, wording.lang), lines })
     }
 
     fn summary(&self, world: World<'_>, history: &IncidentHistory, _: &Settings) -> Map<String, Value> {

@@ -140,7 +140,7 @@ fn describe(world: World<'_>, event: &Event, lang: Lang) -> (String, Tint) {
                     | Action::HealPartition(_)
                     | Action::Restore
             );
-            (subject + &describe_action(action, lang), if is_repair { TRAFFIC } else { Tint::Danger })
+            (subject + &describe_action(action, lang.into()), if is_repair { TRAFFIC } else { Tint::Danger })
         }
         Event::Command(host, Command::Hang) | Event::Command(_, Command::Inject(host, HostFault::Hang)) => {
             (fill!(strings::HOST_HANGS, lang, host = name(host)), Tint::Danger)
@@ -152,16 +152,23 @@ fn describe(world: World<'_>, event: &Event, lang: Lang) -> (String, Tint) {
             (format!("{host} {}", fill!(strings::BLOCKS, lang, node = name(id))), Tint::Danger)
         }
         Event::Command(id, command) => (
-            fill!(strings::COMMAND_AT, lang, node = name(id), command = strings::command(&command, lang)),
+            fill!(
+                strings::COMMAND_AT,
+                lang,
+                node = name(id),
+                command = strings::command(&command, lang.into())
+            ),
             TRAFFIC,
         ),
         Event::Note(Note::Failed { .. }) => (strings::FIRST_FAILURE.get(lang).to_owned(), Tint::Danger),
-        Event::Note(Note::Alerted { event }) => {
-            (fill!(strings::ALERT_ABOUT, lang, event = strings::console_event(&event, lang)), Tint::Warn)
-        }
-        Event::Note(note) => {
-            (fill!(strings::MONITOR_DECIDES, lang, decision = strings::note(&note, lang)), Tint::Neutral)
-        }
+        Event::Note(Note::Alerted { event }) => (
+            fill!(strings::ALERT_ABOUT, lang, event = strings::console_event(&event, lang.into())),
+            Tint::Warn,
+        ),
+        Event::Note(note) => (
+            fill!(strings::MONITOR_DECIDES, lang, decision = strings::note(&note, lang.into())),
+            Tint::Neutral,
+        ),
         Event::Recovered => (strings::PURCHASES_RECOVER.get(lang).to_owned(), Tint::Ok),
         Event::Restored => (strings::CAPACITY_RESTORED.get(lang).to_owned(), Tint::Ok),
     }

@@ -126,7 +126,7 @@ fn commands_appear_on_the_dashboard_and_in_the_log() {
         }
     }
     let console =
-        session.variant().console(session.world(), Lang::En).expect("the run should have a console");
+        session.variant().console(session.world(), Lang::En.into()).expect("the run should have a console");
     let is_command = |from: NodeId, text: &str| from.is_client() && text.contains("drain n5");
     assert!(console.lines.iter().any(|line| is_command(line.from, &line.text)), "{console:?}");
     assert!(

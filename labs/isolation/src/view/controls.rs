@@ -104,7 +104,7 @@ pub(super) fn draw_session_buttons(
     let (lang, name) = (diagram.lang(), format!("T{}", session.txn.session));
     let is_exercise = diagram.options.exercise_verbs.is_some();
     let button = |diagram: &mut Diagram<'_>, rect: Rect, choices: &[&str], command| {
-        let label = format!("{name}: {}", strings::command(&command, lang));
+        let label = format!("{name}: {}", strings::command(&command, lang.into()));
         let hotspot = stepping(frame.world).step(label, node.id, faultscope_core::Command::name(&command));
         let hotspot = diagram
             .require_running(node.id)

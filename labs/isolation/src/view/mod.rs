@@ -113,7 +113,7 @@ impl LabView for IsolationModel {
         match sent.body {
             Message::Query { statement, .. } => MessageStyle::labeled(story::keyword(statement)),
             Message::Turn { .. } => MessageStyle::background(),
-            _ => MessageStyle::labeled(strings::message(sent.body, false)),
+            _ => MessageStyle::labeled(strings::message(sent.body, false, Wording::default())),
         }
     }
 

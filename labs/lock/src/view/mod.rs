@@ -174,7 +174,8 @@ impl LabView for LockModel {
             | Message::Lock { owner }
             | Message::Locked { owner }
             | Message::Unlock { owner } => {
-                MessageStyle::labeled(strings::message(message, false)).with_payload(owner_chip(owner.client))
+                MessageStyle::labeled(strings::message(message, false, Wording::default()))
+                    .with_payload(owner_chip(owner.client))
             }
         }
     }

@@ -137,7 +137,9 @@ impl LabView for MapReduceModel {
             | Message::MapFailed { .. }
             | Message::Reduce { .. }
             | Message::ReduceDone { .. }
-            | Message::Append { .. } => MessageStyle::labeled(strings::message(sent.body, false)),
+            | Message::Append { .. } => {
+                MessageStyle::labeled(strings::message(sent.body, false, Wording::default()))
+            }
             _ => MessageStyle::background(),
         }
     }

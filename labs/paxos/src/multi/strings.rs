@@ -8,8 +8,8 @@ use crate::strings::labels::ballot_number;
 include!(concat!(env!("OUT_DIR"), "/multi/multi.rs"));
 
 /// Formats a command, identically in every language.
-pub(super) fn command(command: &Command, _: faultscope_lab::i18n::Lang) -> String {
-    format_command(command)
+pub(super) fn command(command: &Command, wording: faultscope_lab::i18n::Wording<'_>) -> String {
+    wording.value(&format_command(command))
 }
 
 fn format_read_result(found: Option<u32>) -> String {

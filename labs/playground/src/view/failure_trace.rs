@@ -56,10 +56,10 @@ pub(crate) fn trace_failure(
     run: &Run,
     property: &Property,
     last: u64,
-    lang: Lang,
+    wording: Wording<'_>,
 ) -> FailureTrace {
     let transcript = Transcript::new(run, property, last);
-    let mut tracer = Tracer { transcript: &transcript, lang, trace: FailureTrace::default() };
+    let mut tracer = Tracer { transcript: &transcript, wording, trace: FailureTrace::default() };
     // Under Maelstrom's conventions, a final read violates these as invariants.
     let is_goal = [property::DELIVERED, property::CONVERGES].iter().any(|id| property.id == id.as_str());
     let failure = Failure {
@@ -96,14 +96,19 @@ pub(crate) fn trace_failure(
 
 struct Tracer<'a> {
     transcript: &'a Transcript,
-    lang: Lang,
+    wording: Wording<'a>,
     trace: FailureTrace,
 }
 
 impl Tracer<'_> {
+    fn fill(&self, text: LocalizedText, values: &[(&str, &str)]) -> String {
+        let values = values.iter().map(|(name, value)| (*name, value as &dyn std::fmt::Display));
+        text.fill_display(self.wording, &Vec::from_iter(values))
+    }
+
     /// Inserts a step in order, unless it is already listed.
     fn add(&mut self, (number, at_us): Moment, text: LocalizedText, values: &[(&str, &str)]) {
-        let step = TracedStep { number, at_us, text: text.fill(self.lang, values) };
+        let step = TracedStep { number, at_us, text: self.fill(text, values) };
         if !self.trace.steps.contains(&step) {
             let index = self.trace.steps.partition_point(|other| other.number <= number);
             self.trace.steps.insert(index, step);
@@ -112,16 +117,17 @@ impl Tracer<'_> {
 
     /// Returns the server, the request and the answer as text.
     fn describe(&self, exchange: &Exchange) -> [String; 3] {
-        let answer = exchange.answer().map(|answer| describe_answer(answer, self.lang)).unwrap_or_default();
+        let answer =
+            exchange.answer().map(|answer| describe_answer(answer, self.wording.lang)).unwrap_or_default();
         let server = match exchange.answer() {
             Some(Answer::Timeout) | None => exchange.request.server,
             Some(_) => exchange.responder,
         };
         let request = match exchange.request.operation {
             Operation::Send { key } => {
-                fill!(strings::TRACE_SEND, self.lang, message = message_id(exchange.op), key)
+                fill!(strings::TRACE_SEND, self.wording.lang, message = message_id(exchange.op), key)
             }
-            operation => strings::operation(&operation, self.lang),
+            operation => strings::operation(&operation, self.wording.lang),
         };
         [server.to_string(), request, answer]
     }
@@ -149,7 +155,11 @@ impl Tracer<'_> {
         self.add(
             transfer.at,
             text,
-            &[("from", &from), ("to", &to), ("message", &describe_message(&transfer.message, true))],
+            &[
+                ("from", &from),
+                ("to", &to),
+                ("message", &describe_message(&transfer.message, true, Wording::default())),
+            ],
         );
     }
 
@@ -167,7 +177,7 @@ impl Tracer<'_> {
             reads.extend(&transcript.stale_reads);
         }
         for (at, service, read) in reads.into_iter().rev().take(MAX_STALE_READS) {
-            let note = strings::note(&Note::StaleRead { read: read.clone() }, self.lang);
+            let note = strings::note(&Note::StaleRead { read: read.clone() }, self.wording.lang.into());
             self.add(*at, strings::TRACE_SERVICE, &[("node", &service.to_string()), ("note", &note)]);
         }
     }
@@ -296,7 +306,7 @@ impl Tracer<'_> {
             if let Some(witness) = transcript.latest(&saw_it) {
                 self.exchange(witness);
             }
-            self.trace.detail = Some(strings::TRACE_REFUSED.fill(self.lang, &values));
+            self.trace.detail = Some(self.fill(strings::TRACE_REFUSED, &values));
             return self.faults_since(wrong.called.0, None);
         }
         let writes = transcript.exchanges.iter().filter(|it| access(it).0 == key && it.op != wrong.op);
@@ -330,7 +340,7 @@ impl Tracer<'_> {
             1 => strings::TRACE_ONLY_VALUE,
             _ => strings::TRACE_POSSIBLE_VALUES,
         };
-        self.trace.detail = (!possible.is_empty()).then(|| text.fill(self.lang, &values));
+        self.trace.detail = (!possible.is_empty()).then(|| self.fill(text, &values));
     }
 
     /// Traces an unmet goal of delivery. Returns whether the failure is one.
@@ -359,7 +369,7 @@ impl Tracer<'_> {
         let values = [("node", &*node.to_string()), ("message", &number)];
         if relevant.is_empty() {
             if node != origin {
-                self.trace.detail = Some(strings::TRACE_NEVER_SENT.fill(self.lang, &values));
+                self.trace.detail = Some(self.fill(strings::TRACE_NEVER_SENT, &values));
             }
             // It may have been lost on its way to a server that would have passed it on.
             relevant.extend(carriers.iter().filter(|it| it.is_lost));

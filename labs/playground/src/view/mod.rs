@@ -250,7 +250,7 @@ fn describe_records(logs: &[Vec<(i64, i64)>]) -> String {
     format!("{{{}}}", fields.collect::<Vec<_>>().join(","))
 }
 
-fn describe_message(message: &Message, verbose: bool) -> String {
+fn describe_message(message: &Message, verbose: bool, wording: Wording<'_>) -> String {
     if !verbose {
         return message.name().to_owned();
     }
@@ -260,15 +260,19 @@ fn describe_message(message: &Message, verbose: bool) -> String {
     }
     match body.to_string() {
         fields if fields == "{}" => message.name().to_owned(),
-        fields => format!("{} {}", message.name(), abbreviate(&fields, 48)),
+        fields => format!("{} {}", message.name(), wording.value(&abbreviate(&fields, 48))),
     }
 }
 
-fn describe_request(request: &Request, lang: Lang) -> String {
-    let operation = strings::operation(&request.operation, lang);
-    if request.server.is_client() { operation } else { format!("{operation} ({})", request.server) }
+fn describe_request(request: &Request, wording: Wording<'_>) -> String {
+    let operation = wording.value(&strings::operation(&request.operation, wording.lang));
+    if request.server.is_client() {
+        operation
+    } else {
+        format!("{operation} ({})", wording.value(&request.server))
+    }
 }
 
-fn describe_reply(reply: &Reply, lang: Lang) -> String {
-    describe_answer(&reply.answer, lang)
+fn describe_reply(reply: &Reply, wording: Wording<'_>) -> String {
+    wording.value(&describe_answer(&reply.answer, wording.lang))
 }

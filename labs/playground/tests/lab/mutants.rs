@@ -72,7 +72,7 @@ fn answer_to_a_forwarded_request_names_its_sender() {
     session.play_ahead(1_000_000, u64::MAX);
     let property = session.run().head().properties.iter().find(|it| it.is_violated()).unwrap();
     let (last, _) = property.status.step_and_time().unwrap();
-    let trace = (task("lin-kv").trace_failure)(session.run(), property, last, Lang::En);
+    let trace = (task("lin-kv").trace_failure)(session.run(), property, last, Lang::En.into());
     let answers: Vec<_> = trace.steps.iter().filter(|step| step.text.contains("answers")).collect();
     assert!(answers.len() > 1 && answers.iter().all(|step| step.text.starts_with("n2")), "{answers:?}");
     assert!(trace.detail.unwrap().starts_with("n2"));
@@ -193,7 +193,7 @@ fn applied_values_must_agree_but_for_the_order_of_fields() {
         assert_eq!(property.is_violated(), is_violated, "{value}");
         assert!(is_violated || property.premise_count == 2);
         if let Some((last, _)) = property.status.step_and_time().filter(|_| is_violated) {
-            let trace = (task("lin-kv").trace_failure)(session.run(), property, last, Lang::En);
+            let trace = (task("lin-kv").trace_failure)(session.run(), property, last, Lang::En.into());
             let steps: Vec<_> = trace.steps.iter().map(|step| (step.number, &*step.text)).collect();
             assert_eq!(steps, [(1, r#"n1 applies "n1" at index 1"#), (2, r#"n2 applies "n2" at index 1"#)]);
         }

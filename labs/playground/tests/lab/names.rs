@@ -77,14 +77,15 @@ fn every_output_uses_the_programs_ids() {
             }
         });
         let summary = faultscope_export::summary(failed, failed.len()).format(lang);
-        let why: String = causes.iter().map(|cause| search.describe_cause(cause, lang)).collect();
+        let why: String =
+            causes.iter().map(|cause| search.describe_cause(cause, session.wording(lang))).collect();
         let chart = spacetime::chart(session, window, lang).unwrap();
         for text in [
             log,
             chart.interventions.iter().map(|it| it.label.clone() + "\n").collect(),
             failed.describe_violation(&failed.properties()[0], lang).unwrap(),
             summary.lines().filter(|line| line.contains("no-errors")).collect(),
-            session.with_node_names(&format!("{} {why}", search.describe_violation(lang)), lang),
+            format!("{} {why}", search.describe_violation(session.wording(lang))),
         ] {
             assert_eq!(ids(&text), [2], "{text}");
         }

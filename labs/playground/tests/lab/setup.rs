@@ -29,7 +29,7 @@ fn inputs(mut session: Session) -> Vec<String> {
     session.play_ahead(1_000_000, 1_000);
     let mut types = Vec::new();
     session.run().replay_world(session.len(), |_, step| {
-        for note in step.notes.iter().map(|note| session.variant().describe_note(note, Lang::En)) {
+        for note in step.notes.iter().map(|note| session.variant().describe_note(note, Lang::En.into())) {
             types.extend(
                 note.split(r#""type":""#).nth(1).and_then(|rest| rest.split('"').next()).map(str::to_owned),
             );
@@ -105,7 +105,7 @@ fn a_message_under_another_id_is_delivered_and_remarked_on() {
     session.play_ahead(1_000_000, 1_000);
     let mut log = String::new();
     session.run().replay_world(session.len(), |_, step| {
-        log.extend(step.notes.iter().map(|note| session.variant().describe_note(note, Lang::En)));
+        log.extend(step.notes.iter().map(|note| session.variant().describe_note(note, Lang::En.into())));
     });
     assert!(log.contains(r#""src":"c1","dest":"n0","body":{"type":"forwarded"}"#), "{log}");
 }

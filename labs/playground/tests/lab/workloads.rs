@@ -71,7 +71,7 @@ pub(super) fn assert_anomaly(id: &str, source: &str, settings: &str, [name, expl
         session.advance(tenth * 100_000, 10_000);
         for property in session.properties() {
             let MonitorStatus::Triggered { step, evidence, .. } = &property.status else { continue };
-            let trace = (task(id).trace_failure)(session.run(), property, *step, Lang::En);
+            let trace = (task(id).trace_failure)(session.run(), property, *step, Lang::En.into());
             let text = LAB.describe_evidence(property.id, evidence, Lang::En);
             assert!(!LAB.describe_evidence(property.id, evidence, Lang::Zh).contains("_zh}"), "{text}");
             assert!(text.contains(name) && text.contains(explanation), "expected {name}: {text}");

@@ -72,7 +72,7 @@ pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
         (None, None) => return NodeAppearance::default(),
     };
     NodeAppearance {
-        role: strings::command(&command, lang),
+        role: strings::command(&command, lang.into()),
         remark: status.get(lang).to_owned(),
         severity,
         ..NodeAppearance::default()

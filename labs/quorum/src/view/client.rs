@@ -33,7 +33,8 @@ pub(super) fn draw(
     };
     let operation = &request.operation;
     let outcome = outcome(diagram, id, request, params);
-    (style.status, style.status_tint) = (strings::command(&operation.command, diagram.lang()), Tint::Neutral);
+    (style.status, style.status_tint) =
+        (strings::command(&operation.command, diagram.lang().into()), Tint::Neutral);
     style.tint = if outcome.tint == Tint::Danger { Tint::Danger } else { Tint::Neutral };
     if rect.width < 225.0 {
         style.name.clear();

@@ -134,7 +134,7 @@ pub(super) fn crashed_appearance(node: Node<'_>, stable: &Stable) -> NodeAppeara
 }
 
 pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
-    let request = client.call.map(|call| strings::command(&call.command, lang)).unwrap_or_default();
+    let request = client.call.map(|call| strings::command(&call.command, lang.into())).unwrap_or_default();
     let is_retrying = client.call.is_some_and(|call| call.attempts > call.hints_followed + 1);
     NodeAppearance {
         role: strings::CLIENT.get(lang).to_owned(),

@@ -3,10 +3,11 @@
 //! An entry is dashed until its own server knows that it is committed.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::raft::{Entry, InitialState, Log, LogOperation, Params, Raft, Role};
+use faultscope_protocol::raft::{Entry, InitialState, Log, Params, Raft, Role};
 
 use super::history::{CommittedEntry, RaftHistory};
 use crate::Node;
+use crate::query::{initial_entry, is_initial};
 use crate::strings::{format_op_short, property};
 
 /// Returns a server's log, from disk if it is down.
@@ -21,19 +22,6 @@ pub(super) fn log_of(node: Node<'_>) -> Option<&Log> {
 pub(super) fn unstored_state(node: Node<'_>) -> Option<InitialState> {
     let is_unstored = log_of(node).is_none() && node.has_original_disk;
     node.params().filter(|_| is_unstored)?.initial_states.get(usize::from(node.id.number()) - 1).copied()
-}
-
-/// Returns the entry at an index of a setup's log.
-fn initial_entry(state: &InitialState, index: u64) -> Option<Entry> {
-    let term = *state.entry_terms.get(index.checked_sub(1)? as usize)?;
-    (term > 0).then_some(Entry { term: term.into(), op: LogOperation::Noop })
-}
-
-/// Returns whether an entry comes from a setup. Such entries differ only in their terms, and are no leader's no-op.
-fn is_initial(params: Option<&Params>, index: u64, entry: &Entry) -> bool {
-    params.is_some_and(|params| {
-        params.initial_states.iter().any(|state| initial_entry(state, index).as_ref() == Some(entry))
-    })
 }
 
 /// Returns an entry's chip. A setup's entry is labelled with its term, as in the editor.

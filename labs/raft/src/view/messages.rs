@@ -84,16 +84,16 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
         }
         Message::ClientReply { value: Some(Value::Written), .. } => localized(strings::OK),
         Message::ClientReply { value: Some(value), .. } => {
-            MessageStyle::labeled(strings::reply(&Reply::Done(value), lang))
+            MessageStyle::labeled(strings::reply(&Reply::Done(value), lang.into()))
         }
         Message::ClientReply { leader_hint: Some(leader), .. } => {
             MessageStyle::labeled(fill!(strings::REDIRECT, lang, leader))
         }
         Message::ClientReply { .. } => {
-            MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang))
+            MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang.into()))
         }
         Message::AddServer { .. } | Message::RemoveServer { .. } | Message::ReplaceServer { .. } => {
-            carrying(named(), strings::message(message, false))
+            carrying(named(), strings::message(message, false, Wording::default()))
         }
     };
     MessageStyle { tint: term_of(message).map_or(Tint::Neutral, Tint::Epoch), ..style }

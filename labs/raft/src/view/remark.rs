@@ -104,12 +104,12 @@ fn format_request(request: &LatestCommand, lang: Lang) -> String {
                 value.map_or_else(|| strings::NO_VALUE.get(lang).to_owned(), |value| value.to_string());
             fill!(strings::GOT, lang, key = key_name(key), value)
         }
-        (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, lang)),
-        (_, Some(reply)) => strings::reply(&reply, lang),
+        (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, lang.into())),
+        (_, Some(reply)) => strings::reply(&reply, lang.into()),
         (command, None) => format_pending(&command, lang),
     }
 }
 
 fn format_pending(command: &Command, lang: Lang) -> String {
-    format!("{} …", strings::command(command, lang))
+    format!("{} …", strings::command(command, lang.into()))
 }

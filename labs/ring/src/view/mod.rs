@@ -17,7 +17,7 @@ mod summary;
 
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::{Client, Command, Message, Ring, key_name};
+use faultscope_protocol::ring::{Client, Command, Message, Ring};
 
 pub(super) use self::appearance::describe_keys;
 use self::appearance::{client_appearance, describe_server, item_count, server_appearance};
@@ -59,16 +59,6 @@ impl LabView for RingModel {
             }
             _ => None,
         }
-    }
-
-    fn with_own_words(&self, text: String, settings: &Settings) -> String {
-        if !text.contains('#') {
-            return text;
-        }
-        let params = self.params(settings);
-        // Later keys come first, because `#1` is a prefix of `#10`.
-        let keys = Vec::from_iter(params.layout.key_ids());
-        keys.into_iter().rfold(text, |text, key| text.replace(&key_name(key), &params.key_name(key)))
     }
 
     /// Returns a server's host name, if it has one, or the name of the only client.
@@ -152,7 +142,7 @@ impl LabView for RingModel {
             }
             Message::WrongOwner { .. } => MessageStyle::labeled(strings::OWNERS_CHANGED.get(lang)),
             Message::Missing { .. } | Message::JoinRequest | Message::LeaveRequest => {
-                MessageStyle::labeled(strings::message(message, true))
+                MessageStyle::labeled(strings::message(message, true, Wording::default()))
             }
             _ => MessageStyle::background(),
         }

@@ -40,10 +40,9 @@ impl LabView for SagaModel {
         format!("c{}.{}", client + 1, (epoch & u64::from(u32::MAX)).saturating_sub(TINT_SHIFT * client))
     };
 
-    fn with_own_words(&self, text: String, settings: &Settings) -> String {
+    fn legend_text(&self, symbol: LegendSymbol, settings: &Settings) -> Option<LocalizedText> {
         let is_travel = settings.read(setting::LOOK);
-        // Names come last, so that "Book courier" is not reworded.
-        step_names::fill_in(if is_travel { text } else { strings::about_services(text) }, settings)
+        (!is_travel && matches!(symbol, LegendSymbol::Cell)).then_some(strings::COMMITTED_STEP_LEGEND)
     }
 
     fn draws_symbol(&self, symbol: LegendSymbol, settings: &Settings) -> bool {
@@ -167,8 +166,9 @@ impl LabView for SagaModel {
     /// Returns the `price` of a trip, the `total` of all money and the part of it that is `in_transit`, in dollars.
     /// Also lists the services that are `unreachable` for the order service, and the servers that were `erased`, losing
     /// both memory and disk; an empty list is `null`. `erased_client` is whether a traveller was.
-    /// With `look=services`, `rejecting` lists the services that fail their steps.
-    fn summary(&self, world: World<'_>, history: &OrderHistory, _: &Settings) -> Map<String, Value> {
+    /// With `look=services`, `rejecting` lists the services that fail their steps. `steps` and `compensations` map services
+    /// to the author's names for them.
+    fn summary(&self, world: World<'_>, history: &OrderHistory, settings: &Settings) -> Map<String, Value> {
         let money = MoneyBreakdown::from_world(world);
         let price = world.params().map_or(0, |params| price(params.sellers));
         let servers = |test: &dyn Fn(Node<'_>) -> bool| {
@@ -185,6 +185,8 @@ impl LabView for SagaModel {
             "unreachable": servers(&|node| node.id != ORDER_SERVICE && is_unreachable(node)),
             "rejecting": servers(&|node| !query::is_travel(node.params()) && is_rejecting(node)),
             "erased": servers(&|node| history.erased.contains(&node.id)),
+            "steps": step_names::by_service(world, settings.read(setting::STEPS)),
+            "compensations": step_names::by_service(world, settings.read(setting::COMPENSATIONS)),
             "erased_client": history.erased.iter().any(|id| id.is_client()),
         })])
     }

@@ -3,6 +3,7 @@
 use faultscope_lab::prelude::*;
 use faultscope_lab::text_setting::COMMAS;
 
+use crate::World;
 use crate::strings::setting;
 
 /// Returns the names of a service's step and of its compensation.
@@ -15,20 +16,7 @@ fn name_in(list: &str, service: NodeId) -> Option<&str> {
     list.split(COMMAS).nth(index).map(str::trim).filter(|name| !name.is_empty())
 }
 
-/// Replaces the narrator's `(steps: NODES)` or `(compensations: NODES)` with their names, or removes it unless all have one.
-pub(super) fn fill_in(text: String, settings: &Settings) -> String {
-    for list in [setting::STEPS, setting::COMPENSATIONS] {
-        for (open, comma, close) in [(" (", ", ", ")"), ("（", "、", "）")] {
-            let Some((before, rest)) = text.split_once(&format!("{open}{}: ", list.key)) else { continue };
-            let Some((nodes, after)) = rest.split_once(close) else { continue };
-            let ids =
-                nodes.split(|ch: char| !ch.is_ascii_alphanumeric()).filter_map(|word| word.parse().ok());
-            let names: Option<Vec<&str>> = ids.map(|id| name_in(settings.read(list), id)).collect();
-            return match names {
-                Some(names) => [before, open, &names.join(comma), close, after].concat(),
-                None => [before, after].concat(),
-            };
-        }
-    }
-    text
+/// Returns the names in a setting's `list` by the ids of their services.
+pub(super) fn by_service(world: World<'_>, list: &str) -> Map<String, Value> {
+    world.servers().filter_map(|node| Some((node.id.to_string(), name_in(list, node.id)?.into()))).collect()
 }

@@ -109,7 +109,7 @@ impl Surface {
             }
             Gesture::Node(..) if self.drop_hotspot().is_some() => {}
             Gesture::Node(node, from) => {
-                let label = || session.with_node_names(&fill!(strings::DRAG_ISOLATES, lang, node), lang);
+                let label = || fill!(strings::DRAG_ISOLATES, session.wording(lang), node);
                 let label = self.is_isolating(node, from, to).then(label);
                 geometry::draw_node_drag(&mut self.scene, from, to, label);
             }

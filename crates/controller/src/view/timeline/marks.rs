@@ -129,7 +129,7 @@ pub fn branches(session: &Session, scale: &Scale, lang: Lang) -> Vec<BranchLine>
                 id: branch.id,
                 from: scale.x(fork_us),
                 to: scale.x(branch.end_us),
-                label: session.branch_title(&branch, lang),
+                label: branch.title(session.wording(lang)),
             })
         })
         .collect();
@@ -154,7 +154,7 @@ fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMar
     played
         .map(|scheduled| {
             let node = scheduled.action.node().map(|node| session.node_name(node, lang)).unwrap_or_default();
-            let description = session.with_node_names(&i18n::describe_action(&scheduled.action, lang), lang);
+            let description = i18n::describe_action(&scheduled.action, session.wording(lang));
             let at = format_time(scheduled.time.at_us);
             TimelineMark {
                 x: scale.x(scheduled.time.at_us),

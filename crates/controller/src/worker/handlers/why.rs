@@ -37,8 +37,9 @@ fn advance(analysis: &mut CauseSearch, replays: u32, lang: Lang) -> Value {
     let Some(explanation) = analysis.run(replays).cloned() else {
         return json!({"replays": analysis.replays()});
     };
+    let wording = analysis.session().wording(lang);
     let cause =
-        |cause: &Cause| json!({"step": cause.step(), "description": analysis.describe_cause(cause, lang)});
+        |cause: &Cause| json!({"step": cause.step(), "description": analysis.describe_cause(cause, wording)});
     json!({
         "replays": explanation.replays,
         "causes": explanation.causes.iter().map(cause).collect::<Vec<_>>(),

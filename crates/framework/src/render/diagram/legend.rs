@@ -53,18 +53,17 @@ enum CommonSymbol {
 /// Builds the legend of one of a lab's variants.
 pub fn legend(lab: &Lab, variant: &dyn Variant, settings: &Settings, lang: Lang) -> Vec<LegendEntry> {
     let drawn = || lab.legend.iter().filter(|(symbol, _)| variant.draws_symbol(*symbol, settings));
-    let lab_symbols = drawn().map(|(symbol, text)| (draw_lab_symbol(*symbol), text));
+    let lab_symbols = drawn().map(|&(symbol, text)| {
+        (draw_lab_symbol(symbol), variant.legend_text(symbol, settings).unwrap_or(text))
+    });
     let has_crack = drawn().any(|(symbol, _)| matches!(symbol, LegendSymbol::Crack));
     let common = COMMON_SYMBOLS
         .iter()
         .filter(|(common, _)| !(has_crack && matches!(common, CommonSymbol::Partition)))
-        .map(|(common, text)| (draw_common_symbol(*common), text));
+        .map(|(common, text)| (draw_common_symbol(*common), *text));
     lab_symbols
         .chain(common)
-        .map(|(scene, text)| LegendEntry {
-            scene,
-            description: variant.with_own_words(text.get(lang).to_owned(), settings),
-        })
+        .map(|(scene, text)| LegendEntry { scene, description: text.get(lang).to_owned() })
         .collect()
 }
 

@@ -11,6 +11,7 @@ use faultscope_core::collections::{sort, sort_by_key};
 use faultscope_lab::Variant;
 use faultscope_lab::appearance::FigurePhase;
 use faultscope_lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
+use faultscope_lab::i18n::Wording;
 use faultscope_lab::interaction::{Hotspot, Interaction};
 use faultscope_lab::node_name;
 use faultscope_scene::{
@@ -309,7 +310,8 @@ fn add_hold_hotspot(
     };
     let name = |id| node_name(variant, diagram.source.world, id, diagram.lang());
     let number = message.id.to_string();
-    let content = variant.with_own_words(variant.describe_message(&message.body, false), diagram.settings());
+    let wording = Wording { world: Some(diagram.source.world), ..diagram.lang().into() };
+    let content = variant.describe_message(&message.body, false, wording);
     let label = text.fill(
         diagram.lang(),
         &[

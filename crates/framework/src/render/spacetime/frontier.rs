@@ -156,7 +156,7 @@ impl CutState {
                 lang,
                 to = session.node_name(orphan.to, lang),
                 from = session.node_name(orphan.from, lang),
-                message = session.describe_message(&orphan.body, true)
+                message = session.variant().describe_message(&orphan.body, true, session.wording(lang))
             ),
         };
         sum.unwrap_or_default() + &consistency

@@ -333,9 +333,12 @@ impl<'a> ChartBuilder<'a> {
         if matches!(step.kind, StepKind::Command | StepKind::Reply) {
             return;
         }
-        let description = i18n::describe_action(action, self.lang);
-        let label = step.node.map_or_else(|| description.clone(), |node| format!("{node} {description}"));
-        let label = self.session.exported_text(&label, self.lang);
+        let wording = self.session.export_wording(self.lang);
+        let what = i18n::describe_action(action, wording);
+        let label = match step.node {
+            Some(node) => wording.fill_with_verbatim("{node} {what}", &[("node", &node)], &[("what", &what)]),
+            None => what,
+        };
         let effect = effect_of(step.kind, action);
         self.interventions.push(Intervention {
             step: step.number,
@@ -494,7 +497,7 @@ pub(super) fn intervention_for(
         }
         other => effect_of(StepKind::Fault, other),
     };
-    let label = session.exported_text(&i18n::describe_action_with_node(action, lang), lang);
+    let label = i18n::describe_action_with_node(action, session.export_wording(lang));
     Some(Intervention { step: 0, at_us, node: action.node(), label, effect })
 }
 

@@ -30,7 +30,7 @@ pub(super) fn cues(source: Source<'_>, from: CursorPosition, to: CursorPosition)
 
 /// Returns a hash of each metric without its numbers, which change with every report, and of each alert.
 fn statuses(source: Source<'_>, world: &World) -> Vec<u64> {
-    let console = source.variant.console(world, Lang::En).unwrap_or_default();
+    let console = source.variant.console(world, Lang::En.into()).unwrap_or_default();
     let gauges =
         console.gauges.iter().map(|it| stable_hash(&(&it.name, letters(&it.value), it.severity as u8)));
     let alerts =

@@ -16,7 +16,7 @@ mod rewrite;
 use std::sync::Arc;
 
 use faultscope_lab::cursor::CursorPosition;
-use faultscope_lab::i18n::{self, Lang};
+use faultscope_lab::i18n::{self, Lang, Wording};
 use faultscope_lab::liveness_timeout_us;
 use faultscope_lab::obligation::stalled_since_us;
 use faultscope_lab::units::format_scaled;
@@ -71,16 +71,16 @@ pub struct BranchInfo {
 
 impl BranchInfo {
     /// Returns the branch's name, or else a description of how it diverged from its parent.
-    pub fn title(&self, lang: Lang) -> String {
+    pub fn title(&self, wording: Wording<'_>) -> String {
+        let lang = wording.lang;
         if let Some(name) = &self.name {
             return name.clone();
         }
         let time = format!("{} ms", format_scaled(self.fork_us, 3));
         match (&self.cause, self.parent) {
             (Some(cause), _) => {
-                let description = i18n::describe_action(&cause.action, lang);
-                let node = cause.action.node().map(|node| format!("{node} ")).unwrap_or_default();
-                strings::BRANCH_ACTION.fill(lang, &[("node", &node), ("what", &description), ("time", &time)])
+                let description = i18n::describe_action_with_node(&cause.action, wording);
+                strings::BRANCH_ACTION.fill(lang, &[("what", &description), ("time", &time)])
             }
             (None, None) if self.id == BranchId(0) => strings::BRANCH_ORIGINAL.get(lang).to_owned(),
             (None, None) => strings::BRANCH_NUMBERED.fill(lang, &[("number", &self.id.0.to_string())]),
@@ -364,7 +364,7 @@ impl Session {
             let oldest = others.clone().find(|branch| branch.name.is_none()).or_else(|| others.next());
             let Some(id) = oldest.map(|branch| branch.id) else { return };
             if let Some(info) = self.branch(id) {
-                let title = i18n::LocalizedString::from_fn(&|lang| self.branch_title(&info, lang));
+                let title = i18n::LocalizedString::from_fn(&|lang| info.title(self.wording(lang)));
                 self.events.push(SessionEvent::BranchDropped(Box::new(info), title));
             }
             self.detach(id);

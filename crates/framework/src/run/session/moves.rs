@@ -2,7 +2,7 @@
 //! command would do nothing.
 
 use faultscope_core::NodeId;
-use faultscope_lab::i18n::{Lang, LocalizedText, fill, format_list, format_percent};
+use faultscope_lab::i18n::{Lang, LocalizedText, Wording, fill, format_list, format_percent};
 use faultscope_lab::units::format_duration;
 use faultscope_sim::{Action, LinkSelector, Payload, Status, World};
 
@@ -55,7 +55,7 @@ impl Session {
 
     fn describe_named_move(&self, action: &Action, name: Option<&str>, lang: Lang) -> String {
         let list = |ids: &[NodeId]| format_list(&Vec::from_iter(ids.iter().map(ToString::to_string)), lang);
-        let ids = action.nodes();
+        let (ids, wording) = (action.nodes(), self.wording(lang));
         let (sender, receiver) = ids.split_at(ids.len().min(1));
         let [from, to] = match action {
             Action::Partition { from, to, .. } => [list(from), list(to)],
@@ -70,8 +70,10 @@ impl Session {
             _ => list(&ids),
         };
         let (template, amount) = match (action, name) {
-            (Action::Command { tokens, .. }, _) => (strings::MOVE_COMMAND, self.command_text(tokens, lang)),
-            (Action::Fire { .. }, Some(name)) => (strings::MOVE_FIRE_NAMED, name.to_owned()),
+            (Action::Command { tokens, .. }, _) => {
+                (strings::MOVE_COMMAND, self.command_text(tokens, wording))
+            }
+            (Action::Fire { .. }, Some(name)) => (strings::MOVE_FIRE_NAMED, wording.value(&name)),
             (Action::Partition { from, to, one_way: false }, _) if from.len() > 1 && to.is_empty() => {
                 (strings::MOVE_CUT_GROUP, String::new())
             }
@@ -81,11 +83,12 @@ impl Session {
             Some(name) => fill!(strings::MOVE_NAMED_MESSAGE, lang, name),
             None => strings::MOVE_ANY_MESSAGE.get(lang).to_owned(),
         };
-        self.with_node_names(&fill!(template, lang, nodes, from, to, amount, message), lang)
+        fill!(template, wording, nodes, from, to; amount, message)
     }
 
-    fn command_text(&self, tokens: &[String], lang: Lang) -> String {
-        self.parse_command(tokens).map_or_else(|| tokens.join(" "), |body| self.quotable_command(&body, lang))
+    fn command_text(&self, tokens: &[String], wording: Wording<'_>) -> String {
+        self.parse_command(tokens)
+            .map_or_else(|| tokens.join(" "), |body| self.variant.describe_command(&body, wording))
     }
 
     /// Parses the words of a command, as in a link.

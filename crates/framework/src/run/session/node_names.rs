@@ -1,18 +1,19 @@
 //! Role names, such as "Bank A", and an author's own names, in place of node ids in text.
 //!
 //! If a variant [has display ids](faultscope_lab::VariantTraits::has_display_ids), such as `n0` and `seq-kv`, they also
-//! replace the ids in exports and in the CLI. A display id may be the id of another node, so text must pass through either
-//! [`Session::with_display_ids`] or [`Session::with_node_names`], exactly once. Links, arguments and the id fields of JSON
-//! keep the simulator's ids.
+//! replace the ids in exports and in the CLI. A display id may be the id of another node, so a value gets its names exactly
+//! once: when a [`Wording`] fills it into a template. Links, arguments and the id fields of JSON keep the simulator's ids.
+
+use std::fmt::Display;
 
 use faultscope_core::NodeId;
-use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::i18n::{Lang, LocalizedString, Naming, Wording};
 use faultscope_lab::{Lab, node_name, text_setting};
 use faultscope_sim::{MonitorStatus, Property, RunSpec};
 
-use super::{BranchInfo, Session};
+use super::Session;
 use crate::run::names::NodeNames;
-use crate::run::renaming::{Renamer, is_quoted_word, push_name};
+use crate::run::renaming::{Renamer, is_quoted_word, push_name, separate_scripts};
 
 /// The maximum length of a node's name in a run spec, in characters.
 pub const MAX_NODE_NAME_CHARS: usize = 30;
@@ -114,29 +115,42 @@ impl Session {
 
     /// Calls every node by its placeholder, such as `{n1}`, from now on.
     pub fn name_nodes_by_placeholders(&mut self) {
-        self.names.custom.clear();
+        for custom in &mut self.names.custom {
+            let node = custom.node;
+            custom.name = LocalizedString::from_fn(&|_| placeholder(node));
+        }
         self.names.are_placeholders = true;
     }
 
-    /// Puts the author's names in place of the ids and default names in a text: "Crash the coordinator" becomes
-    /// "Crash Checkout".
-    pub fn with_custom_names(&self, text: &str, lang: Lang) -> String {
-        self.replace_named_nodes(text, lang, &|custom| custom.name.get(lang).to_owned())
+    /// Returns the wording of the page, which calls each node by its [name](Session::node_name).
+    pub fn wording(&self, lang: Lang) -> Wording<'_> {
+        Wording { lang, world: Some(&self.run().head().world), names: Some(self), prefers_ids: false }
     }
 
-    /// Like [`Session::with_custom_names`], but writes whatever `replacement` returns for a name.
-    pub fn replace_named_nodes(
-        &self,
-        text: &str,
-        lang: Lang,
-        replacement: &dyn Fn(&NodeName) -> String,
-    ) -> String {
+    /// Returns the wording of exports and the CLI, which has the author's names, and otherwise display ids.
+    pub fn export_wording(&self, lang: Lang) -> Wording<'_> {
+        Wording { prefers_ids: true, ..self.wording(lang) }
+    }
+
+    /// Returns a label of the lab's, or a value, with the author's names: "Crash the coordinator" becomes "Crash Checkout".
+    pub fn with_custom_names(&self, label: &str, lang: Lang) -> String {
         if self.names.custom.is_empty() {
-            return text.to_owned();
+            return label.to_owned();
         }
-        let names = Vec::from_iter(self.names.custom.iter().map(|custom| (custom.node, replacement(custom))));
+        let names =
+            Vec::from_iter(self.names.custom.iter().map(|it| (it.node, it.name.get(lang).to_owned())));
         Renamer::new(self.variant, &self.run().head().world, &names, lang)
-            .replace(text, &|index| &names[index].1)
+            .replace(label, &|index| &names[index].1)
+    }
+
+    /// Returns a template with a placeholder, such as `{n1}`, for each mention of a node that the author has named.
+    pub fn template(&self, source: &str, lang: Lang) -> String {
+        if self.names.custom.is_empty() {
+            return source.to_owned();
+        }
+        let names = Vec::from_iter(self.names.custom.iter().map(|it| (it.node, placeholder(it.node))));
+        Renamer::new(self.variant, &self.run().head().world, &names, lang)
+            .replace_in_template(source, &|index| &names[index].1)
     }
 
     /// Returns the name that the author gave to a node, if any.
@@ -152,14 +166,14 @@ impl Session {
 
     fn default_name(&self, id: NodeId, lang: Lang) -> String {
         if self.names.are_placeholders {
-            return format!("{{{id}}}");
+            return placeholder(id);
         }
         // Use the last simulated state, which includes nodes that join later, so that the name does not depend on
         // the cursor.
         node_name(self.variant, &self.run().head().world, id, lang)
     }
 
-    /// Replaces the node ids in generated text by [`Session::node_name`]. Ids within longer identifiers, such as
+    /// Replaces the node ids in a value by [`Session::node_name`]. Ids within longer identifiers, such as
     /// `c1.2` and `/lock/n1`, are kept unless the author has named the node. If there are display ids, so is quoted text.
     pub fn with_node_names(&self, text: &str, lang: Lang) -> String {
         let has_display_ids = self.traits().has_display_ids;
@@ -172,7 +186,7 @@ impl Session {
 
     /// Like [`Session::with_node_names`], but puts each id in braces, so that a sentence can give its name a colour.
     pub fn with_node_placeholders(&self, text: &str) -> String {
-        replace_ids(text, self.traits().has_display_ids, &|id| format!("{{{id}}}"))
+        replace_ids(text, self.traits().has_display_ids, &placeholder)
     }
 
     /// Returns the id by which the protocol knows a node. Unless the variant has display ids, that is the simulator's.
@@ -183,14 +197,9 @@ impl Session {
         name.filter(|name| !name.is_empty()).unwrap_or_else(|| id.to_string())
     }
 
-    /// Replaces the ids in generated text by display ids. Quoted text is kept, because the protocol wrote it.
-    pub fn with_display_ids(&self, text: &str) -> String {
+    /// Replaces the ids in a value by display ids. Quoted text is kept, because the protocol wrote it.
+    fn with_display_ids(&self, text: &str) -> String {
         replace_ids(text, true, &|id| self.display_id(id))
-    }
-
-    /// Returns generated text as exports and the CLI show it: with the author's names, and otherwise display ids.
-    pub fn exported_text(&self, text: &str, lang: Lang) -> String {
-        self.with_custom_names(&self.with_display_ids(text), lang)
     }
 
     /// Returns whether the servers' display ids differ from their ids in the run spec.
@@ -208,24 +217,120 @@ impl Session {
         Self::create(lab, &RunSpec { actions: Vec::new(), cursor: None, ..spec.clone() }).ok()
     }
 
-    /// Returns a branch's name, or else a description in which nodes are called by their names.
-    pub fn branch_title(&self, branch: &BranchInfo, lang: Lang) -> String {
-        branch.name.clone().unwrap_or_else(|| self.with_node_names(&branch.title(lang), lang))
-    }
-
     /// Describes how an invariant was violated, or returns `None` if it was not.
     pub fn describe_violation(&self, property: &Property, lang: Lang) -> Option<String> {
         let MonitorStatus::Triggered { evidence, .. } = &property.status else { return None };
-        let sentence =
-            property.is_violated().then(|| self.lab.describe_evidence(property.id, evidence, lang))?;
-        Some(self.with_node_names(&sentence, lang))
+        property.is_violated().then(|| self.lab.describe_evidence(property.id, evidence, self.wording(lang)))
+    }
+
+    /// Returns a value with its names, given the text `before` its placeholder and the template `after` it.
+    fn named_value(&self, value: &str, before: &str, after: &str, wording: Wording<'_>) -> String {
+        let is_data = match self.traits().has_display_ids {
+            true => before.matches('“').count() > before.matches('”').count(),
+            false => is_quoted_word(before, after) && value.chars().all(is_identifier_part),
+        };
+        let is_in_identifier = before.ends_with(is_identifier_part)
+            || after.starts_with(".{")
+            || after.trim_start_matches('.').starts_with(is_identifier_part);
+        if is_data {
+            value.to_owned()
+        } else if is_in_identifier {
+            self.with_custom_names(value, wording.lang)
+        } else if wording.prefers_ids {
+            self.with_custom_names(&self.with_display_ids(value), wording.lang)
+        } else {
+            self.with_node_names(value, wording.lang)
+        }
+    }
+
+    /// Returns what to write for a node after `text`, which may end with its role, as in "client {client}". The lab's name
+    /// must not repeat the role, and an author's name takes its place.
+    fn merge_role(&self, text: &mut String, id: NodeId, name: String, lang: Lang) -> String {
+        let own = node_name(self.variant, &self.run().head().world, id, lang);
+        let role = own.strip_suffix(&id.to_string()).filter(|role| !role.is_empty());
+        let Some(start) = role.and_then(|role| suffix_start(text, role)) else { return name };
+        if self.custom_name(id, lang).is_none() {
+            return id.to_string();
+        }
+        text.truncate(suffix_start(&text[..start], "the ").unwrap_or(start));
+        name
     }
 }
 
-/// Like [`Session::exported_text`], for a run that is not open.
-pub fn exported_text(lab: &'static Lab, spec: &RunSpec, text: &str, lang: Lang) -> String {
+impl Naming for Session {
+    fn fill(
+        &self,
+        wording: Wording<'_>,
+        template: &str,
+        values: &[(&str, &dyn Display)],
+        verbatim: &[(&str, &dyn Display)],
+    ) -> String {
+        let template = self.template(&self.with_node_placeholders(template), wording.lang);
+        // The spaces around a name depend on both neighbours, so the pieces are joined only once all are known.
+        let (mut pieces, mut plain, mut rest) = (Vec::new(), String::new(), template.as_str());
+        while let Some((before, after)) = rest.split_once('{')
+            && let Some((key, after)) = after.split_once('}')
+        {
+            let find =
+                |list: &[(&str, &dyn Display)]| list.iter().find(|it| it.0 == key).map(|it| it.1.to_string());
+            plain.push_str(before);
+            rest = after;
+            let Some(value) = find(values).or_else(|| key.parse::<NodeId>().is_ok().then(|| key.to_owned()))
+            else {
+                plain.push_str(&find(verbatim).unwrap_or_else(|| format!("{{{key}}}")));
+                continue;
+            };
+            let mut named = self.named_value(&value, &plain, after, wording);
+            if named == value {
+                plain.push_str(&value);
+                continue;
+            }
+            if let Ok(id) = value.parse() {
+                named = self.merge_role(&mut plain, id, named, wording.lang);
+            }
+            pieces.extend([std::mem::take(&mut plain), named]);
+        }
+        pieces.push(plain + rest);
+        join_names(pieces)
+    }
+}
+
+/// Joins pieces that alternate between plain text and names, starting with plain text.
+fn join_names(pieces: Vec<String>) -> String {
+    let mut pieces = pieces.into_iter();
+    let mut text = pieces.next().unwrap_or_default();
+    while let (Some(name), Some(plain)) = (pieces.next(), pieces.next()) {
+        separate_scripts(&mut text, &name);
+        let plain = push_name(&mut text, &name, &plain);
+        separate_scripts(&mut text, plain);
+        text.push_str(plain);
+    }
+    text
+}
+
+/// Calls `describe` with the names of [`Session::export_wording`], for a run that is not open.
+pub fn with_export_wording<T>(
+    lab: &'static Lab,
+    spec: &RunSpec,
+    lang: Lang,
+    describe: impl FnOnce(Wording<'_>) -> T,
+) -> T {
     let open = if spec.names.is_empty() { Session::for_display_ids } else { Session::without_actions };
-    open(lab, spec).map_or_else(|| text.to_owned(), |it| it.exported_text(text, lang))
+    describe(open(lab, spec).as_ref().map_or_else(|| lang.into(), |it| it.export_wording(lang)))
+}
+
+fn placeholder(id: NodeId) -> String {
+    format!("{{{id}}}")
+}
+
+fn is_identifier_part(ch: char) -> bool {
+    ch.is_ascii_alphanumeric() || "._-/#=@".contains(ch)
+}
+
+/// Returns the byte offset of `suffix` if `text` ends with it, ignoring case.
+fn suffix_start(text: &str, suffix: &str) -> Option<usize> {
+    let start = text.len().checked_sub(suffix.len())?;
+    text.get(start..)?.eq_ignore_ascii_case(suffix).then_some(start)
 }
 
 /// Returns the length in bytes of the quotation that starts `text`: either “…”, which may be nested, or a JSON string,
@@ -258,11 +363,12 @@ fn rename_message(word: &str, name: &dyn Fn(NodeId) -> String) -> Option<String>
 
 /// Replaces whole ids. If the names `are_display_ids`, quotations are kept and message ids are replaced too.
 fn replace_ids(mut rest: &str, are_display_ids: bool, name: &dyn Fn(NodeId) -> String) -> String {
-    let is_part = |ch: char| ch.is_ascii_alphanumeric() || "._-/#=@".contains(ch);
     let mut text = String::with_capacity(rest.len());
-    while let Some(start) = rest.find(|ch| is_part(ch) || (are_display_ids && matches!(ch, '"' | '“'))) {
+    while let Some(start) =
+        rest.find(|ch| is_identifier_part(ch) || (are_display_ids && matches!(ch, '"' | '“')))
+    {
         let (before, from_word) = rest.split_at(start);
-        let len = from_word.find(|ch| !is_part(ch)).unwrap_or(from_word.len());
+        let len = from_word.find(|ch| !is_identifier_part(ch)).unwrap_or(from_word.len());
         let len = if len == 0 { quotation_len(from_word) } else { len };
         let word = from_word[..len].trim_end_matches('.');
         let word = if word.is_empty() { &from_word[..len] } else { word };
@@ -276,9 +382,7 @@ fn replace_ids(mut rest: &str, are_display_ids: bool, name: &dyn Fn(NodeId) -> S
         let name = name(id);
         // Avoid repeating the role if the text already has it, as in "client c1".
         let role = name.strip_suffix(word).unwrap_or(&name);
-        let preceding = text.len().checked_sub(role.len()).and_then(|start| text.get(start..));
-        let is_named =
-            name.ends_with(word) && preceding.is_some_and(|words| words.eq_ignore_ascii_case(role));
+        let is_named = name.ends_with(word) && suffix_start(&text, role).is_some();
         rest = push_name(&mut text, if is_named { word } else { &name }, rest);
     }
     text + rest

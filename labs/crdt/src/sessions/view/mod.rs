@@ -112,7 +112,7 @@ impl LabView for SessionsModel {
     }
 
     fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(sent.body, false));
+        let style = MessageStyle::labeled(strings::message(sent.body, false, Wording::default()));
         match sent.body {
             Message::Write { write, .. } | Message::Replicate { write } => {
                 style.with_payload(nodes::version_chip(write.key, write.version))

@@ -131,8 +131,10 @@ impl LabView for MonitorModel {
         let news = |firing: &[Alert]| {
             firing.iter().find(|alert| !known.contains(alert)).map(|alert| alert_chip(*alert, lang))
         };
-        let labeled =
-            |payload| MessageStyle { payload, ..MessageStyle::labeled(strings::message(sent.body, false)) };
+        let labeled = |payload| MessageStyle {
+            payload,
+            ..MessageStyle::labeled(strings::message(sent.body, false, Wording::default()))
+        };
         match sent.body {
             Message::Page { firing, is_watched, .. } => labeled(news(firing).or_else(|| {
                 (*is_watched && firing.len() < known.len())

@@ -75,7 +75,7 @@ impl LabView for PercolatorModel {
     }
 
     fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(sent.body, false));
+        let style = MessageStyle::labeled(strings::message(sent.body, false, Wording::default()));
         match *sent.body {
             Message::Value { balance, .. } => style.with_payload(row::balance_chip(balance)),
             Message::Prewrite { balance, .. } => {
@@ -112,7 +112,7 @@ fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
     diagram.widgets(None).value(rect.take_top(28.0), &text, size, Anchor::Middle, color);
     if let Some((id, note)) = recent.note.filter(|_| !diagram.is_masked("commentary")) {
         let name = diagram.node_style(id, NodeShape::Box).name;
-        let text = fill!(strings::LABELED, lang, name, text = strings::note(&note, lang));
+        let text = fill!(strings::LABELED, lang, name, text = strings::note(&note, lang.into()));
         diagram.widgets(None).first_fitting(rect, &[&text], font::BODY.middle(), ColorToken::InkSoft);
     }
 }

@@ -100,9 +100,8 @@ impl LabView for MultiPaxosModel {
             Message::Accept { ballot, entry, .. } | Message::Accepted { ballot, entry, .. } => {
                 name.with_payload(vote_chip(Vote { ballot, entry }))
             }
-            Message::Request { .. } | Message::Answer { .. } | Message::NotLeader { .. } => {
-                name.with_payload(Chip::new(strings::message(message, false), Tint::Neutral))
-            }
+            Message::Request { .. } | Message::Answer { .. } | Message::NotLeader { .. } => name
+                .with_payload(Chip::new(strings::message(message, false, Wording::default()), Tint::Neutral)),
             Message::Alive { .. } | Message::Fetch { .. } | Message::Chosen { .. } => {
                 MessageStyle::background()
             }

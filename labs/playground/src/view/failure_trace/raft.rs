@@ -14,7 +14,7 @@ const MAX_LATE_MESSAGES: usize = 3;
 
 impl Tracer<'_> {
     fn report(&mut self, (at, node, note): &(Moment, NodeId, Note)) {
-        let note = strings::note(note, self.lang);
+        let note = strings::note(note, self.wording.lang.into());
         self.add(*at, strings::TRACE_REPORT, &[("node", &node.to_string()), ("note", &note)]);
     }
 
@@ -36,7 +36,7 @@ impl Tracer<'_> {
             self.transfer(transfer);
         }
         if failure.is_any(&[property::PROGRESS, property::MAJORITY_SERVES]) {
-            self.trace.detail = self.missing_part(failure).map(|text| text.get(self.lang).to_owned());
+            self.trace.detail = self.missing_part(failure).map(|text| text.get(self.wording.lang).to_owned());
         }
         if failure.is_any(&[property::ELECTION_SAFETY]) {
             self.two_leaders();
@@ -77,11 +77,11 @@ impl Tracer<'_> {
         let is_double = |vote: &&(NodeId, NodeId)| votes.iter().any(|it| it.0 == vote.0 && it.1 != vote.1);
         let voter = votes.iter().find(is_double).map(|(voter, _)| *voter);
         self.trace.detail = match voter {
-            Some(node) => Some(fill!(strings::TRACE_VOTED_TWICE, self.lang, node)),
+            Some(node) => Some(fill!(strings::TRACE_VOTED_TWICE, self.wording, node)),
             None => reports
                 .iter()
                 .any(|(.., note)| matches!(note, Note::GotVote { .. }))
-                .then(|| strings::TRACE_TOO_FEW_VOTES.get(self.lang).to_owned()),
+                .then(|| strings::TRACE_TOO_FEW_VOTES.get(self.wording.lang).to_owned()),
         };
         self.crashes_since(0, &|node| voter.is_none_or(|voter| voter == node));
     }

@@ -16,7 +16,7 @@ impl LabView for LargeClusterModel {
     type History = ();
 
     const FORMATTERS: Formatters<BenchNode> = Formatters::<BenchNode>::without_commands(
-        |message, _| message.name().to_owned(),
+        |message, _, _| message.name().to_owned(),
         |note, _| match *note {},
     );
     const STATE: StateFn<BenchNode> = fields::state;
