@@ -50,8 +50,8 @@ mod tests {
     #[test]
     fn lesson_is_identified_by_lab_and_id() {
         let [ring, lock] = ["ring", "lock"].map(|id| faultscope_catalogue::lab(id).unwrap());
-        let completed = CompletedLessons("ring/hot-key lock/lock-delay".to_owned());
-        assert!(completed.contains(ring, "hot-key") && completed.contains(lock, "lock-delay"));
+        let completed = CompletedLessons("ring/hot-key lock/herd-effect".to_owned());
+        assert!(completed.contains(ring, "hot-key") && completed.contains(lock, "herd-effect"));
         assert!(!completed.contains(lock, "hot-key") && !completed.contains(ring, "hot"));
         assert!(!CompletedLessons::default().contains(ring, "hot-key"));
     }

@@ -24,11 +24,11 @@
     Every retry is redispatched, as HAProxy does with `roundrobin` and `leastconn`, whatever the option's interval. It
     honours the interval for a request that a cookie binds to a server, and the model has no cookies.
 
-- items: ['preset HAProxy 2.6.12, retries 0', lesson flapping-server]
+- items: ['preset HAProxy 2.6.12, retries 0']
   product: HAProxy 2.6.12
   behavior: >-
     `fall` counts consecutive failures, so a server that passed one check in three was never marked down. 39% of clients
-    got errors.
+    got errors. A server that was up 23% of the time stayed in rotation.
   sources: [https://docs.haproxy.org/2.6/configuration.html, measured]
   model: Counts consecutive failures too.
   tests:
@@ -47,7 +47,6 @@
 - items:
     - preset HAProxy 2.6.12, leastconn, redispatch
     - preset HAProxy 2.6.12, leastconn, redispatch, slowstart 20s
-    - lesson slow-start
   product: HAProxy 2.6.12
   behavior: >-
     `leastconn` sent 31 consecutive requests to a recovered server, or 7 with `slowstart`, which raises its weight
@@ -82,7 +81,7 @@
   tests: [labs/balance/tests/lab/experiments.rs::least_connections_favors_fast_failing_server]
   difference: The share is higher here, because an error takes 9 ms rather than 20 to 30 ms.
 
-- items: ['preset nginx 1.22.1, proxy_read_timeout 1s', 'preset nginx 1.22.1, 3 restarts', lesson passive-health-checks]
+- items: ['preset nginx 1.22.1, proxy_read_timeout 1s', 'preset nginx 1.22.1, 3 restarts']
   product: nginx 1.22.1
   behavior: >-
     One slow request, or one request during a restart of all servers, ejected all three. Clients got 502 for 8 to 9 s
@@ -94,7 +93,7 @@
     - labs/balance/tests/lab/experiments.rs::preset_runs_show_measured_behavior
   difference: nginx counts whole seconds, so its ejection can last up to 11 s.
 
-- items: [lesson passive-health-checks]
+- items: [setting checks]
   product: Envoy, API v3
   behavior: '`max_ejection_percent` limits the share of ejected hosts, by default to 10%.'
   sources: [https://github.com/envoyproxy/envoy/blob/1282f875e97f/api/envoy/config/cluster/v3/outlier_detection.proto]
@@ -140,11 +139,12 @@
   tests: [labs/balance/tests/lab/experiments.rs::redispatch_masks_server_crash]
   difference: Requests have no method, so the nginx policy treats each as a GET.
 
-- items: [setting breaker_open_us, lesson circuit-breaker]
+- items: [setting breaker_open_us]
   product: Traefik 3.7.1
   behavior: >-
     A breaker stays open for `fallbackDuration`, 10 s by default, and then admits traffic gradually. With 1 of 2 servers
-    dead, it answered 600 of 600 requests outside the retries, and 35 inside them.
+    dead, it answered 600 of 600 requests outside the retries, and 35 inside them. With no earlier traffic, one
+    failure opened it.
   sources:
     - https://github.com/traefik/traefik/blob/3240a8d69003/docs/content/reference/routing-configuration/http/middlewares/circuitbreaker.md
     - measured
@@ -153,14 +153,14 @@
   difference: >-
     There is no recovering state. A retry avoids the servers already tried, whereas Traefik may pick the same one.
 
-- items: [lesson coordinated-omission]
+- items: [preset HAProxy 2.6.12]
   product: HAProxy 2.6.12
-  behavior: During one crash, a closed-loop client saw 2 failures and open-loop clients saw 337.
+  behavior: During one crash, a closed-loop client saw 2 failures and open-loop clients saw 337 (coordinated omission).
   sources: [measured]
   model: Runs one client of each kind.
   tests:
     - labs/balance/tests/lab/experiments.rs::redispatch_masks_server_crash
-    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
+    - labs/balance/tests/lab/real_systems.rs::closed_loop_client_sees_few_of_the_failures
 
 - items: [setting failures, setting max_fails]
   product: nginx 1.22.1

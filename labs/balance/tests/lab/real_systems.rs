@@ -38,3 +38,16 @@ fn breaker_inside_retries_shuts_out_the_healthy_server() {
     assert!((30..=40).contains(&answered) && answered + rejected == 600, "{answered} and {rejected}");
     assert_eq!(run("inside-retries", 500), (1, 599));
 }
+
+/// Measured with HAProxy 2.6.12: during one crash, a closed-loop client saw 2 failures and open-loop clients saw 337.
+#[test]
+fn closed_loop_client_sees_few_of_the_failures() {
+    let spec = "balance:round-robin;r1;s6;clients=2;requests=0;service_us=100000;workers=100;check_us=2000000;\
+                check_timeout_us=10000;retries=0;server_timeout_us=3000000;client_timeout_us=10000000;\
+                @100000do.c1.users.1;@100000do.c2.rate.20;@5000000crash.n3";
+    let session = run_for(&LAB, spec, 15);
+    let [closed_loop, open_loop] =
+        [1, 2].map(|client| state_of(&session, NodeId::client(client))["failed"].as_u64());
+    assert_eq!(closed_loop, Some(2));
+    assert!(open_loop >= Some(31), "{open_loop:?}");
+}

@@ -6,7 +6,7 @@ use faultscope_protocol::clocks::logical::{Process, Timestamp};
 use super::strings;
 
 pub(super) const SKILL: Skill =
-    Skill { id: "hybrid", title: strings::HYBRID, lesson: "timestamps-from-the-future", propose };
+    Skill { id: "hybrid", title: strings::HYBRID, lesson: "hybrid-clocks", propose };
 
 const SENDER: NodeId = NodeId::server(1);
 const RECEIVER: NodeId = NodeId::server(2);

@@ -1,6 +1,6 @@
 # How this lab compares with the products that it names. See "Naming a product" in docs/adding-a-lab.md.
 
-- items: [lesson timestamps-from-the-future]
+- items: [variant vector]
   product: vectorclock 0.0.0 (npm)
   behavior: >-
     `compare` returns 0 for both equal and concurrent clocks. Sorting with it leaves `{a:2}` before `{a:1}` if `{b:1}`
@@ -8,9 +8,9 @@
   sources: [measured, findings/vectorclock-sort-puts-stale-version-first.sh]
   model: A comparison has four results, and a missing entry counts as zero.
   tests: [labs/clocks/tests/lab/logical.rs::comparison_has_four_results_and_missing_entries_are_zero]
-  difference: The lesson mentions this sort, but does not run it.
+  difference: No variant sorts in this way.
 
-- items: [lesson timestamps-from-the-future]
+- items: [variant vector]
   product: vectorclock 0.5.3 (PyPI)
   behavior: Its tie-break is cyclic, so any of three versions can win, depending on the order of arrival.
   sources: [measured, findings/python-vectorclock-tie-break-is-cyclic.sh]
@@ -18,7 +18,7 @@
   tests: [labs/clocks/tests/lab/logical.rs::tie_break_is_transitive_and_respects_causality]
   difference: No variant has a cyclic tie-break.
 
-- items: [setting future, setting max_offset_us, lesson timestamps-from-the-future]
+- items: [setting future, setting max_offset_us]
   product: Actual Budget (@actual-app/crdt 3.1.3)
   behavior: >-
     A timestamp more than 5 minutes ahead is an error, even the device's own. After one event stamped an hour ahead,
@@ -26,9 +26,9 @@
   sources: [measured]
   model: Does the same with `future=refuse` and a maximum offset of 5 minutes.
   tests: [labs/clocks/tests/lab/logical.rs::an_event_an_hour_ahead_causes_errors_for_55_minutes]
-  difference: The maximum offset is 500 ms by default, and 50 ms in the lesson.
+  difference: The maximum offset is 500 ms by default.
 
-- items: [setting future, lesson timestamps-from-the-future]
+- items: [setting future]
   product: TinyBase 10.0.1
   behavior: >-
     Peers silently ignore changes stamped more than 5 minutes ahead, including those made after the writer's clock was
@@ -39,7 +39,7 @@
   tests: [labs/clocks/tests/lab/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
   difference: A process stores only its clock, so it has no data to lose in a restart.
 
-- items: [setting future, lesson timestamps-from-the-future]
+- items: [setting future]
   product: hlcpy 0.0.2
   behavior: It accepts a timestamp that is an hour ahead, and later events keep that time.
   sources: [measured]

@@ -55,7 +55,7 @@
   tests: [labs/commit/tests/lab/main.rs::one_phase_commit_is_partial_although_the_client_gets_an_error]
   difference: Timeouts stand in for broken connections, and there is no `parallel_commit`.
 
-- items: [variant rollback-on-error, lesson rollback-after-commit]
+- items: [variant rollback-on-error]
   product: SQLAlchemy 2.1.9 with PostgreSQL 18.6
   behavior: >-
     A session with `twophase=True` keeps no log. With three prepared databases and one connection that failed at the

@@ -10,7 +10,7 @@
   tests: [labs/crdt/tests/lab/libraries.rs::random_histories_match_automerge_only_with_the_same_semantics]
   difference: A run has one object and keeps no full history. Registers and counters send states, not operations.
 
-- items: [lesson libraries]
+- items: [variant text]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: >-
     Words typed forwards stay whole. Typed backwards, they interleave in Automerge, and can in Yjs if a client id
@@ -23,21 +23,20 @@
     - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
   difference: The algorithms of Yjs and Loro are not modelled, and there is no move operation.
 
-- items: [lesson libraries]
+- items: [variant lww-register]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: >-
     Of two writes to a key, the higher client id wins in Yjs, and the higher document-wide Lamport time in the others.
     A nested map is replaced or deleted as a whole. In Yjs, a key is missing while its overwrite waits for an earlier
-    update.
+    update. Wall clocks never decide the winner, but in Automerge and Loro, unrelated edits can.
   sources: [measured, labs/crdt/tests/data/recordings/crdt-libraries.tsv]
   model: Chooses the same winner as Automerge and Loro.
   tests:
     - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
-    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
-  difference: >-
-    There are no maps. The lesson asks about unrelated edits, nested maps and the missing key, but does not run them.
+    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_documented_behavior
+  difference: There are no maps, so unrelated edits, nested maps and the missing key are only recorded.
 
-- items: [lesson libraries]
+- items: [variant or-set]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: >-
     A write survives a concurrent deletion in Yjs and Automerge, but only Automerge always keeps it against a write
@@ -46,15 +45,15 @@
   model: An item is present when Automerge's key is, except that adding it again creates a tag, as in Yjs.
   tests:
     - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
-    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
+    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_documented_behavior
   difference: The libraries were measured on the keys of a map, whereas items here have no values.
 
-- items: [lesson libraries]
+- items: [variant lww-register]
   product: Yjs 13.6.33, Automerge 3.5.0 and Loro 1.20.0
   behavior: If two replicas share an id, Yjs diverges silently, and Automerge and Loro raise an error.
   sources: [measured, labs/crdt/tests/data/recordings/crdt-libraries.tsv]
   model: As in Yjs, a reused id is not detected.
   tests:
     - labs/crdt/tests/lab/libraries.rs::each_scenario_matches_exactly_these_libraries
-    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one
+    - labs/crdt/tests/lab/libraries.rs::the_recording_confirms_each_documented_behavior
   difference: Ids are fixed, so a run reuses a tag only after a disk is wiped.

@@ -13,7 +13,6 @@ fn turning_the_rule_off_shows_a_failed_merge_at_once() {
     for (id, property, alice_and_bob) in [
         ("observed-remove-set", "add-wins", [Item::ALL; 2].map(|items| Value::Set(items.into()))),
         ("counters", "counts-every-update", [3, 3].map(Value::Counter)),
-        ("libraries", "strong-convergence", [vec![1], vec![2]].map(Value::Register)),
         ("collaborative-text", "strong-convergence", ["xyzabc", "abcxyz"].map(text)),
     ] {
         let lesson = Lesson::parse(LAB.lesson(id).expect(id).text).expect(id);

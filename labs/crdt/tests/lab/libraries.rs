@@ -136,64 +136,57 @@ fn each_scenario_matches_exactly_these_libraries() {
     }
 }
 
-/// How a question's answer follows from a scenario.
-enum Key {
-    /// It is what these libraries read.
-    ReadBy(&'static [usize]),
-    /// It names the libraries that have these reads in every row.
-    WhoReads(&'static str),
-}
-
-/// The scenario of each question, a phrase that identifies the question, and its answer.
-const QUESTIONS: &[(&str, &str, Key)] = &[
-    ("forwards", "Bob wins ties", Key::ReadBy(&[AUTOMERGE])),
-    ("backwards", "produce this time", Key::ReadBy(&[AUTOMERGE])),
-    ("same-correction", "the two corrections", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
-    ("move", "both move a", Key::ReadBy(&[YJS, AUTOMERGE])),
-    ("wall-clock", "an hour ahead", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
-    ("loser", "getConflicts", Key::ReadBy(&[AUTOMERGE])),
-    ("more-sets", "Alice's second write", Key::WhoReads("1 1")),
-    ("unrelated-typing", "types in another field", Key::WhoReads("1 1")),
-    ("nested-maps", "each create a map", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
-    ("deleted-map", "deletes a nested map", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
-    ("overtaking", "overtakes an earlier update", Key::ReadBy(&[YJS])),
-    ("set-delete", "a concurrent deletion", Key::WhoReads("2 2")),
-    ("set-then-delete", "and then deletes it", Key::WhoReads("1 1")),
-    ("unchanged-value", "the value that it already has", Key::WhoReads("1 1")),
-    ("shared-id", "share a replica id", Key::WhoReads("1 2")),
+/// The scenario of each question, a phrase that identifies the question, and the libraries that read its answer.
+const QUESTIONS: &[(&str, &str, &[usize])] = &[
+    ("forwards", "Bob wins ties", &[AUTOMERGE]),
+    ("backwards", "produce this time", &[AUTOMERGE]),
+    ("same-correction", "the two corrections", &[YJS, AUTOMERGE, LORO]),
+    ("move", "both move a", &[YJS, AUTOMERGE]),
 ];
-
-fn is_answer(answer: &str, key: &Key, rows: &[&Row]) -> bool {
-    match *key {
-        Key::ReadBy(libraries) => {
-            let read = answer.replace(" and ", ",").replace("Nothing", "-") + " ";
-            rows.iter().all(|row| libraries.iter().all(|&library| row.results[library].starts_with(&read)))
-        }
-        Key::WhoReads(reads) => ["Yjs", "Automerge", "Loro"].iter().enumerate().all(|(library, name)| {
-            let is_named = answer.contains(name) || answer == "All three";
-            is_named == rows.iter().all(|row| row.results[library] == reads)
-        }),
-    }
-}
 
 #[test]
 fn the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one() {
-    let (header, rows) = recording("crdt-libraries");
-    let lab = &lab_crdt::LAB;
+    let (_, rows) = recording("crdt-libraries");
     let mut questions = Vec::new();
-    for source in lab.lessons {
+    for source in lab_crdt::LAB.lessons {
         let lesson = Lesson::parse(source.text).expect("the lesson should parse");
         questions.extend(lesson.steps.into_iter().filter_map(|step| step.question));
     }
-    for (name, phrase, key) in QUESTIONS {
+    for (name, phrase, libraries) in QUESTIONS {
         let found = questions.iter().find(|question| question.text.get(Lang::En).contains(phrase));
         let question = found.unwrap_or_else(|| panic!("no question contains {phrase:?}"));
         for option in &question.options {
-            let answer = option.text.get(Lang::En);
-            assert_eq!(is_answer(answer, key, &named(&rows, name)), option.is_correct, "{name}: {answer}");
+            let read = format!("{} ", option.text.get(Lang::En));
+            let is_read =
+                |row: &&Row| libraries.iter().all(|&library| row.results[library].starts_with(&read));
+            assert_eq!(named(&rows, name).iter().all(is_read), option.is_correct, "{name}: {read}");
         }
     }
-    let mut claims = lab.claims.iter().filter(|claim| claim.shown_by == "libraries");
-    let is_cited = claims.any(|claim| header.results.iter().all(|version| claim.source.contains(version)));
-    assert!(is_cited, "the lesson should cite the recorded versions");
+}
+
+/// Checks what `products.yaml` says of maps, including what the lab cannot run.
+#[test]
+fn the_recording_confirms_each_documented_behavior() {
+    let (header, rows) = recording("crdt-libraries");
+    for (name, reads, expected) in [
+        ("wall-clock", "2 2", &[YJS, AUTOMERGE, LORO][..]),
+        ("loser", "1,2 1,2", &[AUTOMERGE]),
+        ("more-sets", "1 1", &[AUTOMERGE, LORO]),
+        ("unrelated-typing", "1 1", &[AUTOMERGE, LORO]),
+        ("nested-maps", "b b", &[YJS, AUTOMERGE, LORO]),
+        ("deleted-map", "- -", &[YJS, AUTOMERGE, LORO]),
+        ("overtaking", "- 2", &[YJS]),
+        ("set-delete", "2 2", &[YJS, AUTOMERGE]),
+        ("set-then-delete", "1 1", &[AUTOMERGE]),
+        ("unchanged-value", "1 1", &[YJS]),
+        ("shared-id", "1 2", &[YJS]),
+        ("shared-id", "error", &[AUTOMERGE, LORO]),
+    ] {
+        let always_reads =
+            |&library: &usize| named(&rows, name).iter().all(|row| row.results[library] == reads);
+        assert_eq!(Vec::from_iter((YJS..=LORO).filter(always_reads)), expected, "{name}");
+    }
+    for version in &header.results {
+        assert!(include_str!("../data/products.yaml").contains(version), "{version} should be cited");
+    }
 }

@@ -1,6 +1,6 @@
 # How this lab compares with the products that it names. See "Naming a product" in docs/adding-a-lab.md.
 
-- items: [preset serf 0.9.4, 'preset serf 0.9.4, n = 30', lesson correlated-failures]
+- items: [preset serf 0.9.4, 'preset serf 0.9.4, n = 30']
   product: serf 0.9.4
   behavior: >-
     Probes every second, with a timeout of 500 ms. Among five members it detected one crash in 5.2 to 6.5 s and four in
@@ -20,7 +20,7 @@
   tests: [labs/detector/tests/lab/experiments.rs::swim_heals_after_a_long_partition_only_by_probing_faulty_members]
   difference: The model heals by itself. Without the rule `ask-the-dead`, it stays split like memberlist.
 
-- items: [lesson generation-numbers]
+- items: [preset serf 0.9.4]
   product: serf 0.9.4
   behavior: >-
     A member that was killed and restarted within 3 s was never reported. Its membership library reports a join only for
@@ -29,8 +29,6 @@
   model: Without generation numbers, a quick restart goes unnoticed.
   tests:
     - labs/detector/tests/lab/experiments.rs::only_long_outages_are_reported
-    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
-  difference: The lesson runs heartbeats, not SWIM.
 
 - items: ['preset Prometheus 2.42.0, for: 5s']
   product: Prometheus 2.42.0
@@ -41,7 +39,7 @@
   tests: [labs/detector/tests/lab/experiments.rs::detection_time_depends_on_how_target_disappears]
   difference: The offset between scrapes and evaluations is drawn for each trial.
 
-- items: ['preset Prometheus 2.42.0, scrape_interval: 5s', setting lookback_us, lesson missing-metrics]
+- items: ['preset Prometheus 2.42.0, scrape_interval: 5s', setting lookback_us]
   product: Prometheus 2.42.0
   behavior: >-
     Queries look back 5 minutes by default. After a whole job was deleted, they returned its last samples for 297 s.
@@ -118,15 +116,6 @@
   sources: [https://github.com/hashicorp/memberlist/blob/v0.2.2/config.go]
   model: Sends pending updates at this interval, besides piggybacking them.
   tests: [labs/detector/tests/lab/experiments.rs::detection_slows_with_more_simultaneous_crashes]
-
-- items: [lesson consecutive-misses]
-  product: HAProxy 2.6.12
-  behavior: '`fall` counts consecutive failures. A server that was up 23% of the time was never marked down.'
-  sources: [https://docs.haproxy.org/2.6/configuration.html, measured]
-  model: One response resets the count of misses.
-  tests:
-    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
-    - labs/balance/tests/lab/experiments.rs::fall_threshold_applies_after_first_success
 
 - items: [lesson tcp-health-check]
   product: HAProxy 2.6.12

@@ -1,6 +1,6 @@
 # How this lab compares with the products that it names. See "Naming a product" in docs/adding-a-lab.md.
 
-- items: [setting backoff_us, lesson crash-loop]
+- items: [setting backoff_us]
   product: Kubernetes, documentation at commit 00aacfa
   behavior: >-
     Restarts a container at once after its first crash. It then waits 10, 20, 40 s and so on, up to five minutes, and
@@ -8,7 +8,7 @@
   sources:
     - https://github.com/kubernetes/website/blob/00aacfad13ad/content/en/docs/concepts/workloads/pods/pod-lifecycle.md
   model: Doubles the delay after each crash, up to 30 times the initial one.
-  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
+  tests: [crates/protocol/tests/protocol/incident.rs::crash_loop_backs_off_until_rollback]
   difference: The first restart is delayed too.
 
 - items: [setting check_us]

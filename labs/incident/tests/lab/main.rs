@@ -107,18 +107,23 @@ fn availability_matches_formula_unless_failures_correlate() {
 const SCENARIO_US: u64 = 12_000_000;
 const POLL_US: u64 = 200_000;
 
-/// Returns each on-call lesson at its last step, where the alert has arrived and the diagram is hidden.
+/// Returns each day's on-call lesson at its last step, where the alert has arrived and the diagram is hidden. A day
+/// without a lesson uses Monday's, with its own fault and seed.
 fn on_call_scenarios() -> impl Iterator<Item = (&'static str, Session)> {
-    LAB.lessons.iter().filter(|source| source.id.starts_with("oncall-")).map(|source| {
-        let lesson = Lesson::parse(source.text).expect("the lesson should parse");
+    let text_of = |day: &str| LAB.lesson(&format!("oncall-{day}")).map(|source| source.text.to_owned());
+    let monday = text_of("monday").expect("Monday should have a lesson");
+    ["monday", "tuesday", "wednesday", "thursday", "friday"].into_iter().zip(1..).map(move |(day, seed)| {
+        let text = text_of(day)
+            .unwrap_or_else(|| monday.replace("monday", day).replace(";s1;", &format!(";s{seed};")));
+        let lesson = Lesson::parse(&text).expect("the lesson should parse");
         let (mut session, mut player) = Player::new(&LAB, &lesson).expect("the lesson's run should open");
         while player.next(&mut session).expect("the lesson step should play") {}
-        assert!(lesson.steps.last().is_some_and(|step| step.hides_diagram), "{}", source.id);
+        assert!(lesson.steps.last().is_some_and(|step| step.hides_diagram), "{day}");
         // The link names the day, and the only other actions are the console's poor connection.
-        let (link, day) = (session.spec().to_string(), source.id.trim_start_matches("oncall-"));
+        let link = session.spec().to_string();
         assert!(link.contains(&format!("do.n2.scenario.{day}")), "{link}");
         assert_eq!(session.run().actions().len(), lesson.run.actions.len() + 1, "{link}");
-        (source.id, session)
+        (day, session)
     })
 }
 

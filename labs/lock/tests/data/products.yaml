@@ -100,7 +100,7 @@
     - labs/lock/tests/lab/main.rs::expired_redlock_votes_are_ignored
   difference: A client never extends its lock.
 
-- items: [lesson redlock-restart]
+- items: [setting fsync]
   product: Redis, documentation at commit 095cf30
   behavior: >-
     With an fsync every second, a key may be missing after a power failure. `fsync=always` or a delayed restart keeps
@@ -109,10 +109,10 @@
   model: A crash loses the keys that have not been flushed.
   tests:
     - labs/lock/tests/lab/main.rs::redlock_double_grants_after_clock_jump_or_lost_write
-    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
+    - labs/lock/tests/lab/main.rs::delayed_restart_keeps_redlock_exclusive
   difference: A crash here is a power failure. Killing only the process would not lose writes that the kernel holds.
 
-- items: [variant znode, lesson zookeeper-lock, lesson ephemeral-znodes, lesson herd-effect]
+- items: [variant znode, lesson zookeeper-lock, lesson herd-effect]
   product: ZooKeeper at commit 3677123
   behavior: >-
     In the lock recipe, each client creates an ephemeral sequential znode. The lowest holds the lock, and the others
@@ -133,7 +133,7 @@
   tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: This is a deliberate misuse. Access control lists are omitted.
 
-- items: [variant chubby, lesson chubby-failover, lesson lock-delay, lesson fencing-token]
+- items: [variant chubby, lesson chubby-failover, setting lock_delay_us, lesson fencing-token]
   product: Google's Chubby, paper of 2006
   behavior: >-
     A client whose lease expires is in jeopardy for a grace period, 45 s by default. Sequencers, or a lock-delay of up
@@ -142,6 +142,7 @@
   model: Models sessions, jeopardy, sequencers and the lock-delay.
   tests:
     - labs/lock/tests/lab/main.rs::lock_released_in_jeopardy_is_not_resumed
+    - labs/lock/tests/lab/main.rs::lock_delay_follows_only_a_failed_holder
     - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
   difference: Files, caches and shared locks are omitted. Chubby is not public, so nothing was measured.
 

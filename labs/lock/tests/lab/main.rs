@@ -7,7 +7,8 @@ mod skills;
 use faultscope_conformance::coordination::committed_by_disks;
 use faultscope_conformance::open_at_start;
 use faultscope_conformance::testing::{
-    counterexample, is_triggered, play, random_trial, state_of, step_notes, violated_in, violations_of,
+    counterexample, is_triggered, play, random_trial, session_at, state_of, step_notes, violated_in,
+    violations_of,
 };
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::coordination::{State, Zxid};
@@ -52,6 +53,30 @@ fn redlock_double_grants_after_clock_jump_or_lost_write() {
     let restart = CLOCK_JUMP.replace("@20000step.n4.2000000;", "@20000crash.n4;@21000restart.n4;");
     assert!(grants_twice(&restart));
     assert!(!grants_twice(&restart.replace("increments=0", "increments=0;fsync=always")));
+}
+
+/// A master that has lost its key stays down until the lock that it granted has expired.
+#[test]
+fn delayed_restart_keeps_redlock_exclusive() {
+    let spec = CLOCK_JUMP.replace("@20000step.n4.2000000;", "@20000crash.n4;") + ";@1500000restart.n4";
+    let session = play(&LAB, &spec, 4_000_000);
+    assert!(!is_triggered(&session, "service-exclusive"));
+    assert_eq!(field(&session, "n1", "counter"), 2);
+}
+
+/// Chubby makes the next client wait if the holder's session has expired, but not after a release.
+#[test]
+fn lock_delay_follows_only_a_failed_holder() {
+    let increments = |fault: &str, at_us| {
+        let spec = format!(
+            "lock:chubby;r1;s1;clients=2;increments=0;work_us=500000;lock_delay_us=5000000;\
+             @1000000do.c1.increment;@1200000do.c2.increment{fault}"
+        );
+        field(&session_at(&LAB, &spec, at_us), "c2", "increments")
+    };
+    assert_eq!(increments("", 3_000_000), 1);
+    assert_eq!(increments(";@1300000crash.c1", 6_000_000), 0);
+    assert_eq!(increments(";@1300000crash.c1", 9_000_000), 1);
 }
 
 /// The old primary's denial arrives between the failover announcement and the new primary's grant.

@@ -19,7 +19,7 @@
   tests: [labs/mapreduce/tests/lab/main.rs::spark_presets_match_measurements]
   difference: A whole line is a valid key here, whereas PySpark rejects a list.
 
-- items: [variant lineage, lesson lazy-evaluation, lesson lineage-recovery]
+- items: [variant lineage, lesson lineage-recovery]
   product: Spark, documentation at commit 00bb4ad
   behavior: 'Transformations are lazy: they are recorded, and computed when an action needs their result.'
   sources: [https://github.com/apache/spark/blob/00bb4ad46e37/docs/rdd-programming-guide.md]

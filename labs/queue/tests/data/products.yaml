@@ -112,14 +112,17 @@
   tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
   difference: There is no retention, so an offset is never out of range.
 
-- items: [variant eligible-leader-replicas, variant acks-all, lesson last-in-sync-replica]
+- items: [variant eligible-leader-replicas, variant acks-all]
   product: Kafka 4.1
   behavior: >-
     New clusters enable eligible leader replicas. The controller elects from the in-sync replicas, then the eligible
-    ones, then the last known leader.
+    ones, then the last known leader. Without them, even `acks=all` can lose a record if the last in-sync
+    replica loses its page cache (KIP-966).
   sources: [https://kafka.apache.org/41/operations/eligible-leader-replicas]
   model: Elects in the same order. `acks-all` has no eligible replicas.
-  tests: [labs/queue/tests/lab/main.rs::verdicts_match_log_oracle, crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
+  tests:
+    - labs/queue/tests/lab/main.rs::verdicts_match_log_oracle
+    - labs/queue/tests/lab/real_systems.rs::last_in_sync_replica_loses_records_unless_others_are_eligible
   difference: There is one controller rather than a quorum.
 
 - items: [setting min_isr, variant min-isr-1, lesson min-in-sync-replicas]
@@ -222,9 +225,9 @@
   model: A consumer that polls later loses its partitions. The setting accepts Kafka's default.
   tests: [labs/queue/tests/lab/real_systems.rs::product_defaults_are_accepted, labs/queue/tests/lab/main.rs::only_current_owner_can_commit]
 
-- items: [lesson hanging-transaction]
+- items: [variant transactional]
   product: Kafka 4.0
   behavior: Bumps the producer's epoch on every transaction (KIP-890), if the client is also 4.0 or later.
   sources: [https://github.com/apache/kafka-site/blob/095c666f408d/content/en/41/operations/transaction-protocol.md]
-  model: Has this rule, which the lesson disables.
-  tests: [crates/conformance/src/lessons_and_traces.rs::every_lesson_passes]
+  model: Has this rule. Without it, a delayed record opens a transaction that never ends.
+  tests: [labs/queue/tests/lab/real_systems.rs::delayed_record_hangs_a_transaction_unless_the_epoch_changes]

@@ -61,7 +61,7 @@
   tests: [labs/raft/tests/lab/main.rs::leader_noop_ends_the_cycle_of_a_partial_partition]
   difference: With the no-op, the leader can change a few times. PreVote also makes voters ignore candidates.
 
-- items: [lesson prevote-outage]
+- items: [variant prevote]
   product: raft-rs 0.7.0
   behavior: >-
     Of five servers, only one follower kept its links. The cluster recovered, except with PreVote alone (0 of 20 runs).
@@ -92,7 +92,7 @@
     - crates/protocol/tests/protocol/raft/mod.rs::lease_ends_before_fastest_voter_times_out
   difference: 'The model is stronger: only a faulty clock causes a stale read.'
 
-- items: [lesson disruptive-server]
+- items: [lesson prevote]
   product: hashicorp/raft 1.1.2
   behavior: >-
     Among three idle voters in memory, a follower that returned from a partition of 10 s became the leader in 91 of 100
@@ -102,7 +102,7 @@
   tests: [labs/raft/tests/lab/partial_connectivity.rs::returning_follower_can_win_only_if_it_missed_no_write]
   difference: The lesson shows only the case with a write.
 
-- items: [lesson disruptive-server, lesson check-quorum]
+- items: [lesson prevote, lesson check-quorum]
   product: PySyncObj 0.3.17
   behavior: >-
     An isolated leader claimed to lead for 30 s. A follower that had been cut off for 10 s deposed the leader on its
@@ -112,7 +112,7 @@
   tests: [labs/raft/tests/lab/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
   difference: An isolated leader steps down after about an election timeout with CheckQuorum, and never without it.
 
-- items: [lesson disruptive-server]
+- items: [lesson prevote]
   product: NATS 2.15.1 and etcd 3.5.1
   behavior: >-
     In NATS, a follower that was merely paused for 30 s deposed the leader (5 of 5 runs). In etcd without PreVote,

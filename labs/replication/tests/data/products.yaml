@@ -45,18 +45,18 @@
   tests: [labs/replication/tests/lab/experiments.rs::promotion_without_overlap_loses_rows]
   difference: The manager that promotes a standby is the lab's own.
 
-- items: [lesson canceled-synchronous-commit, lesson unreplicated-retry]
+- items: [variant quorum-ack]
   product: PostgreSQL 15.20 and 18.6
   behavior: >-
-    Cancelling the wait for a standby reported success with a warning. In 18.6, a retry with `ON CONFLICT DO NOTHING`
-    succeeded at once, with the row on one machine.
+    Cancelling the wait for a standby reported success with a warning, which the driver that we tested ignored. In
+    18.6, a retry with `ON CONFLICT DO NOTHING` succeeded at once, with the row on one machine.
   sources: [https://github.com/postgres/postgres/blob/0038c1e2181b/src/backend/replication/syncrep.c, measured]
   model: Does the same. A rule makes the retry wait, as `DO UPDATE` did.
   tests:
     - labs/replication/tests/lab/real_systems.rs::retry_that_finds_its_row_is_not_replicated
-    - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
+    - crates/protocol/tests/protocol/replication.rs::cancelled_write_stays_on_primary
 
-- items: ['preset Redis 7.0.15, Sentinel', setting demote_us, lesson planned-switchover]
+- items: ['preset Redis 7.0.15, Sentinel', setting demote_us]
   product: Redis 7.0.15 with Sentinel
   behavior: >-
     After a planned failover, the old master acknowledged writes for 10.6 to 11.3 s, and all 1,700 to 2,000 were lost.

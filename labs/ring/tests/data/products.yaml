@@ -4,7 +4,6 @@
     - preset HAProxy 2.6.12, hash-type consistent
     - preset HAProxy 2.6.12, hash-type consistent, id
     - variant by-position
-    - lesson server-identity
   product: HAProxy 2.6.12
   behavior: >-
     Hashes a server's `id`, which defaults to its position in the list. Deleting the first of four lines moved 88% of
@@ -24,7 +23,6 @@
     - preset HAProxy 2.6.12, hash-type consistent sdbm
     - preset HAProxy 2.6.12, hash-type consistent djb2
     - setting proxy
-    - lesson data-skew
   product: HAProxy 2.6.12
   behavior: >-
     Uses sdbm with avalanche unless a function is named. With plain sdbm or djb2, numbered keys gave one server 2.2 or
@@ -40,12 +38,11 @@
     - preset nutcracker 0.5.0, ketama
     - preset nutcracker 0.5.0, ketama, crc32
     - setting proxy
-    - lesson data-skew
     - tool ring
   product: nutcracker 0.5.0
   behavior: >-
-    Defaults to the ketama distribution with `fnv1a_64`, which spreads numbered keys unevenly. With `crc32`, one server
-    got every key.
+    Defaults to the ketama distribution with `fnv1a_64`, which spreads numbered keys unevenly: one of four servers got
+    510 of 1,000. With `crc32`, one server got every key.
   sources:
     - https://github.com/twitter/twemproxy/blob/0.5.0/src/nc_conf.h
     - measured
@@ -72,7 +69,7 @@
   tests: [labs/ring/tests/lab/clients.rs::tool_and_editor_give_every_recorded_owner]
   difference: The owners are those of a new client whose servers all answer. After hashring's `swap`, 26% differed.
 
-- items: [algorithm ketama, lesson fixed-ring-size]
+- items: [algorithm ketama]
   product: uhashring 2.5 in `ketama` mode, and npm hashring 3.2.0
   behavior: >-
     A server's points depend on its share of the total weight. With the weights 1, 1, 2, 2 and 4, removing the first
@@ -163,7 +160,7 @@
   model: Has no such algorithm.
   difference: Maglev hashing is omitted. The lab's consistent schemes move none of the other servers' keys.
 
-- items: [variant fixed-total, algorithm fixed-total, lesson fixed-ring-size]
+- items: [variant fixed-total, algorithm fixed-total]
   product: Envoy 1.40.0
   behavior: >-
     `ring_hash` shares at least 1,024 points among the hosts. When one of five left, the others grew from 205 points to

@@ -12,7 +12,7 @@
   tests: [labs/saga/tests/lab/real_systems.rs::compensation_overtakes_a_timed_out_step]
   difference: A workflow as a whole has no deadline.
 
-- items: [lesson try-after-cancel]
+- items: [lesson compensation-after-timeout]
   product: Apache Seata at commit 2853ae9
   behavior: >-
     Its TCC fence records each branch in `tcc_fence_log`, to ignore a repeated Confirm or Cancel and reject a Try that
