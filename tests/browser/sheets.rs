@@ -9,7 +9,6 @@ checks![
     Once(random_seed_comes_from_browser_and_goes_into_url),
     SampleLabs(settings_are_validated_and_stored_in_url),
     Once(browser_back_reverts_setting),
-    Once(product_links_to_run_and_experiment),
     EveryLab(every_variant_can_be_chosen),
     SampleLabs(language_and_theme_apply_and_persist),
     Once(shortcut_help_opens_and_restores_focus),
@@ -56,24 +55,6 @@ fn browser_back_reverts_setting() {
     wait_for_url(&mut page, ";s7", true);
     page.wait_for("document.querySelector('#set-seed').value === '7'");
     assert_eq!(current_step(&mut page), 20);
-    page.finish();
-}
-
-/// A product's name links to a run with its settings, and the button below opens the related experiment.
-fn product_links_to_run_and_experiment() {
-    let lab = LABS.iter().find(|lab| !lab.products.is_empty()).expect("some lab should list products");
-    let product = &lab.products[0];
-    let mut page = open_at(lab, 20, View::DESKTOP);
-    page.click(".products summary");
-    click_by_label(&mut page, ".products a", product.name);
-    let (key, value) = product.settings().next().expect("the product should have a setting");
-    wait_for_url(&mut page, &format!("{key}={value}"), true);
-    let settings = native_session(&mut page).settings().clone();
-    for (key, value) in product.settings() {
-        assert_eq!(settings.get(key).map(|set| set.to_string()).as_deref(), Some(value), "{key}");
-    }
-    page.click(".products button");
-    page.wait_for("document.querySelector('.sheet.experiments')");
     page.finish();
 }
 

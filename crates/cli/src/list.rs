@@ -49,9 +49,6 @@ fn write_lab(lab: &Lab, with_details: bool, out: &mut dyn Write) -> std::io::Res
     for skill in faultscope_catalogue::skills(lab.id) {
         writeln!(out, "  skill {}: {}", skill.id, en(skill.title))?;
     }
-    for product in lab.products {
-        writeln!(out, "  product {}: {}", product.name, product.run)?;
-    }
     for tool in lab.tools {
         writeln!(out, "  tool {}: {}", tool.name, en(tool.about))?;
         if with_details {
@@ -99,11 +96,6 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         .iter()
         .map(|skill| json!({"id": skill.id, "title": localized_json(skill.title), "lesson": skill.lesson}))
         .collect();
-    let products: Vec<Value> = lab
-        .products
-        .iter()
-        .map(|product| json!({"name": product.name, "run": product.run, "experiment": product.experiment_id}))
-        .collect();
     let tools: Vec<Value> = lab
         .tools
         .iter()
@@ -132,7 +124,6 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "lessons": lessons.iter().map(lesson_json).collect::<Vec<_>>(),
         "skills": skills,
         "experiments": experiments,
-        "products": products,
         "terms": terms,
         "tools": tools,
     }))

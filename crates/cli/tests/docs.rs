@@ -16,7 +16,7 @@ fn root() -> &'static Path {
 
 /// Returns the path and text of each Markdown file in the top level and the documentation directories.
 fn documents() -> Vec<(PathBuf, String)> {
-    let folders = ["", "docs", "docs/reference"];
+    let folders = ["", "docs", "docs/reference", "docs/reference/products"];
     let entries = folders.iter().flat_map(|folder| fs::read_dir(root().join(folder)).expect("a directory"));
     let paths = entries.map(|entry| entry.expect("an entry").path());
     let markdown = paths.filter(|path| path.extension().is_some_and(|extension| extension == "md"));

@@ -155,7 +155,6 @@ macro_rules! tests {
             }
             sources {
                 fast built_in claimed_numbers_appear_in_lesson_or_experiment,
-                fast built_in product_presets_open_and_have_measurements,
                 slow built_in every_metric_is_reported_and_varies,
             }
             stability {

@@ -2,7 +2,6 @@
 //! has working metrics.
 
 use faultscope_framework::render::metrics::metric_values;
-use faultscope_lab::experiment::TrialSeries;
 
 use crate::prelude::*;
 
@@ -57,35 +56,6 @@ pub fn claimed_numbers_appear_in_lesson_or_experiment(lab: &'static Lab) {
         assert!(
             numbers_in(claim.statement.get(Lang::Zh)).is_superset(&claimed),
             "{name}: the Chinese text has different numbers"
-        );
-    }
-}
-
-/// Each preset opens with all its settings, and its experiment has a series with a measured reference value.
-pub fn product_presets_open_and_have_measurements(lab: &'static Lab) {
-    for product in lab.products {
-        let name = format!("{}: {}", lab.id, product.name);
-        let mut words = product.name.split([' ', ',']);
-        let (product_name, version) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
-        assert!(version.contains('.'), "{name}: the version is missing");
-        let session = open_link(lab, product.run).unwrap_or_else(|error| panic!("{name}: {error:?}"));
-        assert_eq!(session.lab().id, lab.id, "{name}");
-        for (key, value) in product.settings() {
-            let actual =
-                session.settings().get(key).unwrap_or_else(|| panic!("{name}: unknown setting {key}"));
-            assert_eq!(actual.to_string(), value, "{name}: {key}");
-        }
-        let experiment = lab.experiments.iter().find(|candidate| candidate.id == product.experiment_id);
-        let experiment = experiment.unwrap_or_else(|| panic!("{name}: no {}", product.experiment_id));
-        let all_series = (experiment.series)(&Settings::defaults(&(experiment.settings)())).expect("lines");
-        let is_measured = |series: &TrialSeries| {
-            series.name.contains(product_name)
-                && series.statistics.iter().any(|statistic| statistic.reference.is_some())
-        };
-        assert!(
-            all_series.iter().any(is_measured),
-            "{name}: {} has no reference value for this product",
-            experiment.id
         );
     }
 }

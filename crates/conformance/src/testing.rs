@@ -13,7 +13,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::cli_tool::{Host, ToolError};
 use faultscope_lab::config_builder::parse_settings;
-use faultscope_lab::experiment::{ProductPreset, TrialSeries};
+use faultscope_lab::experiment::TrialSeries;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::{Interaction, PlacedHotspot};
 use faultscope_lab::{Correctness, Lab};
@@ -22,7 +22,7 @@ use faultscope_sim::{MonitorStatus, Property, Run, RunSpec, SimState, Step, Step
 use faultscope_testing::by_tier;
 use serde_json::Value;
 
-use crate::{open_at_start, open_link};
+use crate::{data_lines, open_at_start, open_link};
 
 /// The most steps that a test simulates at once.
 const MAX_STEPS: u64 = 1_000_000;
@@ -423,10 +423,29 @@ pub fn reference_value(series: &TrialSeries) -> f64 {
     series.statistics[0].reference.expect("the series should have a reference value").value
 }
 
+/// Settings that model a specific version of a real product.
+#[derive(Clone, Copy, Debug)]
+pub struct ProductPreset {
+    /// The product, version and non-default options, such as `HAProxy 2.6.12, redispatch`.
+    pub name: &'static str,
+    /// A run spec that shows the behaviour measured on the real product.
+    pub run: &'static str,
+}
+
+/// Returns the presets in the lab's `tests/data/presets.txt`, if it has one.
+pub fn products(lab: &Lab) -> Vec<ProductPreset> {
+    let parse = |line: String| {
+        let line: &'static str = line.leak();
+        let (name, run) = line.rsplit_once(" = ").unwrap_or_else(|| panic!("expected NAME = RUN: {line}"));
+        ProductPreset { name, run }
+    };
+    data_lines(lab, "presets.txt").into_iter().map(parse).collect()
+}
+
 /// Returns the lab's product preset with this name.
 pub fn product(lab: &Lab, name: &str) -> ProductPreset {
-    let found = lab.products.iter().find(|product| product.name == name);
-    *found.unwrap_or_else(|| panic!("{} has no product {name:?}", lab.id))
+    let found = products(lab).into_iter().find(|product| product.name == name);
+    found.unwrap_or_else(|| panic!("{} has no product {name:?}", lab.id))
 }
 
 /// Returns the run spec of a [`product`] with the given seed and actions in place of its own.

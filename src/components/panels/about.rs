@@ -1,9 +1,7 @@
 //! The introduction to a lab and its variant: summary, flaw, assumptions and commands.
 
 use faultscope_controller::intent::LessonIntent;
-use faultscope_controller::url;
 use faultscope_framework::analysis::assumptions;
-use faultscope_lab::experiment::{Experiment, ProductPreset};
 use faultscope_lab::i18n::fault_kind_label;
 use faultscope_lab::{CodeLine, Correctness};
 
@@ -48,7 +46,6 @@ pub(super) fn About(props: &AboutProps) -> Html {
             { children.clone() }
             <Commands ..panel.clone() />
             { assumptions(&session, lang) }
-            { products(lab, panel) }
             { model_fidelity(lab, panel) }
             { violated_assumptions(&session, lang) }
         </>
@@ -113,31 +110,6 @@ fn open_evidence(lab: &'static Lab, id: &'static str, panel: &PanelProps) -> Cal
         |index| Intent::Overlay(Some(Overlay::Experiments(index))),
     );
     panel.on_intent.reform(move |_: MouseEvent| intent.clone())
-}
-
-/// Renders links to runs configured like real products, grouped by the experiment that measures them.
-fn products(lab: &'static Lab, panel: &PanelProps) -> Html {
-    if lab.products.is_empty() {
-        return html! {};
-    }
-    let lang = panel.lang;
-    let group = |experiment: &&'static Experiment| {
-        let (id, title) = (experiment.id, experiment.title);
-        let measured: Vec<&ProductPreset> =
-            lab.products.iter().filter(|product| product.experiment_id == id).collect();
-        if measured.is_empty() {
-            return html! {};
-        }
-        let run =
-            |product: &ProductPreset| html! { <a href={url::fragment(product.run)}>{ product.name }</a> };
-        html! { <li>{ for measured.into_iter().map(run) }<button type="button" onclick={open_evidence(lab, id, panel)}>{ fill!(strings::MEASURED_IN, lang, experiment = title.get(lang)) }</button></li> }
-    };
-    html! {
-        <details class="more fidelity products">
-            <summary>{ strings::PRODUCTS.get(lang) }</summary>
-            <ul>{ for lab.experiments.iter().map(group) }</ul>
-        </details>
-    }
 }
 
 /// Renders the model's scope and omissions, and the source and evidence for each claim.

@@ -1,6 +1,7 @@
 //! Lists a lab's presets, settings, variants, algorithms and lessons, and finds the products that they name.
 
 use faultscope_conformance::prelude::*;
+use faultscope_conformance::testing::products;
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::schema::Setting;
 use faultscope_lab::units::format_time;
@@ -50,7 +51,7 @@ pub(super) fn products_in(text: &str) -> BTreeSet<&'static str> {
 /// Returns all items of a lab, whether or not they name a product, in the order of the generated page.
 pub(super) fn of(lab: &Lab) -> Vec<Item> {
     let mut items = Vec::new();
-    for preset in lab.products {
+    for preset in products(lab) {
         let variant = preset.run.split(';').next().unwrap_or_default();
         let item = Item::new(format!("preset {}", preset.name), format!("Runs `{variant}`"), preset.name);
         items.push(Item { needs_entry: true, ..item });

@@ -1,7 +1,7 @@
-//! Audits everything in the labs that names a real product, and generates `docs/reference/products.md`.
+//! Audits everything in the labs that names a real product, and generates `docs/reference/products`.
 //!
 //! [`items`] finds the presets, settings, variants, algorithms and lessons that name a product. Each needs an entry
-//! in its lab's `tests/data/products.yaml` ([`entries`]), from which [`page`] generates the document. To update it, run
+//! in its lab's `tests/data/products.yaml` ([`entries`]), from which [`page`] generates the lab's page. To update them, run
 //! `UPDATE_GOLDEN=1 cargo test -p faultscope-catalogue products::`.
 
 mod entries;
@@ -12,6 +12,7 @@ use std::fs;
 
 use faultscope_catalogue::all_labs;
 use faultscope_conformance::prelude::*;
+use faultscope_conformance::testing::products;
 
 use self::entries::Entry;
 use self::items::{Item, products_in};
@@ -101,26 +102,66 @@ fn every_product_name_is_audited() {
 }
 
 #[test]
-fn page_is_up_to_date() {
-    let mut expected = page::INTRODUCTION.to_owned();
+fn pages_are_up_to_date() {
+    let (mut expected, mut index) = (BTreeMap::new(), page::INTRODUCTION.to_owned());
     for lab in all_labs() {
-        expected += &page::section(lab, &items::of(lab), &read_entries(lab));
+        let entries = read_entries(lab);
+        if !entries.is_empty() {
+            index += &page::index_row(lab, &entries);
+            expected.insert(format!("{}.md", lab.id), page::of(lab, &items::of(lab), &entries));
+        }
     }
-    let path = repository_dir().join("docs/reference/products.md");
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        fs::write(&path, &expected).expect("the page should be writable");
+    expected.insert("README.md".to_owned(), index);
+    let folder = repository_dir().join("docs/reference/products");
+    for (name, text) in &expected {
+        let path = folder.join(name);
+        if std::env::var_os("UPDATE_GOLDEN").is_some() {
+            fs::write(&path, text).expect("the page should be writable");
+        }
+        assert!(
+            fs::read_to_string(&path).is_ok_and(|actual| actual == *text),
+            "{name} is stale: run `UPDATE_GOLDEN=1 cargo test -p faultscope-catalogue products::`"
+        );
     }
-    assert!(
-        fs::read_to_string(&path).is_ok_and(|actual| actual == expected),
-        "docs/reference/products.md is stale: run `UPDATE_GOLDEN=1 cargo test -p faultscope-catalogue products::`"
-    );
+    for file in fs::read_dir(&folder).expect("the folder should be readable") {
+        let name = file.expect("the entry should be readable").file_name().to_string_lossy().into_owned();
+        assert!(expected.contains_key(&name), "no lab generates docs/reference/products/{name}: delete it");
+    }
+}
+
+#[test]
+fn presets_open_and_have_tested_measurements() {
+    for lab in all_labs() {
+        let entries = read_entries(lab);
+        for preset in products(lab) {
+            let id = format!("preset {}", preset.name);
+            let version = preset.name.split([' ', ',']).nth(1).unwrap_or_default();
+            assert!(version.contains('.'), "{id}: the version is missing");
+            let spec: RunSpec = preset.run.parse().unwrap_or_else(|error| panic!("{id}: {error:?}"));
+            let session = Session::at_start(lab, &spec).unwrap_or_else(|error| panic!("{id}: {error:?}"));
+            assert_eq!(spec.lab, lab.id, "{id}");
+            for (key, value) in spec.settings {
+                assert_eq!(
+                    session.settings().get(&key).map(|set| set.to_string()),
+                    Some(value),
+                    "{id}: {key}"
+                );
+            }
+            let is_tested = |entry: &Entry| {
+                entry.items.contains(&id)
+                    && entry.sources.iter().any(|it| it == MEASURED)
+                    && !entry.tests.is_empty()
+            };
+            assert!(entries.iter().any(is_tested), "{id} needs an entry with a measurement and a test");
+        }
+    }
 }
 
 #[test]
 fn faulty_audits_are_rejected() {
     let items = [Item::new("lesson a".to_owned(), "A".to_owned(), "Unlike Redis's locks, a redistribution")];
     let valid = "- items: [lesson a]\n  product: Redis 7.0\n  behavior: b\n  sources: [measured]\n  model: m\n  \
-                 tests: [crates/catalogue/tests/catalogue/products/mod.rs::page_is_up_to_date]";
+                 tests: [crates/catalogue/tests/catalogue/products/mod.rs::pages_are_up_to_date]";
     let problems = |text: &str| {
         entries::parse(text).map_or_else(|error| error, |all| audit_problems(&items, &all).concat())
     };
@@ -129,12 +170,12 @@ fn faulty_audits_are_rejected() {
         (valid, "[]", "`lesson a` needs an entry about Redis"),
         ("Redis 7.0", "etcd 3.4", "`lesson a` needs an entry about Redis"),
         ("[lesson a]", "[lesson a, lesson b]", "the lab has no `lesson b`"),
-        ("page_is_up_to_date", "test_exists", "there is no test"),
+        ("pages_are_up_to_date", "test_exists", "there is no test"),
         ("products/mod.rs", "missing.rs", "there is no test"),
         ("[measured]", "[hearsay]", "is not a URL"),
         ("[measured]", "[]", "give a source"),
         (" 7.0", "", "give a version"),
-        ("[crates/catalogue/tests/catalogue/products/mod.rs::page_is_up_to_date]", "[]", "name a test"),
+        ("[crates/catalogue/tests/catalogue/products/mod.rs::pages_are_up_to_date]", "[]", "name a test"),
         ("model:", "modle:", "unknown key"),
     ] {
         let actual = problems(&valid.replace(old, new));
