@@ -1,16 +1,14 @@
 //! Exported files, checked with the programs that consume them, and importing runs from files.
 
-use faultscope_export::{AnimationOptions, Answers, Timeline};
+use faultscope_export::{AnimationOptions, Timeline};
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_lab::appearance::RenderOptions;
-use faultscope_lesson::progress::LessonProgress;
 
 use super::harness::{is_exhaustive, serve};
 use crate::prelude::*;
 
 checks![
     SampleLabs(exports_match_cli_and_are_standalone),
-    Once(handouts_download_from_the_share_sheet),
     Once(png_export_has_double_resolution),
     Once(gif_export_is_loaded_on_demand_and_decodes),
     Once(video_export_has_its_duration_and_is_seekable),
@@ -45,27 +43,6 @@ fn open_share(lab: &Lab, cursor: u64) -> Page {
     choose_from_menu(&mut page, ".share");
     page.wait_for("document.querySelector('.downloads')");
     page
-}
-
-fn handouts_download_from_the_share_sheet() {
-    let (lab, source) = (raft(), &raft().lessons[0]);
-    let lesson = Lesson::parse(source.text).unwrap();
-    let token = LessonProgress::format_link_token(source.id, 1);
-    let mut page = Page::open(&format!("#{};p{token}", lesson.run), View::DESKTOP);
-    page.wait_for("document.querySelector('.lesson h2')");
-    page.eval(CAPTURE_DOWNLOADS_JS);
-    choose_from_menu(&mut page, ".share");
-    let options = RenderOptions { width: 760.0, height: 520.0, ..RenderOptions::default() };
-    let site_url = page.eval("location.origin + location.pathname");
-    for (ending, answers) in [("-handout.html", Answers::Omitted), ("-answers.html", Answers::Included)] {
-        let (name, html) = download(&mut page, &format!("'{ending}'"));
-        assert_eq!(name, format!("{}-{}{ending}", lab.id, source.id));
-        assert_eq!(
-            html,
-            faultscope_export::lesson_handout(lab, &lesson, &options, answers, site_url.as_str()).unwrap()
-        );
-    }
-    page.finish();
 }
 
 fn capture_output(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result<()>) -> String {

@@ -423,9 +423,6 @@ pub(crate) struct LessonArgs {
     /// Try each exercise with its solution and with plausible wrong moves, and print the feedback.
     #[arg(long, conflicts_with = "format")]
     pub(crate) moves: bool,
-    /// Include the answers and solutions in a handout.
-    #[arg(long)]
-    pub(crate) answers: bool,
     /// Output JSON: one line for each lesson, with the text and timing of its beats.
     #[arg(long, conflicts_with_all = ["format", "moves"])]
     pub(crate) json: bool,
@@ -460,8 +457,6 @@ pub(crate) enum LessonFormat {
     Animation,
     /// The same animation as GIF, drawn with the installed fonts.
     Gif,
-    /// Printable HTML file with each beat's frame beside its sentence.
-    Handout,
     /// SVG contact sheet of each beat's sentence with its middle and last frames, or of one step as it plays.
     FilmStrip,
     /// URL fragment that carries the lesson.

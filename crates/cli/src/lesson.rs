@@ -27,9 +27,6 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
         let suggestion = format_invocation(&["lesson".to_owned(), format!("{lab}/{id}")]);
         return Err(CliError::Input(format!("unknown lesson “{lab}”; did you mean {suggestion}?")));
     }
-    if args.answers && args.format != LessonFormat::Handout {
-        return Err(CliError::Input("--answers applies only to --format handout".to_owned()));
-    }
     let mut embeds = Vec::new();
     for name in &args.lessons {
         if markdown::is_markdown(name) {

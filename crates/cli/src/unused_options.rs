@@ -91,7 +91,7 @@ fn run_rules(args: &RunArgs) -> Vec<Rule> {
 }
 
 fn lesson_rules(format: LessonFormat) -> Vec<Rule> {
-    use LessonFormat::{Animation, FilmStrip, Gif, Handout, Svg};
+    use LessonFormat::{Animation, FilmStrip, Gif, Svg};
     let without = |formats: &str| format!("without --format {formats}");
     vec![
         (
@@ -99,7 +99,7 @@ fn lesson_rules(format: LessonFormat) -> Vec<Rule> {
             matches!(format, Svg | Animation | Gif | FilmStrip),
             without("svg, animation, gif or film-strip"),
         ),
-        (&["base_url"], matches!(format, Animation | Gif | Handout), without("animation, gif or handout")),
+        (&["base_url"], matches!(format, Animation | Gif), without("animation or gif")),
     ]
 }
 

@@ -53,23 +53,27 @@ pub fn lessons_have_a_recap_and_no_unchecked_numerals(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
-pub fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
+/// Checks questions, explanations and recaps. [`every_lesson_passes`] checks the beats.
+pub fn lessons_have_every_placeholder_filled(lab: &'static Lab) {
     for (source, lesson) in lessons(lab) {
-        for lang in Lang::ALL {
-            let options = RenderOptions { lang, ..RenderOptions::default() };
-            let html = faultscope_export::lesson_handout(
-                lab,
-                &lesson,
-                &options,
-                faultscope_export::Answers::Included,
-                None,
-            );
-            let html = html.unwrap_or_else(|error| panic!("{}: {error}", source.id));
-            let texts = ["<p", "<li>", "<small>"];
-            let mut lines = html.lines().filter(|line| texts.iter().any(|tag| line.starts_with(tag)));
-            assert_eq!(lines.find(|line| line.contains('{')), None, "{}", source.id);
-            assert_eq!(html.matches("<svg").count(), html.matches("<figure").count(), "{}", source.id);
+        let (mut session, mut player) = Player::new(lab, &lesson).expect(source.id);
+        let mut texts = Vec::new();
+        while player.next(&mut session).expect(source.id) {
+            if let Some(question) = player.question() {
+                let options = question.options.iter().flat_map(|option| [&option.text, &option.explanation]);
+                for text in options.chain([&question.text]) {
+                    texts.extend(Lang::ALL.map(|lang| player.interpolate(text, lang)));
+                }
+            }
+            if let Some(text) = player.goal().and_then(|goal| goal.explanation.as_ref()) {
+                let solved = player.solved_session(&session).expect(source.id);
+                texts.extend(Lang::ALL.map(|lang| player.fill(text, lang, &solved, &[])));
+            }
         }
+        for line in &lesson.recap {
+            texts.extend(Lang::ALL.map(|lang| player.interpolate(line, lang)));
+        }
+        assert_eq!(texts.iter().find(|text| text.contains('{')), None, "{}", source.id);
     }
 }
 

@@ -100,7 +100,7 @@ macro_rules! tests {
                 fast any every_lesson_passes,
                 fast any core_lessons_are_written_as_beats,
                 fast any lessons_have_a_recap_and_no_unchecked_numerals,
-                slow any handouts_have_every_placeholder_filled,
+                slow any lessons_have_every_placeholder_filled,
                 fast any authors_names_appear_in_text_and_diagram,
                 fast any correct_answers_vary_in_position,
                 fast any quoted_names_match_ui_titles,

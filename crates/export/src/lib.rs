@@ -19,15 +19,14 @@
 //! clock that it carried.
 //!
 //! [`shiviz()`] and [`mermaid()`] target other tools. [`diagram_svg`], [`spacetime()`] and [`animation()`] produce
-//! SVG, and [`lesson_handout`] HTML. [`run_file`] saves the run for [`faultscope_lesson::import`].
+//! SVG. [`run_file`] saves the run for [`faultscope_lesson::import`].
 //!
 //! A function that takes a `site_url` gives its result a title and, if the site is known, the address of its lab or lesson.
 
 mod animation;
-mod article;
 mod credit;
+mod description;
 mod film_strip;
-mod handout;
 mod mermaid;
 mod shiviz;
 mod strings;
@@ -38,8 +37,8 @@ pub use animation::{
     AnimationError, AnimationOptions, ENCODED_DIAGRAM_SIZE, GIF_FRAME_MS, GifEncoder, MAX_ANIMATION_BYTES,
     MAX_ANIMATION_FRAMES, Picture, Timeline, animation, lesson_animation,
 };
-pub use article::describe_still;
 use credit::{CREDIT_HEIGHT, Credit};
+pub use description::describe_still;
 use faultscope_core::{NodeId, Outcome, collections};
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::assumptions::AssumptionViolation;
@@ -62,7 +61,6 @@ use faultscope_sim::{
     Payload, Property, PropertyKind, REVISION, RunSpec, SentMessage, SimState, Step, StepKind,
 };
 pub use film_strip::{film_strip, lesson_film_strip, lesson_still};
-pub use handout::{Answers, lesson_handout};
 pub use mermaid::{MAX_MERMAID_LEN, ending as mermaid_ending, mermaid};
 use serde_json::{Map, Value, json};
 pub use shiviz::{SHIVIZ_EXPRESSION, shiviz};

@@ -50,12 +50,12 @@ const MAX_PARTITIONED_NODES: usize = 8;
 /// A lesson step's goal, with its names bound and its buttons resolved.
 pub struct Exercise {
     /// The lesson, at the goal's step.
-    pub player: Player,
+    pub(crate) player: Player,
     /// What the learner must reach.
-    pub goal: Goal,
+    pub(crate) goal: Goal,
     pub(crate) condition: Predicate,
     /// Where every attempt starts.
-    pub start: CursorPosition,
+    pub(crate) start: CursorPosition,
     pub(crate) solution: Solution,
     /// Whether the learner sees only the on-call console at first.
     pub(crate) hides_diagram: bool,
@@ -118,7 +118,7 @@ impl Button {
 
 impl Exercise {
     /// Prepares the goal of the player's step, if it has one. `session` may be anywhere in any branch.
-    pub fn new(player: &Player, session: &Session) -> Option<Self> {
+    pub(crate) fn new(player: &Player, session: &Session) -> Option<Self> {
         let (goal, condition) = (player.goal()?.clone(), player.goal_condition()?);
         let mut session = session.fork();
         player.restore(&mut session).ok()?;
@@ -182,7 +182,7 @@ impl Exercise {
     }
 
     /// Returns the first button that applies `action`, with its group.
-    pub fn button(&self, action: &Action) -> Option<(&ButtonGroup, &Button)> {
+    pub(crate) fn button(&self, action: &Action) -> Option<(&ButtonGroup, &Button)> {
         self.groups
             .iter()
             .find_map(|group| Some((group, group.buttons.iter().find(|button| button.action == *action)?)))

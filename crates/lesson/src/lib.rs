@@ -120,7 +120,7 @@ pub mod grade;
 pub mod import;
 mod miss;
 mod model;
-pub mod name_colors;
+mod name_colors;
 pub mod narrator;
 mod numerals;
 mod parser;

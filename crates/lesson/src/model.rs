@@ -100,16 +100,6 @@ pub struct LessonStep {
     pub(super) masked: Vec<Word>,
 }
 
-impl LessonStep {
-    /// Returns whether the step, or its goal, requires that the property with this id is violated.
-    pub fn expects_violation(&self, id: &str) -> bool {
-        let sources = self.directives.iter().map(|directive| &directive.source);
-        let mut conditions =
-            sources.chain(self.goal.iter().map(|goal| &goal.condition)).flat_map(|it| it.split(" and "));
-        conditions.any(|condition| condition.split_whitespace().take(2).eq(["broken", id]))
-    }
-}
-
 /// The one-based number of a line, and a name on it.
 pub(super) type Word = (usize, String);
 

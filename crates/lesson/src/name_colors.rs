@@ -72,7 +72,7 @@ impl Remark {
 }
 
 /// Looks up the names of a text in `scene`, which is rendered at the cursor when it is first needed.
-pub fn color_names(
+fn color_names(
     text: &MarkedText,
     scene: &mut Option<Scene>,
     session: &Session,

@@ -59,7 +59,7 @@ pub(crate) enum Role {
 
 /// A text whose placeholders are filled, but whose names have no colours yet, since those change as the run plays.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct MarkedText(pub(crate) Vec<(Role, String)>);
+pub(crate) struct MarkedText(pub(crate) Vec<(Role, String)>);
 
 impl MarkedText {
     /// Wraps a text that has no markup.

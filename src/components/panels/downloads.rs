@@ -67,26 +67,15 @@ pub(super) struct LessonDownloadsProps {
     pub lang: Lang,
 }
 
-/// Download buttons for a lesson's file, animation and handouts.
+/// Download buttons for a lesson's file and animation.
 #[component]
 pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
     let error_text = use_state(|| None::<String>);
     let lang = props.lang;
-    let button = |format: LessonFormat| {
-        let onclick = callback!([props, error_text = error_text.setter()], move |_: MouseEvent| {
-            error_text.set(download_lesson(&props, format).err());
-        });
-        html! {
-            <button type="button" class="btn" data-export={format.file_info().0} {onclick}>
-                { icon(Icon::File) }<span>{ format.label().get(lang) }</span>
-            </button>
-        }
-    };
-    let has_button = |format: &LessonFormat| match format {
-        LessonFormat::Source => props.source.is_some(),
-        LessonFormat::Animation => false,
-        LessonFormat::Handout(_) => true,
-    };
+    let source = LessonFormat::Source;
+    let save_source = callback!([props, error_text = error_text.setter()], move |_: MouseEvent| {
+        error_text.set(download_lesson(&props, source).err());
+    });
     let svg = LessonFormat::Animation;
     let save_svg = callback!([props], move |(): ()| download_lesson(&props, svg));
     let plan = callback!([props], move |format: EncodedFormat| format.plan_lesson(
@@ -96,7 +85,13 @@ pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
     ));
     html! {
         <div class="lesson-downloads">
-            <div class="btn-row">{ for LessonFormat::ALL.into_iter().filter(has_button).map(button) }</div>
+            if props.source.is_some() {
+                <div class="btn-row">
+                    <button type="button" class="btn" data-export={source.file_info().0} onclick={save_source}>
+                        { icon(Icon::File) }<span>{ source.label().get(lang) }</span>
+                    </button>
+                </div>
+            }
             <AnimationDownloads labels={(svg.label(), strings::LESSON_ANIMATION_HELP)} svg_id={svg.file_info().0}
                 svg_name={svg.file_name(&props.lesson)} {save_svg} {plan} {lang} />
             <p class="error-text" role="alert">{ (*error_text).clone() }</p>

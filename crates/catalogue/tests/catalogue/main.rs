@@ -8,7 +8,6 @@ mod faults;
 mod fuzz;
 mod goals;
 mod golden;
-mod handouts;
 mod layout;
 mod legibility;
 mod lesson_runs;

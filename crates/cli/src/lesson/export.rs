@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use faultscope_catalogue as catalogue;
-use faultscope_export::{AnimationError, Answers, Timeline};
+use faultscope_export::{AnimationError, Timeline};
 use faultscope_framework::run::lesson_link;
 use faultscope_lesson::{Lesson, LessonClip, LessonError, Player};
 use faultscope_markdown::{BlockContent, FencedBlock, play_to};
@@ -85,10 +85,6 @@ fn print_lesson(
         LessonFormat::Animation => {
             faultscope_export::lesson_animation(lab, &lesson, &steps, &options, theme, site_url)
                 .map_err(animation_error)?
-        }
-        LessonFormat::Handout => {
-            let answers = if args.answers { Answers::Included } else { Answers::Omitted };
-            faultscope_export::lesson_handout(lab, &lesson, &options, answers, site_url).map_err(to_error)?
         }
         LessonFormat::Svg if args.step.is_none() => first_frame(block, args)?,
         LessonFormat::Svg => {

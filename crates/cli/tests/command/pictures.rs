@@ -139,10 +139,9 @@ fn exports_have_a_title_and_an_address() {
             stdout_of(&[&["run", "raft:basic", "--until", "10ms", "--format", format], &site[..]].concat());
         assert!(svg.contains(">Raft") && svg.contains(">a.org/#raft:basic<"), "{format}");
     }
-    for format in [&["animation", "--step", "1"][..], &["handout"]] {
-        let file = stdout_of(&[&["lesson", "raft/first-election", "--format"], format, &site].concat());
-        assert!(file.contains(">Leader election<") && file.contains("a.org/?lesson=first-election#raft<"));
-    }
+    let lesson = ["lesson", "raft/first-election", "--format", "animation", "--step", "1"];
+    let svg = stdout_of(&[&lesson[..], &site].concat());
+    assert!(svg.contains(">Leader election<") && svg.contains("a.org/?lesson=first-election#raft<"));
     assert_rejected(&["run", "raft", "--format", "svg", "--base-url", "a.org"], &["expected a URL"]);
 }
 

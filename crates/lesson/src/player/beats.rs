@@ -46,7 +46,7 @@ impl PlayedBeat {
     }
 
     /// Returns the text with its markup.
-    pub const fn marked_text(&self, lang: Lang) -> &MarkedText {
+    pub(crate) const fn marked_text(&self, lang: Lang) -> &MarkedText {
         &self.texts[lang as usize]
     }
 

@@ -1,10 +1,8 @@
 //! Tests of stepping within the diagram.
 
 use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, render_options};
-use faultscope_export::Answers;
 use faultscope_framework::render::diagram::TextView;
 use faultscope_lab::appearance::RenderOptions;
-use faultscope_lesson::Lesson;
 use lab_cache::LAB;
 
 use super::{is_stale, stepped, summary};
@@ -56,25 +54,6 @@ fn stepping_outlasts_a_restart_but_does_not_stop_other_traffic() {
 fn step_waits_for_the_reply_to_the_previous_one() {
     let spec = "cache:write-delete;r1;s1;automatic=off;@1000do.c1.next;@1001do.c1.next;@1002do.c1.next";
     assert_eq!(summary(&Page::open(&LAB, spec, 50_000, PHONE).session, "cache"), "current");
-}
-
-#[test]
-fn handout_shows_the_stale_order_only_among_its_answers() {
-    let lesson = Lesson::parse(LAB.lesson("write-then-delete").unwrap().text).unwrap();
-    let options = RenderOptions { width: 760.0, height: 520.0, ..RenderOptions::default() };
-    for (answers, is_shown) in [(Answers::Omitted, false), (Answers::Included, true)] {
-        let html = faultscope_export::lesson_handout(&LAB, &lesson, &options, answers, None).unwrap();
-        assert_eq!(html.contains("1 of the 10 possible orders"), is_shown);
-    }
-}
-
-#[test]
-fn handout_lists_no_violation_below_an_earlier_beat() {
-    let lesson = Lesson::parse(LAB.lesson("cache-aside").unwrap().text).unwrap();
-    let html =
-        faultscope_export::lesson_handout(&LAB, &lesson, &RenderOptions::default(), Answers::Included, None)
-            .unwrap();
-    assert_eq!(html.matches("class=\"violation\"").count(), 1);
 }
 
 #[test]

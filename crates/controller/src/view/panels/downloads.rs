@@ -2,7 +2,7 @@
 
 use std::io;
 
-use faultscope_export::{AnimationOptions, Answers, Timeline};
+use faultscope_export::{AnimationOptions, Timeline};
 use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::session::Session;
@@ -110,22 +110,14 @@ pub enum LessonFormat {
     Source,
     /// An animated SVG with captions.
     Animation,
-    /// A printable HTML file.
-    Handout(Answers),
 }
 
 impl LessonFormat {
-    /// All formats, in display order.
-    pub const ALL: [Self; 4] =
-        [Self::Source, Self::Animation, Self::Handout(Answers::Omitted), Self::Handout(Answers::Included)];
-
     /// Returns the end of the file name, and the media type.
     pub const fn file_info(self) -> (&'static str, &'static str) {
         match self {
             Self::Source => (".lesson", "text/plain"),
             Self::Animation => (".svg", "image/svg+xml"),
-            Self::Handout(Answers::Omitted) => ("-handout.html", "text/html"),
-            Self::Handout(Answers::Included) => ("-answers.html", "text/html"),
         }
     }
 
@@ -134,12 +126,10 @@ impl LessonFormat {
         match self {
             Self::Source => strings::FILE_LESSON,
             Self::Animation => strings::FILE_LESSON_ANIMATION,
-            Self::Handout(Answers::Omitted) => strings::FILE_HANDOUT,
-            Self::Handout(Answers::Included) => strings::FILE_HANDOUT_ANSWERS,
         }
     }
 
-    /// Returns a file name such as `ring-hash-ring-handout.html`.
+    /// Returns a file name such as `ring-hash-ring.svg`.
     pub fn file_name(self, lesson: &Lesson) -> String {
         format!("{}-{}{}", lesson.run.lab, lesson.id, self.file_info().0)
     }
@@ -166,10 +156,6 @@ impl LessonFormat {
                 site_url,
             )
             .map_err(|error| error.message(lang)),
-            Self::Handout(answers) => {
-                faultscope_export::lesson_handout(lab, lesson, &frame, answers, site_url)
-                    .map_err(|error| error.message(lang))
-            }
         }
     }
 }
