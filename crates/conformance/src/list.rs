@@ -155,7 +155,6 @@ macro_rules! tests {
             }
             sources {
                 fast built_in claimed_numbers_appear_in_lesson_or_experiment,
-                slow built_in every_metric_is_reported_and_varies,
             }
             stability {
                 slow built_in nodes_and_partitions_stay_in_place,

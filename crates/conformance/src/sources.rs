@@ -1,14 +1,6 @@
-//! Tests that each lab states its model's scope, cites and demonstrates every figure about a real system, and
-//! has working metrics.
-
-use faultscope_framework::render::metrics::metric_values;
+//! Tests that each lab states its model's scope, and cites and demonstrates every figure about a real system.
 
 use crate::prelude::*;
-
-const UNTIL_US: u64 = 4_000_000;
-
-/// The number of points at which a run's metrics are sampled.
-const SAMPLES: u64 = 24;
 
 /// Returns all English prose of a lesson.
 fn english_prose(lesson: &Lesson) -> String {
@@ -57,35 +49,5 @@ pub fn claimed_numbers_appear_in_lesson_or_experiment(lab: &'static Lab) {
             numbers_in(claim.statement.get(Lang::Zh)).is_superset(&claimed),
             "{name}: the Chinese text has different numbers"
         );
-    }
-}
-
-/// Each metric takes at least two values in random runs or lesson steps.
-pub fn every_metric_is_reported_and_varies(lab: &'static Lab) {
-    let mut seen: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
-    let mut sample_metrics = |session: &Session| {
-        for reading in metric_values(session) {
-            seen.entry(reading.spec.name).or_default().insert(reading.current);
-        }
-    };
-    for variant in lab.variants {
-        let text = trial(lab, *variant, 3, UNTIL_US).spec();
-        let mut session = Session::open(lab, &text).expect("the run spec should open");
-        session.play_ahead(UNTIL_US, 100_000);
-        for sample in 1..=SAMPLES {
-            session.seek_step(session.len() * sample / SAMPLES);
-            sample_metrics(&session);
-        }
-    }
-    for source in lab.lessons {
-        let lesson = Lesson::parse(source.text).expect("the lesson should parse");
-        let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson's run should open");
-        while player.next(&mut session).expect("the lesson step should play") {
-            sample_metrics(&session);
-        }
-    }
-    for metric in lab.metrics {
-        let values = seen.get(metric.name);
-        assert!(values.is_some_and(|values| values.len() > 1), "{}: {} is {values:?}", lab.id, metric.name);
     }
 }

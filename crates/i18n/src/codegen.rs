@@ -171,7 +171,6 @@ struct Generator {
     field_labels: String,
     model_scope: String,
     claims: String,
-    metrics: String,
     texts: String,
     variants: String,
     experiments: String,
@@ -260,23 +259,16 @@ impl Generator {
             "scope" => {
                 let [modelled, omitted] = text_exprs(entry, ["modelled", "omitted"])?;
                 self.model_scope = format!(
-                    "Some(faultscope_lab::metric::ModelScope {{ modeled: {modelled}, omitted: {omitted} }})"
+                    "Some(faultscope_lab::fidelity::ModelScope {{ modeled: {modelled}, omitted: {omitted} }})"
                 );
             }
-            "claim" | "metric" => {
+            "claim" => {
                 let heading = heading(entry);
                 let (name, source) = heading.split_once(", ").unwrap_or((&heading, ""));
                 let description = text_expr(entry)?;
-                if entry.keyword == "claim" {
-                    self.claims += &format!(
-                        "faultscope_lab::metric::SourcedClaim {{ shown_by: {name:?}, source: {source:?}, statement: {description} }},\n"
-                    );
-                } else {
-                    let expression = required_child(entry, "expression")?.rest;
-                    self.metrics += &format!(
-                        "faultscope_lab::metric::MetricSpec {{ name: {name:?}, product: {source:?}, expression: {expression:?}, description: {description} }},\n"
-                    );
-                }
+                self.claims += &format!(
+                    "faultscope_lab::fidelity::SourcedClaim {{ shown_by: {name:?}, source: {source:?}, statement: {description} }},\n"
+                );
             }
             "variant" => {
                 let (title, [description]) = (text_expr(entry)?, text_exprs(entry, ["description"])?);
@@ -366,18 +358,8 @@ impl Generator {
                 format!("/{}", path.display())
             );
         }
-        let Self {
-            properties,
-            rules,
-            kinds,
-            timers,
-            legend_symbols,
-            glossary,
-            field_labels,
-            claims,
-            metrics,
-            ..
-        } = self;
+        let Self { properties, rules, kinds, timers, legend_symbols, glossary, field_labels, claims, .. } =
+            self;
         let scope = if self.model_scope.is_empty() { "None" } else { &self.model_scope };
         Ok(format!(
             "{}pub(crate) const LAB: faultscope_lab::Lab = faultscope_lab::Lab {{\n\
@@ -385,7 +367,7 @@ impl Generator {
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], field_labels: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
-             scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
+             scope: {scope}, claims: &[\n{claims}],\n\
              variants: &[], tools: &[], experiments: &[], products: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\", warm_up_us: 1_000_000, opening_exceptions: &[],\n}};\n",
             location_comment(&self.file, lab),
             lab.rest,
@@ -418,7 +400,6 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
         "argument" => &["en:", "zh:", "type", "default", "options", "ids"],
         "experiment" => &["en:", "zh:", "question", "method", "source"],
         "scope" => &["modelled", "omitted"],
-        "metric" => &["expression", "en:", "zh:"],
         "rule" | "timer" | "legend" | "text" | "stall" | "claim" => LANGUAGES,
         "message" | "field" | "rules" | "commands" => &[],
         "format" => return Ok(()),

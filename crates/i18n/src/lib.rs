@@ -65,7 +65,6 @@
 //! | `field KEY LABEL` | the display name of a state field | |
 //! | `scope` | the limits of the model | `modelled`†, `omitted`† |
 //! | `claim ID, SOURCE`† | a claim that the lesson or experiment `ID` shows | |
-//! | `metric NAME, PRODUCT`† | a metric; the product is optional | `expression`, such as `sum queue` |
 //!
 //! A variant's `code` is pseudocode with one dash per nesting level. `!` marks the bug, and `@` lists the
 //! messages or notes that a line emits:

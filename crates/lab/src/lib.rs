@@ -16,12 +16,12 @@ pub mod cursor;
 pub mod diagram;
 pub mod experiment;
 pub mod failure_trace;
+pub mod fidelity;
 pub mod fields;
 pub mod i18n;
 pub mod impact;
 pub mod interaction;
 pub mod linearizability;
-pub mod metric;
 pub mod model;
 pub mod names;
 pub mod obligation;
@@ -55,8 +55,8 @@ use self::coding_task::CodingTask;
 use self::control::Control;
 use self::diagram::{Diagram, MessageStyle};
 use self::experiment::{Experiment, ProductPreset};
+use self::fidelity::{ModelScope, SourcedClaim};
 use self::i18n::{Lang, LocalizedText, Wording};
-use self::metric::{MetricSpec, ModelScope, SourcedClaim};
 #[cfg(doc)]
 use self::model::{LabAssumptions, LabModel};
 use self::on_call_console::OnCallConsole;
@@ -146,8 +146,6 @@ pub struct Lab {
     pub scope: Option<ModelScope>,
     /// Statements about real systems and papers, each with a source and a demonstration.
     pub claims: &'static [SourcedClaim],
-    /// Key metrics that operators monitor in the real system.
-    pub metrics: &'static [MetricSpec],
     /// The subjects for which a search finds this lab, separated by commas.
     pub keywords: &'static str,
     /// The shortest known counterexample for each rule that can be disabled. See

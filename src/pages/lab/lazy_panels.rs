@@ -12,7 +12,7 @@ use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
     BranchSheet, CompareSheet, ConsolePanel, EventLog, ExperimentSheet, FaultSheet, Inspector, LegendSheet,
-    LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, PlayPanel, PlayProps, Recorder, Rules,
+    LessonPanel, LessonProps, LogTablePanel, PanelProps, PlayPanel, PlayProps, Recorder, Rules,
     RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet,
     Verdicts, cost_table, selection_popover, selection_sheet,
 };
@@ -215,13 +215,10 @@ fn render_panel(view: LazyView) -> Html {
                 <StatisticsPanel ..panel.clone() />
                 { splitter(Pane::Statistics, panel.lang) }
                 <EventLog ..panel.clone() />
-                <LogTablePanel ..panel.clone() />
-                <MetricsPanel ..panel />
+                <LogTablePanel ..panel />
             </>
         },
-        LazyView::Tab(Tab::Inspect, panel) => {
-            html! { <><Inspector ..panel.clone() /><MetricsPanel ..panel /></> }
-        }
+        LazyView::Tab(Tab::Inspect, panel) => html! { <Inspector ..panel /> },
         LazyView::Tab(Tab::Verdicts, panel) => html! {
             <><Verdicts ..panel.clone() /><Rules ..panel.clone() /><StatisticsPanel ..panel /></>
         },

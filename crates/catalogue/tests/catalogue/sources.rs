@@ -19,7 +19,7 @@ fn lessons_naming_a_product_cite_a_source() {
         let words: Vec<&str> = prose.split_whitespace().collect();
         for pair in words.windows(2).filter(|pair| products.contains(pair[0]) && is_version(pair[1])) {
             let cites_product = |claim: &&_| {
-                let claim: &faultscope_lab::metric::SourcedClaim = claim;
+                let claim: &faultscope_lab::fidelity::SourcedClaim = claim;
                 claim.shown_by == id && claim.source.contains(pair[0])
             };
             assert!(

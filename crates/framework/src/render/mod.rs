@@ -4,5 +4,4 @@ pub mod annotated_text;
 pub mod diagram;
 pub mod eventlog;
 pub mod log_table;
-pub mod metrics;
 pub mod spacetime;

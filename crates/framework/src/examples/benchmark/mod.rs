@@ -94,7 +94,6 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     products: &[],
     scope: None,
     claims: &[],
-    metrics: &[],
     keywords: "",
     rule_counterexamples: "",
     preview_spec: "",
