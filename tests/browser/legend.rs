@@ -1,7 +1,6 @@
-//! The symbol key, the message legend, inline references in lessons, and the log table.
+//! The symbol key, the message legend, and inline references in lessons.
 
 use faultscope_framework::render::diagram::legend;
-use faultscope_lab::appearance::MAX_VISIBLE_CELLS;
 use faultscope_lab::schema::Settings;
 
 use crate::prelude::*;
@@ -9,8 +8,7 @@ use crate::prelude::*;
 checks![
     EveryLab(symbol_key_describes_every_mark),
     EveryLab(legend_lists_and_highlights_sent_messages),
-    Once(lesson_references_highlight_their_targets),
-    Once(log_table_follows_cursor)
+    Once(lesson_references_highlight_their_targets)
 ];
 
 /// An expression that counts the highlight outlines in the diagram.
@@ -74,31 +72,5 @@ fn lesson_references_highlight_their_targets() {
     assert!(raft().terms.iter().any(|term| term.description.get(Lang::En) == actual), "{actual}");
     page.eval("document.activeElement.blur()");
     page.wait_for("!document.querySelector('.log .dim')");
-    page.finish();
-}
-
-fn log_table_follows_cursor() {
-    let lab = raft();
-    let mut page = open_at(lab, 300, View::DESKTOP);
-    for step in [300, 301] {
-        wait_for_step(&mut page, step);
-        let session = faultscope_catalogue::open(&spec_at_step(lab, step)).unwrap();
-        let table =
-            faultscope_framework::render::log_table::log_table(&session, MAX_VISIBLE_CELLS.min(7), Lang::En)
-                .unwrap();
-        let expected: Vec<Vec<String>> = table
-            .rows
-            .iter()
-            .map(|row| {
-                row.cells
-                    .iter()
-                    .map(|cell| cell.as_ref().map_or(String::new(), |cell| cell.label.clone()))
-                    .collect()
-            })
-            .collect();
-        let shown = page.eval("[...document.querySelectorAll('.log-table tbody tr')].map(row => [...row.querySelectorAll('td')].map(it => it.querySelector('i')?.textContent ?? ''))");
-        assert_eq!(shown, json!(expected), "step {step}");
-        page.key("ArrowRight");
-    }
     page.finish();
 }

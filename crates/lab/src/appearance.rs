@@ -40,10 +40,10 @@ pub struct LogCell {
     pub is_tentative: bool,
 }
 
-/// The maximum number of entries in the log table.
+/// The maximum number of log entries in a summary of a node.
 pub const MAX_VISIBLE_CELLS: usize = 12;
 
-/// A summary of a node's state, for the space-time diagram, the inspector, the log table and screen readers. It
+/// A summary of a node's state, for the space-time diagram, the inspector, pacing and screen readers. It
 /// also supplies the node's default style in the diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeAppearance {
@@ -62,10 +62,8 @@ pub struct NodeAppearance {
     pub remark_is_input: bool,
     /// The severity of the remark.
     pub severity: Severity,
-    /// The newest entries of the node's replicated log, for the log table.
+    /// The newest entries of the node's replicated log, oldest first. Playback gives a change to them time to be seen.
     pub cells: Vec<LogCell>,
-    /// The index of each cell, or `None` if the node has no replicated log.
-    pub log_indices: Option<Vec<u64>>,
     /// The number of older cells omitted, so that a long log need not be listed for every frame.
     pub earlier_cells: usize,
     /// The number of cells before the commit bar, including omitted ones. `None` hides the bar.
@@ -77,12 +75,12 @@ pub struct NodeAppearance {
 }
 
 impl NodeAppearance {
-    /// Adds the newest [`MAX_VISIBLE_CELLS`] entries of a log, each given with its index.
+    /// Adds the newest [`MAX_VISIBLE_CELLS`] entries of a log.
     #[must_use]
-    pub fn with_log(self, newest_first: impl Iterator<Item = (u64, LogCell)>) -> Self {
-        let newest: Vec<_> = newest_first.take(MAX_VISIBLE_CELLS).collect();
-        let (indices, cells) = newest.into_iter().rev().unzip();
-        Self { log_indices: Some(indices), cells, ..self }
+    pub fn with_log(self, newest_first: impl Iterator<Item = LogCell>) -> Self {
+        let mut cells: Vec<_> = newest_first.take(MAX_VISIBLE_CELLS).collect();
+        cells.reverse();
+        Self { cells, ..self }
     }
 }
 

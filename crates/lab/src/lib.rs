@@ -705,9 +705,6 @@ pub trait Variant: Sync {
     /// See [`LabView::appearance`].
     fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance;
 
-    /// See [`LabView::is_committed`].
-    fn is_committed(&self, state: &SimState, node: &Node, index: u64) -> bool;
-
     /// Creates the recorder of the history that the diagram needs, if any.
     fn recorder(&self) -> Option<Box<dyn Recorder>>;
 

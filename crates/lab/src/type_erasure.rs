@@ -173,12 +173,6 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         self.model.appearance(world.into(), node.into(), lang)
     }
 
-    fn is_committed(&self, state: &SimState, node: &Node, index: u64) -> bool {
-        recorded_history(state).is_some_and(|history| {
-            self.model.is_committed((&state.world).into(), history, node.into(), index)
-        })
-    }
-
     fn recorder(&self) -> Option<Box<dyn Recorder>> {
         TypedRecorder::<M::History, M::Machine>::boxed()
     }

@@ -127,19 +127,6 @@ pub trait LabView: LabModel {
         lang: Lang,
     ) -> NodeAppearance;
 
-    /// Returns whether the log table draws the entry at `index` in a node's log solid although its
-    /// [`LabView::appearance`] cannot tell, such as one that a crashed node knew to be committed.
-    fn is_committed(
-        &self,
-        world: TypedWorld<'_, Self::Machine>,
-        history: &Self::History,
-        node: TypedNode<'_, Self::Machine>,
-        index: u64,
-    ) -> bool {
-        let _ = (world, history, node, index);
-        false
-    }
-
     /// Draws every node and the lab's data with the [toolkit](crate::diagram). The default is a circle of
     /// discs.
     fn draw(&self, world: TypedWorld<'_, Self::Machine>, history: &Self::History, diagram: &mut Diagram<'_>) {

@@ -12,9 +12,9 @@ use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
     BranchSheet, CompareSheet, ConsolePanel, EventLog, ExperimentSheet, FaultSheet, Inspector, LegendSheet,
-    LessonPanel, LessonProps, LogTablePanel, PanelProps, PlayPanel, PlayProps, Recorder, Rules,
-    RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet,
-    Verdicts, cost_table, selection_popover, selection_sheet,
+    LessonPanel, LessonProps, PanelProps, PlayPanel, PlayProps, Recorder, Rules, RunUntilSheet, SearchSheet,
+    SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet, Verdicts, cost_table,
+    selection_popover, selection_sheet,
 };
 use crate::components::sentence::SentenceView;
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
@@ -214,17 +214,14 @@ fn render_panel(view: LazyView) -> Html {
                 { splitter(Pane::Rules, panel.lang) }
                 <StatisticsPanel ..panel.clone() />
                 { splitter(Pane::Statistics, panel.lang) }
-                <EventLog ..panel.clone() />
-                <LogTablePanel ..panel />
+                <EventLog ..panel />
             </>
         },
         LazyView::Tab(Tab::Inspect, panel) => html! { <Inspector ..panel /> },
         LazyView::Tab(Tab::Verdicts, panel) => html! {
             <><Verdicts ..panel.clone() /><Rules ..panel.clone() /><StatisticsPanel ..panel /></>
         },
-        LazyView::Tab(Tab::Log, panel) => {
-            html! { <><LogTablePanel ..panel.clone() /><EventLog ..panel /></> }
-        }
+        LazyView::Tab(Tab::Log, panel) => html! { <EventLog ..panel /> },
         LazyView::Console(panel) => html! { <ConsolePanel ..panel /> },
         LazyView::Popover(panel, node) => selection_popover(&panel, node),
         LazyView::Timeline(props) => timeline(&props),

@@ -3,5 +3,4 @@
 pub mod annotated_text;
 pub mod diagram;
 pub mod eventlog;
-pub mod log_table;
 pub mod spacetime;

@@ -1,4 +1,4 @@
-//! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
+//! The summary of each node for the space-time diagram, the inspector, pacing and screen readers.
 
 use faultscope_lab::appearance::LogCell;
 use faultscope_lab::prelude::*;
@@ -96,7 +96,6 @@ pub(super) fn log_appearance(world: World<'_>, log: &Log, high_watermark: u64) -
     });
     NodeAppearance {
         cells: cells.collect(),
-        log_indices: Some((first..log.end()).collect()),
         earlier_cells: first as usize,
         commit_bar: Some(high_watermark as usize),
         ..NodeAppearance::default()

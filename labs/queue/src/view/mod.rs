@@ -426,7 +426,7 @@ fn replica_logs(world: World<'_>, partition: TopicPartition) -> Vec<(&Log, u64)>
     world.servers().filter_map(|node| query::stored_log(world, node.id, partition)).collect()
 }
 
-/// Returns how the record at `offset` of a replica's log is drawn, in the diagram and in the log table.
+/// Returns how the record at `offset` of a replica's log is drawn.
 ///
 /// A record is solid once it is committed, together with its transaction if it has one. A follower learns the
 /// high watermark a round trip late, so every replica's is consulted, given as in [`replica_logs`].

@@ -73,7 +73,6 @@ pub(super) fn server_appearance(
         remark,
         severity,
         cells: cells(node, &server.log, server.commit_index.min(durable)),
-        log_indices: Some(visible_indexes(&server.log).collect()),
         earlier_cells: hidden_entry_count(&server.log),
         commit_bar: Some(server.commit_index as usize),
         timer_arc: Some(timer_name::ELECTION_TIMEOUT),
@@ -127,7 +126,6 @@ pub(super) fn crashed_appearance(node: Node<'_>, stable: &Stable) -> NodeAppeara
     NodeAppearance {
         epoch: stable.current_term,
         cells: cells(node, &stable.log, 0),
-        log_indices: Some(visible_indexes(&stable.log).collect()),
         earlier_cells: hidden_entry_count(&stable.log),
         ..NodeAppearance::default()
     }

@@ -114,10 +114,6 @@ impl LabView for RaftModel {
         }
     }
 
-    fn is_committed(&self, _: World<'_>, history: &RaftHistory, node: Node<'_>, index: u64) -> bool {
-        index <= history.known_commit_index(node)
-    }
-
     fn draw(&self, world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
         picture::draw(world, history, diagram);
         if diagram.accepts_gestures() {

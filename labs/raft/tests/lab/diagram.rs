@@ -6,11 +6,10 @@ use faultscope_conformance::testing::{
 };
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{Frame, render_into};
-use faultscope_framework::render::log_table::log_table;
 use faultscope_framework::run::focus::{Focus, FocusNote};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::diagram::parts::group_of;
-use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_protocol::raft::{LogOperation, Raft, Role, key_name};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Scene, Shape, out_of_view};
 use faultscope_sim::TypedWorld;
@@ -234,9 +233,6 @@ fn entry_turns_solid_when_its_own_server_knows_of_the_commit() {
             let drawn: Vec<bool> = session.world().servers().map(|node| first_cell(node.id)).collect();
             assert_eq!(drawn, is_solid, "{faults} at {at_us} µs, {size:?}");
         }
-        let table = log_table(&session, 8, Lang::En).expect("the servers should have logs");
-        let cells = table.rows.iter().map(|row| row.cells[0].as_ref().is_some_and(|cell| !cell.is_tentative));
-        assert_eq!(cells.collect::<Vec<_>>(), is_solid, "{faults} at {at_us} µs");
     }
 }
 

@@ -1,4 +1,4 @@
-//! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
+//! The summary of each node for the space-time diagram, the inspector, pacing and screen readers.
 
 use faultscope_lab::appearance::LogCell;
 use faultscope_lab::prelude::*;
@@ -12,10 +12,11 @@ use crate::{Node, World};
 pub(super) fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {
     let cells = log.iter().rev().map(|(lsn, record)| {
         let label = strings::record_label(record);
-        (lsn, LogCell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed })
+        LogCell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed }
     });
     let tail = NodeAppearance::default().with_log(cells);
-    let earlier_cells = tail.log_indices.iter().flatten().next().map_or(0, |first| *first as usize - 1);
+    let oldest = log.iter().rev().take(MAX_VISIBLE_CELLS).last();
+    let earlier_cells = oldest.map_or(0, |(lsn, _)| lsn as usize - 1);
     NodeAppearance { epoch: epoch.into(), epoch_label: format_epoch(epoch), earlier_cells, ..tail }
 }
 

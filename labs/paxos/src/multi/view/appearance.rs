@@ -1,4 +1,4 @@
-//! The summary of each node in Multi-Paxos, with its newest slots for the log table.
+//! The summary of each node in Multi-Paxos, with its newest slots.
 
 use faultscope_lab::appearance::LogCell;
 use faultscope_lab::prelude::*;
@@ -36,8 +36,7 @@ pub(super) fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lan
 pub(super) fn with_log(log: &BySlot<Entry>, base: NodeAppearance) -> NodeAppearance {
     let cell = |entry| LogCell { label: format_entry(entry), epoch: 0, is_tentative: false };
     let earlier_cells = log.len().saturating_sub(MAX_VISIBLE_CELLS);
-    NodeAppearance { earlier_cells, ..base }
-        .with_log(log.iter().rev().map(|(slot, entry)| (slot, cell(entry))))
+    NodeAppearance { earlier_cells, ..base }.with_log(log.iter().rev().map(|(_, entry)| cell(entry)))
 }
 
 pub(super) fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -61,7 +60,7 @@ fn with_votes(world: World<'_>, accepted: &BySlot<Vote>, base: NodeAppearance) -
     };
     let earlier_cells = accepted.len().saturating_sub(MAX_VISIBLE_CELLS);
     NodeAppearance { earlier_cells, ..base }
-        .with_log(accepted.iter().rev().map(|(slot, vote)| (slot, cell(slot, vote))))
+        .with_log(accepted.iter().rev().map(|(slot, vote)| cell(slot, vote)))
 }
 
 pub(super) fn crashed_appearance(world: World<'_>, node: Node<'_>) -> NodeAppearance {
