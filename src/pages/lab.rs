@@ -27,7 +27,6 @@ use listeners::WindowListeners;
 
 use crate::components::playhead::Playhead;
 use crate::components::spacetime::SpacetimeCanvas;
-use crate::components::split_panes;
 use crate::platform::route::UrlWriter;
 use crate::platform::{embed, lab_views};
 use crate::prelude::*;
@@ -163,7 +162,6 @@ impl Component for LabPage {
         if let Some(input) = lab_views::take_requested_view() {
             page.send(ctx, input);
         }
-        split_panes::apply_stored_sizes();
         page
     }
 
@@ -206,7 +204,7 @@ impl Component for LabPage {
         (ctx.props().kind.view)(self, ctx)
     }
 
-    fn rendered(&mut self, ctx: &Context<Self>, first_render: bool) {
+    fn rendered(&mut self, ctx: &Context<Self>, _first_render: bool) {
         let container = &self.timeline.container;
         if self.window_listeners.as_ref().is_none_or(|listeners| !listeners.observes(container)) {
             // Drop the old listeners first, since dropping them removes the test API that the new ones
@@ -217,9 +215,6 @@ impl Component for LabPage {
             self.measure_timeline(ctx);
         }
         self.diagrams.listen(ctx);
-        if first_render {
-            split_panes::update_aria();
-        }
         self.timeline.playhead.invalidate();
         if std::mem::take(&mut self.is_painted) {
             self.update_readouts();
@@ -279,7 +274,6 @@ impl LabPage {
         let class_changed = std::mem::replace(&mut self.screen_class, class) != class;
         self.update_environment(ctx);
         self.diagrams.fit();
-        split_panes::update_aria();
         let width_changed = self.measure_timeline(ctx);
         if !class_changed && !width_changed {
             self.paint(ctx);

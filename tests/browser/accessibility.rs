@@ -146,8 +146,6 @@ fn traverse_focus(page: &mut Page, key: &str) -> (Vec<String>, Vec<String>) {
                 if (!window.stops.has(it)) window.stops.set(it, window.stops.size);
                 const name = it => window.stops.get(it) + ' ' + it.outerHTML.slice(0, 100);
                 for (const shown of it.getAnimations({ subtree: true })) shown.finish();
-                // A splitter indicates focus with a bar instead of an outline.
-                if (getComputedStyle(it, '::after').opacity === '1' && it.matches('.splitter')) return [name(it), true];
                 let frame = it;
                 while (frame && getComputedStyle(frame).outlineStyle === 'none') frame = frame.parentElement;
                 return [name(it), frame !== null];

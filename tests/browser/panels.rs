@@ -1,21 +1,13 @@
-//! The side panels: persistent resizing and collapsing, the inspector, the rule list and statistics.
+//! The side panels: persistent collapsing, the inspector, the rule list and statistics.
 
 use crate::prelude::*;
 
 checks![
-    Once(resized_columns_survive_reload),
     Once(collapsed_state_survives_reload),
     SampleLabs(inspector_shows_changes_and_steps_by_node),
     SampleLabs(fired_rule_is_highlighted_and_navigable),
     SampleLabs(statistics_match_native)
 ];
-
-fn width_of(page: &mut Page, selector: &str) -> f64 {
-    page.settle();
-    page.eval(&format!("document.querySelector({selector:?}).getBoundingClientRect().width"))
-        .as_f64()
-        .unwrap()
-}
 
 fn height_of(page: &mut Page, selector: &str) -> f64 {
     page.settle();
@@ -24,52 +16,12 @@ fn height_of(page: &mut Page, selector: &str) -> f64 {
         .unwrap()
 }
 
-fn element_center(page: &mut Page, selector: &str) -> (f64, f64) {
-    let center = page.eval(&format!(
-        "(() => {{ const box = document.querySelector({selector:?}).getBoundingClientRect();
-            return [box.x + box.width / 2, box.y + box.height / 2]; }})()"
-    ));
-    (center[0].as_f64().unwrap(), center[1].as_f64().unwrap())
-}
-
 /// Toggles a panel and waits until its state is `is_open`.
 fn toggle_panel(page: &mut Page, pane: &str, is_open: bool) {
     page.click(&format!(".{pane} .collapse-btn"));
     page.wait_for(&format!(
         "document.querySelector('.{pane} .collapse-btn').getAttribute('aria-expanded') === '{is_open}'"
     ));
-}
-
-fn resized_columns_survive_reload() {
-    let lab = raft();
-    let mut page = open_at(lab, 20, View::DESKTOP);
-    for (pane, delta_x) in [("lesson-pane", 40.0), ("sidebar", -60.0)] {
-        let (column, splitter) = (format!(".layout > .{pane}"), format!(".splitter[data-pane={pane}]"));
-        let before = width_of(&mut page, &column);
-        let diagram_width = width_of(&mut page, ".diagram-canvas");
-        let (x, y) = element_center(&mut page, &splitter);
-        page.drag((x, y), (x + delta_x, y));
-        let dragged = width_of(&mut page, &column);
-        assert!((dragged - before - f64::abs(delta_x)).abs() < 8.0, "{pane}: {before} to {dragged}");
-        assert!(width_of(&mut page, ".diagram-canvas") < diagram_width, "{pane}: the diagram should shrink");
-
-        page.eval(&format!("document.querySelector({splitter:?}).focus()"));
-        let cursor = current_step(&mut page);
-        page.key(if pane == "lesson-pane" { "ArrowRight" } else { "ArrowLeft" });
-        let pressed = width_of(&mut page, &column);
-        assert!((pressed - dragged - 16.0).abs() < 1.0, "{pane}: {dragged} to {pressed}");
-        assert_eq!(current_step(&mut page), cursor, "{pane}: the key should not move the cursor");
-        let actual =
-            page.eval(&format!("document.querySelector({splitter:?}).getAttribute('aria-valuenow')"));
-        assert_eq!(actual.as_str().unwrap().parse::<f64>().unwrap(), pressed.round(), "{pane}");
-    }
-    let side = width_of(&mut page, ".layout > .sidebar");
-    reload(&mut page, lab.id);
-    assert_eq!(width_of(&mut page, ".layout > .sidebar"), side, "the width should survive a reload");
-    page.eval("document.querySelector('.splitter[data-pane=sidebar]').focus()");
-    page.key("Enter");
-    assert_eq!(width_of(&mut page, ".layout > .sidebar"), 336.0, "Enter should reset the width");
-    page.finish();
 }
 
 fn collapsed_state_survives_reload() {

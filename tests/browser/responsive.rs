@@ -56,7 +56,7 @@ const CHECK_LAYOUT_JS: &str = "(() => {
 const OBSCURED_LESSON_ELEMENTS_JS: &str = "['.lesson .narration', '.lesson .lesson-nav .primary', '.diagram-canvas'].filter(selector => {
     const element = document.querySelector(selector), { left, top, right, bottom } = element.getBoundingClientRect();
     const isIn = left >= 0 && top >= 0 && right <= innerWidth + 1 && bottom <= innerHeight + 1;
-    // A splitter occupies the diagram's edge.
+    // Controls may lie over the diagram's corners.
     const inset = selector === '.diagram-canvas' ? 48 : 4;
     const at = [[left + inset, top + inset], [right - inset, bottom - inset], [(left + right) / 2, (top + bottom) / 2]];
     const isFree = at.every(([x, y]) => {

@@ -1,19 +1,8 @@
-//! The sizes of the panes and their stored form.
+//! The sidebar's collapsible panes, and the stored list of those that are collapsed.
 
-/// The largest size accepted from storage.
-const MAX_SIZE_PX: i32 = 4_000;
-
-/// A resizable region of the lab page.
+/// A collapsible section of the sidebar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pane {
-    /// The lesson column.
-    Lesson,
-    /// The sidebar.
-    Sidebar,
-    /// The playback controls, timeline and space-time diagram.
-    Timeline,
-    /// The replicated log table in the sidebar, sized to its content.
-    LogTable,
     /// The selected item's state.
     Inspector,
     /// The properties and their verdicts.
@@ -26,27 +15,12 @@ pub enum Pane {
     EventLog,
 }
 
-/// All panes.
-pub const PANES: [Pane; 9] = [
-    Pane::Lesson,
-    Pane::Sidebar,
-    Pane::Timeline,
-    Pane::LogTable,
-    Pane::Inspector,
-    Pane::Verdicts,
-    Pane::Rules,
-    Pane::Statistics,
-    Pane::EventLog,
-];
-
 impl Pane {
-    /// Returns the pane's CSS class.
-    pub const fn class(self) -> &'static str {
+    const ALL: [Self; 5] = [Self::Inspector, Self::Verdicts, Self::Rules, Self::Statistics, Self::EventLog];
+
+    /// Returns the pane's CSS class, which is also its name in storage.
+    pub const fn name(self) -> &'static str {
         match self {
-            Self::Lesson => "lesson-pane",
-            Self::Sidebar => "sidebar",
-            Self::Timeline => "time-pane",
-            Self::LogTable => "log-table",
             Self::Inspector => "inspector",
             Self::Verdicts => "verdicts",
             Self::Rules => "rules",
@@ -54,87 +28,43 @@ impl Pane {
             Self::EventLog => "events",
         }
     }
-
-    /// Returns the pane's name in a stored layout.
-    const fn storage_name(self) -> &'static str {
-        match self {
-            Self::Lesson => "story",
-            Self::Sidebar => "side",
-            Self::Timeline => "time",
-            Self::LogTable => "logs",
-            Self::Inspector => "ins",
-            Self::Verdicts => "vers",
-            Self::Rules => "rulebook",
-            Self::Statistics => "costs",
-            Self::EventLog => "events",
-        }
-    }
-
-    /// Returns whether the pane's size is its width, as opposed to its height.
-    pub const fn is_width(self) -> bool {
-        matches!(self, Self::Lesson | Self::Sidebar)
-    }
-
-    /// Returns whether the pane grows as its splitter moves right or down.
-    pub const fn grows_forward(self) -> bool {
-        !matches!(self, Self::Sidebar | Self::Timeline)
-    }
-
-    /// Returns the minimum and maximum size on a screen of the given size, in pixels.
-    pub fn bounds(self, width: i32, height: i32) -> (i32, i32) {
-        let (min, max) = match self {
-            Self::Lesson => (200, width * 2 / 5),
-            Self::Sidebar => (240, width / 2),
-            Self::Timeline => (140, height * 2 / 3),
-            _ => (72, height - 160),
-        };
-        (min, max.max(min))
-    }
 }
 
-/// The user's pane sizes and collapsed panes.
+/// The panes that show only their heading.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PaneLayout {
-    /// The sizes of the panes that the user has resized.
-    pub sizes_px: Vec<(Pane, i32)>,
-    /// The panes that show only their heading.
-    pub collapsed: Vec<Pane>,
-}
+pub struct CollapsedPanes(Vec<Pane>);
 
-impl Default for PaneLayout {
+impl Default for CollapsedPanes {
     /// Collapses the panes that a beginner does not need.
     fn default() -> Self {
-        Self { sizes_px: Vec::new(), collapsed: vec![Pane::Rules, Pane::Statistics] }
+        Self(vec![Pane::Rules, Pane::Statistics])
     }
 }
 
-impl PaneLayout {
-    /// Parses a stored layout, ignoring invalid entries.
+impl CollapsedPanes {
+    /// Parses a stored list, ignoring unknown names.
     pub fn parse(text: &str) -> Self {
-        let mut layout = Self { collapsed: Vec::new(), ..Self::default() };
-        for entry in text.split_ascii_whitespace() {
-            let (name, size) = entry.split_once('=').unwrap_or((entry, ""));
-            let Some(&pane) = PANES.iter().find(|pane| pane.storage_name() == name) else { continue };
-            match size.parse() {
-                Ok(size_px) if (1..=MAX_SIZE_PX).contains(&size_px) => layout.set_size(pane, Some(size_px)),
-                Err(_) if size.is_empty() && !layout.collapsed.contains(&pane) => layout.collapsed.push(pane),
-                _ => {}
-            }
-        }
-        layout
+        let is_listed = |pane: &Pane| text.split(' ').any(|name| name == pane.name());
+        Self(Pane::ALL.into_iter().filter(is_listed).collect())
     }
 
-    /// Serialises the layout, as in `side=400 ins=260 rulebook`. A bare name means collapsed.
+    /// Serialises the list, as in `rules events`.
     pub fn serialize(&self) -> String {
-        let sizes = self.sizes_px.iter().map(|(pane, size_px)| format!("{}={size_px}", pane.storage_name()));
-        let collapsed = self.collapsed.iter().map(|pane| pane.storage_name().to_owned());
-        sizes.chain(collapsed).collect::<Vec<_>>().join(" ")
+        self.0.iter().map(|pane| pane.name()).collect::<Vec<_>>().join(" ")
     }
 
-    /// Sets a pane's size, or restores its default.
-    pub fn set_size(&mut self, pane: Pane, size_px: Option<i32>) {
-        self.sizes_px.retain(|(other, _)| *other != pane);
-        self.sizes_px.extend(size_px.map(|size_px| (pane, size_px)));
+    /// Returns whether a pane is collapsed.
+    pub fn contains(&self, pane: Pane) -> bool {
+        self.0.contains(&pane)
+    }
+
+    /// Collapses or expands a pane.
+    pub fn toggle(&mut self, pane: Pane) {
+        if self.contains(pane) {
+            self.0.retain(|other| *other != pane);
+        } else {
+            self.0.push(pane);
+        }
     }
 }
 
@@ -144,25 +74,18 @@ mod tests {
 
     #[test]
     fn layout_round_trips() {
-        let layout = PaneLayout {
-            sizes_px: vec![(Pane::Sidebar, 400), (Pane::Inspector, 260)],
-            collapsed: vec![Pane::Rules, Pane::EventLog],
-        };
-        assert_eq!(layout.serialize(), "side=400 ins=260 rulebook events");
-        assert_eq!(PaneLayout::parse(&layout.serialize()), layout);
-        assert_eq!(PaneLayout::parse(&PaneLayout::default().serialize()), PaneLayout::default());
+        let mut collapsed = CollapsedPanes::default();
+        collapsed.toggle(Pane::Statistics);
+        collapsed.toggle(Pane::EventLog);
+        assert_eq!(collapsed.serialize(), "rules events");
+        assert_eq!(CollapsedPanes::parse(&collapsed.serialize()), collapsed);
     }
 
     #[test]
     fn parse_ignores_invalid_entries() {
-        let empty = PaneLayout { sizes_px: Vec::new(), collapsed: Vec::new() };
-        for text in ["", "lanes=4", "side=", "side=-4", "side=99999", "side=4px", "<script>", "=4"] {
-            let mut expected = empty.clone();
-            if text == "side=" {
-                expected.collapsed.push(Pane::Sidebar);
-            }
-            assert_eq!(PaneLayout::parse(text), expected, "{text}");
+        for text in ["", "lanes", "rules=4", "<script>"] {
+            assert_eq!(CollapsedPanes::parse(text).0, [], "{text}");
         }
-        assert_eq!(PaneLayout::parse("side=300 side=320").sizes_px, [(Pane::Sidebar, 320)]);
+        assert_eq!(CollapsedPanes::parse("rules lanes rules").0, [Pane::Rules]);
     }
 }

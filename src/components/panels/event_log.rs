@@ -16,7 +16,7 @@ use web_sys::HtmlElement;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::components::split_panes;
+use crate::components::panes;
 use crate::prelude::*;
 
 /// The number of steps searched on each side of the cursor.
@@ -53,7 +53,7 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
         }
     });
     html! {
-        <section class={split_panes::class(Pane::EventLog)} aria-label={strings::LOG.get(lang)}>
+        <section class={panes::class(Pane::EventLog)} aria-label={strings::LOG.get(lang)}>
             { filter_header(&session, &filter, &is_search_open, props) }
             <div class="log" ref={list} {onscroll} onkeydown={arrow_key_handler(&props.on_intent)}>
                 <svg class="gap" width="1" height={visible.above.to_string()} aria-hidden="true" />
@@ -152,7 +152,7 @@ fn filter_header(
     html! {
         <>
             <header>
-                { split_panes::heading(Pane::EventLog, strings::LOG.get(lang), &props.on_intent) }
+                { panes::heading(Pane::EventLog, strings::LOG.get(lang), &props.on_intent) }
                 <select class="borderless log-kind" onchange={pick_category} aria-label={strings::LOG_KIND_FILTER.get(lang)}>
                     <option selected={filter.category.is_none()}>{ strings::ALL_KINDS.get(lang) }</option>
                     { for categories.iter().map(category_option) }

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::{PanelProps, context_actions, name_and_id, value};
 use crate::components::icons::icon;
-use crate::components::split_panes;
+use crate::components::panes;
 use crate::prelude::*;
 
 /// The inspector pane.
@@ -27,7 +27,7 @@ pub(crate) fn Inspector(props: &PanelProps) -> Html {
     };
     let node = inspected_node(&session, props.selection);
     html! {
-        <section class={split_panes::class(Pane::Inspector)} aria-label={strings::INSPECTOR.get(lang)}>
+        <section class={panes::class(Pane::Inspector)} aria-label={strings::INSPECTOR.get(lang)}>
             {
                 match (flight, node) {
                     (Some(Some(flight)), _) => message_details(&session, flight, props),
@@ -82,7 +82,7 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
     html! {
         <>
             <header>
-                { split_panes::heading(Pane::Inspector, strings::INSPECTOR.get(lang), &props.on_intent) }
+                { panes::heading(Pane::Inspector, strings::INSPECTOR.get(lang), &props.on_intent) }
                 { step_navigation(&inspection, props) }
             </header>
             { node_picker(session, id, props) }
@@ -119,9 +119,9 @@ fn step_navigation(inspection: &NodeInspection, props: &PanelProps) -> Html {
         <span class="btn-group">
             <button type="button" class="at" disabled={step == 0} onclick={emit(Intent::SeekStep(step))}>{ text }</button>
             <button type="button" class="inline-btn" title={previous_label.clone()} aria-label={previous_label} aria-keyshortcuts="," disabled={step == 0}
-                onclick={emit(Intent::RewindTo(Breakpoint::StepAt(id)))}>{ split_panes::arrow(false) }</button>
+                onclick={emit(Intent::RewindTo(Breakpoint::StepAt(id)))}>{ panes::arrow(false) }</button>
             <button type="button" class="inline-btn" title={next_label.clone()} aria-label={next_label} aria-keyshortcuts="."
-                onclick={emit(Intent::RunTo(Breakpoint::StepAt(id)))}>{ split_panes::arrow(true) }</button>
+                onclick={emit(Intent::RunTo(Breakpoint::StepAt(id)))}>{ panes::arrow(true) }</button>
         </span>
     }
 }
@@ -181,7 +181,7 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
     let number = fill!(strings::MESSAGE_NUMBER, lang, number = format_thousands(flight.id));
     html! {
         <>
-            <header>{ split_panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }<span class="muted">{ number }</span></header>
+            <header>{ panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }<span class="muted">{ number }</span></header>
             <div class="selection-header">
                 { message_icon(kind, flight.body.is_reply()) }
                 <b>{ name }</b>
@@ -254,7 +254,7 @@ fn message_gone_note(props: &PanelProps) -> Html {
     let onclick = props.on_intent.reform(|_: MouseEvent| Intent::Select(Selection::Nothing));
     html! {
         <>
-            <header>{ split_panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }</header>
+            <header>{ panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }</header>
             <p class="note">{ strings::MESSAGE_GONE.get(lang) }</p>
             <ul class="context-actions"><li>
                 <button type="button" class="context-action" {onclick}>{ icon(Icon::Close) }<span>{ strings::DESELECT.get(lang) }</span></button>

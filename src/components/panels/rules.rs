@@ -13,7 +13,7 @@ use web_sys::HtmlElement;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::components::split_panes;
+use crate::components::panes;
 use crate::prelude::*;
 
 /// The time for which auto-scrolling is suspended after the user scrolls.
@@ -29,7 +29,7 @@ pub(crate) fn Rules(props: &PanelProps) -> Html {
     let list = use_node_ref();
     let session = props.handle.read();
     let (lang, rules) = (props.lang, session.lab().rules);
-    let active = if split_panes::is_collapsed(Pane::Rules) { Vec::new() } else { applied_rules(&session) };
+    let active = if panes::is_collapsed(Pane::Rules) { Vec::new() } else { applied_rules(&session) };
     {
         let list = list.clone();
         use_effect_with((session.step(), active.first().copied()), move |_| scroll_to_active(&list));
@@ -38,12 +38,12 @@ pub(crate) fn Rules(props: &PanelProps) -> Html {
         return html! {};
     }
     html! {
-        <section class={split_panes::class(Pane::Rules)} aria-label={strings::RULES.get(lang)}>
+        <section class={panes::class(Pane::Rules)} aria-label={strings::RULES.get(lang)}>
             <header>
-                { split_panes::heading(Pane::Rules, strings::RULES.get(lang), &props.on_intent) }
+                { panes::heading(Pane::Rules, strings::RULES.get(lang), &props.on_intent) }
                 <span class="muted">{ strings::RULES_NOTE.get(lang) }</span>
             </header>
-            if !split_panes::is_collapsed(Pane::Rules) {
+            if !panes::is_collapsed(Pane::Rules) {
                 <ol class="scroll" ref={list} onwheel={|_: WheelEvent| record_user_scroll()} ontouchmove={|_: TouchEvent| record_user_scroll()}>
                     { for rules.iter().map(|rule| rule_row(rule, active.contains(&rule.id), &session, lang, &props.on_intent)) }
                 </ol>
@@ -77,9 +77,9 @@ fn rule_row(
             </details>
             <span class="btn-group">
                 <button type="button" class="inline-btn" title={strings::PREVIOUS_USE.get(lang)} aria-label={label(strings::PREVIOUS_USE_LABEL)}
-                    onclick={emit(back)}>{ split_panes::arrow(false) }</button>
+                    onclick={emit(back)}>{ panes::arrow(false) }</button>
                 <button type="button" class="inline-btn" title={strings::NEXT_USE.get(lang)} aria-label={label(strings::NEXT_USE_LABEL)}
-                    onclick={emit(next)}>{ split_panes::arrow(true) }</button>
+                    onclick={emit(next)}>{ panes::arrow(true) }</button>
             </span>
         </li>
     }

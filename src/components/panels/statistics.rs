@@ -8,7 +8,7 @@ use faultscope_sim::LatencyHistogram;
 
 use super::PanelProps;
 use super::inspector::message_icon;
-use crate::components::split_panes;
+use crate::components::panes;
 use crate::prelude::*;
 
 /// The statistics pane.
@@ -18,12 +18,12 @@ pub(crate) fn StatisticsPanel(props: &PanelProps) -> Html {
     let lang = props.lang;
     let step = fill!(strings::UP_TO_STEP, lang, step = format_thousands(session.step()));
     html! {
-        <section class={split_panes::class(Pane::Statistics)} aria-label={strings::STATISTICS.get(lang)}>
+        <section class={panes::class(Pane::Statistics)} aria-label={strings::STATISTICS.get(lang)}>
             <header>
-                { split_panes::heading(Pane::Statistics, strings::STATISTICS.get(lang), &props.on_intent) }
+                { panes::heading(Pane::Statistics, strings::STATISTICS.get(lang), &props.on_intent) }
                 <span class="muted">{ step }</span>
             </header>
-            if !split_panes::is_collapsed(Pane::Statistics) {
+            if !panes::is_collapsed(Pane::Statistics) {
                 <div class="scroll" tabindex="0" role="group" aria-label={strings::STATISTICS.get(lang)}>
                     { content(&session.statistics(), lang) }
                 </div>

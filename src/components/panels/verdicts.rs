@@ -12,7 +12,7 @@ use faultscope_sim::Property;
 use super::PanelProps;
 use super::why::CauseAnalysis;
 use crate::components::icons::icon;
-use crate::components::split_panes;
+use crate::components::panes;
 use crate::prelude::*;
 
 /// The verdicts pane.
@@ -25,14 +25,14 @@ pub(crate) fn Verdicts(props: &PanelProps) -> Html {
     let checked = fill!(strings::CHECKED, lang, count = format_thousands(checks));
     let search = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Search)));
     html! {
-        <section class={split_panes::class(Pane::Verdicts)} aria-label={strings::VERDICTS.get(lang)}>
+        <section class={panes::class(Pane::Verdicts)} aria-label={strings::VERDICTS.get(lang)}>
             <header>
-                { split_panes::heading(Pane::Verdicts, strings::VERDICTS.get(lang), &props.on_intent) }
+                { panes::heading(Pane::Verdicts, strings::VERDICTS.get(lang), &props.on_intent) }
                 <span class="muted">{ checked }</span>
                 <button type="button" class="search-btn" onclick={search} title={strings::SEARCH.get(lang)}
                     aria-haspopup="dialog" aria-keyshortcuts="S">{ icon(Icon::Search) }<span>{ strings::SEARCH_BEGIN.get(lang) }</span></button>
             </header>
-            if !split_panes::is_collapsed(Pane::Verdicts) {
+            if !panes::is_collapsed(Pane::Verdicts) {
                 <div class="scroll" tabindex="0" role="group" aria-label={strings::VERDICTS.get(lang)}>
                     { assumption_warning(&session, "", lang) }
                     if session.hides_verdicts() {

@@ -10,7 +10,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::Context;
 
 use super::{LabPage, LabState, Msg};
-use crate::components::split_panes;
+use crate::components::panes;
 use crate::platform::{focus, host, panic_screen, route};
 use crate::state::progress;
 
@@ -74,7 +74,7 @@ impl LabPage {
                     progress::set_prefers_inspect(prefers_inspect);
                 }
                 Effect::FocusQuestion => focus::set_by_id("question"),
-                Effect::TogglePane(pane) => split_panes::toggle(pane),
+                Effect::TogglePane(pane) => panes::toggle(pane),
                 Effect::HighlightSpacetime(highlight) => self.timeline.spacetime.set_highlight(highlight),
                 Effect::MarkSteps(steps, run) => self.timeline.spacetime.mark_steps(steps, *run),
             }

@@ -8,7 +8,6 @@ use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::intent::{Tab, Tool};
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::notice::Notice;
-use faultscope_controller::panes::Pane;
 use faultscope_controller::view::violations::{self, ViolationLine};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::appearance::ScreenClass;
@@ -23,7 +22,6 @@ use crate::components::playback_controls::{
     tools_button,
 };
 use crate::components::spacetime::SpaceTimeProps;
-use crate::components::split_panes::splitter;
 use crate::components::timeline::{TimelineProps, comparison_row};
 use crate::components::top_bar::top_bar;
 use crate::components::{notice, view_switch};
@@ -302,7 +300,6 @@ impl LabPage {
         html! {
             <>
                 { costs }
-                { splitter(Pane::Sidebar, lang) }
                 <div class="time-pane">{ playback_controls(&self.playback_props(lang, on_intent)) }{ timelines }</div>
             </>
         }
@@ -352,14 +349,11 @@ impl LabPage {
             <>
                 <div class="lesson-pane">{ self.view_lesson(panel.clone()) }</div>
                 <div class="sidebar"><LazyPanel view={LazyView::Sidebar(panel)} /></div>
-                { splitter(Pane::Lesson, lang) }
-                { splitter(Pane::Sidebar, lang) }
                 <div class="time-pane">
                     { playback_controls(&self.playback_props(lang, on_intent)) }
                     { self.view_timeline(lang, on_intent) }
                     { self.view_spacetime(ctx, on_intent) }
                 </div>
-                { splitter(Pane::Timeline, lang) }
             </>
         }
     }

@@ -3,7 +3,6 @@
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::intent::Tab;
-use faultscope_controller::panes::Pane;
 use faultscope_lesson::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
 
@@ -18,8 +17,6 @@ use crate::components::panels::{
 };
 use crate::components::sentence::SentenceView;
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
-use crate::components::split_panes;
-use crate::components::split_panes::splitter;
 use crate::components::timeline::{TimelineProps, timeline};
 use crate::prelude::*;
 
@@ -178,10 +175,7 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
     {
         let load = load.clone();
         use_effect_with((chunk, render.is_some()), move |&(_, is_loaded)| {
-            if is_loaded {
-                // The view's splitters exist only from this point on.
-                split_panes::update_aria();
-            } else {
+            if !is_loaded {
                 load.emit(());
             }
         });
@@ -207,13 +201,9 @@ fn render_panel(view: LazyView) -> Html {
         LazyView::Sidebar(panel) => html! {
             <>
                 <Verdicts ..panel.clone() />
-                { splitter(Pane::Verdicts, panel.lang) }
                 <Inspector ..panel.clone() />
-                { splitter(Pane::Inspector, panel.lang) }
                 <Rules ..panel.clone() />
-                { splitter(Pane::Rules, panel.lang) }
                 <StatisticsPanel ..panel.clone() />
-                { splitter(Pane::Statistics, panel.lang) }
                 <EventLog ..panel />
             </>
         },
