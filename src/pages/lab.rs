@@ -313,7 +313,7 @@ fn environment(
         is_phone: screen_class == ScreenClass::Phone,
         is_hidden: listeners::is_hidden(),
         prefers_reduced_motion: listeners::prefers_reduced_motion(),
-        lane_params: spacetime.url_params(),
+        spacetime_param: spacetime.url_param(),
         completed_lessons: progress::completed_lessons(),
         met_challenges: progress::met_challenges(),
     }

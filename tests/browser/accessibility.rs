@@ -62,11 +62,11 @@ fn no_horizontal_overflow_at_any_width() {
 }
 
 /// Describes each visible control that is narrower or shorter than `min_size_px`. A control inside a label is
-/// measured by the label. Lane names are exempt because the lane menu offers the same actions at full size.
+/// measured by the label.
 fn undersized_controls(page: &mut Page, min_size_px: f64) -> Vec<String> {
     let result = page.eval(&format!(
         "[...document.querySelectorAll('a[href], button, input, select, textarea, summary, [role=slider]')].flatMap(it => {{
-            if (it.disabled || it.closest('.visually-hidden, .diagram-list, .spacetime-view') || !it.checkVisibility({{ visibilityProperty: true }})) return [];
+            if (it.disabled || it.closest('.visually-hidden, .diagram-list') || !it.checkVisibility({{ visibilityProperty: true }})) return [];
             const box = (it.closest('label') ?? it).getBoundingClientRect();
             // Allow half a pixel for the browser's rounding.
             return Math.min(box.width, box.height) >= {min_size_px} - 0.5 ? []

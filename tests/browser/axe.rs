@@ -108,10 +108,7 @@ fn run_axe(page: &mut Page, includes_frames: bool) -> Vec<String> {
             runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
             iframes: auditsFrames,
             resultTypes: ['violations'],
-        }).then(({ violations }) => violations.flatMap(({ id, nodes }) => nodes.filter(node => !(
-            // Lane names are exempt: the lanes menu offers the same actions at full size, which the rule allows.
-            id === 'target-size' && document.querySelector(node.target[0])?.closest('.spacetime-view')
-        )).map(node =>
+        }).then(({ violations }) => violations.flatMap(({ id, nodes }) => nodes.map(node =>
             `${id}: ${node.target.join(' ')} ${node.html.slice(0, 160)} ${node.failureSummary.replace(/\\s+/g, ' ')}`)))",
     );
     serde_json::from_value(result).unwrap()

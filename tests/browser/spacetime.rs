@@ -17,7 +17,8 @@ checks![
     SampleLabs(click_seeks_and_drag_pans),
     Once(wheel_scrolls_and_control_wheel_zooms),
     Once(buttons_and_keys_zoom_and_show_the_whole_run),
-    Once(lane_layout_is_editable_and_survives_reload),
+    Once(lane_name_selects_its_node),
+    Once(collapsed_diagram_survives_reload),
     Once(timeline_bracket_moves_window),
     Once(million_step_run_can_be_panned)
 ];
@@ -277,53 +278,16 @@ fn buttons_and_keys_zoom_and_show_the_whole_run() {
     page.finish();
 }
 
-fn lane_layout_is_editable_and_survives_reload() {
+fn lane_name_selects_its_node() {
+    let (mut page, _) = open(raft());
+    page.click(".lane-names [data-lane=n2]");
+    page.wait_for("document.querySelector('.lane-names [data-lane=n2].selected')");
+    page.finish();
+}
+
+fn collapsed_diagram_survives_reload() {
     let lab = raft();
     let (mut page, _) = open(lab);
-    let before = lane_names(&mut page);
-    assert!(before.len() > 3, "{before:?}");
-    // Drag the first lane's name past the second.
-    let at = |page: &mut Page, lane: &str| {
-        let position = page.eval(&format!(
-            "(() => {{ const box = document.querySelector('.lane-names [data-lane={lane}]').getBoundingClientRect();
-                return [box.x + 12, box.y + box.height / 2]; }})()"
-        ));
-        (position[0].as_f64().unwrap(), position[1].as_f64().unwrap())
-    };
-    let (from, to) = (at(&mut page, &before[0]), at(&mut page, &before[1]));
-    page.drag(from, (to.0, to.1 + 6.0));
-    page.settle();
-    assert_eq!(lane_names(&mut page)[..2], [before[1].clone(), before[0].clone()]);
-    // Use the menu to collapse one lane, hide one and move one up.
-    let set_lane_mode = |page: &mut Page, lane: &str, position: u32| {
-        page.eval(&format!(
-            "(() => {{ const select = document.querySelector('.lanes-menu [data-lane={lane}] select');
-                select.selectedIndex = {position}; select.dispatchEvent(new Event('change', {{ bubbles: true }})); }})()"
-        ));
-        page.settle();
-    };
-    page.click(".lanes-menu .menu-trigger");
-    page.wait_for("document.querySelector('.lanes-menu .list')");
-    set_lane_mode(&mut page, &before[0], 1);
-    set_lane_mode(&mut page, &before[1], 2);
-    page.click(&format!(".lanes-menu [data-lane={}] button", before[2]));
-    page.settle();
-    let arranged = lane_names(&mut page);
-    assert!(!arranged.contains(&before[1]), "{arranged:?}");
-    assert_eq!(arranged[..2], [before[2].clone(), before[0].clone()], "{arranged:?}");
-    let count_collapsed = |page: &mut Page| {
-        spacetime_state(page)["lanes"].as_array().unwrap().iter().filter(|lane| lane[2] == true).count()
-    };
-    assert_eq!(count_collapsed(&mut page), 1);
-    page.key("Escape");
-    wait_for_url(&mut page, &format!("hide-{}", before[1]), true);
-    reload(&mut page, lab.id);
-    page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
-    assert_eq!(lane_names(&mut page), arranged, "the lane order should survive a reload");
-    assert_eq!(count_collapsed(&mut page), 1);
-    page.click(".spacetime-hidden");
-    page.settle();
-    assert!(lane_names(&mut page).contains(&before[1]));
     page.click(".spacetime-toggle");
     page.wait_for("!document.querySelector('.spacetime-plot')");
     wait_for_url(&mut page, "no-lanes", true);

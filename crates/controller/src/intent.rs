@@ -140,7 +140,7 @@ pub enum Intent {
     ShowTools(bool),
     /// Opens an overlay, or closes the current one.
     Overlay(Option<Overlay>),
-    /// Updates the URL and the timeline after the space-time lanes were rearranged or a timeline drag ended.
+    /// Updates the URL and the timeline after the space-time diagram was toggled or a timeline drag ended.
     ViewChanged,
     /// Opens the *Inspect* drawer at this tab of the phone layout.
     Tab(Tab),

@@ -7,9 +7,9 @@ use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::view::spacetime::window::{panned, scrolled_to, with_margins, zoomed};
 use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{
-    CausalCone, CutFrontier, LaneLayout, LanePlacement, MessageDensity, MessageOutcome, PanelContent,
-    PanelOptions, SpacetimeChart, TimeWindow, adjacent_step, describe_cone, draw_frontier, natural_order,
-    nearest_step, place_lanes, receiving_step, sending_step,
+    CausalCone, CutFrontier, LanePlacement, MessageDensity, MessageOutcome, PanelContent, PanelOptions,
+    SpacetimeChart, TimeWindow, adjacent_step, describe_cone, draw_frontier, lane_rows, nearest_step,
+    place_lanes, receiving_step, sending_step,
 };
 use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape};
 use faultscope_sim::RunSpec;
@@ -52,7 +52,6 @@ pub(crate) struct SpacetimeCanvas {
     playhead: Rc<Playhead>,
     painter: RefCell<Option<Painter>>,
     state: RefCell<ViewState>,
-    arrangement: RefCell<LaneLayout>,
     /// The user's choice to collapse or expand the diagram. With `None`, the viewport height decides.
     is_collapsed: Cell<Option<bool>>,
     drag_handle: Cell<Option<DragHandle>>,
@@ -163,7 +162,6 @@ impl SpacetimeCanvas {
             playhead,
             painter: RefCell::default(),
             state: RefCell::new(state),
-            arrangement: RefCell::default(),
             is_collapsed: Cell::new(None),
             drag_handle: Cell::new(None),
             dom_cache: RefCell::default(),
@@ -174,13 +172,8 @@ impl SpacetimeCanvas {
 
     // State stored in the URL.
 
-    /// Restores the lane arrangement and collapsed state from URL parameters, if present, and resets the
-    /// window.
+    /// Restores the collapsed state from URL parameters, if present, and resets the window.
     pub(crate) fn restore_from_params(&self, panels: &[String]) {
-        let parsed = LaneLayout::from_tokens(panels);
-        if parsed != LaneLayout::default() {
-            self.arrangement.replace(parsed);
-        }
         if panels.iter().any(|param| param == COLLAPSED_PARAM) {
             self.is_collapsed.set(Some(true));
         }
@@ -189,11 +182,9 @@ impl SpacetimeCanvas {
         state.frontier = None;
     }
 
-    /// Encodes the lane arrangement and collapsed state as URL parameters.
-    pub(crate) fn url_params(&self) -> Vec<String> {
-        let mut params = self.arrangement.borrow().to_tokens();
-        params.extend((self.is_collapsed.get() == Some(true)).then(|| COLLAPSED_PARAM.to_owned()));
-        params
+    /// Returns the URL parameter that says that the user has collapsed the diagram.
+    pub(crate) fn url_param(&self) -> Option<String> {
+        (self.is_collapsed.get() == Some(true)).then(|| COLLAPSED_PARAM.to_owned())
     }
 
     pub(crate) fn is_collapsed(&self) -> bool {
@@ -202,15 +193,6 @@ impl SpacetimeCanvas {
 
     pub(super) fn set_collapsed(&self, is_collapsed: bool) {
         self.is_collapsed.set(Some(is_collapsed));
-    }
-
-    pub(super) fn arrangement(&self) -> LaneLayout {
-        self.arrangement.borrow().clone()
-    }
-
-    /// Modifies the lane arrangement.
-    pub(super) fn arrange(&self, change: impl FnOnce(&mut LaneLayout)) {
-        change(&mut self.arrangement.borrow_mut());
     }
 
     /// Returns whether the diagram is mounted and expanded.
@@ -222,8 +204,8 @@ impl SpacetimeCanvas {
 
     /// Lays out the run's lanes for the viewport's height.
     pub(super) fn lay_out(&self, session: &Session) -> Vec<LanePlacement> {
-        let rows = self.arrangement.borrow().rows(&natural_order(session));
-        let full = rows.iter().filter(|row| !row.is_thin).count().max(1) as f64;
+        let rows = lane_rows(session);
+        let full = rows.iter().filter(|row| !row.is_thin()).count().max(1) as f64;
         let thin = rows.len() as f64 - full;
         let preferred = if rows.len() < LANE_HEIGHTS.2 { LANE_HEIGHTS.0 } else { LANE_HEIGHTS.1 };
         let height =
@@ -232,7 +214,7 @@ impl SpacetimeCanvas {
         place_lanes(rows, preferred.min((available / full).floor()).max(MIN_LANE_HEIGHT_PX))
     }
 
-    /// Repaints after a possible change to the run, cursor, language, theme or lanes.
+    /// Repaints after a possible change to the run, cursor, language or theme.
     pub(super) fn refresh(&self, handle: &SessionHandle, lang: Lang, theme: Theme, is_playing: bool) {
         {
             let session = handle.read();
@@ -733,11 +715,8 @@ impl SpacetimeCanvas {
     pub(super) fn state_json(&self) -> String {
         let state = self.state.borrow();
         let window = state.window.unwrap_or(TimeWindow { from_us: 0, until_us: 0 });
-        let lanes: Vec<_> = state
-            .rows
-            .iter()
-            .map(|placed| serde_json::json!([placed.row.name(), placed.middle(), placed.row.is_thin]))
-            .collect();
+        let lanes: Vec<_> =
+            state.rows.iter().map(|placed| serde_json::json!([placed.row.name(), placed.middle()])).collect();
         let (past, future) =
             state.cone.as_ref().map_or((0, 0), |(_, cone)| (cone.past.len(), cone.future.len()));
         serde_json::json!({

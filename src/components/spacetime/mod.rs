@@ -6,14 +6,12 @@
 
 mod canvas;
 mod gesture;
-mod lanes_menu;
 mod legend;
 
 pub(crate) use canvas::{DragHandle, SpacetimeCanvas};
 use faultscope_controller::highlight::Highlight;
 use faultscope_controller::view::spacetime::gesture::{Gesture, GestureTracker};
-use faultscope_controller::view::spacetime::lanes::LaneCommand;
-use faultscope_framework::render::spacetime::{LanePlacement, natural_order};
+use faultscope_framework::render::spacetime::LanePlacement;
 use faultscope_scene::Point;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::closure::Closure;
@@ -56,18 +54,11 @@ pub(crate) enum Msg {
     ZoomToFit,
     ToggleCut,
     ToggleCollapsed,
-    Arrange(LaneCommand),
-    LaneDragStart(PointerEvent),
-    LaneDrag(PointerEvent),
-    LaneDragEnd,
 }
 
 /// The space-time panel.
 pub(crate) struct SpaceTime {
     gestures: GestureTracker,
-    /// The lane being dragged by its name.
-    dragged: Option<NodeId>,
-    has_moved: bool,
     lane_names: NodeRef,
     surface: NodeRef,
     wheel_listener: Option<(Element, EventListener)>,
@@ -84,8 +75,6 @@ impl Component for SpaceTime {
         test_api::expose("faultscope_spacetime", state_json.into_js_value());
         Self {
             gestures: GestureTracker::default(),
-            dragged: None,
-            has_moved: false,
             lane_names: NodeRef::default(),
             surface: NodeRef::default(),
             wheel_listener: None,
@@ -117,21 +106,6 @@ impl Component for SpaceTime {
                 spacetime.set_collapsed(!spacetime.is_collapsed());
                 ctx.props().on_intent.emit(Intent::ViewChanged);
                 return true;
-            }
-            Msg::Arrange(command) => {
-                let default_order = natural_order(&ctx.props().handle.read());
-                spacetime.arrange(|arrangement| command.apply(arrangement, &default_order));
-                ctx.props().on_intent.emit(Intent::ViewChanged);
-                return true;
-            }
-            Msg::LaneDragStart(event) => self.start_lane_drag(&event),
-            Msg::LaneDrag(event) => return self.drag_lane(ctx, &event),
-            Msg::LaneDragEnd => {
-                if let Some(node) = self.dragged.take() {
-                    let select = Intent::SelectWithoutPopover(Selection::Node(node));
-                    ctx.props().on_intent.emit(if self.has_moved { Intent::ViewChanged } else { select });
-                    return true;
-                }
             }
         }
         false
@@ -192,7 +166,7 @@ const FIT_ICON: &str = "M2 3v10M14 3v10M5 8h6M7 5.5 4.5 8 7 10.5M9 5.5 11.5 8 9 
 
 impl SpaceTime {
     fn view_toolbar(&self, ctx: &Context<Self>) -> Html {
-        let (lang, spacetime) = (ctx.props().lang, &ctx.props().spacetime);
+        let lang = ctx.props().lang;
         let button = |label: &'static str,
                       name: &'static str,
                       path: &'static str,
@@ -206,11 +180,8 @@ impl SpaceTime {
         let zoom = |factor: f64| ctx.link().callback(move |_: MouseEvent| Msg::Zoom(factor));
         let fit = ctx.link().callback(|_: MouseEvent| Msg::ZoomToFit);
         let toggle_cut = ctx.link().callback(|_: MouseEvent| Msg::ToggleCut);
-        let session = ctx.props().handle.read();
-        let on_command = ctx.link().callback(Msg::Arrange);
         html! {
             <div class="spacetime-tools">
-                { lanes_menu::menu(&spacetime.arrangement(), &session, lang, &on_command) }
                 { button(strings::TOGGLE_CUT.get(lang), "across", CUT_ICON, toggle_cut) }
                 { button(strings::ZOOM_OUT.get(lang), "out", MINUS_ICON, zoom(2.0)) }
                 { button(strings::ZOOM_IN.get(lang), "in", PLUS_ICON, zoom(0.5)) }
@@ -219,36 +190,25 @@ impl SpaceTime {
         }
     }
 
-    /// Renders the lane names. Clicking one selects its node and dragging reorders it; keyboard users have
-    /// the lanes menu and the node list.
+    /// Renders the lane names. Clicking one selects its node; keyboard users have the node list.
     fn view_lane_names(&self, ctx: &Context<Self>, rows: &[LanePlacement]) -> Html {
-        let lang = ctx.props().lang;
-        let link = ctx.link();
+        let SpaceTimeProps { handle, lang, selection, on_intent, .. } = ctx.props();
         let name = |placed: &LanePlacement| {
             let id = placed.row.name();
-            let name = match placed.row.nodes[..] {
-                [node] => ctx.props().handle.read().node_name(node, lang),
-                _ => id.clone(),
+            let (name, onclick) = match placed.row.nodes[..] {
+                [node] => {
+                    let select = move |_: MouseEvent| Intent::SelectWithoutPopover(Selection::Node(node));
+                    (handle.read().node_name(node, *lang), Some(on_intent.reform(select)))
+                }
+                _ => (id.clone(), None),
             };
-            let first = placed.row.nodes.first().copied();
-            let is_selected = first.is_some_and(|node| ctx.props().selection == Selection::Node(node));
-            let class = classes!(
-                placed.row.is_thin.then_some("thin"),
-                is_selected.then_some("selected"),
-                (self.dragged.is_some() && self.dragged == first).then_some("dragged")
-            );
+            let is_selected = placed.row.nodes.iter().any(|&node| *selection == Selection::Node(node));
+            let class = classes!(placed.row.is_thin().then_some("thin"), is_selected.then_some("selected"));
             html! {
-                <li key={id.clone()} {class} data-lane={id.clone()}
-                    title={fill!(strings::LANE_TOOLTIP, lang, node = name)}><span>{ &name }</span></li>
+                <li key={id.clone()} {class} data-lane={id.clone()} title={name.clone()} {onclick}><span>{ &name }</span></li>
             }
         };
-        html! {
-            <ol class="lane-names" ref={self.lane_names.clone()} onpointerdown={link.callback(Msg::LaneDragStart)}
-                onpointermove={link.callback(Msg::LaneDrag)} onpointerup={link.callback(|_: PointerEvent| Msg::LaneDragEnd)}
-                onpointercancel={link.callback(|_: PointerEvent| Msg::LaneDragEnd)}>
-                { for rows.iter().map(name) }
-            </ol>
-        }
+        html! { <ol class="lane-names" ref={self.lane_names.clone()}>{ for rows.iter().map(name) }</ol> }
     }
 
     fn view_surface(&self, ctx: &Context<Self>) -> Html {
@@ -304,45 +264,6 @@ impl SpaceTime {
             }
             Gesture::Pinch(around, factor) => spacetime.zoom(Some(around), factor),
         }
-    }
-
-    fn start_lane_drag(&mut self, event: &PointerEvent) {
-        let target = event.target_dyn_into::<Element>();
-        let lane = target.and_then(|target| target.closest("[data-lane]").ok().flatten());
-        let name = lane.and_then(|lane| lane.get_attribute("data-lane"));
-        self.has_moved = false;
-        self.dragged = name.filter(|_| event.is_primary()).and_then(|name| name.parse().ok());
-    }
-
-    /// Moves the dragged lane to the position under the pointer.
-    fn drag_lane(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
-        let Some((node, names)) = self.dragged.zip(self.lane_names.cast::<Element>()) else { return false };
-        if event.buttons() & 1 == 0 {
-            self.dragged = None;
-            return true;
-        }
-        // Capturing fails only if the pointer is already gone.
-        let _ = names.set_pointer_capture(event.pointer_id());
-        let props = ctx.props();
-        let rows = props.spacetime.lay_out(&props.handle.read());
-        let Some(first) = names.first_element_child() else { return false };
-        let y = f64::from(event.client_y()) - first.get_bounding_client_rect().y();
-        let Some(hovered) = rows.iter().find(|placed| y < placed.top + placed.height).or(rows.last()) else {
-            return false;
-        };
-        if hovered.row.nodes.contains(&node) {
-            return false;
-        }
-        self.has_moved = true;
-        let default_order = natural_order(&props.handle.read());
-        let target = hovered.row.nodes.first().copied();
-        props.spacetime.arrange(|arrangement| {
-            let index = arrangement.ordered(&default_order).iter().position(|other| Some(*other) == target);
-            if let Some(index) = index {
-                arrangement.move_to(&default_order, node, index);
-            }
-        });
-        true
     }
 }
 

@@ -148,7 +148,7 @@ impl Controller {
             }
             Intent::Tab(tab) => self.open_tab(tab),
             Intent::TogglePane(pane) => self.effects.push(Effect::TogglePane(pane)),
-            // The lanes are part of the link, but the space-time diagram owns them.
+            // The link says whether the space-time diagram is collapsed, but the page owns that state.
             Intent::ViewChanged => self.run.is_edited = true,
             Intent::PanelLoaded | Intent::PressInFigure(_) => {}
             Intent::Notify(text) => self.notice = Some(text.into()),

@@ -1,5 +1,4 @@
 //! The logic of the space-time diagram.
 
 pub mod gesture;
-pub mod lanes;
 pub mod window;

@@ -12,7 +12,6 @@ mod density;
 mod draw;
 mod frontier;
 mod labels;
-mod lane_layout;
 mod lanes;
 mod model;
 mod navigation;
@@ -24,8 +23,7 @@ use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::units::{format_millis, round_up};
 use faultscope_scene::Scene;
 pub use frontier::{CrossingMessage, CutFrontier, CutState};
-pub use lane_layout::{LaneLayout, LanePlacement, LaneRow, THIN_LANE_HEIGHT, place_lanes, total_height};
-pub use lanes::natural_order;
+pub use lanes::{LanePlacement, LaneRow, THIN_LANE_HEIGHT, lane_rows, place_lanes, total_height};
 pub use model::{
     EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, MessageArrow, MessageOutcome,
     SpacetimeChart, chart,

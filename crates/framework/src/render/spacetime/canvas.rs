@@ -5,7 +5,7 @@ use faultscope_lab::Lab;
 use faultscope_scene::{Rect, Scene};
 use faultscope_sim::NetworkPartition;
 
-use super::lane_layout::{LanePlacement, total_height};
+use super::lanes::{LanePlacement, total_height};
 use super::model::MessageArrow;
 use super::{TimeWindow, x_within};
 

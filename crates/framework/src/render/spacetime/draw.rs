@@ -13,7 +13,7 @@ use super::canvas::Canvas;
 use super::cone::CausalCone;
 use super::frontier::{self, CutFrontier};
 use super::labels::Labels;
-use super::lane_layout::{LanePlacement, LaneRow, place_lanes, total_height};
+use super::lanes::{LanePlacement, LaneRow, place_lanes, total_height};
 use super::model::{
     EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, SpacetimeChart,
 };
@@ -54,7 +54,7 @@ pub(super) fn scene(
     let legend = Legend::new(&kinds, width);
     let pitch = if chart.lanes.len() < COMPACT_LANE_COUNT { 24.0 } else { 15.0 };
     let top = 8.0 + ROW_HEIGHT * legend.rows as f64 + ROW_HEIGHT;
-    let rows = chart.lanes.iter().map(|lane| LaneRow { nodes: vec![lane.node], is_thin: false }).collect();
+    let rows = chart.lanes.iter().map(|lane| LaneRow { nodes: vec![lane.node] }).collect();
     let rows = place_lanes(rows, pitch);
     let height = top + total_height(&rows) + AXIS_HEIGHT;
     let mut canvas = Canvas {

@@ -202,7 +202,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &
 mod tests {
     use faultscope_scene::Scene;
 
-    use super::super::{LaneLayout, PanelOptions, TimeWindow, draw_frontier, natural_order, place_lanes};
+    use super::super::{PanelOptions, TimeWindow, draw_frontier, lane_rows, place_lanes};
     use super::*;
     use crate::examples::open;
 
@@ -263,7 +263,7 @@ mod tests {
     #[test]
     fn handles_are_drawn_and_hit_tested() {
         let session = session();
-        let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
+        let rows = place_lanes(lane_rows(&session), 24.0);
         let window = TimeWindow { from_us: 200_000, until_us: 600_000 };
         let options = PanelOptions {
             window,

@@ -1,4 +1,4 @@
-//! The space-time diagram as a page panel, with full-width lanes in the user's layout.
+//! The space-time diagram as a page panel, with full-width lanes.
 //!
 //! It draws either part of a wider chart, so that panning needs no replay, or a zoomed-out density view.
 
@@ -12,7 +12,7 @@ use super::density::MessageDensity;
 use super::draw::{self, step_time_us};
 use super::frontier::{CutFrontier, CutState};
 use super::labels::Labels;
-use super::lane_layout::{LanePlacement, total_height};
+use super::lanes::{LanePlacement, total_height};
 use super::model::{EventMarker, MarkKind, MessageOutcome, SpacetimeChart};
 use super::{TimeWindow, arrows, frontier, x_within};
 use crate::run::session::Session;
@@ -178,10 +178,10 @@ fn draw_detailed(
         None if arrow.sent_us > now_us => FUTURE_OPACITY,
         None => 1.0,
     });
-    // Thin and shared lanes have space only for crashes and violations.
+    // A thin lane has space only for crashes and violations.
     let is_visible = |mark: &&EventMarker| {
         let is_critical = matches!(mark.kind, MarkKind::Crash | MarkKind::Violation);
-        is_critical || canvas.row(mark.node).is_some_and(|placement| !placement.row.is_thin)
+        is_critical || canvas.row(mark.node).is_some_and(|placement| !placement.row.is_thin())
     };
     let marks: Vec<EventMarker> = chart.marks.iter().filter(is_visible).copied().collect();
     draw::draw_marks(canvas, labels, &marks);
@@ -295,7 +295,7 @@ mod tests {
     use faultscope_core::NodeId;
     use faultscope_scene::Shape;
 
-    use super::super::{LaneLayout, chart, cone, density, natural_order, place_lanes};
+    use super::super::{LaneRow, chart, cone, density, lane_rows, place_lanes};
     use super::*;
     use crate::examples::open;
 
@@ -321,7 +321,7 @@ mod tests {
     #[test]
     fn cropped_chart_matches_chart_of_the_window() {
         let session = session();
-        let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
+        let rows = place_lanes(lane_rows(&session), 24.0);
         let window = TimeWindow { from_us: 900_000, until_us: 1_100_000 };
         let wide = chart(&session, TimeWindow { from_us: 700_000, until_us: 1_300_000 }, Lang::En).unwrap();
         let exact = chart(&session, window, Lang::En).unwrap();
@@ -339,35 +339,17 @@ mod tests {
 
     #[test]
     fn coordinates_map_to_times_and_lanes() {
-        let session = session();
-        let mut layout = LaneLayout::default();
-        layout.thin.insert(NodeId::server(2));
-        let rows = place_lanes(layout.rows(&natural_order(&session)), 24.0);
+        let lanes =
+            [vec![NodeId::server(1)], vec![NodeId::client(1), NodeId::client(2)], vec![NodeId::server(3)]];
+        let rows = place_lanes(lanes.map(|nodes| LaneRow { nodes }).into(), 24.0);
         let options = panel_options(&rows, TimeWindow { from_us: 900_000, until_us: 1_100_000 });
         assert_eq!(options.time(options.x(1_000_000)), 1_000_000);
         assert_eq!(options.time(-9_999_999.0), 0);
         assert!(options.row_at(1.0).is_none() && options.row_at(options.height() - 1.0).is_none());
         let name = |y: f64| options.row_at(y).map(|placement| placement.row.name());
         assert_eq!(name(options.top() + 1.0).as_deref(), Some("n1"));
-        assert_eq!(name(options.top() + 25.0).as_deref(), Some("n2"));
-        assert_eq!(name(options.top() + 36.0).as_deref(), Some("n3"), "n2 is thin");
-    }
-
-    #[test]
-    fn hiding_a_lane_hides_its_messages() {
-        let session = session();
-        let window = TimeWindow { from_us: 900_000, until_us: 1_100_000 };
-        let chart = chart(&session, window, Lang::En).unwrap();
-        let mut layout = LaneLayout::default();
-        let count = |layout: &LaneLayout| {
-            let rows = place_lanes(layout.rows(&natural_order(&session)), 24.0);
-            panel(&session, PanelContent::Detailed(&chart, None), &panel_options(&rows, window))
-                .layer(Layer::Messages)
-                .len()
-        };
-        let whole = count(&layout);
-        layout.hidden.insert(NodeId::server(1));
-        assert!(count(&layout) < whole);
+        assert_eq!(name(options.top() + 25.0).as_deref(), Some("c1–c2"));
+        assert_eq!(name(options.top() + 36.0).as_deref(), Some("n3"), "the shared lane is thin");
     }
 
     #[test]
@@ -375,7 +357,7 @@ mod tests {
         let session = session();
         let window = TimeWindow { from_us: 900_000, until_us: 1_100_000 };
         let chart = chart(&session, window, Lang::En).unwrap();
-        let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
+        let rows = place_lanes(lane_rows(&session), 24.0);
         let step = session.run().steps_until(1_000_000);
         let cone = cone(&session, step, window);
         let options = PanelOptions { cone_step: Some(step), ..panel_options(&rows, window) };
@@ -389,7 +371,7 @@ mod tests {
     fn causes_are_numbered_at_both_zoom_levels() {
         let session = session();
         let window = TimeWindow { from_us: 900_000, until_us: 1_100_000 };
-        let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
+        let rows = place_lanes(lane_rows(&session), 24.0);
         let step = session.run().steps_until(1_000_000);
         // Markers for the same step are drawn side by side, and those out of view are omitted.
         let options =
@@ -412,7 +394,7 @@ mod tests {
     fn density_view_draws_histograms() {
         let session = session();
         let window = TimeWindow { from_us: 0, until_us: session.end_us() };
-        let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
+        let rows = place_lanes(lane_rows(&session), 24.0);
         let summary = density(&session, window, 100, Lang::En);
         let scene = panel(&session, PanelContent::Dense(&summary), &panel_options(&rows, window));
         let bars =
