@@ -12,7 +12,6 @@ mod dom_calls;
 mod featured;
 mod html;
 mod licenses;
-mod lighthouse;
 mod lint_scripts;
 mod package;
 mod postprocess;
@@ -78,8 +77,6 @@ enum Task {
     },
     /// Render the pictures in the READMEs to docs/images/
     Animations,
-    /// Run Lighthouse on dist/ (needs Node)
-    Audit,
     /// Check project-specific source rules
     Tidy,
     /// Type-check the JavaScript, and lint it and the CSS
@@ -104,7 +101,6 @@ fn main() -> ExitCode {
         Task::Sizes => sizes::run(),
         Task::Screenshots { only } => screenshots::run(only.as_deref()),
         Task::Animations => featured::write_animations(),
-        Task::Audit => lighthouse::run(),
         Task::Tidy => tidy::run(&workspace::root()).map(|()| println!("tidy: no findings")),
         Task::LintScripts => lint_scripts::run(),
         Task::Licenses { target } => licenses::cli_notices(&target).map(|text| print!("{text}")),

@@ -200,7 +200,7 @@ impl Package {
 ///
 /// # Errors
 /// Fails if neither is set.
-pub fn tools_dir() -> Result<PathBuf> {
+fn tools_dir() -> Result<PathBuf> {
     let env_path = |name: &str| env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     if let Some(folder) = env_path("FAULTSCOPE_TOOLS") {
         return std::path::absolute(&folder).context("invalid FAULTSCOPE_TOOLS");

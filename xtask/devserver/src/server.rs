@@ -13,7 +13,7 @@ use tiny_http::{Method, Request};
 /// Path, relative to the site, of the server-sent event stream that announces rebuilds.
 pub const RELOAD_PATH: &str = "live-reload";
 
-/// Server options. The default serves uncompressed files from `/` on a free port.
+/// Server options. The default serves files from `/` on a free port.
 #[derive(Clone, Copy, Debug)]
 pub struct Config {
     /// The TCP port, or 0 for any free port.
@@ -22,23 +22,12 @@ pub struct Config {
     pub base_path: &'static str,
     /// Lets browsers cache versioned assets (`?v=…`) indefinitely.
     pub cache_versioned: bool,
-    /// The content encoding of all files.
-    pub encoding: Option<Encoding>,
 }
 
 impl Default for Config {
     fn default() -> Self {
-        Self { port: 0, base_path: "/", cache_versioned: false, encoding: None }
+        Self { port: 0, base_path: "/", cache_versioned: false }
     }
-}
-
-/// An HTTP content encoding.
-#[derive(Clone, Copy, Debug)]
-pub struct Encoding {
-    /// The value of the `Content-Encoding` header.
-    pub name: &'static str,
-    /// Returns the encoded contents of a file.
-    pub read: fn(&Path) -> io::Result<Vec<u8>>,
 }
 
 /// A running server, which stops when dropped.
@@ -146,9 +135,8 @@ impl Handler {
         let is_page = file.extension().is_some_and(|extension| extension == "html");
         let is_immutable = self.config.cache_versioned && query.starts_with("v=") && !is_page;
         let cache_control = if is_immutable { "public, max-age=31536000, immutable" } else { "no-cache" };
-        let mut headers = vec![("Content-Type", media_type(&file)), ("Cache-Control", cache_control)];
-        headers.extend(self.config.encoding.map(|encoding| ("Content-Encoding", encoding.name)));
-        match self.config.encoding.map_or_else(|| fs::read(&file), |encoding| (encoding.read)(&file)) {
+        let headers = [("Content-Type", media_type(&file)), ("Cache-Control", cache_control)];
+        match fs::read(&file) {
             Ok(body) => respond(request, "200 OK", &headers, &body),
             Err(error) => {
                 respond(request, "500 Internal Server Error", &plain_text, error.to_string().as_bytes())
@@ -256,19 +244,16 @@ mod tests {
         assert!(site.get("/course/").ends_with("\r\n\r\nchanged"));
         let response = site.get("/course/a%20b.css?v=1");
         assert!(response.contains("text/css") && response.contains("no-cache"), "{response}");
-        assert!(!response.contains("Content-Encoding"), "{response}");
         for missing in ["/index.html", "/course/missing"] {
             assert!(site.get(missing).starts_with("HTTP/1.1 404"), "{missing}");
         }
     }
 
     #[test]
-    fn encodes_and_caches_versioned_assets() {
-        let encoding =
-            Some(Encoding { name: "upper", read: |file| Ok(fs::read(file)?.to_ascii_uppercase()) });
-        let site = Fixture::new(Config { cache_versioned: true, encoding, ..Config::default() });
+    fn caches_versioned_assets() {
+        let site = Fixture::new(Config { cache_versioned: true, ..Config::default() });
         let response = site.get("/a%20b.css?v=1");
-        for expected in ["200 OK", "Content-Encoding: upper", "immutable", "SITE/A B.CSS"] {
+        for expected in ["200 OK", "immutable", "site/a b.css"] {
             assert!(response.contains(expected), "{response}");
         }
         assert!(site.get("/a%20b.css").contains("no-cache") && site.get("/?v=1").contains("no-cache"));
