@@ -60,9 +60,6 @@ pub(crate) enum Command {
     /// Run one of the labs' tools on your own input.
     #[command(subcommand, subcommand_value_name = "TOOL", arg_required_else_help = false)]
     Tool(ToolCall),
-    /// A tool that is named without `tool`, as in earlier versions, or an unknown command.
-    #[command(external_subcommand)]
-    Other(Vec<String>),
 }
 
 /// A tool's name and arguments, which the tool parses itself.

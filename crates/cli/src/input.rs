@@ -5,10 +5,8 @@ use std::io::Read;
 use std::{fs, io};
 
 use faultscope_lab::cli_tool;
-use faultscope_lab::i18n::closest_match;
 
 use crate::prelude::*;
-use crate::suggestions::{format_invocation, invocation_for};
 
 /// The maximum size of a list, script or lesson file.
 const MAX_FILE_BYTES: u64 = 256 << 20;
@@ -59,17 +57,8 @@ pub(crate) fn load_lesson(name: &str) -> Result<String, CliError> {
         .flat_map(|lab| lab.lessons.iter().map(|lesson| format!("{}/{}", lab.id, lesson.id)))
         .collect();
     let known: Vec<&str> = built_in.iter().map(String::as_str).collect();
-    let suggestion = closest_match(name, known.iter().copied())
-        .map(|closest| vec!["lesson".to_owned(), closest.to_owned()])
-        .or_else(|| invocation_for(name));
-    Err(CliError::Input(match suggestion {
-        Some(suggestion) => {
-            format!("unknown lesson “{name}”; did you mean {}?", format_invocation(&suggestion))
-        }
-        None => {
-            let lab = name.split('/').next();
-            let of_lab: Vec<&str> = known.iter().copied().filter(|id| id.split('/').next() == lab).collect();
-            cli_tool::unknown_name_message("lesson", name, if of_lab.is_empty() { &known } else { &of_lab })
-        }
-    }))
+    let lab = name.split('/').next();
+    let of_lab: Vec<&str> = known.iter().copied().filter(|id| id.split('/').next() == lab).collect();
+    let candidates = if of_lab.is_empty() { &known } else { &of_lab };
+    Err(CliError::Input(cli_tool::unknown_name_message("lesson", name, candidates)))
 }

@@ -16,17 +16,10 @@ use crate::arguments::{LessonArgs, LessonFormat};
 use crate::exercise::print_trials;
 use crate::input::{load_lesson, read_file};
 use crate::prelude::*;
-use crate::suggestions::format_invocation;
 use crate::{lesson_json, lesson_pacing};
 
 /// Checks every named lesson and Markdown file, and continues after a failed claim.
 pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    if let [lab, id] = &args.lessons[..]
-        && faultscope_catalogue::lab(lab).is_some_and(|lab| lab.lesson(id).is_some())
-    {
-        let suggestion = format_invocation(&["lesson".to_owned(), format!("{lab}/{id}")]);
-        return Err(CliError::Input(format!("unknown lesson “{lab}”; did you mean {suggestion}?")));
-    }
     let mut embeds = Vec::new();
     for name in &args.lessons {
         if markdown::is_markdown(name) {

@@ -34,7 +34,6 @@ mod script;
 mod search;
 mod settings;
 mod strings;
-mod suggestions;
 mod swarm;
 mod tools;
 mod unused_options;
@@ -105,6 +104,5 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),
         Command::Tool(ToolCall::Words(words)) => tools::execute(words, out),
-        Command::Other(words) => tools::execute_alias(words, out),
     }
 }

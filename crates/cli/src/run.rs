@@ -20,7 +20,7 @@ use faultscope_sim::MAX_SPEC_BYTES;
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
 use crate::input::{read_bytes, read_file};
 use crate::prelude::*;
-use crate::{address, gif_export, program, progress, script, settings, suggestions};
+use crate::{address, gif_export, program, progress, script, settings};
 
 /// The latest end time allowed without `--until`: one hour.
 const MAX_IMPLICIT_UNTIL_US: u64 = 3_600_000_000;
@@ -287,13 +287,6 @@ fn read_spec_file(name: &str) -> Result<Option<String>, CliError> {
 
 /// Builds the error for an argument that is not a lab, run spec or file.
 pub(crate) fn unknown_lab_error(id: &str) -> CliError {
-    if let Some(suggestion) = suggestions::invocation_for(id) {
-        return CliError::Input(format!(
-            "unknown lab “{}”; did you mean {}?",
-            excerpt(id),
-            suggestions::format_invocation(&suggestion)
-        ));
-    }
     let unknown = catalogue::unknown_lab_error(id).message(Lang::En);
     CliError::Input(if id.contains(['.', '/', '\\']) {
         format!("file not found: {}; {unknown}", excerpt(id))

@@ -3,15 +3,12 @@
 use std::io::ErrorKind;
 use std::process::Command;
 
-use clap::CommandFactory;
 use faultscope_catalogue::all_labs;
 use faultscope_lab::cli_tool::{Host, Tool, ToolError, unknown_name_message};
 use walkdir::WalkDir;
 
-use crate::arguments::CommandLine;
 use crate::input::read_file;
 use crate::prelude::*;
-use crate::suggestions;
 
 fn tools() -> impl Iterator<Item = &'static Tool> {
     all_labs().flat_map(|lab| lab.tools)
@@ -29,33 +26,12 @@ pub(crate) fn help() -> String {
 
 /// Runs the tool that the first word names, passing it the rest.
 pub(crate) fn execute(words: &[String], out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    run(words, out, |name| unknown_name_message("tool", name, &Vec::from_iter(tools().map(|tool| tool.name))))
-}
-
-/// Like [`execute`], for words that do not follow `tool`. The first may therefore be a mistyped command.
-pub(crate) fn execute_alias(words: &[String], out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    run(words, out, |name| {
-        if let Some(suggestion) = suggestions::suggest_command(name) {
-            return format!("unknown command “{name}”; {suggestion}");
-        }
-        let program = CommandLine::command();
-        let commands = program.get_subcommands().map(clap::Command::get_name);
-        let known: Vec<&str> = commands.chain(tools().map(|tool| tool.name)).collect();
-        unknown_name_message("command", name, &known)
-    })
-}
-
-/// Runs a tool. `describe_unknown` words the error if no tool has the name.
-fn run(
-    words: &[String],
-    out: &mut dyn Write,
-    describe_unknown: fn(&str) -> String,
-) -> Result<CliOutcome, CliError> {
     let Some((name, arguments)) = words.split_first() else {
-        return Err(CliError::Input("missing subcommand; see `faultscope --help`".to_owned()));
+        return Err(CliError::Input("missing tool name; see `faultscope tool --help`".to_owned()));
     };
-    let tool =
-        tools().find(|tool| tool.name == name).ok_or_else(|| CliError::Input(describe_unknown(name)))?;
+    let tool = tools().find(|tool| tool.name == name).ok_or_else(|| {
+        CliError::Input(unknown_name_message("tool", name, &Vec::from_iter(tools().map(|tool| tool.name))))
+    })?;
     match tool.run(arguments, &mut System, out) {
         Ok(()) => Ok(CliOutcome::Passed),
         Err(ToolError::Input(line)) => Err(CliError::Input(format!("{name}: {line}"))),

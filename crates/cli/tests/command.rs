@@ -757,7 +757,7 @@ fn invalid_input_gives_one_line_error() {
     let bad_run = format!("{lab}:{variant};r1;@5crush.n1");
     let unknown_node = format!("{lab}:{variant};@5crash.n99");
     assert_rejected(&[], &["subcommand"]);
-    assert_rejected(&["rnu"], &["unknown command “rnu”; did you mean “run”?"]);
+    assert_rejected(&["rnu"], &["unrecognized subcommand 'rnu'; ", "'run'"]);
     assert_rejected(&["run"], &["<LAB>"]);
     assert_rejected(&["run", &misspelled], &[&format!("did you mean “{lab}”?")]);
     assert_rejected(&["run", &lab, "--variant", "nonesuch"], &["nonesuch"]);
@@ -782,53 +782,21 @@ fn invalid_input_gives_one_line_error() {
 
 #[test]
 #[ignore = "slow"]
-fn common_mistakes_get_corrected_command() {
-    let (lab, variant) = find_variant("correct");
-    let labs = labs();
-    let lesson = labs.iter().find_map(|lab| {
-        let lesson = lab["lessons"].as_array()?.first()?;
-        Some((as_str(&lab["id"]).to_owned(), as_str(&lesson["id"]).to_owned()))
-    });
-    let (lesson_lab, lesson) = lesson.expect("a lesson");
-    let spec = format!("{lab}:{variant};r1;s1");
-    let assert_suggests =
-        |args: &[&str], suggestion: &str| assert_rejected(args, &[&format!("`faultscope {suggestion}`")]);
-    assert_suggests(&["run", &lab, &variant], &format!("run {lab} --variant {variant}"));
-    assert_suggests(&["check", &lab, &variant], &format!("check {lab} --variant {variant}"));
-    assert_suggests(&["run", &lab, "--latency", "10ms"], &format!("run {lab} --set latency_us=10ms-10ms"));
-    assert_suggests(&["run", &lab, "--latency=1-10"], &format!("run {lab} --set latency_us=1ms-10ms"));
-    assert_suggests(&["run", &lab, "--loss-ppm", "5%"], &format!("run {lab} --set loss_ppm=5%"));
-    assert_suggests(&["run", &lab, "7"], &format!("run {lab} --seed 7"));
-    assert_suggests(&["run", &lab, "20s"], &format!("run {lab} --until 20s"));
-    assert_suggests(&["run", &lab, "svg"], &format!("run {lab} --format svg"));
-    assert_suggests(&["run", &lab, "loss_ppm=5"], &format!("run {lab} --set loss_ppm=5"));
-    assert_suggests(&["run", &lab, "--sed", "1"], &format!("run {lab} --seed 1"));
-    assert_suggests(&["run", &lab, "help"], "run --help");
-    assert_suggests(&["check", &lab, "0..50"], &format!("check {lab} --seeds 0..50"));
-    assert_suggests(&["run", &format!("{lab}/{variant}")], &format!("run {lab} --variant {variant}"));
-    assert_suggests(&["run", &format!("{lesson_lab}/{lesson}")], &format!("lesson {lesson_lab}/{lesson}"));
-    assert_suggests(&["lesson", &lesson], &format!("lesson {lesson_lab}/{lesson}"));
-    assert_suggests(&["lesson", &lesson_lab, &lesson], &format!("lesson {lesson_lab}/{lesson}"));
-    assert_suggests(&[&lab], &format!("run {lab}"));
-    assert_suggests(&[&spec], &format!("run '{spec}'"));
-    assert_suggests(&["play", &lab], &format!("run {lab}"));
-    assert_suggests(&["version"], "--version");
-    assert_rejected(&["run", "nofile.txt"], &["file not found: nofile.txt", &lab]);
+fn common_mistakes_get_advice() {
+    let lab = "raft";
+    assert_rejected(&["run", lab, "--latency", "10ms"], &["'--latency'", "see `faultscope run --help`"]);
+    assert_rejected(&["lesson", "first-election"], &["did you mean “raft/first-election”?"]);
+    assert_rejected(&[lab], &["unrecognized subcommand 'raft'", "see `faultscope --help`"]);
+    assert_rejected(&["run", "nofile.txt"], &["file not found: nofile.txt", lab]);
     assert_rejected(
-        &["run", &lab, "--seed", "seven"],
+        &["run", lab, "--seed", "seven"],
         &["--seed", "seven", "a non-negative integer, such as 7"],
     );
-    assert_rejected(&["run", &lab, "--until", "20"], &["--until", "missing time unit; did you mean 20s?"]);
-    assert_rejected(&["check", &lab, "--until", "5000"], &["did you mean 5000ms?"]);
-    assert_rejected(&["check", &lab, "--seeds", "100"], &["did you mean 0..100"]);
-    assert_rejected(&["run", &lab, "--seed", "-1"], &["“-1” is negative"]);
-    assert_suggests(&["run", &lab, "--until", "10", "s"], &format!("run {lab} --until 10s"));
-    assert_suggests(&["run", &lab, "--set", "latency_us", "1-2"], &format!("run {lab} --set latency_us=1-2"));
-    assert_suggests(
-        &["run", &lab, &variant, "7", "10s"],
-        &format!("run {lab} --variant {variant} --seed 7 --until 10s"),
-    );
-    assert_rejected(&["run", &lab, "--set", "latency_us=soon"], &["latency_us=soon", "µs"]);
+    assert_rejected(&["run", lab, "--until", "20"], &["--until", "missing time unit; did you mean 20s?"]);
+    assert_rejected(&["check", lab, "--until", "5000"], &["did you mean 5000ms?"]);
+    assert_rejected(&["check", lab, "--seeds", "100"], &["did you mean 0..100"]);
+    assert_rejected(&["run", lab, "--seed", "-1"], &["“-1” is negative"]);
+    assert_rejected(&["run", lab, "--set", "latency_us=soon"], &["latency_us=soon", "µs"]);
     assert_eq!(stdout_of(&["help"]), stdout_of(&["--help"]));
     assert_eq!(stdout_of(&["help", "run"]), stdout_of(&["run", "--help"]));
 }
@@ -836,9 +804,9 @@ fn common_mistakes_get_corrected_command() {
 #[test]
 fn repeated_argument_is_reported_where_it_is_unexpected() {
     let (lab, _) = find_variant("correct");
-    assert_rejected(&["run", &lab, &lab], &[&format!("unexpected argument “{lab}”")]);
-    assert_rejected(&["run", &lab, "run"], &["unexpected argument “run”"]);
-    assert_rejected(&["run", &lab, "--from", "2s", "2s"], &["--from 2s --until 2s`"]);
+    assert_rejected(&["run", &lab, &lab], &[&format!("unexpected argument '{lab}'")]);
+    assert_rejected(&["run", &lab, "run"], &["unexpected argument 'run'"]);
+    assert_rejected(&["run", &lab, "--from", "2s", "2s"], &["unexpected argument '2s'"]);
 }
 
 #[test]
@@ -993,29 +961,26 @@ fn help_omits_tools_and_the_commands_for_contributors() {
 }
 
 #[test]
-fn tools_also_answer_to_their_old_names() {
+fn tools_are_listed_and_have_help() {
     let list = stdout_of(&["tool", "--help"]);
     for name in ["build-raft", "cache-orders", "commit-costs", "mapreduce", "ring", "schedule"] {
         assert!(list.contains(&format!("\n  {name} ")), "{list}");
         let help = stdout_of(&["tool", name, "--help"]);
         assert!(help.contains(&format!("Usage: faultscope tool {name} ")), "{help}");
-        assert_eq!(stdout_of(&[name, "--help"]), help);
         assert_eq!(stdout_of(&["help", "tool", name]), help);
         assert_rejected(&["tool", name, "--no-such-flag"], &["--no-such-flag"]);
-        assert_rejected(&[name, "--no-such-flag"], &["--no-such-flag"]);
+        assert_rejected(&[name], &["unrecognized subcommand"]);
     }
-    let costs = ["tool", "commit-costs", "--participants", "3"];
-    assert_eq!(stdout_of(&costs), stdout_of(&costs[1..]));
-    assert_rejected(&["tool"], &["missing tool name"]);
+    assert_rejected(&["tool"], &["see `faultscope tool --help`"]);
     assert_rejected(&["tool", "rng"], &["unknown tool “rng”; did you mean “ring”?"]);
 }
 
 #[test]
 fn cache_orders_prints_the_stale_order_and_a_run_that_replays_it() {
     const ORDER: &str = "r1.get r1.read w1.commit w1.delete r1.set";
-    let text = stdout_of(&["cache-orders", "--variant", "write-delete"]);
+    let text = stdout_of(&["tool", "cache-orders", "--variant", "write-delete"]);
     assert!(text.starts_with(&format!("{ORDER}\n1 of 10 orders ")), "{text}");
-    let report = &json_lines(&stdout_of(&["cache-orders", "--variant", "write-delete", "--json"]))[0];
+    let report = &json_lines(&stdout_of(&["tool", "cache-orders", "--variant", "write-delete", "--json"]))[0];
     assert_eq!((report["stale"].as_u64(), report["orders"].as_u64()), (Some(1), Some(10)));
     assert_eq!(report["stale_orders"], Value::from(vec![ORDER]));
 
@@ -1026,7 +991,10 @@ fn cache_orders_prints_the_stale_order_and_a_run_that_replays_it() {
     let fresh = properties.iter().find(|it| it["property"] == "eventually-fresh").expect("the property");
     assert_eq!((replay.status.code(), as_str(&fresh["verdict"])), (Some(1), "violated"));
 
-    assert_rejected(&["cache-orders", "--variant", "log", "--readers", "9"], &["1,000,000", "--readers"]);
+    assert_rejected(
+        &["tool", "cache-orders", "--variant", "log", "--readers", "9"],
+        &["1,000,000", "--readers"],
+    );
 }
 
 /// The claims of a lesson with random backoff hold for few seeds. An unusable seed must not block other students'

@@ -52,7 +52,13 @@ fn build(name: &str, layout: Layout, source: &str) -> Option<String> {
     fs::write(folder.join("go.env"), SAVED_SETTINGS).unwrap();
     let mut command = Command::new(env::var_os("FAULTSCOPE_CLI").unwrap());
     command.env("GOENV", folder.join("go.env"));
-    let output = command.arg("build-raft").arg(&folder).arg("--output").arg(program(name)).output().unwrap();
+    let output = command
+        .args(["tool", "build-raft"])
+        .arg(&folder)
+        .arg("--output")
+        .arg(program(name))
+        .output()
+        .unwrap();
     for (path, text) in &files {
         assert_eq!(&fs::read_to_string(folder.join(path)).unwrap(), text, "{path} should be unchanged");
     }

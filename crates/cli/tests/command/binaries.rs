@@ -26,22 +26,22 @@ fn building_a_raft_lab_names_what_is_missing() {
         std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("lab-{}", std::process::id()));
     std::fs::create_dir_all(folder.join("src/raft")).unwrap();
     let path = folder.to_str().unwrap();
-    assert_rejected(&["build-raft"], &["not provided: <DIR>"]);
-    assert_rejected(&["build-raft", "--output", "raft.wasm", path], &[path, "no raft.go"]);
+    assert_rejected(&["tool", "build-raft"], &["not provided: <DIR>"]);
+    assert_rejected(&["tool", "build-raft", "--output", "raft.wasm", path], &[path, "no raft.go"]);
     assert_rejected(
-        &["build-raft", path, "--outptu", "raft.wasm"],
+        &["tool", "build-raft", path, "--outptu", "raft.wasm"],
         &["a similar argument exists: '--output'"],
     );
     std::fs::write(folder.join("src/raft/raft.go"), "package raft\n").unwrap();
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_faultscope"));
-    let output = command.args(["build-raft", path]).env("PATH", path).output().unwrap();
+    let output = command.args(["tool", "build-raft", path]).env("PATH", path).output().unwrap();
     std::fs::remove_dir_all(&folder).unwrap();
     assert_eq!(output.status.code(), Some(2));
     assert!(
         String::from_utf8_lossy(&output.stderr).contains("go is not in PATH; install Go 1.21"),
         "{output:?}"
     );
-    let source = stdout_of(&["build-raft", "--print-source"]);
+    let source = stdout_of(&["tool", "build-raft", "--print-source"]);
     assert!(
         source.contains("func main()") && source.contains(r#"adapter["server/server.go"] = `// Package"#)
     );

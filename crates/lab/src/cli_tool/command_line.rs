@@ -96,8 +96,9 @@ pub fn one_line(error: &clap::Error) -> String {
         .lines()
         .map(str::trim)
         .take_while(|line| !is_trailer(line))
-        .filter(|line| !line.is_empty())
+        // No positional argument starts with a hyphen, so the tip about escaping one would mislead.
+        .filter(|line| !line.is_empty() && !line.starts_with("tip: to pass"))
         .collect();
-    let line = lines.join(" ");
+    let line = lines.join(" ").replace(" tip: ", "; ");
     line.strip_prefix("error: ").unwrap_or(&line).to_owned()
 }
