@@ -1,10 +1,7 @@
 //! Downloads QuickJS and instruments it. `src/lib.rs` describes the result.
 
-#[path = "build/suspension.rs"]
-mod suspension;
-
+use std::env;
 use std::path::PathBuf;
-use std::{env, fs};
 
 use anyhow::{Context, Result};
 use walrus::ValType::I32;
@@ -57,12 +54,13 @@ const MAX_RECURSION_DEPTH: i32 = 2_000;
 
 fn main() -> Result<()> {
     println!("cargo::rerun-if-changed=build.rs");
-    let bytes = fs::read(faultscope_npm::QUICKJS.ensure_installed()?.join("quickjs.wasm"))?;
-    let mut module = Module::from_buffer(&bytes)?;
+    let mut module = Module::from_file(faultscope_npm::QUICKJS.ensure_installed()?.join("quickjs.wasm"))?;
     let memory = module.get_memory_id()?;
     let stack_pointer = exported_global(&module, "__stack_pointer")?;
     let unused = module.exports.iter().filter(|export| !EXPORTS.contains(&export.name.as_str()));
-    let unused: Vec<_> = unused.map(walrus::Export::id).collect();
+    for id in unused.map(walrus::Export::id).collect::<Vec<_>>() {
+        module.exports.delete(id);
+    }
     let initial_pages = i32::try_from(module.memories.get(memory).initial)?;
     let mut add_global =
         |value| module.globals.add_local(I32, true, false, ConstExpr::Value(Value::I32(value)));
@@ -72,12 +70,7 @@ fn main() -> Result<()> {
         scratch: add_global(0),
         depth: add_global(0),
         rejections: add_global(0),
-        is_suspended: add_global(0),
     };
-    suspension::add(&mut module, &bytes, globals.is_suspended, stack_pointer)?;
-    for id in unused {
-        module.exports.delete(id);
-    }
     let originals: Vec<FunctionId> = module.funcs.iter_local().map(|(id, _)| id).collect();
     let grow = add_grow(&mut module, memory, globals);
     for id in originals {
@@ -103,8 +96,6 @@ struct Globals {
     depth: GlobalId,
     /// The address of the first record in a list of unhandled rejections, latest first, or 0.
     rejections: GlobalId,
-    /// 1 from the start of a suspension until the call stack has been restored, and otherwise 0.
-    is_suspended: GlobalId,
 }
 
 /// The fields of a rejection's record: the address of the next record or 0, the address of the promise's object,
@@ -308,7 +299,7 @@ fn add_exports(
     stack_pointer: GlobalId,
     grow: FunctionId,
 ) -> Result<()> {
-    let Globals { fuel, pages, depth, rejections, is_suspended, .. } = globals;
+    let Globals { fuel, pages, depth, rejections, .. } = globals;
     let memory = module.get_memory_id()?;
     let walrus::GlobalKind::Local(ConstExpr::Value(stack_top)) = module.globals.get(stack_pointer).kind
     else {
@@ -328,12 +319,9 @@ fn add_exports(
     export("get_pages", getter, &|body, _| {
         body.global_get(pages);
     });
-    export("is_suspended", getter, &|body, _| {
-        body.global_get(is_suspended);
-    });
     export("rewind", setter, &|body, arguments| {
         body.const_(stack_top).global_set(stack_pointer);
-        for global in [pages, depth, rejections, is_suspended] {
+        for global in [pages, depth, rejections] {
             body.i32_const(0).global_set(global);
         }
         body.local_get(arguments[0]).call(grow).drop();

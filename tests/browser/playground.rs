@@ -183,14 +183,14 @@ fn nodejs_program_runs_as_it_does_natively() {
     drop_file(&mut page, "main.js", source.as_bytes());
     wait_for_program(&mut page, source);
     // The recursion must reach the limit of QuickJS before that of the browser.
-    let blocking = "try { (function recurse() { recurse(); })(); } catch {}
-        for (const bytes = Buffer.alloc(999);;) {
-            const { src, dest, body } = JSON.parse(bytes.slice(0, require('fs').readSync(0, bytes)));
+    let recursive = "try { (function recurse() { recurse(); })(); } catch {}
+        require('readline').createInterface(process.stdin).on('line', (line) => {
+            const { src, dest, body } = JSON.parse(line);
             const reply = { type: body.type + '_ok', in_reply_to: body.msg_id, echo: body.echo };
             console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
-        }";
+        });";
     let with_restart = spec_with("broadcast", source) + ";@300000crash.n1;@600000restart.n1";
-    for (run, steps) in [(with_restart, 300), (spec_with("echo", blocking), 100)] {
+    for (run, steps) in [(with_restart, 300), (spec_with("echo", recursive), 100)] {
         let mut session = faultscope_catalogue::open_at_start(&run).unwrap();
         session.play_ahead(u64::MAX, steps);
         assert!(!session.properties().iter().any(faultscope_sim::Property::is_violated));

@@ -10,7 +10,6 @@
 //!   built-in functions, such as regular expression matching. Without fuel, the module traps.
 //! - It traps if functions call themselves more than 2,000 deep, which is before any engine would.
 //! - Its memory has a limit and can be rewound, so that an instance can be reused.
-//! - A call can be suspended, so that JavaScript can wait for input. See `build/suspension.rs`.
 //!
 //! It exports its `memory`, a part of the package's C API, and these functions, whose values are all `i32`:
 //!
@@ -22,9 +21,6 @@
 //! | `rewind(pages)` | Empties the stack and sets the memory in use. The caller then restores its contents. |
 //! | `get_rejection()` | Returns the reason of the latest promise rejection that is still unhandled, or else 0. |
 //! | `drop_rejection()` | Forgets that rejection, and frees its reason. |
-//! | `new_suspend_function()` | Returns a JavaScript function that suspends and later returns `true`, or returns `false` if it cannot. |
-//! | `qjs_call_suspendable`, `qjs_eval_suspendable`, `qjs_execute_pending_job_suspendable` | As without the suffix, but JavaScript may suspend. Repeat the call to resume it. Until then, call neither of the other two. |
-//! | `is_suspended()` | Returns whether such a call is suspended, in which case its result means nothing. |
 
 /// The WebAssembly module.
 pub const MODULE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/quickjs.wasm"));

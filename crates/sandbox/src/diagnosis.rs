@@ -44,6 +44,8 @@ pub(crate) fn diagnose(failure: Failure, source: &str, runtime: Runtime, is_boot
     } else if error.contains("Error: Could not find export '") {
         line = line.or_else(|| Some(find_import(source, quoted(3))?.0));
         Unsupported::BuiltIn(format!("{}.{}", quoted(3), quoted(1)))
+    } else if error.contains("Error: cannot block in '") {
+        Unsupported::Blocking(quoted(1).to_owned())
     } else if let Some(name) = MISSING_GLOBALS.split(' ').find(|name| is_undefined(name)) {
         Unsupported::BuiltIn(name.to_owned())
     } else if is_boot && error.starts_with("SyntaxError") && line.is_some_and(|it| has_types(source, it))

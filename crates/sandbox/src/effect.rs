@@ -200,6 +200,8 @@ pub enum Unsupported {
     },
     /// The built-in module or function with this name.
     BuiltIn(String),
+    /// The function with this name, which would block until input arrives or time passes.
+    Blocking(String),
 }
 
 impl From<FailureKind> for Failure {

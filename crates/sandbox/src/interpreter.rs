@@ -4,7 +4,7 @@ mod nodejs;
 
 use std::sync::OnceLock;
 
-use self::nodejs::{EventLoop, NodeJsApi};
+use self::nodejs::NodeJsApi;
 use crate::effect::{Failure, FailureKind};
 use crate::instance::{Export, Instance, Trap};
 use crate::limits::MAX_LOG_LENGTH;
@@ -79,8 +79,6 @@ pub(crate) struct Execution {
 pub(crate) struct Interpreter {
     instance: Instance,
     image: &'static MemorySnapshot,
-    /// Present once a program for Node.js has booted.
-    event_loop: Option<EventLoop>,
 }
 
 impl Interpreter {
@@ -93,19 +91,18 @@ impl Interpreter {
                 IMAGES[runtime as usize].get_or_init(|| image)
             }
         };
-        Ok(Self { instance, image, event_loop: None })
+        Ok(Self { instance, image })
     }
 
     /// Discards all state, and starts the program `source`. `config` is the JSON that `configure` expects.
     pub(crate) fn boot(&mut self, source: &str, config: &str, fuel: i32) -> Execution {
         let MemorySnapshot { pages, bytes, api, nodejs } = self.image;
-        self.event_loop = nodejs.map(|nodejs| EventLoop::new(*api, nodejs, source));
-        self.execute(fuel, |instance, event_loop| {
+        self.execute(fuel, |instance| {
             instance.call(Export::Rewind, &[*pages])?;
             instance.write(STACK_TOP, bytes)?;
             call_with_text(instance, api, api.configure, config)?;
-            if let Some(event_loop) = event_loop {
-                return event_loop.load(instance, source);
+            if let Some(nodejs) = nodejs {
+                return nodejs.start(instance, api, source);
             }
             let promise = eval(instance, source, FILE_NAME, EVAL_MODULE)?;
             run_jobs(instance)?;
@@ -121,7 +118,7 @@ impl Interpreter {
     /// Passes an event to the program. `event` is the text that `dispatch` expects.
     pub(crate) fn dispatch(&mut self, event: &str, fuel: i32) -> Execution {
         let api = &self.image.api;
-        self.execute(fuel, |instance, _| call_with_text(instance, api, api.dispatch, event))
+        self.execute(fuel, |instance| call_with_text(instance, api, api.dispatch, event))
     }
 
     /// Returns `node.state` as JSON, unless that fails or needs more than `fuel`. This allocates, and may run a
@@ -132,23 +129,18 @@ impl Interpreter {
         call_for_text(&mut self.instance, api, api.inspect, api.inspect).ok()
     }
 
-    fn execute(
-        &mut self,
-        fuel: i32,
-        run: impl FnOnce(&mut Instance, Option<&mut EventLoop>) -> Result<(), Abort>,
-    ) -> Execution {
+    fn execute(&mut self, fuel: i32, run: impl FnOnce(&mut Instance) -> Result<(), Abort>) -> Execution {
         let (instance, api) = (&mut self.instance, &self.image.api);
         let result = instance.call(Export::SetFuel, &[fuel]).map_err(Abort::from).and_then(|_| {
-            run(instance, self.event_loop.as_mut())?;
-            if let Some(event_loop) = &mut self.event_loop {
-                event_loop.run(instance)?;
-            } else {
-                run_jobs(instance)?;
-                if let reason @ 1.. = instance.call(Export::GetRejection, &[])? {
-                    return Err(Abort::Exception(reason));
-                }
+            run(instance)?;
+            match self.image.nodejs {
+                Some(nodejs) => nodejs.run_event_loop(instance, api)?,
+                None => run_jobs(instance)?,
             }
-            call_for_text(instance, api, api.flush, api.flush)
+            match instance.call(Export::GetRejection, &[])? {
+                0 => call_for_text(instance, api, api.flush, api.flush),
+                reason => Err(Abort::Exception(reason)),
+            }
         });
         let fuel = instance.call(Export::GetFuel, &[]).unwrap_or(0);
         match result {
@@ -275,11 +267,6 @@ fn call_for_text(
     argument: Handle,
 ) -> Result<String, Abort> {
     let result = call(instance, api, function, argument)?;
-    into_text(instance, result)
-}
-
-/// Converts a call's result to a string, and frees it.
-fn into_text(instance: &mut Instance, result: Handle) -> Result<String, Abort> {
     let address = instance.call(Export::ToString, &[result])?;
     if address == 0 {
         return Err(Abort::Exception(instance.call(Export::TakeException, &[])?));

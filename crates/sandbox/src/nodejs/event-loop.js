@@ -1,6 +1,6 @@
 // `process` and the event loop. Only the host can run promise jobs, so `../interpreter/nodejs.rs` drives the loop.
 
-({ EventEmitter, requireFunction, setSeed, clock, hrtime, timeouts, immediates, blocking, reads, input, output, stdin, stdout, stderr }) => {
+({ EventEmitter, requireFunction, setSeed, clock, hrtime, timeouts, immediates, reads, input, output, stdin, stdout, stderr }) => {
   const { parse, stringify } = JSON;
   // After this many rounds of immediates, the rest wait. A program that polls with them would otherwise stop time.
   const MAX_ROUNDS = 8;
@@ -109,8 +109,7 @@
       return 'ran';
     },
     flush() {
-      const dueUs = Math.min(timeouts[0]?.dueUs ?? Infinity, immediates.length > 0 ? clock.monotonicUs + ROUNDS_PAUSE_US : Infinity);
-      const wakeAtUs = blocking.untilUs ?? dueUs;
+      const wakeAtUs = Math.min(timeouts[0]?.dueUs ?? Infinity, immediates.length > 0 ? clock.monotonicUs + ROUNDS_PAUSE_US : Infinity);
       const json = stringify([output.stdout.toWellFormed(), output.stderr.toWellFormed(), `${wakeAtUs}`, `${output.exitStatus}`]);
       output.stdout = '';
       output.stderr = '';

@@ -1,6 +1,6 @@
-// The part of `fs` that works on the standard streams. There are no files. Also `Atomics.wait`, which blocks as a read does.
+// The part of `fs` that works on the standard streams. There are no files. Nothing can block, not even `Atomics.wait`.
 
-({ clock, input, requireFunction, stdin, stdout, stderr, timers, util, writable }) => {
+({ input, requireFunction, stdin, stdout, stderr, timers, util, writable }) => {
   // `../diagnosis.rs` recognises this error.
   const missingExport = (name, key) => new Error(`Could not find export '${key}' in module '${name}'`);
   const STREAMS = new Map(Object.entries({ stdin, stdout, stderr }).flatMap(([name, stream]) => (
@@ -27,35 +27,15 @@
   const DEFAULT_READ_BYTES = 16384;
   // The unfinished calls of `read`, each as the function that finishes it.
   const reads = [];
-  // `suspend` returns true in a later step, or false at once if the interpreter cannot save the call stack.
-  const blocking = { untilUs: undefined, suspend: undefined };
-  // Blocks until the next input or a monotonic time. `name` is that of the caller.
-  const block = (name, untilUs) => {
-    blocking.untilUs = untilUs;
-    const hasWaited = blocking.suspend();
-    blocking.untilUs = undefined;
-    if (!hasWaited) throw new Error(`${name} cannot wait here: call it by that name, outside callbacks of built-in functions`);
-  };
-  globalThis.Atomics = {
-    // This is how a synchronous program sleeps. There is no other thread to notify it.
-    wait(array, index, value, timeoutMs = Infinity) {
-      if (array[index] !== value) return 'not-equal';
-      const untilUs = clock.monotonicUs + Math.ceil(timeoutMs * 1000);
-      while (clock.monotonicUs < untilUs) block('Atomics.wait', untilUs);
-      return 'timed-out';
-    },
-  };
+  // A step must return before time passes or input arrives. `../diagnosis.rs` recognises this error.
+  const refuseToBlock = (name) => () => { throw new Error(`cannot block in '${name}': use readline and timers`); };
+  globalThis.Atomics = { wait: refuseToBlock('Atomics.wait') };
 
   const fs = {
     openSync: (file) => streamOf('openSync', file).fd,
     // Closing what `openSync` has returned leaves the standard stream open.
     closeSync: (file) => void streamOf('closeSync', file),
-    readSync(file, buffer, offset, length) {
-      streamOf('readSync', file, 'read');
-      const target = bytesOf(buffer, offset, length);
-      while (target.length > 0 && !input.hasData()) block('fs.readSync', Infinity);
-      return input.readInto(target);
-    },
+    readSync: refuseToBlock('fs.readSync'),
     read(file, ...values) {
       streamOf('read', file, 'read');
       const callback = requireFunction(values.pop());
@@ -88,8 +68,5 @@
     });
   }
 
-  return {
-    blocking, fs, missingExport, reads,
-    setSuspend(suspend) { blocking.suspend = suspend; },
-  };
+  return { fs, missingExport, reads };
 }

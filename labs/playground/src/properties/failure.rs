@@ -42,6 +42,7 @@ fn describe_unsupported(error: &str, cause: &Unsupported, lang: Lang) -> String 
             fill!(strings::NOT_BUNDLED, lang, name, command = bundle("js", *exports_handlers))
         }
         Unsupported::BuiltIn(name) => fill!(strings::NOT_BUILT_IN, lang, name),
+        Unsupported::Blocking(name) => fill!(strings::CANNOT_BLOCK, lang, name),
     }
 }
 

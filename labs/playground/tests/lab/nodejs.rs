@@ -72,7 +72,6 @@ fn every_way_of_reading_gets_each_line() {
         "process.stdin.forEach((it) => new Promise(() => answer(it)), { concurrency: 3 })",
         "require('readline').createInterface(process.stdin.flatMap(String)).on('line', answer)",
         "const next = () => require('fs').read(0, (_, count, it) => next(answer(it.slice(0, count)))); next()",
-        "import { readSync } from 'fs'; for (const it = Buffer.alloc(99);;) answer(it.slice(0, readSync(0, it)))",
     ] {
         let mut process = boot(&format!("{reader};\n{answer}"), 1);
         for sent in [r#"{"echo":"节点]"}"#, "{}"] {
@@ -87,26 +86,42 @@ fn every_way_of_reading_gets_each_line() {
 /// The expected lines are those of Node.js 20, given a message every 50 ms.
 #[test]
 fn programs_read_as_they_do_in_nodejs() {
-    for (source, expected) in [
-        (include_str!("nodejs/blocking.cjs"), include_str!("nodejs/blocking.txt")),
-        (include_str!("nodejs/streams.mjs"), include_str!("nodejs/streams.txt")),
+    let (source, expected) = (include_str!("nodejs/streams.mjs"), include_str!("nodejs/streams.txt"));
+    let mut process = boot(source, 1);
+    let mut lines = logs(&process);
+    for number in 1..50 {
+        let body = &format!(r#"{{"text":"节{number}"}}"#);
+        if number == 9 {
+            // The live interpreter leaves this state, so it must be rebuilt.
+            let _branch = process.handle(number * 50_000, &Event::Message { src: "c2", body });
+        }
+        process = process.handle(number * 50_000, &Event::Message { src: "c1", body });
+        lines.extend(logs(&process));
+        if process.failure().is_some() {
+            break;
+        }
+    }
+    assert_eq!(lines, Vec::from_iter(expected.lines()), "{:?}", process.failure());
+    assert_eq!(process.failure().unwrap().to_string(), "exit status 3");
+}
+
+#[test]
+fn blocking_call_is_an_error_that_recommends_readline_and_timers() {
+    for (source, name) in [
+        ("\nrequire('fs').readSync(0, Buffer.alloc(1));", "“fs.readSync”"),
+        ("import { readSync } from 'node:fs';\nreadSync(0, Buffer.alloc(1));", "“fs.readSync”"),
+        (
+            "process.stdin;\nAtomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 9);",
+            "“Atomics.wait”",
+        ),
     ] {
-        let mut process = boot(source, 1);
-        let mut lines = logs(&process);
-        for number in 1..50 {
-            let body = &format!(r#"{{"text":"节{number}"}}"#);
-            if number == 9 {
-                // The live interpreter leaves this state, so it must be rebuilt.
-                let _branch = process.handle(number * 50_000, &Event::Message { src: "c2", body });
-            }
-            process = process.handle(number * 50_000, &Event::Message { src: "c1", body });
-            lines.extend(logs(&process));
-            if process.failure().is_some() {
-                break;
+        let shrunk = find(&open("echo", source), FaultLevel::None, 1).expect(source).shrink();
+        for lang in Lang::ALL {
+            let message = describe_failure(&LAB, "no-errors", &shrunk, lang);
+            for expected in [name, "readline", "setTimeout", "(node.js:2)"] {
+                assert!(message.contains(expected), "{source}: {message}");
             }
         }
-        assert_eq!(lines, Vec::from_iter(expected.lines()), "{:?}", process.failure());
-        assert_eq!(process.failure().unwrap().to_string(), "exit status 3");
     }
 }
 
@@ -160,8 +175,6 @@ fn errors_have_their_line_and_say_what_to_do() {
         ("process.stdin; process.cwd();", Some(1), "“process.cwd”"),
         ("process.stdin; Buffer.alloc(2).swap16();", Some(1), "“Buffer.swap16”"),
         ("require('fs').openSync('log');", Some(1), "“fs.openSync”"),
-        ("require('fs').readSync(0, Buffer.alloc(1));\nmissing();", Some(2), "missing is not defined"),
-        ("\n[1, 2].sort(() => require('fs').readSync(0, Buffer.alloc(1)));", Some(2), "cannot wait here"),
         ("process.stdin;\nnew Set<number>([1]);", Some(2), bundle),
         ("process.stdin.resume(); process.stdout.end().write('a');", Some(1), "write after end"),
         ("Deno.stdin.readable;", Some(1), "“Deno”"),
@@ -194,12 +207,7 @@ fn errors_have_their_line_and_say_what_to_do() {
 #[test]
 #[ignore = "slow"]
 fn endless_work_is_stopped() {
-    let loops = [
-        "for (;;);",
-        "const f = () => process.nextTick(f); f();",
-        "for (;;) await 0;",
-        "for (;;) require('fs').readSync;",
-    ];
+    let loops = ["for (;;);", "const f = () => process.nextTick(f); f();", "for (;;) await 0;"];
     for endless in &loops[..by_tier(1, loops.len())] {
         let process =
             boot(&format!("process.on('uncaughtException', () => {{}}).stdin.resume(); {endless}"), 1);

@@ -1,4 +1,4 @@
-// Buffers, and a synchronous sleep. `bytes.txt` is what Node.js 20 writes to standard error.
+// Buffers. `bytes.txt` is what Node.js 20 writes to standard error.
 const { Buffer } = require('buffer');
 
 const log = console.error;
@@ -7,6 +7,4 @@ log(bytes.write('a节点', 1, 6), bytes.toString('hex'), bytes.readUInt8(1), byt
 log(bytes.writeUInt32BE(258, 4), bytes.readUint32LE(4), bytes.writeDoubleLE(0.5), bytes.readBigUInt64BE().toString());
 log(bytes.equals(Buffer.from(bytes)), Buffer.from('a').compare(Buffer.from('ab')), Buffer.from(bytes.buffer, 10, 1)[0]);
 
-const [cell, startMs] = [new Int32Array(new SharedArrayBuffer(4)), performance.now()];
 setTimeout(() => process.exit(3), 1);
-log(Atomics.wait(cell, 0, 1, 20), Atomics.wait(cell, 0, 0, 20), performance.now() - startMs >= 20);
