@@ -1,6 +1,6 @@
 //! Coding tasks: variants whose servers run a program that the user writes.
 //!
-//! Only the modules that `cargo xtask tidy` lists may test for a coding task. Other code asks what it needs to know: the
+//! Only the modules that are about users' programs should test for a coding task. Other code asks what it needs to know: the
 //! variant's [traits](super::VariantTraits), its [step cost](Variant::step_cost), or the methods of `dyn Variant` below.
 
 use std::borrow::Cow;

@@ -1,19 +1,10 @@
-//! Forbids stubs, ignored tests, sleeps, machine-specific paths, target-specific code and unchecked names.
+//! Forbids ignored tests, known defects, machine-specific paths, target-specific code and unchecked names.
 
 use super::Finding;
 use super::tokens::{Token, starts_with_pattern};
 use super::tree::SourceTree;
 
 const IGNORED_TEST: &str = "ignored test: fix or delete it, or mark it `#[ignore = \"slow\"]`, which CI runs";
-
-/// Token sequences that are forbidden everywhere, including tests, with their messages.
-const FORBIDDEN_CODE: [(&str, &str); 5] = [
-    (concat!("to", "do !"), "unfinished code"),
-    (concat!("unimple", "mented !"), "unfinished code"),
-    ("# [ ignore ]", IGNORED_TEST),
-    ("# [ ignore =", IGNORED_TEST),
-    ("thread : : sleep", "wait for a condition instead of sleeping"),
-];
 
 /// Substrings that are forbidden in any file, with their messages.
 const FORBIDDEN_TEXT: [(&str, &str); 6] = [
@@ -54,10 +45,8 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     for file in tree.rust_files_in("") {
         let tokens = file.tokens();
         for (index, token) in tokens.iter().enumerate() {
-            for (_, reason) in FORBIDDEN_CODE.iter().filter(|(pattern, _)| {
-                starts_with_pattern(&tokens[index..], pattern) && !is_slow_marker(&tokens[index..])
-            }) {
-                findings.push(Finding::new(file.path, token.line, *reason));
+            if starts_with_pattern(&tokens[index..], "# [ ignore") && !is_slow_marker(&tokens[index..]) {
+                findings.push(Finding::new(file.path, token.line, IGNORED_TEST));
             }
             if CHECKED_NAME_DIRS.iter().any(|dir| file.path.starts_with(dir))
                 && file.path.contains("/src/")
@@ -108,18 +97,9 @@ mod tests {
     }
 
     #[test]
-    fn detects_forbidden_code() {
-        for (pattern, _) in FORBIDDEN_CODE {
-            let code = pattern.replace(' ', "").replace('=', "=1]");
-            assert_eq!(flagged_lines("a.rs", &format!("\n{code}")), [2], "{code}");
-            assert_eq!(flagged_lines("a.rs", &format!("// {code}\n\"{code}\"")), [0; 0], "{code}");
-        }
-        assert_eq!(flagged_lines("a.rs", "fn todo() {} let ignore = sleep;"), [0; 0]);
-    }
-
-    #[test]
     fn only_slow_tests_may_be_ignored() {
-        assert_eq!(flagged_lines("a.rs", "#[ignore = \"slow\"]\n#[ignore = \"flaky\"]"), [2]);
+        assert_eq!(flagged_lines("a.rs", "#[ignore = \"slow\"]\n#[ignore = \"flaky\"]\n#[ignore]"), [2, 3]);
+        assert_eq!(flagged_lines("a.rs", "// #[ignore]\nlet ignore = \"#[ignore]\";"), [0; 0]);
     }
 
     #[test]

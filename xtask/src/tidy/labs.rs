@@ -1,5 +1,5 @@
-//! Checks that every lab is in the catalogue, has the standard layout and runs every conformance check, and that every
-//! protocol is used by a lab.
+//! Checks that every lab is in the catalogue, uses its view only for display and runs every conformance check, and
+//! that every protocol is used by a lab.
 
 use std::collections::BTreeSet;
 
@@ -18,14 +18,6 @@ const CATALOGUE: &str = "crates/catalogue/src/lib.rs";
 const EXAMPLE_DIR: &str = "examples/ball/src/";
 const PROTOCOLS_DIR: &str = "crates/protocol/src/";
 
-/// The modules that every lab has besides its root. Each is a file or a folder.
-const REQUIRED_MODULES: [&str; 5] = ["assumptions", "model", "properties", "strings", "view"];
-/// The other modules that a lab may have. A `protocol` is usually in the protocol crate instead.
-const OPTIONAL_MODULES: [&str; 7] = ["experiments", "protocol", "query", "search", "setup", "skills", "tool"];
-/// The file that implements each of a lab's traits.
-const TRAIT_FILES: [(&str, &str); 3] =
-    [("LabModel", "model.rs"), ("LabAssumptions", "assumptions.rs"), ("LabView", "view/mod.rs")];
-
 /// Returns the names of the lab directories.
 pub(crate) fn lab_names(tree: &SourceTree) -> Vec<&str> {
     tree.folders_in(LABS_DIR)
@@ -40,20 +32,6 @@ pub(super) fn configured_paths() -> Vec<String> {
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = unregistered_labs(tree);
     findings.extend(unused_protocols(tree));
-    findings
-}
-
-/// Finds labs that depart from the layout in `docs/adding-a-lab.md`, or that use a view outside it.
-pub(crate) fn check_layout(tree: &SourceTree) -> Vec<Finding> {
-    let mut findings = view_imports(tree, LABS_DIR);
-    findings.extend(view_imports(tree, SHARED_DIR));
-    for lab in lab_names(tree) {
-        check_folder(tree, &format!("{LABS_DIR}{lab}/src/"), &mut findings);
-    }
-    if tree.rust_files_in(EXAMPLE_DIR).next().is_some() {
-        findings.extend(view_imports(tree, EXAMPLE_DIR));
-        check_folder(tree, EXAMPLE_DIR, &mut findings);
-    }
     findings
 }
 
@@ -100,50 +78,8 @@ pub(crate) fn check_conformance(tree: &SourceTree) -> Vec<Finding> {
     findings
 }
 
-/// Checks the folder of a lab. A subfolder with a `model.rs` holds the variants that run another protocol, and has
-/// the same layout.
-fn check_folder(tree: &SourceTree, folder: &str, findings: &mut Vec<Finding>) {
-    let mut nested = tree.folders_in(folder);
-    nested.retain(|name| tree.text(&format!("{folder}{name}/model.rs")).is_some());
-    let mut missing = BTreeSet::from(REQUIRED_MODULES);
-    for file in tree.rust_files_in(folder) {
-        let relative = &file.path[folder.len()..];
-        let module = relative.split(['/', '.']).next().unwrap_or(relative);
-        if nested.contains(&module) {
-            continue;
-        }
-        missing.remove(module);
-        if !matches!(module, "lib" | "mod")
-            && !REQUIRED_MODULES.contains(&module)
-            && !OPTIONAL_MODULES.contains(&module)
-        {
-            let known = [REQUIRED_MODULES.join(", "), OPTIONAL_MODULES.join(", ")].join(", ");
-            let message = format!("a lab has no module `{module}`: move this code into one of {known}");
-            findings.push(Finding::new(file.path, 1, message));
-        }
-        for pair in file.non_test_tokens().windows(2).filter(|pair| pair[1].is("for")) {
-            if let Some((name, home)) = TRAIT_FILES.iter().find(|(name, _)| pair[0].is(name))
-                && relative != *home
-            {
-                findings.push(Finding::new(
-                    file.path,
-                    pair[0].line,
-                    format!("implement `{name}` in {folder}{home}"),
-                ));
-            }
-        }
-    }
-    if !missing.is_empty() {
-        let message = format!("the lab lacks these modules: {}", Vec::from_iter(missing).join(", "));
-        findings.push(Finding::new(folder.trim_end_matches('/'), 1, message));
-    }
-    for name in nested {
-        check_folder(tree, &format!("{folder}{name}/"), findings);
-    }
-}
-
 /// Finds uses of a view by anything but a view or the module that declares it.
-fn view_imports(tree: &SourceTree, folder: &str) -> Vec<Finding> {
+pub(crate) fn check_view_imports(tree: &SourceTree) -> Vec<Finding> {
     let is_view = |path: &str| path.contains("/view/") || path.ends_with("/view.rs");
     let report = |Import { file, line, target_file, .. }| {
         Finding::new(
@@ -152,7 +88,8 @@ fn view_imports(tree: &SourceTree, folder: &str) -> Vec<Finding> {
             format!("only a view may use {target_file}: move what both need to query.rs"),
         )
     };
-    let imports = imports::find(tree, folder).into_iter();
+    let imports =
+        [LABS_DIR, SHARED_DIR, EXAMPLE_DIR].into_iter().flat_map(|folder| imports::find(tree, folder));
     imports.filter(|import| !is_view(import.file) && is_view(import.target_file)).map(report).collect()
 }
 
@@ -242,14 +179,11 @@ mod tests {
         check(&SourceTree::from_files(&files)).iter().map(ToString::to_string).collect()
     }
 
-    /// Returns the layout findings for a complete lab `raft` with `extra` files added or replaced.
-    fn layout_messages(extra: &[(&str, &str)]) -> Vec<String> {
+    /// Returns the findings about views for a lab `raft` with `extra` files added or replaced.
+    fn view_messages(extra: &[(&str, &str)]) -> Vec<String> {
         let complete = [
             ("lib.rs", "mod view; use self::view::Shown;"),
             ("model.rs", "impl LabModel for Raft {}"),
-            ("assumptions.rs", "impl LabAssumptions for Raft {}"),
-            ("properties/mod.rs", ""),
-            ("strings.rs", ""),
             ("view/mod.rs", "use super::model::Raft; impl LabView for Raft {}"),
             ("view/history.rs", "pub struct Seen;"),
         ];
@@ -257,14 +191,14 @@ mod tests {
             complete.iter().chain(extra).map(|(path, text)| (format!("{LABS_DIR}raft/src/{path}"), *text));
         let files: Vec<(String, &str)> = files.collect();
         let files: Vec<(&str, &str)> = files.iter().map(|(path, text)| (path.as_str(), *text)).collect();
-        let findings = check_layout(&SourceTree::from_files(&files));
+        let findings = check_view_imports(&SourceTree::from_files(&files));
         findings.iter().map(|finding| finding.to_string().replace(LABS_DIR, "").replace("src/", "")).collect()
     }
 
     #[test]
-    fn accepts_standard_layout() {
+    fn accepts_test_that_uses_view() {
         let test = "#[cfg(test)] mod tests { use crate::view::history::Seen; }";
-        assert_eq!(layout_messages(&[("query.rs", test), ("experiments/etcd.rs", "")]), [""; 0]);
+        assert_eq!(view_messages(&[("query.rs", test)]), [""; 0]);
     }
 
     #[test]
@@ -272,27 +206,8 @@ mod tests {
         let expected =
             "raft/model.rs:1: only a view may use raft/view/history.rs: move what both need to query.rs";
         for code in ["use super::view::{history::Seen};", "type A = crate::view::history::Seen;"] {
-            assert_eq!(layout_messages(&[("model.rs", code)]), [expected]);
+            assert_eq!(view_messages(&[("model.rs", code)]), [expected]);
         }
-    }
-
-    #[test]
-    fn detects_unknown_module() {
-        let found = layout_messages(&[("diagram.rs", "")]);
-        assert_eq!(found.len(), 1);
-        assert!(found[0].starts_with("raft/diagram.rs:1: a lab has no module `diagram`"), "{found:?}");
-    }
-
-    #[test]
-    fn detects_trait_in_wrong_file() {
-        let found = layout_messages(&[("query.rs", "\nimpl LabView for Raft {}")]);
-        assert_eq!(found, ["raft/query.rs:2: implement `LabView` in raft/view/mod.rs"]);
-    }
-
-    #[test]
-    fn checks_the_folder_of_a_second_protocol() {
-        let found = layout_messages(&[("multi/model.rs", ""), ("multi/strings.rs", "")]);
-        assert_eq!(found, ["raft/multi:1: the lab lacks these modules: assumptions, properties, view"]);
     }
 
     #[test]

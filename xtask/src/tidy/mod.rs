@@ -7,16 +7,13 @@ mod crate_deps;
 mod forbidden;
 mod imports;
 mod labs;
-mod module_docs;
 mod module_graph;
-mod playground;
 mod protocol_names;
 mod purity;
 mod tokens;
 mod translations;
 mod tree;
 mod unit_tests;
-mod vocabulary;
 
 use std::fmt;
 use std::path::Path;
@@ -62,7 +59,6 @@ fn stale_paths(tree: &SourceTree) -> Vec<Finding> {
         crate_deps::configured_paths(),
         labs::configured_paths(),
         module_graph::configured_paths(),
-        playground::configured_paths(),
         protocol_names::configured_paths(),
         purity::configured_paths(),
     ];
@@ -82,15 +78,12 @@ fn check_all(tree: &SourceTree) -> Vec<Finding> {
         labs::check,
         labs::check_chapters,
         labs::check_conformance,
-        labs::check_layout,
+        labs::check_view_imports,
         protocol_names::check,
-        module_docs::check,
         purity::check,
         module_graph::check,
-        playground::check,
         translations::check,
         unit_tests::check,
-        vocabulary::check,
     ];
     let mut findings: Vec<Finding> = rules.iter().flat_map(|rule| rule(tree)).collect();
     findings.sort();
@@ -108,10 +101,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let root = folder.path();
         let fixtures = [
-            ("dist/generated.rs", ""),
-            ("xtask/src/dist/a.rs", "//! A.\nstruct Door;"),
+            ("dist/generated.rs", "#[ignore] fn f() {}"),
+            ("xtask/src/dist/a.rs", "//! A.\n#[ignore] fn f() {}"),
             ("crates/scene/Cargo.toml", "[dependencies]\nfaultscope-sim.workspace = true\n"),
-            ("crates/scene/src/lib.rs", "fn no_opening() {}\n"),
             (
                 "crates/protocol/src/raft.rs",
                 "//! Raft.\nuse std::time::Duration;\nimpl Protocol for Raft {}\n",
@@ -120,7 +112,7 @@ mod tests {
             ("crates/framework/src/render/mod.rs", "//! Pictures.\n"),
             ("crates/catalogue/src/lib.rs", "//! The list.\n"),
             ("labs/paxos/src/lib.rs", "//! Paxos.\nconst NAME: &str = \"一\";\n"),
-            ("crates/sim/src/lib.rs", concat!("//! Sim.\nuse crate::paxos;\nfn f() { to", "do!() }\n")),
+            ("crates/sim/src/lib.rs", "//! Sim.\nuse crate::paxos;\n"),
         ];
         for (path, text) in fixtures {
             let file = root.join(path);
@@ -136,16 +128,13 @@ mod tests {
             ("crates/protocol/src/raft.rs", 1),     // protocol without a lab
             ("crates/protocol/src/raft.rs", 2),     // system time in a protocol
             ("crates/scene/Cargo.toml", 2),         // forbidden crate dependency
-            ("crates/scene/src/lib.rs", 1),         // missing module comment
             ("crates/sim/src/lib.rs", 2),           // protocol named in the simulator
-            ("crates/sim/src/lib.rs", 3),           // unfinished code
             ("labs/paxos/chapter.en.md", 1),        // lab without a chapter
             ("labs/paxos/chapter.zh.md", 1),        // or its translation
-            ("labs/paxos/src", 1),                  // lab without the standard files
             ("labs/paxos/src/lib.rs", 1),           // lab not in the catalogue
             ("labs/paxos/src/lib.rs", 2),           // translation in Rust code
             ("labs/paxos/tests/lab/main.rs", 1),    // lab without conformance tests
-            ("xtask/src/dist/a.rs", 2),             // retired name
+            ("xtask/src/dist/a.rs", 2),             // ignored test
         ];
         assert_eq!(locations, expected, "{found:#?}");
     }

@@ -1,5 +1,5 @@
 //! Checks that protocol code is deterministic: no system clock, ambient randomness or platform-dependent
-//! state.
+//! state. `clippy.toml` forbids hash maps and reading the clock in all crates.
 
 use super::Finding;
 use super::tokens::{Token, TokenKind, starts_with_pattern};
@@ -15,13 +15,9 @@ const PURE_PATHS: [&str; 5] = [
 ];
 
 /// Identifiers that are forbidden in protocol code, each with a hint.
-const FORBIDDEN_NAMES: [(&str, &str); 11] = [
-    ("Instant", "get the time from `Effects`"),
-    ("SystemTime", "get the time from `Effects`"),
+const FORBIDDEN_NAMES: [(&str, &str); 7] = [
     ("rand", "get randomness from `Effects`"),
     ("getrandom", "get randomness from `Effects`"),
-    ("HashMap", "iteration order is nondeterministic: use BTreeMap"),
-    ("HashSet", "iteration order is nondeterministic: use BTreeSet"),
     ("RandomState", "hashing is nondeterministic"),
     ("f32", "floats differ between platforms: use integers"),
     ("f64", "floats differ between platforms: use integers"),
@@ -34,7 +30,7 @@ pub(super) fn configured_paths() -> Vec<String> {
     PURE_PATHS.map(str::to_owned).into()
 }
 
-/// Finds clocks, random number generators, floats, hash maps, threads and pointer-sized fields.
+/// Finds clocks, random number generators, floats, threads and pointer-sized fields.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
     for file in PURE_PATHS.iter().flat_map(|path| tree.rust_files_in(path)) {
@@ -116,8 +112,8 @@ mod tests {
 
     #[test]
     fn ignores_comments_tests_and_other_crates() {
-        assert_eq!(flagged_lines("/// Like an Instant, but virtual.\nfn f() { \"thread\" }"), [0; 0]);
-        assert_eq!(flagged_lines("#[cfg(test)]\nmod tests { use std::collections::HashSet; }"), [0; 0]);
+        assert_eq!(flagged_lines("/// Like an f64, but exact.\nfn f() { \"thread\" }"), [0; 0]);
+        assert_eq!(flagged_lines("#[cfg(test)]\nmod tests { use std::thread; }"), [0; 0]);
         assert!(
             check(&SourceTree::from_files(&[("crates/cli/src/main.rs", "std::time::Instant")])).is_empty()
         );
