@@ -8,7 +8,22 @@
 //!
 //! 2PC blocks participants that voted YES while the coordinator is down. Three variants address this:
 //! cooperative termination ([`Variant::Cooperative`]), three-phase commit or 3PC ([`Variant::ThreePhase`])
-//! and Paxos Commit ([`Variant::PaxosCommit`]). Their additions are in the termination and paxos modules.
+//! and Paxos Commit ([`Variant::PaxosCommit`]).
+//!
+//! # Where to read
+//!
+//! Plain 2PC is in `coordinator.rs` and `participant.rs`. Each starts with a table from its rules to its functions.
+//! The extensions are in the folders `coordinator` and `participant`, and are called from their `hooks.rs`:
+//!
+//! | Extension | File |
+//! |---|---|
+//! | Cooperative termination | `participant/termination.rs` |
+//! | Three-phase commit | `three_phase.rs` |
+//! | Paxos Commit | `paxos.rs` |
+//! | BEGIN sent to a participant | `forwarded_begin.rs` |
+//! | Naive: aborting on a timeout after voting YES | `heuristic.rs` |
+//! | Naive: one-phase commit | `one_phase.rs` |
+//! | Naive: rolling back on any error | `coordinator/rollback_on_error.rs` |
 //!
 //! # Guarantees
 //!
@@ -58,22 +73,21 @@ mod client;
 mod coordinator;
 mod message;
 mod note;
-mod one_phase;
 mod participant;
-mod rollback_on_error;
 mod stable_storage;
 
 pub use client::{Client, OpenTransfer};
-pub use coordinator::paxos::{AcceptorSlot, ProposerState};
-pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};
+pub use coordinator::Coordinator;
+pub use coordinator::paxos_state::{AcceptorSlot, ProposerState};
+pub use coordinator::transaction::{CoordinatorTransaction, Phase};
 use faultscope_core::{Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{
     AcceptedVotes, AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, State, Timer,
     TransactionId, TransferPart, TransferRejectReason, Vote,
 };
 pub use note::{DecisionReason, Note};
-pub use participant::termination::{InquiryResponse, Termination};
-pub use participant::{Participant, ParticipantTransaction};
+pub use participant::Participant;
+pub use participant::transaction::{InquiryResponse, ParticipantTransaction, Termination};
 use serde::Serialize;
 pub use stable_storage::{
     ClientDisk, CoordinatorDisk, CoordinatorRecord, Log, ParticipantDisk, ParticipantRecord, Record, Stable,
@@ -153,6 +167,13 @@ pub enum Variant {
     RollbackOnError,
 }
 
+impl Variant {
+    /// Returns whether the vote request includes the participant list.
+    const fn shares_participant_list(self) -> bool {
+        matches!(self, Self::Cooperative | Self::ThreePhase | Self::PaxosCommit)
+    }
+}
+
 /// The node to which a client sends BEGIN.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -193,6 +214,17 @@ params! {
         faults: u16 = 0,
         /// The node to which clients send BEGIN.
         begins_at: BeginRecipient = BeginRecipient::Coordinator,
+    }
+}
+
+impl Params {
+    /// Returns the delay between voting YES and the first inquiry. In 3PC it includes the vote timeout, which a
+    /// live coordinator may use in full.
+    fn decision_timeout_us(&self) -> u64 {
+        match self.variant {
+            Variant::ThreePhase => self.vote_timeout_us.saturating_add(self.inquiry_us),
+            _ => self.inquiry_us,
+        }
     }
 }
 

@@ -1,18 +1,39 @@
-//! The participant, which holds and locks accounts, votes, and applies the decision.
+//! A participant in two-phase commit with presumed abort. The other role is in `coordinator.rs`.
+//!
+//! | Rule | Function |
+//! |---|---|
+//! | On PREPARE, lock the data and vote | [`Participant::on_prepare`] |
+//! | Force the prepared record before sending YES | [`Participant::vote_yes`] |
+//! | On voting NO, abort at once | [`Participant::vote_no`] |
+//! | On COMMIT, force the commit record, unlock and acknowledge | [`Participant::on_commit`] |
+//! | On ABORT, discard the changes and unlock | [`Participant::on_abort`] |
+//! | After YES, never decide alone: keep the locks and ask (blocking) | [`Participant::on_decision_timeout`] |
+//! | After a crash, lock again for each prepared transaction and ask | [`Participant::recover`] |
+//!
+//! `fx` collects the node's effects; a message that follows a forced write waits until the write is durable.
+//! `is_enabled` is true unless the user has disabled that rule. The [`hooks`] are for 3PC, Paxos Commit and the other
+//! extensions: in plain 2PC, `hooks::send` just sends, and nothing is intercepted or replaced.
 
-pub(super) mod termination;
+mod accounts;
+mod forwarded_begin;
+mod garbage_collection;
+mod heuristic;
+mod hooks;
+mod one_phase;
+mod paxos;
+mod termination;
+mod three_phase;
+pub(super) mod transaction;
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use self::termination::Termination;
-use super::message::{
-    AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, State, Timer, TransactionId, Vote,
-};
+use self::transaction::{ParticipantTransaction, replay_log};
+use super::message::{Command, Decision, Message, NoVoteReason, Reply, State, Timer, TransactionId};
 use super::note::{DecisionReason, Note};
 use super::stable_storage::{ParticipantDisk, ParticipantRecord, Stable};
-use super::{NodeEffects, Params, Rule, Variant, acceptor_ids, coordinator_id};
+use super::{Commit, NodeEffects, Rule};
 
 /// The state of a participant.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -29,67 +50,14 @@ pub struct Participant {
     written: Option<ParticipantDisk>,
 }
 
-/// A participant's state for one transaction.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct ParticipantTransaction {
-    /// The in-memory state, which may be ahead of the disk.
-    pub state: State,
-    /// The recipient of votes and inquiries.
-    pub coordinator: NodeId,
-    /// All participants; empty in plain 2PC.
-    pub participants: VecSet<NodeId>,
-    /// The changes to apply on COMMIT; empty once decided.
-    pub changes: Vec<AccountChange>,
-    /// Number of timeout-driven inquiries in this incarnation. Except in 3PC, multiplying it by
-    /// [`Params::inquiry_us`] gives the time spent waiting up to the last inquiry.
-    pub inquiries: u32,
-    /// Whether every node that can be queried is uncertain or unresponsive, so the locks must stay held.
-    pub blocked: bool,
-    /// Progress of the termination protocol.
-    pub termination: Termination,
-    /// Whether the participant aborted unilaterally after voting YES, and has yet to be told to forget it.
-    pub heuristic: bool,
-    /// The client's BEGIN, if the transaction started here. It is forwarded as this participant's vote.
-    pub begin: Option<Message>,
-}
-
-impl ParticipantTransaction {
-    /// Returns whether the participant is uncertain and its attempts to learn the outcome have failed.
-    pub fn is_blocked(&self) -> bool {
-        self.state.is_uncertain() && self.blocked
-    }
-}
-
 impl Participant {
-    /// Returns the committed in-memory balance, or `None` if the account does not exist.
-    pub fn balance(&self, account: u32, params: &Params) -> Option<i64> {
-        let exists = (1..=params.accounts).contains(&account);
-        exists.then(|| self.disk.balances.get(&account).copied().unwrap_or(params.initial_balance))
-    }
-
-    /// Returns the accounts locked by `transaction`.
-    pub fn locked_by(&self, transaction: TransactionId) -> Vec<u32> {
-        self.locks.iter().filter(|(_, holder)| **holder == transaction).map(|(&account, _)| account).collect()
-    }
-
-    pub(super) fn boot(disk: ParticipantDisk, fx: &mut NodeEffects<'_>) -> Self {
-        let transactions = replay_log(&disk);
-        let mut participant =
-            Self { disk, transactions, locks: VecMap::new(), refuse_next: false, written: None };
-        participant.recover(fx);
-        participant
-    }
-
-    pub(super) fn handle(&mut self, input: Input<super::Commit>, fx: &mut NodeEffects<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Commit>, fx: &mut NodeEffects<'_>) {
+        let Some(input) = hooks::intercept(self, input, fx) else { return };
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Work(transaction)) => self.on_work_done(transaction, fx),
-            Input::Timer(Timer::Inquire(transaction)) if fx.params().variant == Variant::OnePhase => {
-                self.roll_back_abandoned(transaction, fx);
-            }
-            Input::Timer(Timer::Inquire(transaction)) => self.on_inquiry_timeout(transaction, fx),
-            Input::Timer(Timer::Collect(transaction)) => self.on_collect_timeout(transaction, fx),
-            Input::Timer(Timer::Votes(_) | Timer::Resend(_) | Timer::Begin(_)) => {}
+            Input::Timer(Timer::Inquire(transaction)) => self.on_decision_timeout(transaction, fx),
+            Input::Timer(_) => {}
             Input::Command { op, body: Command::RefuseNext } => {
                 self.refuse_next = true;
                 fx.reply(op, Reply::WillRefuse);
@@ -104,94 +72,37 @@ impl Participant {
 
     fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
-            Message::Prepare { transaction, open_from, changes, participants }
-            | Message::CanCommit { transaction, open_from, changes, participants } => {
+            Message::Prepare { transaction, open_from, changes, participants } => {
                 self.forget_closed(transaction.client, open_from, fx.params());
                 let txn = ParticipantTransaction::working(from, participants, changes);
-                self.on_prepare(from, transaction, txn, fx);
+                self.on_prepare(transaction, txn, fx);
             }
-            Message::Execute { transaction, open_from, changes } => {
-                self.forget_closed(transaction.client, open_from, fx.params());
-                if !self.transactions.contains_key(&transaction) && !self.is_closed(transaction) {
-                    let txn = ParticipantTransaction::working(from, VecSet::new(), changes);
-                    self.start_work(transaction, txn, fx);
-                }
-            }
-            Message::Commit { transaction } if fx.params().variant == Variant::OnePhase => {
-                self.commit_unprepared(from, transaction, fx);
-            }
-            Message::Forget { transaction } => self.forget_heuristic(transaction),
-            Message::Commit { transaction } | Message::DoCommit { transaction } => {
-                self.on_commit(from, transaction, fx);
-            }
+            Message::Commit { transaction } => self.on_commit(from, transaction, fx),
             Message::Abort { transaction } => self.on_abort(from, transaction, fx),
-            Message::Begin { .. } => self.on_begin(body, fx),
-            Message::PreCommit { transaction } => self.on_pre_commit(from, transaction, fx),
-            Message::Inquiry { transaction, participants } => {
-                self.on_inquiry(from, transaction, participants, fx);
-            }
-            Message::StateReport { transaction, state, recovered } => {
-                self.on_report(from, transaction, state, recovered, fx);
-            }
             _ => {}
         }
     }
 
+    // Phase 1: voting.
+
+    /// Starts work on a new transaction. A duplicate PREPARE never changes the vote.
     fn on_prepare(
         &mut self,
-        coordinator: NodeId,
         transaction: TransactionId,
         new_txn: ParticipantTransaction,
         fx: &mut NodeEffects<'_>,
     ) {
-        match self.transactions.get(&transaction).map(|txn| txn.state) {
-            Some(State::Working | State::PreCommitted | State::Committed) => {}
-            Some(State::Prepared) => self.send_yes(transaction, fx),
-            // This node may have voted YES before receiving ABORT, so NO could be a second value in ballot 0.
-            Some(State::Aborted) if fx.params().variant == Variant::PaxosCommit => {}
-            Some(State::Aborted) => {
-                fx.send(coordinator, Message::No { transaction, refusal: NoVoteReason::AlreadyAborted });
-            }
+        match self.state(transaction) {
             None if self.is_closed(transaction) && fx.params().is_enabled(Rule::StalePrepare) => {
                 fx.note(Note::StalePrepare { transaction });
             }
             None => self.start_work(transaction, new_txn, fx),
-        }
-    }
-
-    /// Handles a BEGIN sent directly by the client. A retry is answered if the transaction is decided, and
-    /// forwarded again if it is prepared.
-    fn on_begin(&mut self, begin: Message, fx: &mut NodeEffects<'_>) {
-        let Message::Begin { transaction, open_from, ref parts, .. } = begin else { return };
-        let Some(coordinator) = coordinator_id(fx.node_config()) else { return };
-        self.forget_closed(transaction.client, open_from, fx.params());
-        let outcome = |decision| Message::Outcome { transaction, decision, incarnation: 0 };
-        match self.transactions.get(&transaction).map(|txn| txn.state) {
-            Some(State::Committed) => fx.send(transaction.client, outcome(Decision::Commit)),
-            Some(State::Aborted) => fx.send(transaction.client, outcome(Decision::Abort)),
-            Some(state) => {
-                if let Some(txn) = self.transactions.get_mut(&transaction) {
-                    txn.begin = Some(begin);
-                }
-                if state == State::Prepared {
-                    self.send_yes(transaction, fx);
-                }
+            Some(State::Prepared) => self.send_yes(transaction, fx),
+            Some(State::Aborted) => {
+                let refusal = NoVoteReason::AlreadyAborted;
+                hooks::send(self, new_txn.coordinator, Message::No { transaction, refusal }, fx);
             }
-            None if self.is_closed(transaction) && fx.params().is_enabled(Rule::StalePrepare) => {
-                fx.note(Note::StalePrepare { transaction });
-            }
-            None => {
-                let local_parts = parts.iter().filter(|part| part.participant == fx.id());
-                let changes = local_parts
-                    .map(|part| AccountChange { account: part.account, amount: part.amount })
-                    .collect();
-                let ids = parts.iter().map(|part| part.participant);
-                let participants =
-                    if shares_participant_list(fx.params().variant) { ids.collect() } else { VecSet::new() };
-                let mut txn = ParticipantTransaction::working(coordinator, participants, changes);
-                txn.begin = Some(begin);
-                self.start_work(transaction, txn, fx);
-            }
+            Some(_) => {}
         }
     }
 
@@ -207,22 +118,25 @@ impl Participant {
             self.lock(transaction, &new_txn.changes, fx);
         }
         self.transactions.insert(transaction, new_txn);
-        match refusal {
-            Some(refusal) => self.vote_no(transaction, refusal, fx),
-            None if fx.params().prepare_work_us == 0 => self.vote(transaction, fx),
-            None => fx.set_timer(Timer::Work(transaction), fx.params().prepare_work_us),
+        if refusal.is_some() || fx.params().prepare_work_us == 0 {
+            self.vote(transaction, refusal, fx);
+        } else {
+            fx.set_timer(Timer::Work(transaction), fx.params().prepare_work_us);
         }
     }
 
     fn on_work_done(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
-        if self.transactions.get(&transaction).is_some_and(|txn| txn.state == State::Working) {
-            self.vote(transaction, fx);
+        if self.state(transaction) == Some(State::Working) {
+            self.vote(transaction, None, fx);
         }
     }
 
-    fn vote(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
-        if fx.params().variant == Variant::OnePhase {
-            self.report_executed(transaction, fx);
+    fn vote(&mut self, transaction: TransactionId, refusal: Option<NoVoteReason>, fx: &mut NodeEffects<'_>) {
+        if hooks::replace_vote(self, transaction, refusal, fx) {
+            return;
+        }
+        if let Some(refusal) = refusal {
+            self.vote_no(transaction, refusal, fx);
         } else if std::mem::take(&mut self.refuse_next) {
             self.vote_no(transaction, NoVoteReason::Asked, fx);
         } else {
@@ -230,281 +144,89 @@ impl Participant {
         }
     }
 
-    /// Forces the prepared record, then votes YES.
+    /// Forces the prepared record, then votes YES. The participant is now uncertain: it may no longer abort on its own.
     fn vote_yes(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.state = State::Prepared;
         let (coordinator, changes) = (txn.coordinator, txn.changes.clone());
         let participants = txn.participants.clone();
         self.disk.log.append(ParticipantRecord::Prepared { transaction, coordinator, participants, changes });
-        fx.persist(Stable::Participant(self.disk.clone()), fx.params().is_enabled(Rule::VoteYes));
+        let is_forced = fx.params().is_enabled(Rule::VoteYes);
+        fx.persist(Stable::Participant(self.disk.clone()), is_forced);
         self.send_yes(transaction, fx);
-        fx.set_timer(Timer::Inquire(transaction), decision_timeout_us(fx.params()));
+        fx.set_timer(Timer::Inquire(transaction), fx.params().decision_timeout_us());
     }
 
     fn send_yes(&self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get(&transaction) else { return };
         fx.note(Note::VotedYes { transaction });
-        match (fx.params().variant, &txn.begin) {
-            (Variant::PaxosCommit, _) => self.propose_vote(transaction, txn, Vote::Yes, fx),
-            (_, Some(begin)) => fx.send(txn.coordinator, begin.clone()),
-            (_, None) => fx.send(txn.coordinator, Message::Yes { transaction }),
-        }
+        hooks::send(self, txn.coordinator, Message::Yes { transaction }, fx);
     }
 
-    /// Proposes `vote` in ballot 0 of Paxos Commit to F + 1 acceptors. The rest are needed only if one of
-    /// these fails.
-    fn propose_vote(
-        &self,
-        transaction: TransactionId,
-        txn: &ParticipantTransaction,
-        vote: Vote,
-        fx: &mut NodeEffects<'_>,
-    ) {
-        let open_from = self.disk.open_from.get(&transaction.client).copied().unwrap_or(0);
-        for acceptor in acceptor_ids(fx.node_config()).take(usize::from(fx.params().faults) + 1) {
-            let values = VecMap::from([(fx.id(), vote)]);
-            let participants = txn.participants.clone();
-            let ballot = Ballot::default();
-            if let (Some(begin), true) = (&txn.begin, coordinator_id(fx.node_config()) == Some(acceptor)) {
-                fx.send(acceptor, begin.clone());
-                continue;
-            }
-            fx.send(acceptor, Message::Phase2a { transaction, ballot, values, participants, open_from });
-        }
-    }
-
-    /// Votes NO and aborts. The record is forced so that a duplicate PREPARE after a crash cannot obtain a
-    /// YES.
-    pub(super) fn vote_no(
-        &mut self,
-        transaction: TransactionId,
-        refusal: NoVoteReason,
-        fx: &mut NodeEffects<'_>,
-    ) {
-        if fx.params().variant == Variant::OnePhase {
-            return self.fail(transaction, refusal, fx);
-        }
-        let Some(txn) = self.transactions.get(&transaction).cloned() else { return };
-        let released =
-            self.abort(transaction, DecisionReason::OwnNo, fx.params().is_enabled(Rule::VoteNo), fx);
+    /// Votes NO and aborts. The record is forced so that a duplicate PREPARE after a crash cannot obtain a YES.
+    fn vote_no(&mut self, transaction: TransactionId, refusal: NoVoteReason, fx: &mut NodeEffects<'_>) {
+        let Some(txn) = self.transactions.get(&transaction) else { return };
+        let coordinator = txn.coordinator;
+        let is_forced = fx.params().is_enabled(Rule::VoteNo);
+        let released = self.abort(transaction, DecisionReason::OwnNo, is_forced, fx);
         fx.note(Note::VotedNo { transaction, refusal });
         note_decision(transaction, Decision::Abort, DecisionReason::OwnNo, released, fx);
         fx.cancel_timer(Timer::Work(transaction));
-        match fx.params().variant {
-            // No other server knows of the transaction.
-            _ if txn.begin.is_some() => {
-                let (decision, incarnation) = (Decision::Abort, 0);
-                fx.send(transaction.client, Message::Outcome { transaction, decision, incarnation });
-            }
-            Variant::PaxosCommit => self.propose_vote(transaction, &txn, Vote::No, fx),
-            _ => fx.send(txn.coordinator, Message::No { transaction, refusal }),
-        }
+        hooks::send(self, coordinator, Message::No { transaction, refusal }, fx);
     }
 
-    /// Forces the commit record and the new balances, then acknowledges.
+    // Phase 2: the decision.
+
+    /// Commits and acknowledges. A repeated COMMIT is acknowledged again, even if the transaction has been discarded.
     fn on_commit(&mut self, from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if !fx.params().is_enabled(Rule::ObeyCommit) {
             return;
         }
-        match self.transactions.get(&transaction) {
-            Some(txn) if txn.state.is_uncertain() => {
-                self.commit(transaction, decision_cause(from, fx), fx);
-            }
-            Some(txn) if txn.heuristic => {
-                fx.note(Note::HeuristicDamage { transaction });
-                // A peer that relays the decision is not the one to report to.
-                let coordinator = match fx.params().variant {
-                    Variant::PaxosCommit => from,
-                    _ => coordinator_id(fx.node_config()).unwrap_or(from),
-                };
-                return fx.send(coordinator, Message::HeuristicRollback { transaction });
-            }
-            // Already committed, and possibly discarded: the earlier acknowledgement was lost.
-            _ => {}
+        if self.is_uncertain(transaction) {
+            self.commit(transaction, hooks::decision_cause(from, fx), fx);
         }
-        acknowledge(from, transaction, fx);
+        hooks::send(self, from, Message::Ack { transaction }, fx);
     }
 
-    pub(super) fn commit(
-        &mut self,
-        transaction: TransactionId,
-        cause: DecisionReason,
-        fx: &mut NodeEffects<'_>,
-    ) {
-        let released = self.apply_changes(transaction, fx.params());
+    /// Applies the changes, releases the locks, and forces the commit record together with the new balances.
+    fn commit(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut NodeEffects<'_>) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        txn.state = State::Committed;
+        let changes = std::mem::take(&mut txn.changes);
+        self.apply_changes(&changes, fx.params());
+        let released = self.unlock(transaction);
         fx.cancel_timer(Timer::Inquire(transaction));
         fx.cancel_timer(Timer::Collect(transaction));
+        self.disk.log.append(ParticipantRecord::Committed { transaction });
         self.persist_forced(fx);
         note_decision(transaction, Decision::Commit, cause, released, fx);
     }
 
-    /// Discards the changes. The record is unforced, since losing it in a crash only causes another inquiry.
-    /// Paxos Commit forces and acknowledges it so that acceptors can discard their state.
+    /// Aborts. The record is neither forced nor acknowledged, since losing it in a crash only causes another inquiry.
     fn on_abort(&mut self, from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if !fx.params().is_enabled(Rule::ObeyAbort) {
             return;
         }
-        let is_acknowledged = fx.params().variant == Variant::PaxosCommit;
-        match self.transactions.get(&transaction).map(|txn| txn.state) {
-            Some(State::Committed) => return,
-            Some(State::Working | State::Prepared | State::PreCommitted) => {
-                self.apply_received_abort(from, transaction, is_acknowledged, fx);
-            }
-            Some(State::Aborted) => self.forget_heuristic(transaction),
-            // The acknowledgement lets the acceptors forget the transaction, so no later PREPARE may start it.
-            None if self.is_closed(transaction) && self.would_reopen(transaction) => {
-                self.written = None;
-                self.persist_forced(fx);
-            }
-            None if self.is_closed(transaction) => {}
+        match self.state(transaction) {
+            Some(State::Committed | State::Aborted) => return,
+            Some(_) => {}
+            None if self.is_closed(transaction) => return,
             // ABORT overtook PREPARE. Record it so that the late PREPARE takes no locks.
             None => {
                 let txn = ParticipantTransaction::working(from, VecSet::new(), Vec::new());
                 self.transactions.insert(transaction, txn);
-                self.apply_received_abort(from, transaction, is_acknowledged, fx);
             }
         }
-        if is_acknowledged {
-            fx.send(from, Message::Aborted { transaction });
-        }
-    }
-
-    /// Turns a heuristic abort, which is kept until the coordinator knows of it or also aborts, into an ordinary one.
-    fn forget_heuristic(&mut self, transaction: TransactionId) {
-        if let Some(txn) = self.transactions.get_mut(&transaction) {
-            txn.heuristic = false;
-        }
-    }
-
-    fn apply_received_abort(
-        &mut self,
-        from: NodeId,
-        transaction: TransactionId,
-        is_forced: bool,
-        fx: &mut NodeEffects<'_>,
-    ) {
-        let cause = decision_cause(from, fx);
-        let released = self.abort(transaction, cause, is_forced, fx);
+        let cause = hooks::decision_cause(from, fx);
+        let released = self.abort(transaction, cause, hooks::forces_abort(fx.params()), fx);
         for timer in [Timer::Inquire(transaction), Timer::Work(transaction), Timer::Collect(transaction)] {
             fx.cancel_timer(timer);
         }
         note_decision(transaction, Decision::Abort, cause, released, fx);
     }
 
-    fn on_inquiry_timeout(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
-        if self.transactions.get(&transaction).is_none_or(|txn| !txn.state.is_uncertain()) {
-            return;
-        }
-        match fx.params().variant {
-            _ if !fx.params().is_enabled(Rule::UncertainAsks) => self.abort_unilaterally(transaction, fx),
-            Variant::Cooperative => self.query_peers(transaction, fx),
-            Variant::ThreePhase => self.collect_states(transaction, fx),
-            Variant::PaxosCommit => self.query_next_acceptor(transaction, fx),
-            _ => self.stay_blocked(transaction, fx),
-        }
-    }
-
-    fn stay_blocked(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
-        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
-        txn.inquiries = txn.inquiries.saturating_add(1);
-        txn.blocked = true;
-        fx.note(Note::Blocked { transaction, asked: txn.inquiries });
-        inquire(transaction, txn.coordinator, txn, fx);
-    }
-
-    /// Queries the Paxos Commit acceptors round-robin, coordinator first, since any can lead. The participant
-    /// counts as blocked after one full round.
-    fn query_next_acceptor(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
-        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
-        let leaders = 2 * u32::from(fx.params().faults) + 1;
-        let index = txn.inquiries % leaders;
-        txn.inquiries = txn.inquiries.saturating_add(1);
-        if txn.inquiries > leaders {
-            txn.blocked = true;
-            fx.note(Note::Blocked { transaction, asked: txn.inquiries });
-        }
-        let leader = acceptor_ids(fx.node_config()).nth(index as usize).unwrap_or(txn.coordinator);
-        inquire(transaction, leader, txn, fx);
-    }
-
-    /// Aborts after voting YES. This is unsafe: the coordinator may have decided COMMIT.
-    fn abort_unilaterally(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
-        let released = self.abort(transaction, DecisionReason::Heuristic, true, fx);
-        note_decision(transaction, Decision::Abort, DecisionReason::Heuristic, released, fx);
-    }
-
-    /// Reacquires the locks of in-doubt transactions and inquires about their outcome.
-    fn recover(&mut self, fx: &mut NodeEffects<'_>) {
-        let uncertain: Vec<(TransactionId, ParticipantTransaction)> = self
-            .transactions
-            .iter()
-            .filter(|(_, txn)| txn.state.is_uncertain())
-            .map(|(&transaction, txn)| (transaction, txn.clone()))
-            .collect();
-        if uncertain.is_empty() || !fx.params().is_enabled(Rule::RecoverParticipant) {
-            return;
-        }
-        let ids = uncertain.iter().map(|(transaction, _)| *transaction).collect();
-        fx.note(Note::ParticipantRecovered { uncertain: ids });
-        for (transaction, txn) in uncertain {
-            self.lock(transaction, &txn.changes, fx);
-            match fx.params().variant {
-                Variant::ThreePhase => self.collect_states(transaction, fx),
-                _ => inquire(transaction, txn.coordinator, &txn, fx),
-            }
-        }
-    }
-
-    /// Returns the reason `changes` cannot be applied, if any.
-    fn refusal_reason(&self, changes: &[AccountChange], params: &Params) -> Option<NoVoteReason> {
-        let mut balances: VecMap<u32, i64> = VecMap::new();
-        for change in changes {
-            if self.locks.contains_key(&change.account) {
-                return Some(NoVoteReason::LockConflict);
-            }
-            let Some(stored) = self.balance(change.account, params) else {
-                return Some(NoVoteReason::UnknownAccount);
-            };
-            let balance = balances.entry(change.account).or_insert(stored);
-            match balance.checked_add(change.amount) {
-                Some(changed) if changed >= 0 || !params.has_money => *balance = changed,
-                _ => return Some(NoVoteReason::InsufficientFunds),
-            }
-        }
-        None
-    }
-
-    fn lock(&mut self, transaction: TransactionId, changes: &[AccountChange], fx: &NodeEffects<'_>) {
-        if fx.params().is_enabled(Rule::KeepLocks) {
-            self.locks.extend(changes.iter().map(|change| (change.account, transaction)));
-        }
-    }
-
-    fn unlock(&mut self, transaction: TransactionId) -> Vec<u32> {
-        let accounts = self.locked_by(transaction);
-        for account in &accounts {
-            self.locks.remove(account);
-        }
-        accounts
-    }
-
-    /// Commits in memory, without persisting, and returns the unlocked accounts.
-    fn apply_changes(&mut self, transaction: TransactionId, params: &Params) -> Vec<u32> {
-        let Some(txn) = self.transactions.get_mut(&transaction) else { return Vec::new() };
-        txn.state = State::Committed;
-        for change in std::mem::take(&mut txn.changes) {
-            // Validated before voting, and protected by the lock since.
-            if let Some(balance) = self.balance(change.account, params) {
-                self.disk.balances.insert(change.account, balance.saturating_add(change.amount));
-            }
-        }
-        self.disk.log.append(ParticipantRecord::Committed { transaction });
-        self.unlock(transaction)
-    }
-
     /// Discards the changes, writes the abort record and returns the unlocked accounts.
-    pub(super) fn abort(
+    fn abort(
         &mut self,
         transaction: TransactionId,
         cause: DecisionReason,
@@ -523,103 +245,63 @@ impl Participant {
         self.unlock(transaction)
     }
 
-    /// Returns whether `transaction` is below its client's low-water mark and so needs no vote.
-    pub(super) fn is_closed(&self, transaction: TransactionId) -> bool {
-        transaction.serial < self.disk.open_from.get(&transaction.client).copied().unwrap_or(0)
-    }
+    // Blocking and recovery.
 
-    /// Returns the disk as it was last written, if a low-water mark may have risen since.
-    fn written_disk(&self) -> Option<&ParticipantDisk> {
-        self.written.as_ref().filter(|written| written.log.last_lsn() == self.disk.log.last_lsn())
-    }
-
-    /// Returns whether a crash would leave neither a record of a closed transaction nor the mark that closes it.
-    fn would_reopen(&self, transaction: TransactionId) -> bool {
-        self.written_disk().is_some_and(|written| {
-            let open_from = written.open_from.get(&transaction.client).copied().unwrap_or(0);
-            transaction.serial >= open_from && !replay_log(written).contains_key(&transaction)
-        })
-    }
-
-    /// Discards the decided transactions of `client` below `serial`, keeping undecided and heuristic ones. The next write
-    /// persists this together with the low-water mark that prevents their revival.
-    fn forget_closed(&mut self, client: NodeId, serial: u32, params: &Params) {
-        if params.variant == Variant::PaxosCommit && self.written_disk().is_none() {
-            self.written = Some(self.disk.clone());
+    /// Asks the coordinator for the decision, and keeps the locks. Either decision is possible, so an uncertain
+    /// participant is blocked until the coordinator answers ([`Rule::UncertainAsks`]).
+    fn on_decision_timeout(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
+        let Some(txn) = self.transactions.get_mut(&transaction) else { return };
+        if txn.state.is_uncertain() {
+            txn.inquiries = txn.inquiries.saturating_add(1);
+            txn.block(transaction, fx);
+            inquire(transaction, txn.coordinator, txn, fx);
         }
-        let low_water_mark = self.disk.open_from.entry(client).or_default();
-        *low_water_mark = serial.max(*low_water_mark);
-        let closed: VecSet<TransactionId> = self
+    }
+
+    /// Starts or restarts the participant from its log. A transaction that left no record is forgotten.
+    pub(super) fn boot(disk: ParticipantDisk, fx: &mut NodeEffects<'_>) -> Self {
+        let transactions = replay_log(&disk);
+        let mut participant =
+            Self { disk, transactions, locks: VecMap::new(), refuse_next: false, written: None };
+        participant.recover(fx);
+        participant
+    }
+
+    /// Reacquires the locks of uncertain transactions and inquires about their outcome.
+    fn recover(&mut self, fx: &mut NodeEffects<'_>) {
+        let uncertain: Vec<(TransactionId, ParticipantTransaction)> = self
             .transactions
-            .range(TransactionId { client, serial: 0 }..TransactionId { client, serial: *low_water_mark })
-            .filter(|(_, txn)| txn.state.is_decided() && !txn.heuristic)
-            .map(|(&transaction, _)| transaction)
+            .iter()
+            .filter(|(_, txn)| txn.state.is_uncertain())
+            .map(|(&transaction, txn)| (transaction, txn.clone()))
             .collect();
-        if closed.is_empty() {
+        if uncertain.is_empty() || !fx.params().is_enabled(Rule::RecoverParticipant) {
             return;
         }
-        self.transactions.retain(|transaction, _| !closed.contains(transaction));
-        self.disk.log.forget(&closed);
+        let ids = uncertain.iter().map(|(transaction, _)| *transaction).collect();
+        fx.note(Note::ParticipantRecovered { uncertain: ids });
+        for (transaction, txn) in uncertain {
+            self.lock(transaction, &txn.changes, fx);
+            if !hooks::replace_recovery_inquiry(self, transaction, fx) {
+                inquire(transaction, txn.coordinator, &txn, fx);
+            }
+        }
     }
 
-    pub(super) fn persist_forced(&self, fx: &mut NodeEffects<'_>) {
+    fn state(&self, transaction: TransactionId) -> Option<State> {
+        self.transactions.get(&transaction).map(|txn| txn.state)
+    }
+
+    fn is_uncertain(&self, transaction: TransactionId) -> bool {
+        self.state(transaction).is_some_and(State::is_uncertain)
+    }
+
+    fn persist_forced(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable::Participant(self.disk.clone()));
     }
 }
 
-impl ParticipantTransaction {
-    pub(super) fn working(
-        coordinator: NodeId,
-        participants: VecSet<NodeId>,
-        changes: Vec<AccountChange>,
-    ) -> Self {
-        Self {
-            state: State::Working,
-            coordinator,
-            participants,
-            changes,
-            inquiries: 0,
-            blocked: false,
-            termination: Termination::default(),
-            heuristic: false,
-            begin: None,
-        }
-    }
-}
-
-/// Returns whether the vote request includes the participant list.
-pub(super) const fn shares_participant_list(variant: Variant) -> bool {
-    matches!(variant, Variant::Cooperative | Variant::ThreePhase | Variant::PaxosCommit)
-}
-
-/// Returns the delay between voting YES and the first inquiry. In 3PC it includes the vote timeout, which a
-/// live coordinator may use in full.
-pub(super) fn decision_timeout_us(params: &Params) -> u64 {
-    match params.variant {
-        Variant::ThreePhase => params.vote_timeout_us.saturating_add(params.inquiry_us),
-        _ => params.inquiry_us,
-    }
-}
-
-/// Classifies the sender of a decision as coordinator or peer. Any Paxos Commit leader counts as the
-/// coordinator.
-fn decision_cause(from: NodeId, fx: &NodeEffects<'_>) -> DecisionReason {
-    let is_peer =
-        fx.params().variant != Variant::PaxosCommit && coordinator_id(fx.node_config()) != Some(from);
-    if is_peer { DecisionReason::Peer(from) } else { DecisionReason::Told }
-}
-
-/// Acknowledges a durable COMMIT to the sending leader in Paxos Commit, and otherwise to the coordinator,
-/// even if a peer relayed it.
-pub(super) fn acknowledge(from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
-    let coordinator = coordinator_id(fx.node_config()).unwrap_or(from);
-    match fx.params().variant {
-        Variant::PaxosCommit => fx.send(from, Message::Ack { transaction }),
-        Variant::ThreePhase => fx.send(coordinator, Message::HaveCommitted { transaction }),
-        _ => fx.send(coordinator, Message::Ack { transaction }),
-    }
-}
-
+/// Asks `target` for the decision, and schedules the next inquiry.
 fn inquire(
     transaction: TransactionId,
     target: NodeId,
@@ -630,7 +312,7 @@ fn inquire(
     fx.set_timer(Timer::Inquire(transaction), fx.params().inquiry_us);
 }
 
-pub(super) fn note_decision(
+fn note_decision(
     transaction: TransactionId,
     decision: Decision,
     cause: DecisionReason,
@@ -641,47 +323,4 @@ pub(super) fn note_decision(
     if !released.is_empty() {
         fx.note(Note::ReleasedLocks { transaction, accounts: released });
     }
-}
-
-/// Rebuilds the transaction table from the log.
-fn replay_log(disk: &ParticipantDisk) -> VecMap<TransactionId, ParticipantTransaction> {
-    let mut transactions: VecMap<TransactionId, ParticipantTransaction> = VecMap::new();
-    for (_, record) in disk.log.iter() {
-        match record {
-            ParticipantRecord::Prepared { transaction, coordinator, participants, changes } => {
-                let working =
-                    ParticipantTransaction::working(*coordinator, participants.clone(), changes.clone());
-                let termination = Termination { recovered: true, ..Termination::default() };
-                let prepared = ParticipantTransaction { state: State::Prepared, termination, ..working };
-                transactions.insert(*transaction, prepared);
-            }
-            ParticipantRecord::PreCommitted { transaction } => {
-                if let Some(txn) = transactions.get_mut(transaction) {
-                    txn.state = State::PreCommitted;
-                }
-            }
-            ParticipantRecord::Committed { transaction } => {
-                replay_decision(&mut transactions, *transaction, State::Committed, false);
-            }
-            ParticipantRecord::Aborted { transaction, heuristic, .. } => {
-                replay_decision(&mut transactions, *transaction, State::Aborted, *heuristic);
-            }
-        }
-    }
-    transactions
-}
-
-fn replay_decision(
-    transactions: &mut VecMap<TransactionId, ParticipantTransaction>,
-    transaction: TransactionId,
-    state: State,
-    heuristic: bool,
-) {
-    // A NO vote has no prepared record. It never leads to an inquiry, so the coordinator ID is a placeholder.
-    let txn = transactions
-        .entry(transaction)
-        .or_insert_with(|| ParticipantTransaction::working(transaction.client, VecSet::new(), Vec::new()));
-    txn.state = state;
-    txn.heuristic = heuristic;
-    txn.changes.clear();
 }

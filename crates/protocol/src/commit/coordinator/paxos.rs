@@ -14,65 +14,41 @@
 //! knows it. ABORT is therefore acknowledged too, after which the leader sends Forget. An acceptor answers
 //! any later ballot for a discarded transaction with Forget.
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use serde::Serialize;
+use faultscope_core::{Input, NodeId};
 
-use super::{Coordinator, CoordinatorTransaction, Phase};
+use super::Coordinator;
+use super::paxos_state::AcceptorSlot;
+use super::transaction::{CoordinatorTransaction, Phase};
 use crate::commit::message::{AcceptedVotes, Ballot, Decision, Message, Timer, TransactionId, Vote};
 use crate::commit::note::{DecisionReason, Note};
-use crate::commit::stable_storage::{CoordinatorDisk, CoordinatorRecord, Stable};
-use crate::commit::{NodeEffects, Rule, acceptor_ids, coordinator_id, count_u32};
-
-/// An acceptor's state for one transaction. A single promise covers all of its instances.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct AcceptorSlot {
-    /// The participants, one per Paxos instance.
-    pub participants: VecSet<NodeId>,
-    /// The highest promised ballot. Lower ballots are rejected.
-    pub promised: Ballot,
-    /// The accepted votes (persistent).
-    pub accepted: AcceptedVotes,
-    /// Ballot 0 votes not yet accepted, batched so that one write and one message cover them all.
-    pub waiting: VecMap<NodeId, Vote>,
-}
-
-/// A leader's state for one transaction.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct ProposerState {
-    /// The current ballot; 0 until the leader starts its own.
-    pub ballot: Ballot,
-    /// The highest round seen.
-    pub highest_round: u32,
-    /// Promises for the current ballot, with the votes each acceptor had accepted.
-    pub promises: VecMap<NodeId, AcceptedVotes>,
-    /// Whether phase 2a has been sent for the current ballot.
-    pub has_proposed: bool,
-    /// The latest accepted vote, by participant and then by acceptor.
-    pub accepted: VecMap<NodeId, AcceptedVotes>,
-}
-
-impl ProposerState {
-    fn record_accepted(&mut self, acceptor: NodeId, ballot: Ballot, values: &VecMap<NodeId, Vote>) {
-        for (&participant, &vote) in values {
-            let by_acceptor = self.accepted.entry(participant).or_default();
-            let latest = by_acceptor.entry(acceptor).or_insert((ballot, vote));
-            *latest = (*latest).max((ballot, vote));
-        }
-    }
-
-    /// Returns the vote that a majority of acceptors accepted in the same ballot, if any.
-    fn chosen(&self, participant: NodeId, faults: u16) -> Option<Vote> {
-        let by_acceptor = self.accepted.get(&participant)?;
-        let has_majority = |proposal: &&(Ballot, Vote)| {
-            by_acceptor.values().filter(|other| other == proposal).count() > usize::from(faults)
-        };
-        by_acceptor.values().find(has_majority).map(|&(_, vote)| vote)
-    }
-}
+use crate::commit::stable_storage::{CoordinatorRecord, Stable};
+use crate::commit::{COORDINATOR, Commit, NodeEffects, Rule, acceptor_ids, coordinator_id, count_u32};
 
 impl Coordinator {
-    pub(super) fn on_paxos_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
+    /// Handles the inputs that Paxos Commit adds or changes, and returns any other.
+    pub(super) fn intercept_paxos(
+        &mut self,
+        input: Input<Commit>,
+        fx: &mut NodeEffects<'_>,
+    ) -> Option<Input<Commit>> {
+        match input {
+            Input::Message { from, body } => {
+                return self.on_paxos_message(from, body, fx).map(|body| Input::Message { from, body });
+            }
+            Input::Timer(Timer::Votes(transaction)) if self.phase(transaction) == Some(Phase::Collecting) => {
+                self.begin_ballot(transaction, fx);
+            }
+            Input::Timer(Timer::Resend(transaction)) if self.phase(transaction) == Some(Phase::Aborting) => {
+                self.send_abort(transaction, fx);
+            }
+            other => return Some(other),
+        }
+        None
+    }
+
+    /// Handles a message, or returns it if the rule of 2PC applies.
+    fn on_paxos_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) -> Option<Message> {
         match body {
             Message::Phase1a { transaction, ballot, participants } => {
                 self.on_phase_1a(from, transaction, ballot, participants, fx);
@@ -89,12 +65,21 @@ impl Coordinator {
             }
             Message::Nack { transaction, promised } => self.on_nack(transaction, promised),
             Message::Forget { transaction } => self.on_forget(transaction, fx),
-            _ => {}
+            Message::Inquiry { transaction, participants } if self.phase(transaction).is_none() => {
+                self.take_over(transaction, participants, fx);
+            }
+            Message::Commit { transaction } => {
+                self.on_leader_outcome(from, transaction, Decision::Commit, fx)
+            }
+            Message::Abort { transaction } => self.on_leader_outcome(from, transaction, Decision::Abort, fx),
+            Message::Aborted { transaction } => self.on_ack(from, transaction, fx),
+            other => return Some(other),
         }
+        None
     }
 
     /// Treats a BEGIN forwarded by a participant as its YES vote in ballot 0.
-    pub(super) fn on_forwarded_begin(
+    pub(super) fn accept_forwarded_vote(
         &mut self,
         from: NodeId,
         transaction: TransactionId,
@@ -256,18 +241,14 @@ impl Coordinator {
 
     // Leader
 
-    /// Answers a participant's inquiry, or takes over if the transaction is unknown.
-    pub(super) fn lead_or_answer(
-        &mut self,
-        from: NodeId,
-        transaction: TransactionId,
-        participants: VecSet<NodeId>,
-        fx: &mut NodeEffects<'_>,
-    ) {
-        if self.transactions.contains_key(&transaction) {
-            return self.answer_inquiry(from, transaction, fx);
+    /// Resends unacknowledged ABORTs after a restart. The coordinator also resumes its undecided transactions.
+    pub(super) fn recover_leader(&mut self, fx: &mut NodeEffects<'_>) {
+        for transaction in self.transactions_in(Phase::Aborting) {
+            self.send_abort(transaction, fx);
         }
-        self.take_over(transaction, participants, fx);
+        if fx.node_config().role == COORDINATOR {
+            self.take_over_unfinished(fx);
+        }
     }
 
     /// Becomes leader of a transaction that another node or an earlier incarnation may have begun.
@@ -291,7 +272,7 @@ impl Coordinator {
     }
 
     /// Takes over, after a restart, every transaction for which only acceptor state remains.
-    pub(super) fn take_over_unfinished(&mut self, fx: &mut NodeEffects<'_>) {
+    fn take_over_unfinished(&mut self, fx: &mut NodeEffects<'_>) {
         let open: Vec<(TransactionId, VecSet<NodeId>)> = self
             .slots
             .iter()
@@ -305,7 +286,7 @@ impl Coordinator {
 
     /// Sends phase 1a for all instances. The retry timeout is randomised so that duelling leaders do not
     /// livelock.
-    pub(super) fn begin_ballot(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
+    fn begin_ballot(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let incarnation = self.disk.incarnation;
         let promised_round = self.slots.get(&transaction).map_or(0, |slot| slot.promised.round);
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
@@ -314,7 +295,7 @@ impl Coordinator {
         (txn.proposer.ballot, txn.proposer.highest_round) = (ballot, round);
         txn.proposer.promises.clear();
         txn.proposer.has_proposed = false;
-        let participants: VecSet<NodeId> = txn.votes.keys().copied().collect();
+        let participants = txn.participants();
         fx.note(Note::TookOver { transaction, ballot });
         let timeout_us = fx.params().vote_timeout_us;
         let after_us = fx.delay_us("ballot", timeout_us..timeout_us.saturating_mul(2));
@@ -346,7 +327,7 @@ impl Coordinator {
             return;
         }
         proposer.has_proposed = true;
-        let participants: VecSet<NodeId> = txn.votes.keys().copied().collect();
+        let participants = txn.participants();
         let reported = |participant: &NodeId| {
             let reports = txn.proposer.promises.values().filter_map(|accepted| accepted.get(participant));
             let reported = reports.max().filter(|_| fx.params().is_enabled(Rule::TakeOver));
@@ -393,7 +374,7 @@ impl Coordinator {
     fn learn(&mut self, transaction: TransactionId, decision: Decision, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.phase = if decision == Decision::Commit { Phase::Committing } else { Phase::Aborting };
-        let participants = txn.votes.keys().copied().collect();
+        let participants = txn.participants();
         fx.cancel_timer(Timer::Votes(transaction));
         self.disk.log.append(CoordinatorRecord::Learned { transaction, participants, decision });
         fx.persist_lazily(Stable::Coordinator(self.disk.clone()));
@@ -406,7 +387,7 @@ impl Coordinator {
     }
 
     /// Sends ABORT to every node that has not acknowledged it and schedules a resend.
-    pub(super) fn send_abort(&self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
+    fn send_abort(&self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get(&transaction) else { return };
         for participant in txn.missing_acks() {
             fx.send(participant, Message::Abort { transaction });
@@ -421,7 +402,7 @@ impl Coordinator {
     }
 
     /// Adopts and acknowledges an outcome learned by another leader.
-    pub(super) fn on_leader_outcome(
+    fn on_leader_outcome(
         &mut self,
         from: NodeId,
         transaction: TransactionId,
@@ -457,38 +438,4 @@ impl Coordinator {
             }
         }
     }
-}
-
-impl AcceptorSlot {
-    /// Accepts the votes and returns whether any was new.
-    fn accept(&mut self, ballot: Ballot, values: &VecMap<NodeId, Vote>) -> bool {
-        let before = self.accepted.clone();
-        self.accepted.extend(values.iter().map(|(&participant, &vote)| (participant, (ballot, vote))));
-        self.accepted != before
-    }
-
-    /// Accepts the batched ballot 0 votes. A participant never proposes two different votes.
-    fn accept_waiting(&mut self) -> bool {
-        let waiting = std::mem::take(&mut self.waiting);
-        self.accept(Ballot::default(), &waiting)
-    }
-}
-
-/// Rebuilds acceptor state from the log.
-pub(super) fn recover_slots(disk: &CoordinatorDisk) -> VecMap<TransactionId, AcceptorSlot> {
-    let mut slots: VecMap<TransactionId, AcceptorSlot> = VecMap::new();
-    for (_, record) in disk.log.iter() {
-        match record {
-            CoordinatorRecord::Promised { transaction, participants, ballot, accepted }
-            | CoordinatorRecord::Accepted { transaction, participants, ballot, accepted } => {
-                let slot = slots.entry(*transaction).or_default();
-                slot.participants = participants.clone();
-                slot.promised = slot.promised.max(*ballot);
-                slot.accepted = accepted.clone();
-            }
-            _ => {}
-        }
-    }
-    slots.retain(|transaction, _| !disk.forgotten.contains(*transaction));
-    slots
 }

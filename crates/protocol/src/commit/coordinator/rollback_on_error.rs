@@ -4,18 +4,31 @@
 //! a SQLAlchemy session does with `twophase=True`. If one does not acknowledge, it rolls back those after it and
 //! reports an error, although those before it have committed. The vote timeout stands in for a broken connection.
 
-use faultscope_core::NodeId;
+use faultscope_core::{Input, NodeId};
 
-use super::coordinator::{Coordinator, Phase};
-use super::message::{Decision, Message, Timer, TransactionId};
-use super::note::{DecisionReason, Note};
-use super::{NodeEffects, Variant};
+use super::Coordinator;
+use super::transaction::Phase;
+use crate::commit::message::{Decision, Message, Timer, TransactionId};
+use crate::commit::note::{DecisionReason, Note};
+use crate::commit::{Commit, NodeEffects};
 
 impl Coordinator {
-    /// Returns whether the coordinator is committing the participants of `transaction` one after another.
-    pub(super) fn is_committing_in_turn(&self, transaction: TransactionId, fx: &NodeEffects<'_>) -> bool {
-        fx.params().variant == Variant::RollbackOnError
-            && self.transactions.get(&transaction).is_some_and(|txn| txn.phase == Phase::Committing)
+    /// Handles the inputs that arrive while the participants commit one after another, and returns any other.
+    pub(super) fn intercept_in_turn(
+        &mut self,
+        input: Input<Commit>,
+        fx: &mut NodeEffects<'_>,
+    ) -> Option<Input<Commit>> {
+        match input {
+            Input::Message { from, body } if self.phase(body.transaction()) == Some(Phase::Committing) => {
+                self.on_message_in_turn(from, &body, fx);
+            }
+            Input::Timer(Timer::Votes(transaction)) if self.phase(transaction) == Some(Phase::Committing) => {
+                self.roll_back_the_rest(transaction, fx);
+            }
+            other => return Some(other),
+        }
+        None
     }
 
     /// Decides COMMIT in memory only, and commits the first participant.
@@ -28,7 +41,7 @@ impl Coordinator {
     }
 
     /// Waits for the acknowledgement of the participant whose turn it is, and answers nothing else meanwhile.
-    pub(super) fn on_message_in_turn(&mut self, from: NodeId, body: &Message, fx: &mut NodeEffects<'_>) {
+    fn on_message_in_turn(&mut self, from: NodeId, body: &Message, fx: &mut NodeEffects<'_>) {
         if let Message::Ack { transaction } = *body
             && let Some(txn) = self.transactions.get_mut(&transaction)
             && txn.missing_acks().next() == Some(from)
@@ -39,7 +52,7 @@ impl Coordinator {
     }
 
     /// Reverses the decision. The silent participant is told nothing, so it stays prepared until it can inquire.
-    pub(super) fn roll_back_the_rest(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
+    fn roll_back_the_rest(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         let Some(silent) = txn.missing_acks().next() else { return };
         txn.phase = Phase::Aborted;
