@@ -8,7 +8,10 @@
 //! Safety (Figure 3), and each client command takes effect once. Servers in different terms may consider
 //! themselves leader at the same time, and progress requires timely communication among a majority.
 //!
-//! Submodules implement the dissertation's extensions: PreVote (`prevote`), CheckQuorum (`check_quorum`), reads
+//! Basic Raft is in `server.rs`, `server/election.rs`, `server/replication.rs` and `server/commitment.rs`. Each starts
+//! with a table from the paper's rules to its functions.
+//!
+//! Other modules in `server` add the dissertation's extensions: PreVote (`prevote`), CheckQuorum (`check_quorum`), reads
 //! that bypass the log (`reads`), log compaction (`snapshot`) and membership changes (`membership`).
 //! [`Params`] selects the extensions and can disable individual [`Rule`]s.
 //!

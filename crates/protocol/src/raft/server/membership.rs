@@ -78,6 +78,21 @@ impl Server {
         found.or_else(snapshot).unwrap_or_else(|| MembershipConfig::initial(fx))
     }
 
+    /// Begins the change that a client or joining server requests, unless it is a duplicate.
+    pub(super) fn on_change_request(&mut self, change: MembershipChange, fx: &mut NodeEffects<'_>) {
+        let MembershipChange { client, serial, .. } = change;
+        if self.role != Role::Leader {
+            return self.send_client_reply(client, serial, None, fx);
+        }
+        let is_pending =
+            self.change.is_some_and(|pending| (pending.client, pending.serial) == (client, serial));
+        // Joining servers have no session, so deduplicate their requests by membership.
+        let is_member = !client.is_client() && self.config.voters().contains(client);
+        if !is_pending && !is_member && self.admit_request(client, serial, fx) {
+            self.begin_change(change, fx);
+        }
+    }
+
     /// Starts a membership change, replacing any pending one.
     pub(super) fn begin_change(&mut self, change: MembershipChange, fx: &mut NodeEffects<'_>) {
         let voters = self.config.voters();

@@ -88,8 +88,29 @@ impl Server {
         Some(fx.now_us()) < self.reads.lease_until_us
     }
 
+    /// Starts a round that renews the lease, and sends entries to the followers that lack some.
+    pub(super) fn send_lease_heartbeats(&mut self, fx: &mut NodeEffects<'_>) {
+        // Up-to-date followers need only the round's heartbeat.
+        let last_index = self.log.last_index();
+        let is_lagging = |matched: Option<&u64>| matched.is_some_and(|&index| index < last_index);
+        let lagging: Vec<NodeId> =
+            self.peers(fx.id()).filter(|peer| is_lagging(self.match_index.get(peer))).collect();
+        for peer in lagging {
+            self.replicate_to(peer, fx);
+        }
+        self.acknowledge_own_entries(fx);
+        self.start_heartbeat_round(fx);
+    }
+
+    /// Starts another round if ReadIndex reads are still waiting, since the last may have been lost.
+    pub(super) fn retry_waiting_reads(&mut self, fx: &mut NodeEffects<'_>) {
+        if fx.params().reads == ReadMode::ReadIndex && !self.reads.waiting.is_empty() {
+            self.start_heartbeat_round(fx);
+        }
+    }
+
     /// Sends a round of heartbeats.
-    pub(super) fn start_heartbeat_round(&mut self, fx: &mut NodeEffects<'_>) {
+    fn start_heartbeat_round(&mut self, fx: &mut NodeEffects<'_>) {
         self.reads.round += 1;
         let round = self.reads.round;
         if fx.params().has_leases() {
