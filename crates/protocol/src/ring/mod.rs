@@ -4,9 +4,19 @@
 //! and write to all: a write is acknowledged once it is durable on every replica. Keys migrate in batches,
 //! which are retransmitted until acknowledged.
 //!
+//! # Where to read
+//!
+//! | Rule | Where |
+//! |---|---|
+//! | Consistent hashing: a key belongs to the next node clockwise | `placement/hash_ring.rs` |
+//! | Which nodes are read and written during a change | [`View::read_set`] and [`View::write_set`] in `view.rs` |
+//! | Which keys move when a node joins or leaves | [`View::key_transfers`] in `view.rs` |
+//! | Serving reads and writes, and copying keys | `on_get`, `on_put` and `start_transfers` in `store.rs` |
+//! | One change at a time, in three phases | `next_transition` in `store/coordinator.rs` |
+//!
 //! # Membership
 //!
-//! The first server is the *coordinator* (`"steward"` in traces). It numbers each membership [`View`],
+//! The first server is the *coordinator*. It numbers each membership [`View`],
 //! persists it and broadcasts it until all members acknowledge. Nodes adopt only newer views, and persist a
 //! view before acting on it.
 //!

@@ -11,7 +11,9 @@ use faultscope_core::collections::sort;
 use fnv::FnvHasher;
 use serde::Serialize;
 
-use super::{Placement, PlacementScheme, djb2, ketama_node_points};
+use super::hashes::djb2;
+use super::ketama::ketama_node_points;
+use super::{Placement, PlacementScheme};
 
 /// The proxy whose ring points and key hash are emulated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
