@@ -36,6 +36,7 @@ impl Status {
 
 /// A message between clients, balancers, servers and the registry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// A request from a client to a balancer, or from a balancer to a server.
     Request {
@@ -46,36 +47,21 @@ pub enum Message {
     },
     /// The response to a request.
     #[message(reply)]
-    Response {
-        /// The number of the request.
-        number: u64,
-        /// The outcome of the request.
-        status: Status,
-    },
+    Response { number: u64, status: Status },
     /// An active health check from a balancer.
-    Check {
-        /// The number of the check.
-        number: u64,
-    },
+    Check { number: u64 },
     /// A server's response to a health check.
     #[message(reply)]
-    Healthy {
-        /// The number of the check.
-        number: u64,
-    },
+    Healthy { number: u64 },
     /// An announcement that the sender holds the virtual address.
     Advertise,
     /// A server's renewal of its registry lease.
     Renew,
     /// A balancer's request for the registry's server list.
-    Fetch {
-        /// The number of the fetch.
-        number: u64,
-    },
+    Fetch { number: u64 },
     /// The registry's response to a fetch.
     #[message(reply)]
     List {
-        /// The number of the fetch.
         number: u64,
         /// The servers with an unexpired lease.
         servers: Vec<NodeId>,
@@ -83,10 +69,7 @@ pub enum Message {
     /// An acknowledgement that a server accepted the connection. Sent only if the balancer has a connect
     /// timeout or does not retry accepted requests.
     #[message(reply)]
-    Accepted {
-        /// The number of the request.
-        number: u64,
-    },
+    Accepted { number: u64 },
 }
 
 /// A timer of a client, server, registry or balancer.

@@ -8,10 +8,10 @@ use super::params::Rule;
 
 /// A trace event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The commander started an instance.
     Ordered {
-        /// The new instance.
         instance: InstanceId,
         /// The order, or `None` if the commander is a traitor.
         order: Option<Order>,
@@ -21,7 +21,6 @@ pub enum Note {
     Relayed(Order),
     /// A traitor changed or withheld a message.
     Lied {
-        /// The recipient.
         to: NodeId,
         /// What it sent instead, if anything.
         order: Option<Order>,
@@ -35,9 +34,7 @@ pub enum Note {
     /// A loyal lieutenant reached the end of the last round.
     #[note(decision, cites = if *is_signed { cite![Rule::Choice] } else { cite![Rule::Majority] })]
     Decided {
-        /// The instance.
         instance: InstanceId,
-        /// The order that it obeys.
         order: Order,
         /// Whether it chose among signed orders, instead of taking a majority.
         is_signed: bool,

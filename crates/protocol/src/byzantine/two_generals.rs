@@ -86,11 +86,11 @@ pub enum Command {
 
 /// A trace event.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A general reached the time of the attack.
     #[note(decision, cites(AwaitAll))]
     Decided {
-        /// His round.
         round: i64,
         /// Whether he attacks.
         attacks: bool,

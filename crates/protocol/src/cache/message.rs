@@ -6,12 +6,12 @@ use super::params::{Key, Remedy, Version};
 
 /// A message between two nodes. A reply repeats the `id` of its request, which its sender never reuses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Asks the cache for an entry.
     Get {
         /// The id of the request.
         id: u64,
-        /// The entry's key.
         key: Key,
     },
     /// Returns an entry.
@@ -34,7 +34,6 @@ pub enum Message {
     Select {
         /// The id of the request.
         id: u64,
-        /// The row's key.
         key: Key,
     },
     /// Returns a row.
@@ -49,7 +48,6 @@ pub enum Message {
     Fill {
         /// The id of the request.
         id: u64,
-        /// The entry's key.
         key: Key,
         /// The row's version, or `None` if it does not exist.
         version: Option<Version>,
@@ -70,7 +68,6 @@ pub enum Message {
     Set {
         /// The id of the request.
         id: u64,
-        /// The committed version.
         version: Version,
     },
     /// Empties the price's entry.
@@ -105,10 +102,7 @@ pub enum Message {
     },
     /// Reports that the log is durable up to a version.
     #[message(reply)]
-    LogAck {
-        /// That version.
-        version: Version,
-    },
+    LogAck { version: Version },
 }
 
 /// A timer of any role. Those of an application server name a request.

@@ -7,13 +7,13 @@ use super::params::{Rule, Version};
 
 /// A trace event. A version of `None` stands for a key that does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The cache returned an entry.
     #[note(cites(FixedTtl))]
     Hit {
         /// The reader.
         client: NodeId,
-        /// The entry's version.
         version: Option<Version>,
     },
     /// The cache had no entry.
@@ -35,7 +35,6 @@ pub enum Note {
         client: NodeId,
         /// The id of the set, which follows that of the read or commit that gave the value.
         id: u64,
-        /// The stored version.
         version: Option<Version>,
     },
     /// The cache refused a value, because its lease was cancelled.
@@ -43,7 +42,6 @@ pub enum Note {
     Refused {
         /// The reader.
         client: NodeId,
-        /// The refused version.
         version: Option<Version>,
     },
     /// The cache ignored a value that is not newer than its own.
@@ -51,14 +49,12 @@ pub enum Note {
     Ignored {
         /// The reader or writer.
         client: NodeId,
-        /// The ignored version.
         version: Option<Version>,
     },
     /// The cache handled a delete.
     Deleted {
         /// The writer or the follower.
         client: NodeId,
-        /// Whether there was a value.
         had_value: bool,
         /// Whether a lease was cancelled.
         had_lease: bool,
@@ -73,7 +69,6 @@ pub enum Note {
         client: NodeId,
         /// The id of its request.
         id: u64,
-        /// The row's version.
         version: Option<Version>,
     },
     /// A writer asked for the row's lock.
@@ -91,14 +86,10 @@ pub enum Note {
         client: NodeId,
         /// The id of its request.
         id: u64,
-        /// The new version.
         version: Version,
     },
     /// The replica applied a version.
-    Applied {
-        /// That version.
-        version: Version,
-    },
+    Applied { version: Version },
     /// A reader or writer began a request, except in an open-loop workload.
     Began,
     /// A reader answered its user.
@@ -109,10 +100,7 @@ pub enum Note {
     /// A reader's request timed out or was rejected.
     Failed,
     /// A writer told its user that the write succeeded.
-    Acknowledged {
-        /// The version that it wrote.
-        version: Version,
-    },
+    Acknowledged { version: Version },
 }
 
 impl Note {

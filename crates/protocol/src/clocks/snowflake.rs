@@ -80,15 +80,13 @@ impl fmt::Display for Id {
 
 /// A message between the application and a worker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Asks for an id.
     GetId,
     /// Delivers an id.
     #[message(reply)]
-    NewId {
-        /// The id.
-        id: Id,
-    },
+    NewId { id: Id },
     /// Reports that the worker has no id to give at present.
     #[message(reply)]
     NoId,
@@ -110,12 +108,10 @@ pub enum Command {
 
 /// A trace event.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A worker issued an id.
-    Issued {
-        /// The id.
-        id: Id,
-    },
+    Issued { id: Id },
     /// A worker reserved the timestamps below a bound.
     #[note(cites(PersistBound))]
     Reserved {

@@ -137,6 +137,7 @@ pub struct TransferPart {
 
 /// A message of any of the atomic commit protocols.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Client to coordinator: run this transaction.
     Begin {
@@ -151,7 +152,6 @@ pub enum Message {
     },
     /// Coordinator to participant: prepare, and vote (VOTE-REQ).
     Prepare {
-        /// The transaction to vote on.
         transaction: TransactionId,
         /// The client's lowest open serial number. A PREPARE below it is stale.
         open_from: u32,
@@ -162,38 +162,20 @@ pub enum Message {
     },
     /// Participant to coordinator: prepared. The sender may no longer decide unilaterally.
     #[message(reply)]
-    Yes {
-        /// The transaction voted on.
-        transaction: TransactionId,
-    },
+    Yes { transaction: TransactionId },
     /// Participant to coordinator: aborted.
     #[message(reply)]
-    No {
-        /// The transaction voted on.
-        transaction: TransactionId,
-        /// The reason for the vote.
-        refusal: NoVoteReason,
-    },
+    No { transaction: TransactionId, refusal: NoVoteReason },
     /// Coordinator to participant: the decision is COMMIT.
-    Commit {
-        /// The transaction decided.
-        transaction: TransactionId,
-    },
+    Commit { transaction: TransactionId },
     /// Coordinator to participant: the decision is ABORT.
-    Abort {
-        /// The transaction decided.
-        transaction: TransactionId,
-    },
+    Abort { transaction: TransactionId },
     /// Participant to coordinator: COMMIT (in 3PC, PreCommit) is durable. Never sent for ABORT.
     #[message(reply)]
-    Ack {
-        /// The acknowledged transaction.
-        transaction: TransactionId,
-    },
+    Ack { transaction: TransactionId },
     /// A request for the outcome, from an uncertain participant to the coordinator or, in some variants, to
     /// other nodes. A recovering 3PC coordinator also sends it.
     Inquiry {
-        /// The in-doubt transaction.
         transaction: TransactionId,
         /// All participants; empty in plain 2PC.
         participants: VecSet<NodeId>,
@@ -201,7 +183,6 @@ pub enum Message {
     /// An undecided node's response to an inquiry.
     #[message(reply)]
     StateReport {
-        /// The in-doubt transaction.
         transaction: TransactionId,
         /// The transaction's state at the sender.
         state: State,
@@ -210,7 +191,6 @@ pub enum Message {
     },
     /// Three-phase commit, coordinator to participant: the vote request.
     CanCommit {
-        /// The transaction to vote on.
         transaction: TransactionId,
         /// The client's lowest open serial number.
         open_from: u32,
@@ -220,26 +200,15 @@ pub enum Message {
         participants: VecSet<NodeId>,
     },
     /// Three-phase commit: all participants voted YES. Acknowledged with [`Message::Ack`].
-    PreCommit {
-        /// The transaction to pre-commit.
-        transaction: TransactionId,
-    },
+    PreCommit { transaction: TransactionId },
     /// Three-phase commit: the decision is COMMIT.
-    DoCommit {
-        /// The transaction decided.
-        transaction: TransactionId,
-    },
+    DoCommit { transaction: TransactionId },
     /// Three-phase commit, participant to coordinator: COMMIT is durable.
     #[message(reply)]
-    HaveCommitted {
-        /// The committed transaction.
-        transaction: TransactionId,
-    },
+    HaveCommitted { transaction: TransactionId },
     /// Paxos Commit, leader to acceptor: requests a promise for all instances.
     Phase1a {
-        /// The transaction being decided.
         transaction: TransactionId,
-        /// The new ballot.
         ballot: Ballot,
         /// The participants, one per Paxos instance.
         participants: VecSet<NodeId>,
@@ -247,18 +216,14 @@ pub enum Message {
     /// Paxos Commit, acceptor to leader: a promise.
     #[message(reply)]
     Phase1b {
-        /// The transaction being decided.
         transaction: TransactionId,
-        /// The promised ballot.
         ballot: Ballot,
         /// The votes the sender has accepted so far.
         accepted: AcceptedVotes,
     },
     /// Paxos Commit: proposes votes to an acceptor. In ballot 0 each participant proposes only its own.
     Phase2a {
-        /// The transaction being decided.
         transaction: TransactionId,
-        /// The ballot of the proposal.
         ballot: Ballot,
         /// The proposed votes, by participant.
         values: VecMap<NodeId, Vote>,
@@ -270,7 +235,6 @@ pub enum Message {
     /// Paxos Commit, acceptor to leader: the accepted votes of all instances.
     #[message(reply)]
     Phase2b {
-        /// The transaction being decided.
         transaction: TransactionId,
         /// The ballot in which the votes were accepted.
         ballot: Ballot,
@@ -280,29 +244,20 @@ pub enum Message {
     /// Paxos Commit, acceptor to leader: rejected because of a higher promise.
     #[message(reply)]
     Nack {
-        /// The transaction being decided.
         transaction: TransactionId,
         /// The ballot the sender has promised.
         promised: Ballot,
     },
     /// Paxos Commit, participant to leader: ABORT is durable.
     #[message(reply)]
-    Aborted {
-        /// The aborted transaction.
-        transaction: TransactionId,
-    },
+    Aborted { transaction: TransactionId },
     /// Paxos Commit, leader to acceptor: all participants have persisted the outcome, so no more inquiries
     /// will come. Also coordinator to participant: its heuristic outcome has been reported (`xa_forget`).
-    Forget {
-        /// The transaction to discard.
-        transaction: TransactionId,
-    },
+    Forget { transaction: TransactionId },
     /// Coordinator to client: the response to BEGIN.
     #[message(reply)]
     Outcome {
-        /// The client's transaction.
         transaction: TransactionId,
-        /// The transaction's outcome.
         decision: Decision,
         /// The coordinator's incarnation, or 0 if another node responds.
         incarnation: u32,
@@ -310,13 +265,9 @@ pub enum Message {
     /// Participant to coordinator, in place of an acknowledgement of COMMIT: the sender has already aborted on its
     /// own (`XA_HEURRB`).
     #[message(reply)]
-    HeuristicRollback {
-        /// The transaction that was rolled back.
-        transaction: TransactionId,
-    },
+    HeuristicRollback { transaction: TransactionId },
     /// One-phase commit, coordinator to participant: make the changes in an open transaction.
     Execute {
-        /// The transaction to open.
         transaction: TransactionId,
         /// The client's lowest open serial number.
         open_from: u32,
@@ -325,16 +276,10 @@ pub enum Message {
     },
     /// One-phase commit, participant to coordinator: the changes are made in memory. This promises nothing.
     #[message(reply)]
-    Executed {
-        /// The open transaction.
-        transaction: TransactionId,
-    },
+    Executed { transaction: TransactionId },
     /// One-phase commit, participant to coordinator: executing or committing failed, and the sender rolled back.
     #[message(reply)]
-    Failed {
-        /// The transaction that was rolled back.
-        transaction: TransactionId,
-    },
+    Failed { transaction: TransactionId },
 }
 
 impl Message {

@@ -46,49 +46,31 @@ pub enum DecisionReason {
 
 /// An observable protocol event. Notes are deferred until earlier forced writes are durable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The coordinator requested votes.
     #[note(cites(Begin))]
-    Began {
-        /// The new transaction.
-        transaction: TransactionId,
-    },
+    Began { transaction: TransactionId },
     /// The coordinator declined a BEGIN addressed to an earlier incarnation.
     #[note(name = "stale BEGIN", cites(BeginOnce))]
-    StaleBegin {
-        /// The transaction that was not started.
-        transaction: TransactionId,
-    },
+    StaleBegin { transaction: TransactionId },
     /// A participant durably prepared and voted YES, becoming uncertain. Emitted again for each duplicate
     /// PREPARE.
     #[note(name = "voted YES", cites(VoteYes))]
-    VotedYes {
-        /// The transaction voted on.
-        transaction: TransactionId,
-    },
+    VotedYes { transaction: TransactionId },
     /// A participant voted NO.
     #[note(name = "voted NO", cites = no_vote_rules(*refusal))]
-    VotedNo {
-        /// The transaction voted on.
-        transaction: TransactionId,
-        /// The reason for the vote.
-        refusal: NoVoteReason,
-    },
+    VotedNo { transaction: TransactionId, refusal: NoVoteReason },
     /// A participant ignored a PREPARE below the client's low-water mark.
     #[note(name = "stale PREPARE", cites(StalePrepare))]
-    StalePrepare {
-        /// The closed transaction.
-        transaction: TransactionId,
-    },
+    StalePrepare { transaction: TransactionId },
     /// A node decided, durably if the protocol requires it. AC1 to AC3 are checked against these notes.
     #[note(name = if *decision == Decision::Commit { "decided COMMIT" } else { "decided ABORT" })]
     #[note(decision, cites = decision_rule(*decision, *cause))]
     Decided {
-        /// The decided transaction.
         transaction: TransactionId,
         /// The outcome at this node.
         decision: Decision,
-        /// The reason for the decision.
         cause: DecisionReason,
     },
     /// A participant released a transaction's locks.
@@ -96,13 +78,11 @@ pub enum Note {
     ReleasedLocks {
         /// The former lock holder.
         transaction: TransactionId,
-        /// The unlocked accounts.
         accounts: Vec<u32>,
     },
     /// A participant timed out after voting YES. It cannot decide unilaterally, so it keeps inquiring.
     #[note(cites(UncertainAsks))]
     Blocked {
-        /// The in-doubt transaction.
         transaction: TransactionId,
         /// Number of inquiries so far.
         asked: u32,
@@ -110,7 +90,6 @@ pub enum Note {
     /// The coordinator answered ABORT for a transaction it has no record of.
     #[note(cites(PresumedAbort))]
     PresumedAbort {
-        /// The unknown transaction.
         transaction: TransactionId,
         /// The participant that inquired or voted late.
         asker: NodeId,
@@ -118,21 +97,16 @@ pub enum Note {
     /// The coordinator resent COMMIT.
     #[note(name = "resent COMMIT", cites(ResendCommit))]
     ResentCommit {
-        /// The committed transaction.
         transaction: TransactionId,
         /// Number of outstanding acknowledgements.
         missing: u32,
     },
     /// The coordinator received all acknowledgements.
     #[note(cites(EndAfterAcks))]
-    Ended {
-        /// The finished transaction.
-        transaction: TransactionId,
-    },
+    Ended { transaction: TransactionId },
     /// The coordinator restarted.
     #[note(name = "recovered", cites(RecoverCoordinator))]
     CoordinatorRecovered {
-        /// The new incarnation number.
         incarnation: u32,
         /// Number of transactions with a commit record but no end record, for which COMMIT is resent.
         committing: u32,
@@ -145,50 +119,29 @@ pub enum Note {
     },
     /// An uncertain participant timed out and queried its peers.
     #[note(name = "asked the others", cites(AskPeers))]
-    AskedPeers {
-        /// The in-doubt transaction.
-        transaction: TransactionId,
-    },
+    AskedPeers { transaction: TransactionId },
     /// 3PC: the coordinator announced, or a participant learned, that all voted YES.
     #[note(name = "pre-committed", cites(PreCommit))]
-    PreCommitted {
-        /// The pre-committed transaction.
-        transaction: TransactionId,
-    },
+    PreCommitted { transaction: TransactionId },
     /// 3PC: a participant with the lowest ID among the responders became the backup coordinator.
     #[note(cites(ElectBackup))]
     BecameBackup {
-        /// The transaction to terminate.
         transaction: TransactionId,
         /// Number of other nodes that responded.
         answers: u32,
     },
     /// 3PC: the coordinator restarted without a decision and is querying the participants.
     #[note(cites(RecoverUndecided))]
-    Undecided {
-        /// The transaction under recovery.
-        transaction: TransactionId,
-    },
+    Undecided { transaction: TransactionId },
     /// Paxos Commit: a node started a ballot above 0 to finish a transaction.
     #[note(cites(TakeOver))]
-    TookOver {
-        /// The transaction being decided.
-        transaction: TransactionId,
-        /// The new ballot.
-        ballot: Ballot,
-    },
+    TookOver { transaction: TransactionId, ballot: Ballot },
     /// Paxos Commit: an acceptor promised.
     #[note(cites(Phase1))]
-    Promised {
-        /// The transaction being decided.
-        transaction: TransactionId,
-        /// The promised ballot.
-        ballot: Ballot,
-    },
+    Promised { transaction: TransactionId, ballot: Ballot },
     /// Paxos Commit: an acceptor accepted votes.
     #[note(cites(Phase2))]
     Accepted {
-        /// The transaction being decided.
         transaction: TransactionId,
         /// The ballot in which the votes were accepted.
         ballot: Ballot,
@@ -197,45 +150,21 @@ pub enum Note {
     },
     /// A participant received COMMIT after aborting unilaterally, so atomicity is violated.
     #[note(cites(HeuristicAbort))]
-    HeuristicDamage {
-        /// The partially committed transaction.
-        transaction: TransactionId,
-    },
+    HeuristicDamage { transaction: TransactionId },
     /// A client ran out of attempts.
-    GaveUp {
-        /// The transaction whose outcome is unknown.
-        transaction: TransactionId,
-    },
+    GaveUp { transaction: TransactionId },
     /// The coordinator learned that a participant aborted a committed transaction on its own.
     #[note(cites(HeuristicReport))]
-    HeuristicOutcome {
-        /// The transaction that is not atomic.
-        transaction: TransactionId,
-        /// The participant that aborted.
-        participant: NodeId,
-    },
+    HeuristicOutcome { transaction: TransactionId, participant: NodeId },
     /// One-phase commit: the coordinator sent the participants their changes.
     #[note(cites(OnePhase))]
-    Opened {
-        /// The new transaction.
-        transaction: TransactionId,
-    },
+    Opened { transaction: TransactionId },
     /// One-phase commit: the coordinator told the next participant to commit.
     #[note(cites(OnePhase))]
-    CommitsNext {
-        /// The transaction being committed.
-        transaction: TransactionId,
-        /// The participant whose turn it is.
-        participant: NodeId,
-    },
+    CommitsNext { transaction: TransactionId, participant: NodeId },
     /// One-phase commit: a participant could not execute or commit.
     #[note(cites(OnePhase))]
-    Failed {
-        /// The transaction that was rolled back.
-        transaction: TransactionId,
-        /// The reason for the failure.
-        refusal: NoVoteReason,
-    },
+    Failed { transaction: TransactionId, refusal: NoVoteReason },
 }
 
 impl Note {

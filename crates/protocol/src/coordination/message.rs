@@ -7,6 +7,7 @@ use super::tree::{ClientOperation, Entry, FiredWatch, OpResult, SessionId, State
 
 /// A message between servers, or between a client and a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// A candidate requests votes.
     Elect {
@@ -17,10 +18,7 @@ pub enum Message {
     },
     /// The sender votes for the receiver.
     #[message(reply)]
-    Vote {
-        /// The epoch of the election.
-        epoch: u32,
-    },
+    Vote { epoch: u32 },
     /// The sender has promised a higher epoch, or has a newer state.
     #[message(reply)]
     Refuse {
@@ -38,7 +36,6 @@ pub enum Message {
     Proposal {
         /// The entry's position in the log.
         zxid: Zxid,
-        /// The entry to apply.
         entry: Entry,
         /// The leader's highest committed zxid.
         committed: Zxid,
@@ -69,19 +66,12 @@ pub enum Message {
     },
     /// The session is open.
     #[message(reply)]
-    SessionOpened {
-        /// The nonce of the request.
-        nonce: u64,
-        /// The new session's ID.
-        session: SessionId,
-    },
+    SessionOpened { nonce: u64, session: SessionId },
     /// A client requests an operation.
     Request {
-        /// The client's session.
         session: SessionId,
         /// The request's serial number, which increases with each new request.
         serial: u64,
-        /// The requested operation.
         op: ClientOperation,
         /// The highest zxid the client has observed.
         seen: Zxid,
@@ -91,9 +81,7 @@ pub enum Message {
     /// The leader's response to a request.
     #[message(reply)]
     Response {
-        /// The requesting session.
         session: SessionId,
-        /// The request's serial number.
         serial: u64,
         /// The operation's result.
         answer: OpResult,
@@ -106,9 +94,7 @@ pub enum Message {
     },
     /// A client keeps its session alive.
     Ping {
-        /// The session to renew.
         session: SessionId,
-        /// The ping's sequence number.
         number: u64,
         /// The highest zxid the client has observed.
         seen: Zxid,
@@ -118,9 +104,7 @@ pub enum Message {
     /// The leader acknowledges a ping.
     #[message(reply)]
     Pong {
-        /// The renewed session.
         session: SessionId,
-        /// The ping's sequence number.
         number: u64,
         /// The leader's highest committed zxid.
         zxid: Zxid,
@@ -138,10 +122,7 @@ pub enum Message {
     },
     /// The client's session no longer exists.
     #[message(reply)]
-    SessionExpired {
-        /// The expired session.
-        session: SessionId,
-    },
+    SessionExpired { session: SessionId },
     /// The sender is not an established leader, or its state is older than the client has seen.
     #[message(reply)]
     NotLeader {

@@ -8,17 +8,14 @@ use super::tree::{SessionId, WatchedChange, Zxid};
 
 /// An observable protocol event.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A server became a candidate.
     #[note(cites(Stand))]
-    Stood {
-        /// The epoch of the election.
-        epoch: u32,
-    },
+    Stood { epoch: u32 },
     /// A server voted.
     #[note(cites(Vote))]
     Voted {
-        /// The epoch of the election.
         epoch: u32,
         /// The recipient of the vote.
         candidate: NodeId,
@@ -37,10 +34,7 @@ pub enum Note {
     },
     /// A leader saw a higher epoch or lost contact with a majority.
     #[note(cites(StepDown))]
-    SteppedDown {
-        /// The epoch it had led.
-        epoch: u32,
-    },
+    SteppedDown { epoch: u32 },
     /// A follower installed the leader's snapshot.
     #[note(cites(Synchronized))]
     Synchronized {
@@ -50,7 +44,6 @@ pub enum Note {
     /// A session was opened.
     #[note(cites(SessionOpened))]
     SessionOpened {
-        /// The new session's ID.
         session: SessionId,
         /// The session's owner.
         client: NodeId,
@@ -58,25 +51,19 @@ pub enum Note {
     /// The leader timed out an idle session.
     #[note(cites(SessionExpired))]
     SessionExpired {
-        /// The expired session.
         session: SessionId,
         /// The session's owner.
         client: NodeId,
     },
     /// A client's session lease ran out.
     #[note(cites(SessionDoubt))]
-    InDoubt {
-        /// The session that may have expired.
-        session: SessionId,
-    },
+    InDoubt { session: SessionId },
     /// A watch fired.
     #[note(cites(WatchFired))]
     WatchFired {
         /// The client that set the watch.
         client: NodeId,
-        /// The watched path.
         path: String,
-        /// The triggering change.
         change: WatchedChange,
         /// The zxid at which the watch fired.
         zxid: Zxid,

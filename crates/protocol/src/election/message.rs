@@ -8,6 +8,7 @@ use crate::coordination;
 /// A message of any of the election algorithms.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[serde(rename_all = "UPPERCASE")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Announces the sender's random number.
     #[message(name = "NUMBER")]
@@ -18,7 +19,6 @@ pub enum Message {
     /// Bully: starts an election by probing a higher node. Ring: carries a candidate id around the ring.
     #[message(name = "ELECTION")]
     Election {
-        /// The epoch of the election.
         epoch: u32,
         /// The sender's node number (bully) or the candidate id (ring).
         id: u32,
@@ -31,10 +31,7 @@ pub enum Message {
     },
     /// Bully: announces the sender as leader.
     #[message(name = "COORDINATOR")]
-    Coordinator {
-        /// The epoch that the sender won.
-        epoch: u32,
-    },
+    Coordinator { epoch: u32 },
     /// Bully: exchanges epochs between a restarted node and its peers.
     #[message(name = "HELLO", reply = *is_reply)]
     Hello {
@@ -46,17 +43,14 @@ pub enum Message {
     /// Ring: announces the result, travelling once around the ring.
     #[message(name = "ELECTED")]
     Elected {
-        /// The epoch of the election.
         epoch: u32,
         /// The leader's id on the ring.
         id: u32,
-        /// The elected node.
         leader: NodeId,
     },
     /// Signals that the leader is alive.
     #[message(name = "HEARTBEAT")]
     Heartbeat {
-        /// The epoch that the leader won.
         epoch: u32,
         /// The node that originated the heartbeat.
         leader: NodeId,

@@ -8,6 +8,7 @@ use crate::coordination;
 
 /// A trace event of an election.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The node picked its random number.
     #[note(cites(Draw))]
@@ -18,7 +19,6 @@ pub enum Note {
     /// The node picked the owner of the highest known number as leader.
     #[note(cites(GreatestLeads, TiesById))]
     Compared {
-        /// The selected leader.
         leader: NodeId,
         /// The leader's number.
         number: u32,
@@ -31,16 +31,10 @@ pub enum Note {
     },
     /// The leader timed out, but the algorithm has no re-election.
     #[note(cites(NobodyDrawsAgain))]
-    NobodyDraws {
-        /// The unresponsive leader.
-        leader: NodeId,
-    },
+    NobodyDraws { leader: NodeId },
     /// Bully: the node started an election.
     #[note(name = "started election", cites(BullyElection))]
-    Started {
-        /// The epoch of the new election.
-        epoch: u32,
-    },
+    Started { epoch: u32 },
     /// Bully: a higher node responded and took the election over.
     #[note(cites(BullyOk))]
     Yielded {
@@ -49,33 +43,23 @@ pub enum Note {
     },
     /// Bully: the node won because no higher node responded.
     #[note(decision, cites(BullyCoordinator))]
-    Highest {
-        /// The epoch that the node won.
-        epoch: u32,
-    },
+    Highest { epoch: u32 },
     /// Bully: the node restarted and is learning the current epoch.
     #[note(cites(BullyListen))]
     Listening,
     /// Ring: the node sent its own id around.
     #[note(name = "started around", cites(RingStart))]
     StartedRing {
-        /// The epoch of the election.
         epoch: u32,
         /// The node's ring id.
         id: u32,
     },
     /// Ring: the node forwarded a larger id.
     #[note(name = "passed on", cites(RingPass))]
-    Passed {
-        /// The forwarded id.
-        id: u32,
-    },
+    Passed { id: u32 },
     /// Ring: the node discarded a smaller id.
     #[note(cites(RingSwallow))]
-    Swallowed {
-        /// The discarded id.
-        id: u32,
-    },
+    Swallowed { id: u32 },
     /// Ring: the node received its own id and won.
     #[note(decision, cites(RingWon))]
     CameAround {
@@ -84,18 +68,10 @@ pub enum Note {
     },
     /// The node accepted a new leader.
     #[note(cites(NewLeader))]
-    Follows {
-        /// The new leader.
-        leader: NodeId,
-        /// The epoch that the leader won.
-        epoch: u32,
-    },
+    Follows { leader: NodeId, epoch: u32 },
     /// The leader's heartbeats timed out.
     #[note(name = "leader silent", cites(LeaderSilent))]
-    Silent {
-        /// The unresponsive leader.
-        leader: NodeId,
-    },
+    Silent { leader: NodeId },
     /// The candidate became leader because its znode is the lowest or, in the flawed variant, because it read
     /// "master".
     #[note(decision, cites(ZnodeLowest))]

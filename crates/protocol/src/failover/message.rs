@@ -8,6 +8,7 @@ use crate::replication::{Position, Record, Write};
 
 /// A message between clients, sites and the witness.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// A query for the active site.
     Lookup,
@@ -18,16 +19,10 @@ pub enum Message {
         site: NodeId,
     },
     /// A client's write request.
-    Write {
-        /// The write to append.
-        write: Write,
-    },
+    Write { write: Write },
     /// The active site's acknowledgement of a write.
     #[message(reply)]
-    Written {
-        /// The acknowledged write.
-        write: Write,
-    },
+    Written { write: Write },
     /// The standby's rejection of a write.
     #[message(reply)]
     NotActive,
@@ -40,7 +35,6 @@ pub enum Message {
         since: u64,
         /// The log position that precedes `records`.
         prev: Position,
-        /// The records to append.
         records: Vec<Record>,
     },
     /// The standby's acknowledgement of replicated records.

@@ -8,21 +8,18 @@ use crate::replication::Write;
 
 /// An event reported by a site, the witness or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The active site acknowledged a write.
     #[note(decision, cites(BothSites, FlushFirst))]
     Acknowledged {
-        /// The acknowledged write.
         write: Write,
         /// Whether the write is also durable on the standby.
         is_on_both: bool,
     },
     /// A site timed out waiting to hear from its peer.
     #[note(cites(Detect))]
-    Missed {
-        /// The suspected site.
-        site: NodeId,
-    },
+    Missed { site: NodeId },
     /// The witness probed the active site before deciding.
     #[note(cites(SecondLook))]
     Asked {
@@ -34,33 +31,20 @@ pub enum Note {
     Decided {
         /// The site that is active in the new view.
         site: NodeId,
-        /// The new epoch.
         epoch: u32,
     },
     /// The standby became active and is starting the service.
     #[note(cites(NewEpoch))]
-    TakesOver {
-        /// The new epoch.
-        epoch: u32,
-    },
+    TakesOver { epoch: u32 },
     /// The active site continues without the standby.
     #[note(cites(NewEpoch))]
-    Alone {
-        /// The new epoch.
-        epoch: u32,
-    },
+    Alone { epoch: u32 },
     /// The service has started and accepts writes.
     #[note(decision, cites(Start))]
-    Started {
-        /// The current epoch.
-        epoch: u32,
-    },
+    Started { epoch: u32 },
     /// The standby caught up and was readmitted.
     #[note(cites(Rejoin))]
-    Rejoined {
-        /// The new epoch.
-        epoch: u32,
-    },
+    Rejoined { epoch: u32 },
     /// A site learned that it is no longer active.
     #[note(cites(NewEpoch))]
     SteppedDown {

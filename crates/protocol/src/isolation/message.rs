@@ -6,22 +6,19 @@ use super::statement::{Response, Statement, TxnId};
 
 /// A message between a session and the database.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Runs a statement. It is sent until it has a result, and executed once.
     Query {
-        /// The transaction.
         txn: TxnId,
         /// The statement's position in the transaction, starting at 0.
         index: u16,
-        /// The statement.
         statement: Statement,
     },
     /// Responds to a query.
     #[message(reply)]
     Result {
-        /// The transaction.
         txn: TxnId,
-        /// The index of the query.
         index: u16,
         /// The result, or that there is none yet.
         response: Response,
@@ -31,7 +28,6 @@ pub enum Message {
     Stale {
         /// The rejected id.
         txn: TxnId,
-        /// The index of the query.
         index: u16,
         /// The session's latest transaction.
         latest: TxnId,

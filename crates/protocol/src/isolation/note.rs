@@ -8,16 +8,13 @@ use super::statement::{AbortReason, Response, Statement, TxnId, Version};
 
 /// A trace event. All but [`Note::Acknowledged`] come from the database, in execution order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The first statement of a transaction arrived.
-    Began {
-        /// The transaction.
-        txn: TxnId,
-    },
+    Began { txn: TxnId },
     /// A transaction took its snapshot.
     #[note(cites(Snapshot))]
     Snapshot {
-        /// The transaction.
         txn: TxnId,
         /// The timestamp of the last commit that the snapshot includes.
         snapshot_ts: u64,
@@ -41,9 +38,7 @@ pub enum Note {
     /// A statement started to wait for a lock.
     #[note(cites(Lock))]
     Waiting {
-        /// The waiting transaction.
         txn: TxnId,
-        /// The waiting statement.
         statement: Statement,
         /// The first transaction that holds the lock, or is ahead in its queue.
         blocker: TxnId,
@@ -77,7 +72,6 @@ pub enum Note {
     /// A transaction committed.
     #[note(decision, cites(ForceCommit))]
     Committed {
-        /// The transaction.
         txn: TxnId,
         /// The position in commit order, starting at 1. Read-only transactions count too.
         commit_ts: u64,
@@ -85,9 +79,7 @@ pub enum Note {
     /// A transaction aborted.
     #[note(decision, cites = abort_rules(*reason))]
     Aborted {
-        /// The transaction.
         txn: TxnId,
-        /// The cause.
         reason: AbortReason,
         /// The statement that was running or waiting, if any.
         statement: Option<Statement>,
@@ -103,7 +95,6 @@ pub enum Note {
     },
     /// A session learned how its transaction ended.
     Acknowledged {
-        /// The transaction.
         txn: TxnId,
         /// The commit timestamp, or `None` after an abort.
         commit_ts: Option<u64>,

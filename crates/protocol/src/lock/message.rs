@@ -59,6 +59,7 @@ pub enum StoreCommand {
 
 /// A message between a client and a store, a mutex or the resource, or between the lock service's servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Set the key if it does not exist: `SETNX`, or `SET NX PX` with an expiry.
     SetNx {
@@ -166,7 +167,6 @@ pub enum Message {
     Written {
         /// The writer.
         owner: LockAttemptId,
-        /// The value written.
         value: u64,
     },
     /// The resource rejected a request with a stale fencing token.

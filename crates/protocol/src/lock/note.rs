@@ -9,6 +9,7 @@ use crate::coordination;
 
 /// An observable protocol event.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The lock was granted. In Redlock only the client can determine this.
     #[note(cites(Grant))]
@@ -91,7 +92,6 @@ pub enum Note {
     Accepted {
         /// The writer.
         owner: LockAttemptId,
-        /// The value written.
         value: u64,
         /// The write's fencing token, if any.
         token: Option<u64>,
@@ -101,7 +101,6 @@ pub enum Note {
     Fenced {
         /// The stale holder.
         owner: LockAttemptId,
-        /// The rejected token.
         token: u64,
         /// The highest token that the resource has seen.
         highest_token: u64,
@@ -116,10 +115,7 @@ pub enum Note {
     },
     /// A primary learned of a later failover.
     #[note(cites(Promote))]
-    SteppedDown {
-        /// The new primary.
-        primary: NodeId,
-    },
+    SteppedDown { primary: NodeId },
     /// A store restarted from its disk.
     #[note(cites(Restart))]
     StoreRestarted {

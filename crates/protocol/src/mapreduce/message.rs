@@ -8,6 +8,7 @@ use super::data::{BlockId, Lines, Task};
 
 /// A message between the master and a worker, or between two workers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// A worker's periodic report of its blocks and tasks.
     Heartbeat {
@@ -15,7 +16,6 @@ pub enum Message {
         life: u32,
         /// The heartbeat's sequence number within the incarnation.
         beat: u32,
-        /// The worker's rack.
         rack: u16,
         /// The blocks on the worker's disk.
         blocks: VecSet<BlockId>,
@@ -37,21 +37,18 @@ pub enum Message {
     },
     /// Instructs a worker to send a block to another worker.
     Copy {
-        /// The block to copy.
         block: BlockId,
         /// The destination worker.
         to: NodeId,
     },
     /// Transfers a block to a worker.
     Block {
-        /// The block's identifier.
         block: BlockId,
         /// The block's contents.
         lines: Lines,
     },
     /// Assigns a map task.
     Map {
-        /// The job number.
         job: u32,
         /// The input block index.
         split: u16,
@@ -59,14 +56,12 @@ pub enum Message {
     /// Reports a completed map task. The output stays on the worker.
     #[message(reply)]
     MapDone {
-        /// The job number.
         job: u32,
         /// The input block index.
         split: u16,
     },
     /// Assigns a reduce task, or updates the map output locations of a running one.
     Reduce {
-        /// The job number.
         job: u32,
         /// The partition index.
         part: u16,
@@ -77,7 +72,6 @@ pub enum Message {
     },
     /// Reports a chunk written directly to the final file.
     Append {
-        /// The job number.
         job: u32,
         /// The partition index.
         part: u16,
@@ -87,7 +81,6 @@ pub enum Message {
     /// Reports a completed reduce task.
     #[message(reply)]
     ReduceDone {
-        /// The job number.
         job: u32,
         /// The partition index.
         part: u16,
@@ -98,7 +91,6 @@ pub enum Message {
     },
     /// Requests one partition of a map task's output.
     Fetch {
-        /// The job number.
         job: u32,
         /// The input block index.
         split: u16,
@@ -108,7 +100,6 @@ pub enum Message {
     /// Returns one partition of a map task's output.
     #[message(reply)]
     Pairs {
-        /// The job number.
         job: u32,
         /// The input block index.
         split: u16,
@@ -120,7 +111,6 @@ pub enum Message {
     /// Reports that a map task raised an error.
     #[message(reply)]
     MapFailed {
-        /// The job number.
         job: u32,
         /// The input block index.
         split: u16,

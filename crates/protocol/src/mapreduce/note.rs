@@ -8,6 +8,7 @@ use super::data::{BlockId, Task};
 
 /// A protocol event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The input has been replicated to the workers.
     #[note(decision, cites(TwoRacks))]
@@ -23,10 +24,7 @@ pub enum Note {
     },
     /// A worker's heartbeat timed out.
     #[note(cites(Dead))]
-    Dead {
-        /// The worker presumed dead.
-        worker: NodeId,
-    },
+    Dead { worker: NodeId },
     /// A map task's output was lost with its worker.
     #[note(cites(MapAgain))]
     LostMap {
@@ -38,7 +36,6 @@ pub enum Note {
     /// An under-replicated block is being copied.
     #[note(cites(CopyAgain))]
     Copying {
-        /// The under-replicated block.
         block: BlockId,
         /// The destination worker.
         to: NodeId,
@@ -52,7 +49,6 @@ pub enum Note {
     /// A backup attempt started.
     #[note(cites(Backup))]
     Backup {
-        /// The straggling task.
         task: Task,
         /// The worker running the backup.
         worker: NodeId,
@@ -60,19 +56,13 @@ pub enum Note {
     /// A backup attempt finished before the original.
     #[note(cites(FirstWins))]
     BackupWon {
-        /// The completed task.
         task: Task,
         /// The worker that ran the backup.
         worker: NodeId,
     },
     /// A duplicate completion was ignored.
     #[note(cites(FirstWins))]
-    Late {
-        /// The task that was already complete.
-        task: Task,
-        /// The worker that finished late.
-        worker: NodeId,
-    },
+    Late { task: Task, worker: NodeId },
     /// A partition's complete output was atomically renamed to its final file.
     #[note(cites(AtomicRename))]
     Renamed {
@@ -102,7 +92,6 @@ pub enum Note {
     GivenUp {
         /// The job number.
         turn: u32,
-        /// The failing task.
         task: Task,
     },
 }

@@ -6,18 +6,13 @@ use super::ballot::{Ballot, Vote};
 
 /// A Paxos message, which belongs to exactly one instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Phase 1a: requests a promise from an acceptor.
-    Prepare {
-        /// The consensus instance.
-        instance: u64,
-        /// The new ballot.
-        ballot: Ballot,
-    },
+    Prepare { instance: u64, ballot: Ballot },
     /// Phase 1b: promises to reject lower ballots, and reports any accepted proposal.
     #[message(reply)]
     Promise {
-        /// The consensus instance.
         instance: u64,
         /// The ballot of the request.
         ballot: Ballot,
@@ -25,29 +20,14 @@ pub enum Message {
         accepted: Option<Vote>,
     },
     /// Phase 2a: asks an acceptor to accept a value.
-    Accept {
-        /// The consensus instance.
-        instance: u64,
-        /// The ballot of the proposal.
-        ballot: Ballot,
-        /// The proposed value.
-        value: u32,
-    },
+    Accept { instance: u64, ballot: Ballot, value: u32 },
     /// Phase 2b: the acceptor has accepted the value.
     #[message(reply)]
-    Accepted {
-        /// The consensus instance.
-        instance: u64,
-        /// The ballot of the proposal.
-        ballot: Ballot,
-        /// The accepted value.
-        value: u32,
-    },
+    Accepted { instance: u64, ballot: Ballot, value: u32 },
     /// Rejects a request because a higher ballot was promised. This is an optimisation and not needed for
     /// safety.
     #[message(reply)]
     Nack {
-        /// The consensus instance.
         instance: u64,
         /// The ballot of the request.
         ballot: Ballot,
@@ -55,13 +35,9 @@ pub enum Message {
         promised: Ballot,
     },
     /// A learner asks an acceptor what it has accepted.
-    Query {
-        /// The consensus instance.
-        instance: u64,
-    },
+    Query { instance: u64 },
     /// A client asks a proposer to have its value chosen.
     Request {
-        /// The consensus instance.
         instance: u64,
         /// The client's value.
         value: u32,
@@ -69,7 +45,6 @@ pub enum Message {
     /// Reports the chosen value to a client.
     #[message(reply)]
     Answer {
-        /// The consensus instance.
         instance: u64,
         /// The chosen value; not necessarily the client's.
         value: u32,

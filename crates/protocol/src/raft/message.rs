@@ -7,12 +7,11 @@ use super::log::{Entry, LogOperation, Snapshot, Value};
 
 /// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Invoked by candidates to gather votes (§5.2).
     RequestVote {
-        /// The candidate's term.
         term: u64,
-        /// The candidate requesting the vote.
         candidate_id: NodeId,
         /// The index of the candidate's last log entry (§5.4).
         last_log_index: u64,
@@ -24,12 +23,10 @@ pub enum Message {
     RequestVoteReply {
         /// The receiver's current term, for the candidate to update itself.
         term: u64,
-        /// Whether the candidate received the vote.
         vote_granted: bool,
     },
     /// Invoked by the leader to replicate entries (§5.3), and as heartbeat (§5.2).
     AppendEntries {
-        /// The leader's term.
         term: u64,
         /// The leader, so that followers can redirect clients.
         leader_id: NodeId,
@@ -39,7 +36,6 @@ pub enum Message {
         prev_log_term: u64,
         /// The entries to store, empty for a heartbeat.
         entries: Vec<Entry>,
-        /// The leader's commit index.
         leader_commit: u64,
     },
     /// The result of AppendEntries.
@@ -58,13 +54,11 @@ pub enum Message {
     ClientRequest {
         /// The serial number within the client's session.
         serial: u64,
-        /// The requested operation.
         op: LogOperation,
     },
     /// The result of an applied command, or a redirect from a server that is not the leader.
     #[message(reply)]
     ClientReply {
-        /// The serial number of the request.
         serial: u64,
         /// The result, or `None` if the server is not the leader.
         value: Option<Value>,
@@ -75,7 +69,6 @@ pub enum Message {
     PreVote {
         /// The term in which the sender would campaign.
         term: u64,
-        /// The prospective candidate.
         candidate_id: NodeId,
         /// The index of the sender's last log entry.
         last_log_index: u64,
@@ -94,9 +87,7 @@ pub enum Message {
     },
     /// Asks followers to confirm the sender's leadership (§8; dissertation §6.4).
     Heartbeat {
-        /// The leader's term.
         term: u64,
-        /// The leader's id.
         leader_id: NodeId,
         /// The number of this round in the leader's term.
         round: u64,
@@ -108,14 +99,11 @@ pub enum Message {
     HeartbeatReply {
         /// The receiver's current term, for the leader to update itself.
         term: u64,
-        /// The acknowledged round.
         round: u64,
     },
     /// Invoked by the leader when a follower needs compacted entries (§7).
     InstallSnapshot {
-        /// The leader's term.
         term: u64,
-        /// The leader's id.
         leader_id: NodeId,
         /// The complete snapshot, which is not split into chunks.
         snapshot: Snapshot,
@@ -132,23 +120,19 @@ pub enum Message {
     AddServer {
         /// The serial number within the client's session.
         serial: u64,
-        /// The server to add.
         server: NodeId,
     },
     /// Requests the removal of a server (dissertation §4.1).
     RemoveServer {
         /// The serial number within the client's session.
         serial: u64,
-        /// The server to remove.
         server: NodeId,
     },
     /// Requests an addition and a removal in one change (dissertation §4.3).
     ReplaceServer {
         /// The serial number within the client's session.
         serial: u64,
-        /// The server to remove.
         old: NodeId,
-        /// The server to add.
         new: NodeId,
     },
 }

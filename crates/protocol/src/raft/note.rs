@@ -21,17 +21,14 @@ pub enum VoteDenialReason {
 
 /// A trace event of a Raft node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// The server timed out and started an election.
     #[note(cites(Candidates1, Followers2, RandomTimeout))]
-    BecameCandidate {
-        /// The new term.
-        term: u64,
-    },
+    BecameCandidate { term: u64 },
     /// The server granted its vote.
     #[note(cites(RequestVote2, PersistentVote))]
     Voted {
-        /// The term of the vote.
         term: u64,
         /// The recipient of the vote.
         candidate: NodeId,
@@ -41,15 +38,12 @@ pub enum Note {
     Refused {
         /// The term of the request.
         term: u64,
-        /// The rejected candidate.
         candidate: NodeId,
-        /// The reason for the denial.
         refusal: VoteDenialReason,
     },
     /// The server won an election.
     #[note(decision, cites(Candidates2))]
     BecameLeader {
-        /// The term that the server leads.
         term: u64,
         /// The number of votes received.
         votes: u32,
@@ -74,12 +68,7 @@ pub enum Note {
     },
     /// The leader appended an entry to its log.
     #[note(cites(Leaders2))]
-    Appended {
-        /// The index of the entry.
-        index: u64,
-        /// The term of the entry.
-        term: u64,
-    },
+    Appended { index: u64, term: u64 },
     /// The leader advanced its commit index.
     #[note(decision, cites(Leaders4))]
     Committed {
@@ -95,7 +84,6 @@ pub enum Note {
     /// A client timed out and retried.
     #[note(cites(ClientRetry))]
     ClientRetried {
-        /// The serial number of the command.
         serial: u64,
         /// The recipient of the retry.
         server: NodeId,
@@ -134,22 +122,13 @@ pub enum Note {
     },
     /// The server adopted a new configuration.
     #[note(name = "adopted configuration", cites(Config, ConfigOwnTerm))]
-    ConfigAdopted {
-        /// The index of the configuration entry.
-        index: u64,
-    },
+    ConfigAdopted { index: u64 },
     /// The leader started catching up a new server before making it a voter.
     #[note(cites(CatchUp))]
-    CatchingUp {
-        /// The new server.
-        server: NodeId,
-    },
+    CatchingUp { server: NodeId },
     /// The leader stepped down because no majority responded within an election timeout.
     #[note(cites(CheckQuorum))]
-    HeardNoMajority {
-        /// The term that the server led.
-        term: u64,
-    },
+    HeardNoMajority { term: u64 },
     /// The leader cannot commit entries that are replicated on a majority, because they are from an earlier
     /// term.
     #[note(unhashed, cites(OwnTerm))]

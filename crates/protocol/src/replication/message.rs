@@ -7,6 +7,7 @@ use super::log::{Position, Record, Write};
 
 /// A message between servers, clients and the manager.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Submits a client's write.
     Write {
@@ -22,10 +23,7 @@ pub enum Message {
         is_local: bool,
     },
     /// Asks the primary to stop waiting for standbys to confirm a write.
-    Cancel {
-        /// The pending write.
-        write: Write,
-    },
+    Cancel { write: Write },
     /// Requests the client's latest write as applied on this server.
     Read {
         /// The operation ID, echoed in the response.
@@ -34,7 +32,6 @@ pub enum Message {
     /// Responds to a `Read`.
     #[message(reply)]
     Row {
-        /// The operation ID.
         op: u64,
         /// The client's latest applied write, if any.
         write: Option<Write>,
@@ -45,7 +42,6 @@ pub enum Message {
         epoch: u32,
         /// The position immediately before the records.
         prev: Position,
-        /// The records to append.
         records: Vec<Record>,
     },
     /// Reports a standby's progress.
@@ -90,23 +86,16 @@ pub enum Message {
         epoch: u32,
     },
     /// Starts an epoch. The recipient fences earlier epochs and reports its log position.
-    Ask {
-        /// The new epoch.
-        epoch: u32,
-    },
+    Ask { epoch: u32 },
     /// Reports a server's log position to the manager.
     #[message(reply)]
     At {
-        /// The epoch being started.
         epoch: u32,
         /// The position of the server's last record.
         last: Position,
     },
     /// Promotes a standby to primary.
-    Promote {
-        /// The epoch to lead.
-        epoch: u32,
-    },
+    Promote { epoch: u32 },
     /// Announces the current primary.
     Follow {
         /// The sender's epoch.

@@ -8,6 +8,7 @@ use super::log::{Position, Write};
 
 /// A protocol event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A primary acknowledged a write.
     #[note(decision, cites(ConfirmLevel, FlushFirst))]
@@ -37,7 +38,6 @@ pub enum Note {
     Rewound {
         /// The number of records removed.
         records: u64,
-        /// The primary that it follows.
         primary: NodeId,
     },
     /// A standby rejected records that do not extend its log.
@@ -48,53 +48,33 @@ pub enum Note {
     },
     /// The primary retransmitted records.
     #[note(cites(Resend))]
-    Resent {
-        /// The lagging standby.
-        standby: NodeId,
-    },
+    Resent { standby: NodeId },
     /// A standby retried a snapshot request that timed out.
     #[note(cites(PullAgain))]
     PulledAgain,
     /// A snapshot request timed out, so the standby presumed the primary dead and stopped replicating.
     #[note(cites(PullAgain))]
-    GaveUp {
-        /// The primary presumed dead.
-        primary: NodeId,
-    },
+    GaveUp { primary: NodeId },
     /// The manager's failure detector timed out.
     #[note(cites(Detect))]
-    Suspected {
-        /// The suspected primary.
-        primary: NodeId,
-    },
+    Suspected { primary: NodeId },
     /// A server fenced all earlier epochs.
     #[note(cites(Fence))]
-    Fenced {
-        /// The new epoch.
-        epoch: u32,
-    },
+    Fenced { epoch: u32 },
     /// The manager chose a new primary.
     #[note(cites(Newest))]
     Chose {
-        /// The new primary.
         primary: NodeId,
-        /// The new epoch.
         epoch: u32,
         /// The number of servers that had reported their position.
         asked: u64,
     },
     /// A standby became primary.
     #[note(decision, cites(OwnEpoch))]
-    Promoted {
-        /// The epoch that it leads.
-        epoch: u32,
-    },
+    Promoted { epoch: u32 },
     /// A primary stepped down.
     #[note(cites(Fence))]
-    SteppedDown {
-        /// The epoch that it now follows.
-        epoch: u32,
-    },
+    SteppedDown { epoch: u32 },
     /// A client retried after a timeout.
     #[note(cites(ClientRetry))]
     ClientRetried {

@@ -40,6 +40,7 @@ impl Item {
 /// A message between ring nodes. `view` is the sender's view number. On a mismatch, the recipient ignores the
 /// request and makes sure that both sides get the newer view.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Reads a key from one replica.
     Get {
@@ -47,7 +48,6 @@ pub enum Message {
         request: u64,
         /// The client's view number.
         view: u64,
-        /// The key to read.
         key: u32,
     },
     /// Writes a key. The recipient coordinates the write.
@@ -56,37 +56,25 @@ pub enum Message {
         request: u64,
         /// The client's view number.
         view: u64,
-        /// The key to write.
         key: u32,
-        /// The item to store.
         item: Item,
     },
     /// Responds to [`Message::Get`] with the stored item.
     #[message(reply)]
-    Value {
-        /// The request ID.
-        request: u64,
-        /// The stored item.
-        item: Item,
-    },
+    Value { request: u64, item: Item },
     /// Responds to [`Message::Get`] when this replica lacks the key. Another replica may still have it.
     #[message(reply)]
     Missing {
-        /// The request ID.
         request: u64,
         /// The replica's view number.
         view: u64,
     },
     /// Responds to [`Message::Put`] once the write is durable on the whole write set.
     #[message(reply)]
-    Stored {
-        /// The request ID.
-        request: u64,
-    },
+    Stored { request: u64 },
     /// Rejects a request that was misrouted or used a stale view.
     #[message(reply)]
     WrongOwner {
-        /// The request ID.
         request: u64,
         /// The responder's current view.
         ring: Arc<View>,
@@ -95,9 +83,7 @@ pub enum Message {
     Replicate {
         /// The sender's view number.
         view: u64,
-        /// The key to write.
         key: u32,
-        /// The item to store.
         item: Item,
     },
     /// Responds to [`Message::Replicate`] once that version or a newer one is durable.
@@ -105,7 +91,6 @@ pub enum Message {
     ReplicateAck {
         /// The replica's view number.
         view: u64,
-        /// The key written.
         key: u32,
         /// The version acknowledged.
         stamp: Version,
@@ -150,13 +135,11 @@ pub enum Message {
         request: u64,
         /// The client's view number.
         view: u64,
-        /// The orders to read.
         orders: Orders,
     },
     /// Responds to [`Message::Scan`].
     #[message(reply)]
     Keys {
-        /// The request ID.
         request: u64,
         /// The responder's view number.
         view: u64,
@@ -167,13 +150,11 @@ pub enum Message {
 
 /// A timer of a ring node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Timer {
     /// Retransmits an unacknowledged batch.
     #[timer(name = "transfer retry")]
-    Transfer {
-        /// The receiver of the batch.
-        to: NodeId,
-    },
+    Transfer { to: NodeId },
     /// Resends the coordinator's view to members that have not acknowledged it.
     #[timer(name = "view retry")]
     RingView,
@@ -346,6 +327,7 @@ pub enum Reply {
 
 /// A protocol event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A node adopted a new view.
     #[note(cites(NewerView, DistinctNodes))]
@@ -360,7 +342,6 @@ pub enum Note {
     #[note(names = ["join started", "move started", "leave started", "removal started", "split started"])]
     #[note(cites = if *at_once { cite![Rule::SwitchAtOnce] } else { cite![Rule::PendingRanges] })]
     ChangeStarted {
-        /// The type of change.
         kind: ChangeKind,
         /// The node that is joining, leaving or being removed.
         node: NodeId,
@@ -377,27 +358,21 @@ pub enum Note {
     #[note(name = finish_name(*kind), decision, cites(OneChange))]
     #[note(names = ["join finished", "move finished", "leave finished", "node removed", "split finished"])]
     ChangeFinished {
-        /// The type of change.
         kind: ChangeKind,
         /// The node that joined, left or was removed.
         node: NodeId,
     },
     /// The coordinator aborted a join because the joining node was declared dead.
     #[note(decision)]
-    JoinAborted {
-        /// The joining node.
-        node: NodeId,
-    },
+    JoinAborted { node: NodeId },
     /// All keys for one receiver were sent and acknowledged.
     ArcHandedOver {
-        /// The receiver.
         to: NodeId,
         /// The number of keys transferred.
         keys: u32,
     },
     /// A batch of keys arrived.
     KeysReceived {
-        /// The sender.
         from: NodeId,
         /// The number of keys newly stored.
         keys: u32,
@@ -410,10 +385,7 @@ pub enum Note {
     },
     /// A client found a key on no replica.
     #[note(cites(AllMiss))]
-    ReadMissed {
-        /// The missing key.
-        key: u32,
-    },
+    ReadMissed { key: u32 },
     /// A server answered a scan.
     #[note(cites(ScanOwned))]
     ScanAnswered {

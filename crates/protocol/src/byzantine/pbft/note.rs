@@ -9,6 +9,7 @@ use super::service::Sale;
 
 /// A trace event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A replica made or accepted a proposal.
     #[note(name = "pre-prepared", cites(PrePrepare))]
@@ -19,7 +20,6 @@ pub enum Note {
     /// A replica executed a committed proposal.
     #[note(decision, cites(CommitPhase, ByzantineQuorum))]
     Executed {
-        /// The proposal.
         proposal: Proposal,
         /// The ticket sold, or `None` for a null or repeated request.
         ticket: Option<u64>,

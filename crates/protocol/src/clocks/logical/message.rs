@@ -89,6 +89,7 @@ impl EventKind {
 
 /// A trace event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// An event happened.
     // Only a receipt establishes an order between the events of different processes.
@@ -98,7 +99,6 @@ pub enum Note {
     Event {
         /// What the process did.
         kind: EventKind,
-        /// The event's timestamp.
         timestamp: Timestamp,
     },
     /// An event failed with an error because its timestamp would exceed the maximum offset.

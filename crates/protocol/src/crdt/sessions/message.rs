@@ -27,6 +27,7 @@ pub enum Operation {
 
 /// A message to or from a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Asks for all keys.
     Read {
@@ -34,7 +35,6 @@ pub enum Message {
         request: u64,
         /// How often the client has sent the request before.
         attempt: u8,
-        /// The guarantee of the read.
         guarantee: Guarantee,
         /// The versions that the replica must have.
         required: Versions,
@@ -45,7 +45,6 @@ pub enum Message {
         request: u64,
         /// How often the client has sent the request before.
         attempt: u8,
-        /// The write.
         write: Write,
     },
     /// Answers a read.
@@ -70,16 +69,12 @@ pub enum Message {
     },
     /// Asks a peer for one logged write.
     Fetch {
-        /// The key.
         key: Key,
         /// The version, which is also the value.
         version: u32,
     },
     /// Carries one write to a peer.
-    Replicate {
-        /// The write.
-        write: Write,
-    },
+    Replicate { write: Write },
     /// Asks a peer for everything that it has applied.
     Pull {
         /// The clock of the pulling replica when it asked.
@@ -146,22 +141,18 @@ pub enum Reply {
 
 /// A trace event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A client started a read.
-    ReadStarted {
-        /// The guarantee of the read.
-        guarantee: Guarantee,
-    },
+    ReadStarted { guarantee: Guarantee },
     /// A client completed a read.
     ReadDone {
-        /// The guarantee of the read.
         guarantee: Guarantee,
         /// The value of each key.
         versions: Versions,
     },
     /// A client started a write.
     WriteStarted {
-        /// The key.
         key: Key,
         /// The version, which is also the value.
         version: u32,
@@ -169,7 +160,6 @@ pub enum Note {
     /// A client completed a write.
     #[note(decision)]
     WriteDone {
-        /// The key.
         key: Key,
         /// The version, which is also the value.
         version: u32,
@@ -195,10 +185,7 @@ pub enum Note {
     TooStale,
     /// A replica received a write before its dependencies.
     #[note(cites(CheckDependencies))]
-    HeldBack {
-        /// The write.
-        write: Write,
-    },
+    HeldBack { write: Write },
     /// A replica applied one or more writes.
     Applied {
         /// The value of each key.

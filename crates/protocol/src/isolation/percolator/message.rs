@@ -47,6 +47,7 @@ pub enum Ending {
 
 /// A request from a client, or its response. Each request to a row is atomic and may be repeated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Asks the oracle for a timestamp.
     GetTimestamp {
@@ -62,69 +63,44 @@ pub enum Message {
         ts: u64,
     },
     /// Reads the latest version committed before the transaction started.
-    Get {
-        /// The transaction's start timestamp.
-        start_ts: u64,
-    },
+    Get { start_ts: u64 },
     /// The version that was read.
     #[message(reply)]
     Value {
-        /// The transaction's start timestamp.
         start_ts: u64,
         /// The balance, in dollars.
         balance: u64,
     },
     /// The row is locked by a transaction that may commit before the reader's timestamp.
     #[message(reply)]
-    Locked {
-        /// The transaction's start timestamp.
-        start_ts: u64,
-        /// The lock.
-        lock: Lock,
-    },
+    Locked { start_ts: u64, lock: Lock },
     /// The version to read has been garbage-collected.
     #[message(reply)]
-    TooOld {
-        /// The transaction's start timestamp.
-        start_ts: u64,
-    },
+    TooOld { start_ts: u64 },
     /// Locks the row and stores a balance that is not yet visible.
     Prewrite {
-        /// The lock.
         lock: Lock,
         /// The balance, in dollars.
         balance: u64,
     },
     /// The transaction holds the lock.
     #[message(reply)]
-    PrewriteOk {
-        /// The transaction's start timestamp.
-        start_ts: u64,
-    },
+    PrewriteOk { start_ts: u64 },
     /// The prewrite was rejected.
     #[message(reply)]
-    Conflict {
-        /// The transaction's start timestamp.
-        start_ts: u64,
-    },
+    Conflict { start_ts: u64 },
     /// Replaces the transaction's lock with a write record.
     Commit {
-        /// The transaction's start timestamp.
         start_ts: u64,
-        /// The transaction's commit timestamp.
         commit_ts: u64,
         /// Whether the row is the transaction's primary.
         is_primary: bool,
     },
     /// Removes the transaction's lock, if it still holds one.
-    Cleanup {
-        /// The transaction's start timestamp.
-        start_ts: u64,
-    },
+    Cleanup { start_ts: u64 },
     /// The response to `Commit` and `Cleanup`.
     #[message(reply)]
     Status {
-        /// The transaction's start timestamp.
         start_ts: u64,
         /// What the row knows of the transaction.
         status: TransactionStatus,
@@ -167,24 +143,20 @@ pub enum Reply {
 
 /// A trace event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A client has read both rows.
     SnapshotRead {
-        /// The transaction's start timestamp.
         start_ts: u64,
         /// Bob's and Joe's balances, in dollars.
         balances: [u64; 2],
     },
     /// A reader waits for a lock.
     #[note(cites(WaitForLocks))]
-    Blocked {
-        /// The lock.
-        lock: Lock,
-    },
+    Blocked { lock: Lock },
     /// A row stored a lock and its data.
     #[note(cites(PrewriteConflict))]
     Prewritten {
-        /// The lock.
         lock: Lock,
         /// The balance, in dollars.
         balance: u64,
@@ -192,29 +164,20 @@ pub enum Note {
     /// A row stored a write record.
     #[note(decision = *is_primary, cites(PrimaryFirst, CheckPrimaryLock))]
     WriteRecorded {
-        /// The transaction's start timestamp.
         start_ts: u64,
-        /// The transaction's commit timestamp.
         commit_ts: u64,
         /// Whether the row is the transaction's primary.
         is_primary: bool,
     },
     /// A row rolled a transaction back.
     #[note(cites(CleanUpLocks, RememberRollback))]
-    LockRemoved {
-        /// The transaction's start timestamp.
-        start_ts: u64,
-    },
+    LockRemoved { start_ts: u64 },
     /// A reader found that a lock's transaction has committed at its primary.
     #[note(cites(CleanUpLocks))]
-    RollingForward {
-        /// The transaction's start timestamp.
-        start_ts: u64,
-    },
+    RollingForward { start_ts: u64 },
     /// A client finished a transaction.
     #[note(cites = ending_rules(*ending))]
     Ended {
-        /// The transaction's start timestamp.
         start_ts: u64,
         /// How it ended.
         ending: Ending,

@@ -75,10 +75,10 @@ pub enum Value {
 
 /// A Multi-Paxos message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Phase 1a: requests a promise for all slots from `from_slot` on.
     Prepare {
-        /// The new ballot.
         ballot: Ballot,
         /// The first slot that the proposer has not learned.
         from_slot: u64,
@@ -92,24 +92,10 @@ pub enum Message {
         accepted: Vec<(u64, Vote)>,
     },
     /// Phase 2a: asks an acceptor to accept an entry.
-    Accept {
-        /// The leader's ballot.
-        ballot: Ballot,
-        /// The target slot.
-        slot: u64,
-        /// The proposed entry.
-        entry: Entry,
-    },
+    Accept { ballot: Ballot, slot: u64, entry: Entry },
     /// Phase 2b: reports an acceptance to the leader and the learners.
     #[message(reply)]
-    Accepted {
-        /// The ballot of the proposal.
-        ballot: Ballot,
-        /// The slot of the entry.
-        slot: u64,
-        /// The accepted entry.
-        entry: Entry,
-    },
+    Accepted { ballot: Ballot, slot: u64, entry: Entry },
     /// The acceptor has promised a higher ballot.
     #[message(reply)]
     Nack {
@@ -129,15 +115,9 @@ pub enum Message {
         slot: u64,
     },
     /// Announces a chosen entry.
-    Chosen {
-        /// The slot of the entry.
-        slot: u64,
-        /// The chosen entry.
-        entry: Entry,
-    },
+    Chosen { slot: u64, entry: Entry },
     /// Submits a client command to a proposer.
     Request {
-        /// The operation id.
         op: u64,
         /// The requested operation.
         body: Command,
@@ -145,7 +125,6 @@ pub enum Message {
     /// Returns the result of an applied command to the client.
     #[message(reply)]
     Answer {
-        /// The operation id of the request.
         op: u64,
         /// The result of the command.
         value: Value,
@@ -153,7 +132,6 @@ pub enum Message {
     /// Redirects a client to the leader.
     #[message(reply)]
     NotLeader {
-        /// The operation id of the request.
         op: u64,
         /// The leader according to the sender.
         leader: NodeId,

@@ -7,61 +7,42 @@ use super::{Ballot, Entry, Rule};
 
 /// A trace event of a Multi-Paxos node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A proposer started phase 1.
     #[note(cites(OnePhase1, Phase1a))]
     BeganBallot {
-        /// The new ballot.
         ballot: Ballot,
         /// The first slot that the ballot covers.
         from_slot: u64,
     },
     /// An acceptor promised to reject lower ballots.
     #[note(cites(Phase1b, StableStorage))]
-    Promised {
-        /// The promised ballot.
-        ballot: Ballot,
-    },
+    Promised { ballot: Ballot },
     /// A proposer collected a majority of promises, so further commands need only phase 2.
     #[note(decision, cites(SteadyState))]
     BecameLeader {
-        /// The leader's ballot.
         ballot: Ballot,
         /// The slot for the next command.
         next_slot: u64,
     },
     /// The leader proposed a client command.
     #[note(cites(SteadyState))]
-    Proposed {
-        /// The target slot.
-        slot: u64,
-        /// The proposed entry.
-        entry: Entry,
-    },
+    Proposed { slot: u64, entry: Entry },
     /// The leader re-proposed an entry reported in a promise.
     #[note(name = "took over value", cites(Phase2aBound))]
     TookOver {
-        /// The slot of the entry.
         slot: u64,
         /// The ballot in which the entry was accepted.
         ballot: Ballot,
-        /// The reported entry.
         entry: Entry,
     },
     /// The leader proposed a no-op for a gap that no promise reported an entry for.
     #[note(name = "filled a gap", cites(GapNoOp))]
-    FilledGap {
-        /// The empty slot.
-        slot: u64,
-    },
+    FilledGap { slot: u64 },
     /// An acceptor accepted a proposal.
     #[note(cites(Phase2b, StableStorage))]
-    Accepted {
-        /// The slot of the proposal.
-        slot: u64,
-        /// The ballot of the proposal.
-        ballot: Ballot,
-    },
+    Accepted { slot: u64, ballot: Ballot },
     /// An acceptor rejected a request because it has promised a higher ballot.
     #[note(cites(Nack))]
     Refused {
@@ -80,18 +61,10 @@ pub enum Note {
     },
     /// A proposer timed out waiting for a majority.
     #[note(cites(Silence))]
-    TimedOut {
-        /// The abandoned ballot.
-        ballot: Ballot,
-    },
+    TimedOut { ballot: Ballot },
     /// A node learned a chosen entry.
     #[note(cites(Chosen))]
-    Learned {
-        /// The slot of the entry.
-        slot: u64,
-        /// The chosen entry.
-        entry: Entry,
-    },
+    Learned { slot: u64, entry: Entry },
     /// Another proposer's heartbeats timed out.
     #[note(cites(LeaderDetector))]
     Suspected {
@@ -100,10 +73,7 @@ pub enum Note {
     },
     /// A proposer stepped down because a lower-numbered one is alive.
     #[note(cites(StepDown))]
-    SteppedDown {
-        /// The new leader.
-        leader: NodeId,
-    },
+    SteppedDown { leader: NodeId },
     /// A node requested missing entries.
     #[note(cites(CatchUp))]
     Asked {
