@@ -356,7 +356,10 @@ fn event_log(mut session: Session) -> String {
 fn a_key_in_the_event_log_is_not_taken_for_a_node_or_another_key() {
     for key in ["c1", "n2", "Client", "#1", "{n1}"] {
         let words = faultscope_lab::text_setting::encode(&format!("apple {key}"));
-        let log = event_log(open_named(&format!("ring:ring;clients=1;key_words={words}"), &["Oslo", "Lima"]));
+        let log = event_log(open_named(
+            &format!("ring:ring;clients=1;reads=slow;key_words={words}"),
+            &["Oslo", "Lima"],
+        ));
         assert!(log.contains(&format!("get {key}")), "{key}: {log}");
     }
 }
@@ -384,4 +387,11 @@ fn a_leaders_no_op_is_named_but_an_initial_entry_is_counted() {
     assert!(log.contains("AppendEntries no-op") && !log.contains("AppendEntries +1"), "{log}");
     let log = event_log(open_named("raft:basic;s1;clients=0;logs=1.1_1.1_1", &[]));
     assert!(log.contains("AppendEntries +1") && !log.contains("no-op"), "{log}");
+}
+
+#[test]
+fn a_letter_before_a_placeholder_names_no_node() {
+    let session = open_named("recovery:coordinated", &["Oslo", "Lima", "Rome"]);
+    let text = session.wording(Lang::En).fill("Branch C takes C{number}", &[("number", &2)]);
+    assert_eq!(text, "Rome takes C2");
 }

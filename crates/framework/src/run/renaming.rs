@@ -126,7 +126,9 @@ fn is_reference(before: &str, phrase: &str, after: &str) -> bool {
     let is_general = phrase.chars().all(is_ideograph)
         && (words(strings::WORDS_BEFORE_ROLES).any(|word| before.ends_with(word))
             || words(strings::WORDS_AFTER_ROLES).any(|word| after.starts_with(word)));
-    !(is_within_word(phrase, after) || is_quoted_word(before, after) || is_article || is_general)
+    // A template's "C{number}" is one word, which does not name Branch C.
+    let is_prefix = phrase.len() == 1 && after.starts_with('{');
+    !(is_prefix || is_within_word(phrase, after) || is_quoted_word(before, after) || is_article || is_general)
 }
 
 /// Returns whether the text between `before` and `after` is a whole quotation, or part of a quoted word such as “cart:c1”.
