@@ -123,7 +123,7 @@ mod tests {
         let full = select_steps(Tier::Full, &[]);
         assert!(full.starts_with(&[Step::Format, Step::Tidy]) && !full.contains(&Step::Trunk));
         for step in Step::value_variants().iter().filter(|step| step.external_tools().is_empty()) {
-            assert_eq!(full.contains(step), *step != Step::Wasmtime, "{step:?}");
+            assert_eq!(full.contains(step), !matches!(step, Step::DocsWasm | Step::Wasmtime), "{step:?}");
         }
         assert_eq!(select_steps(Tier::Exhaustive, &[]), Step::value_variants());
         assert_eq!(select_steps(Tier::Full, &[Step::Deny, Step::Format]), [Step::Format, Step::Deny]);

@@ -17,8 +17,8 @@ use crate::tools::{WASM_TARGET, ensure_target};
 use crate::workspace::{self, PAGE_PACKAGE, cargo, cargo_test};
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
-/// Selects every package, with Wasmtime, as in the published binaries.
-const FOR_HOST: [&str; 2] = ["--workspace", "--features=faultscope-cli/wasmtime"];
+/// Enables Wasmtime, as in the published binaries.
+const WITH_WASMTIME: &str = "--features=faultscope-cli/wasmtime";
 /// Selects the page, in the profile that has already compiled its macros and build scripts for the development site.
 const FOR_WASM: [&str; 5] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET, "--profile=serve"];
 /// Maximum start-up time of `trunk serve` once the page is compiled.
@@ -33,7 +33,7 @@ pub(super) enum Step {
     Tidy,
     /// Type-check the JavaScript, and lint it and the CSS
     LintScripts,
-    /// Run Clippy for the host, with Wasmtime
+    /// Run Clippy for the host
     Lint,
     /// Run `cargo test`
     Native,
@@ -43,6 +43,8 @@ pub(super) enum Step {
     LintWasm,
     /// Build the API documentation
     Docs,
+    /// Build the page's API documentation (exhaustive)
+    DocsWasm,
     /// Build the development site
     Site,
     /// Drive the main paths of every lab of the development site in Chromium
@@ -59,7 +61,7 @@ pub(super) enum Step {
     Engines,
     /// Build the Go examples with two releases; check and time them in the CLI and in dist/ (exhaustive)
     Go,
-    /// Test the CLI with Wasmtime, and compare its fingerprints with Wasmi's (exhaustive)
+    /// Lint and test the CLI with Wasmtime, and compare its fingerprints with Wasmi's (exhaustive)
     Wasmtime,
     /// Open the pages of `trunk build` and `trunk serve` (exhaustive)
     Trunk,
@@ -79,7 +81,8 @@ impl Step {
 
     /// Returns whether a tier runs this step.
     pub(super) fn is_in(self, tier: Tier) -> bool {
-        tier == Tier::Exhaustive || (self != Self::Wasmtime && self.external_tools().is_empty())
+        tier == Tier::Exhaustive
+            || (!matches!(self, Self::DocsWasm | Self::Wasmtime) && self.external_tools().is_empty())
     }
 
     /// Returns the step that builds the site that this step writes or reads.
@@ -109,7 +112,9 @@ impl Step {
     /// Installs the WebAssembly target that this step needs, if any. Fails early without a second Go release.
     pub(super) fn install_prerequisites(self) -> Result<()> {
         match self {
-            Self::LintWasm | Self::Docs | Self::Site | Self::Dist | Self::Trunk => ensure_target(WASM_TARGET),
+            Self::LintWasm | Self::DocsWasm | Self::Site | Self::Dist | Self::Trunk => {
+                ensure_target(WASM_TARGET)
+            }
             Self::Go => go::find_old_release().and_then(|_| ensure_target(go::WASI_TARGET)),
             _ => Ok(()),
         }
@@ -122,23 +127,17 @@ impl Step {
             Self::Site | Self::Dist => runner.run(self.subcommand()?.arg("--generator=test")),
             Self::Lint => {
                 // `--all-targets` omits tests that do not run by default, even if `--test` names them.
-                ["--all-targets", "--test=browser"].into_iter().try_for_each(|targets| {
-                    runner.run(cargo().arg("clippy").args(FOR_HOST).arg(targets).args(DENY_WARNINGS))
-                })
+                ["--all-targets", "--test=browser"]
+                    .into_iter()
+                    .try_for_each(|targets| runner.run(cargo().args(["clippy", targets]).args(DENY_WARNINGS)))
             }
             Self::Native => runner.run_tests(cargo_test().arg("--no-fail-fast")),
             Self::Slow => {
                 runner.run_tests(cargo_test().args(["--tests", "--no-fail-fast", "--", "--ignored"]))
             }
             Self::LintWasm => runner.run(cargo().arg("clippy").args(FOR_WASM).args(DENY_WARNINGS)),
-            Self::Docs => {
-                for selection in [&FOR_HOST[..], &FOR_WASM[..]] {
-                    let mut rustdoc = cargo();
-                    rustdoc.args(["doc", "--no-deps", "--document-private-items"]).args(selection);
-                    runner.run(reuse_clippy_output(&mut rustdoc)?.env("RUSTDOCFLAGS", "-D warnings"))?;
-                }
-                Ok(())
-            }
+            Self::Docs => build_docs(runner, &[]),
+            Self::DocsWasm => build_docs(runner, &FOR_WASM),
             Self::MainPaths => {
                 let mut tests = browser_test_command()?;
                 tests.env("FAULTSCOPE_DIST", workspace::development_site()).env("FAULTSCOPE_MAIN_PATHS", "1");
@@ -177,6 +176,12 @@ impl Step {
     }
 }
 
+fn build_docs(runner: &Runner, selection: &[&str]) -> Result<()> {
+    let mut rustdoc = cargo();
+    rustdoc.args(["doc", "--no-deps", "--document-private-items"]).args(selection);
+    runner.run(reuse_clippy_output(&mut rustdoc)?.env("RUSTDOCFLAGS", "-D warnings"))
+}
+
 /// Gives a command the environment that `cargo clippy` sets in the lint steps. `cargo doc` then finds each crate's
 /// dependencies already checked. If a later Clippy sets another environment, they are only checked again.
 fn reuse_clippy_output(cargo: &mut Command) -> Result<&mut Command> {
@@ -201,6 +206,7 @@ fn external_tool(name: &str) -> Command {
 }
 
 fn test_wasmtime(runner: &Runner) -> Result<()> {
+    runner.run(cargo().args(["clippy", "--all-targets", WITH_WASMTIME]).args(DENY_WARNINGS))?;
     // Selecting the CLI as well enables Wasmtime in the WASI host, whose unit tests then compare both engines.
     runner.run_tests(cargo().args([
         "test",
@@ -208,7 +214,7 @@ fn test_wasmtime(runner: &Runner) -> Result<()> {
         "faultscope-cli",
         "-p",
         "faultscope-wasi",
-        "--features=faultscope-cli/wasmtime",
+        WITH_WASMTIME,
         "--lib",
         "--test",
         "wasmtime",
