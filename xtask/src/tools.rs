@@ -12,18 +12,11 @@ use crate::{console, workspace};
 
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// The packages in `xtask/`. They are built in the `tools` profile.
-pub(crate) const PACKAGES: [&str; 5] =
-    ["xtask", "faultscope-bindgen", "faultscope-compress", "faultscope-devserver", "faultscope-split"];
-
-/// Returns the arguments that select the `tools` profile. They always name the same packages, so that common
+/// The arguments that build a binary, up to its name. Like the alias `cargo xtask`, they name no package, so that common
 /// dependencies get the same features and are compiled once.
-fn profile_args() -> impl Iterator<Item = &'static str> {
-    let packages = PACKAGES.into_iter().chain(["faultscope-site"]).flat_map(|package| ["--package", package]);
-    ["--profile", "tools"].into_iter().chain(packages)
-}
+const BUILD_ARGS: [&str; 4] = ["build", "--quiet", "--profile=tools", "--bin"];
 
-/// Builds the binary `name` of one of [`PACKAGES`], and returns its path.
+/// Builds the binary `name` in the `tools` profile, and returns its path.
 ///
 /// Each is built once per process. Cargo would otherwise make the caller wait for a build of the site generator to finish.
 pub(crate) fn build(name: &'static str) -> Result<PathBuf> {
@@ -31,7 +24,7 @@ pub(crate) fn build(name: &'static str) -> Result<PathBuf> {
     let mut built = BUILT.lock().unwrap_or_else(PoisonError::into_inner);
     if !built.contains_key(name) {
         let mut cargo = workspace::cargo();
-        cargo.args(["build", "--quiet", "--bin", name]).args(profile_args());
+        cargo.args(BUILD_ARGS).arg(name);
         built.insert(name, workspace::build_executable(&mut cargo, name, &[])?);
     }
     Ok(built[name].clone())
@@ -45,7 +38,7 @@ pub(crate) fn build_in_background(name: &str) -> Result<PathBuf> {
         cargo = Command::new(nice);
         cargo.args(["-n", "10"]).arg(program).current_dir(workspace::root());
     }
-    cargo.args(["build", "--quiet", "--bin", name]).args(profile_args());
+    cargo.args(BUILD_ARGS).arg(name);
     workspace::build_executable(&mut cargo, name, &[])
 }
 
