@@ -5,7 +5,7 @@ use faultscope_lab::{Correctness, Lab};
 use faultscope_search::{Document, Index, Kind, Target};
 
 use crate::error::GlossaryError;
-use crate::terms::{self, ParsedLesson, Term, mentions};
+use crate::terms::{self, ParsedLesson, Term};
 
 const VOCABULARY: &str = include_str!("vocabulary.txt");
 
@@ -113,7 +113,7 @@ fn lesson_document<'a>(lab: &Lab, lesson: &'a ParsedLesson, terms: &[Term], is_f
             document.keywords.extend(term.forms.iter().filter(|_| term.lesson == Some(source.id)));
             continue;
         }
-        if lesson.names().iter().any(|name| mentions(name, &term.forms)) {
+        if lesson.is_named_after(&term.forms) {
             document.names.extend(&term.forms);
         }
         if term.lesson == Some(source.id) {

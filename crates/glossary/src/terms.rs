@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::{GlossaryEntry, Lab, LessonSource};
 use faultscope_lesson::Lesson;
-use faultscope_search::{count_mentions, is_han};
+use faultscope_search::{SearchableText, is_han};
 
 use crate::error::GlossaryError;
 
@@ -19,12 +19,18 @@ pub struct ParsedLesson {
     pub lesson: Lesson,
     /// The narration, questions and explanations, in all languages.
     pub(crate) prose: String,
+    searchable_prose: SearchableText,
 }
 
 impl ParsedLesson {
     /// Returns the id and the title in each language.
     pub(crate) fn names(&self) -> [&'static str; 3] {
         [self.source.id, self.source.title.get(Lang::En), self.source.title.get(Lang::Zh)]
+    }
+
+    /// Returns whether the id or a title has any of a term's forms.
+    pub(crate) fn is_named_after(&self, forms: &[&str]) -> bool {
+        SearchableText::new(&self.names()).mentions(forms)
     }
 }
 
@@ -50,7 +56,8 @@ pub fn lessons(lab: &Lab) -> Result<Vec<ParsedLesson>, GlossaryError> {
     let parse = |source: &'static LessonSource| {
         let lesson = Lesson::parse(source.text)
             .map_err(|error| GlossaryError(format!("{}/{}: {error}", lab.id, source.id)))?;
-        Ok(ParsedLesson { source, prose: prose(&lesson), lesson })
+        let prose = prose(&lesson);
+        Ok(ParsedLesson { source, lesson, searchable_prose: SearchableText::new(&[&prose]), prose })
     };
     lab.lessons.iter().map(parse).collect()
 }
@@ -96,16 +103,12 @@ pub fn english_form<'a>(forms: &[&'a str]) -> &'a str {
     forms.iter().find(|form| !form.contains(is_han)).or(forms.first()).copied().unwrap_or_default()
 }
 
-/// Returns whether `text` uses any of a term's forms.
-pub(crate) fn mentions(text: &str, forms: &[&str]) -> bool {
-    forms.iter().any(|form| count_mentions(text, form) > 0)
-}
-
 /// Returns the first lesson that mentions a term, preferring core lessons and then those named after the term.
 fn explaining_lesson(forms: &[&str], lessons: &[ParsedLesson]) -> Option<&'static str> {
-    let is_named = |lesson: &ParsedLesson| lesson.names().iter().any(|name| mentions(name, forms));
-    let uses = lessons.iter().filter(|lesson| is_named(lesson) || mentions(&lesson.prose, forms));
-    let best = uses.min_by_key(|lesson| Reverse((lesson.source.is_core, is_named(lesson))));
+    let uses = lessons
+        .iter()
+        .filter(|lesson| lesson.is_named_after(forms) || lesson.searchable_prose.mentions(forms));
+    let best = uses.min_by_key(|lesson| Reverse((lesson.source.is_core, lesson.is_named_after(forms))));
     best.map(|lesson| lesson.source.id)
 }
 

@@ -69,7 +69,8 @@ pub fn define_variables(markup: &str, theme: Theme) -> String {
     let fonts = [FontFamily::Sans, FontFamily::Serif, FontFamily::Mono]
         .map(|family| (family.css_variable(), family.css_font_stack()));
     let colors = all_tokens().map(|token| (css_variable(token), hex(token, theme)));
-    let used = fonts.into_iter().chain(colors).filter(|(name, _)| markup.contains(&format!("var({name})")));
+    let names: Vec<_> = markup.split("var(").skip(1).filter_map(|rest| rest.split(')').next()).collect();
+    let used = fonts.into_iter().chain(colors).filter(|(name, _)| names.contains(name));
     used.map(|(name, value)| [name, ":", value, ";"].concat()).collect()
 }
 

@@ -89,10 +89,20 @@ impl Index {
     }
 }
 
-/// Counts the occurrences of `phrase` in `text`, matching whole words as a search does.
-pub fn count_mentions(text: &str, phrase: &str) -> usize {
-    let phrase = normalize(phrase);
-    if phrase.trim().is_empty() { 0 } else { normalize(text).matches(&phrase).count() }
+/// A text that is prepared once for looking up many phrases.
+pub struct SearchableText(String);
+
+impl SearchableText {
+    /// Joins texts, so that no match spans two of them.
+    pub fn new(texts: &[&str]) -> Self {
+        Self(normalize::normalize_fields(texts))
+    }
+
+    /// Returns whether any of `phrases` occurs, matching whole words as a search does.
+    pub fn mentions(&self, phrases: &[&str]) -> bool {
+        let mut phrases = phrases.iter().map(|phrase| normalize(phrase));
+        phrases.any(|phrase| !phrase.trim().is_empty() && self.0.contains(&phrase))
+    }
 }
 
 #[cfg(test)]
