@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use faultscope_core::NodeId;
+use faultscope_framework::analysis::ablation;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict::{self, PropertyVerdict};
 use faultscope_framework::render::diagram::{hotspots, render};
@@ -37,6 +38,12 @@ pub fn counterexample(lab: &Lab, variant: &str) -> &'static str {
         Some(Correctness::Naive { broken_by, .. }) => broken_by,
         _ => panic!("{}:{variant} should be a naive variant", lab.id),
     }
+}
+
+/// Returns the stored run spec that violates a property because it disables `rule`.
+pub fn rule_counterexample(lab: &Lab, rule: &str) -> &'static str {
+    let stored = ablation::stored_results(lab).find(|it| it.rule == rule).and_then(|it| it.counterexample);
+    stored.unwrap_or_else(|| panic!("{} has no counterexample for the rule {rule}", lab.id)).1
 }
 
 /// Returns the seeds of an oracle test, given their number in the full tier.

@@ -80,8 +80,6 @@ const RATE_LIMIT_CLAIMS: &[PropertyId] = &[
 ];
 
 const DEAD_SERVER_RUN: &str = "balance:no-checks;r1;s1;@1000000crash.n3";
-/// Counterexample: one slow request times out on all three servers and ejects them all.
-const SLOW_REQUEST_RUN: &str = "balance:passive-checks-alone;r1;s1;@5000000do.c1.get.slow";
 /// Counterexample: one server is down for two seconds, and requests still fail ten seconds later.
 const RETRY_STORM_RUN: &str = "balance:retry-storm;r1;s1;requests=0;@100000do.c1.rate.42;@3000000crash.n2;@5000000restart.n2;\
     @15176500do.c1.get.usual";
@@ -117,15 +115,6 @@ static VARIANTS: &[&dyn Variant] = &[
         .naive(DEAD_SERVER_RUN, ASSUMPTIONS, &[property::DEAD_LEFT_OUT])
         .row(BalanceModel)
         .preset(&[setting::CHECKS.preset(HealthChecking::None)]),
-    &variant::PASSIVE_CHECKS_ALONE
-        .naive(SLOW_REQUEST_RUN, ASSUMPTIONS, &[property::HEALTHY_ANSWERS, property::DEAD_LEFT_OUT])
-        .row(BalanceModel)
-        .preset(&[
-            setting::CHECKS.preset(HealthChecking::Passive),
-            setting::MAX_FAILS.preset(1),
-            setting::RETRIES.preset(2),
-            without![Rule::EjectionLimit],
-        ]),
     &variant::RETRY_STORM
         .naive(RETRY_STORM_RUN, ASSUMPTIONS, &[property::HEALTHY_ANSWERS])
         .row(BalanceModel)

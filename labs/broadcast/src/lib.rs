@@ -54,12 +54,6 @@ const CRASHED_SENDER_RUN: &str = "broadcast:best-effort;r1;s1;automatic=off;@500
 /// Bob's reply overtakes Alice's question on the way to Carol.
 const EARLY_REPLY_RUN: &str = "broadcast:fifo-replies;r1;s1;automatic=off;@1000latency.n1-n3.45000;\
     @10000do.n1.broadcast;@25000do.n2.broadcast";
-/// Alice and Bob broadcast concurrently. The disk write makes delivery a step of its own, which a search can find.
-const CONCURRENT_RUN: &str = "broadcast:causal-replicas;r1;s1;automatic=off;disk_us=1000-1000;\
-    @10000do.n1.broadcast;@15000do.n2.broadcast";
-/// Bob and Carol broadcast concurrently.
-const OWN_MESSAGE_FIRST_RUN: &str = "broadcast:early-self-delivery;r1;s1;automatic=off;disk_us=1000-1000;\
-    @10000do.n2.broadcast;@15000do.n3.broadcast";
 /// Carol misses Alice's question, and holds back Bob's reply for ever.
 const LOST_QUESTION_RUN: &str = "broadcast:no-retransmission;r1;s1;automatic=off;@5000cut.n3;\
     @10000do.n1.broadcast;@35000heal;@40000do.n2.broadcast";
@@ -86,13 +80,6 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::FIFO_REPLIES
         .naive(EARLY_REPLY_RUN, ASSUMPTIONS, &[CAUSAL_ORDER])
         .row(BroadcastModel::new(Order::Fifo, CAUSAL)),
-    &variant::CAUSAL_REPLICAS
-        .naive(CONCURRENT_RUN, ASSUMPTIONS, &[TOTAL_ORDER])
-        .row(BroadcastModel::new(Order::Causal, CAUSAL_TOTAL)),
-    &variant::EARLY_SELF_DELIVERY
-        .naive(OWN_MESSAGE_FIRST_RUN, ASSUMPTIONS, &[TOTAL_ORDER])
-        .row(BroadcastModel::new(Order::Sequencer, TOTAL))
-        .preset(&[without![Rule::SenderWaits]]),
     &variant::NO_RETRANSMISSION
         .naive(LOST_QUESTION_RUN, ASSUMPTIONS, &[VALIDITY])
         .row(BroadcastModel::new(Order::Causal, CAUSAL))

@@ -61,8 +61,6 @@ static VARIANTS: &[&dyn Variant] = &[
     &pbft::MAJORITY_QUORUM,
     &pbft::NO_COMMIT_PHASE,
     &pbft::FIRST_REPLY,
-    &pbft::REPEATED_VOTES,
-    &pbft::UNVERIFIED_NEW_VIEW,
     &pbft::NO_VIEW_CHANGE,
     &two_generals::TWO_GENERALS,
 ];

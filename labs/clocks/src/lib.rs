@@ -48,8 +48,6 @@ const EARLY_RECEIPT_RUN: &str = "clocks:no-maximum;r1;s1;automatic=off;@10000do.
 /// C's event at 1 is concurrent with B's receipt at 2.
 const CONCURRENT_EVENTS_RUN: &str =
     "clocks:lamport-causality;r1;s1;automatic=off;@10000do.n3.event;@20000do.n1.send.n2";
-/// A counts from zero again after a restart.
-const RESTART_RUN: &str = "clocks:volatile-counter;r1;s1;@200000crash.n1;@220000restart.n1";
 
 /// All variants, the default first.
 static VARIANTS: &[&dyn Variant] = &[
@@ -67,10 +65,6 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::LAMPORT_CAUSALITY
         .naive(CONCURRENT_EVENTS_RUN, ASSUMPTIONS, &[property::STRONG_CLOCK_CONDITION])
         .row(LogicalModel { clock: ClockKind::Lamport, infers_causality: true }),
-    &variant::VOLATILE_COUNTER
-        .naive(RESTART_RUN, ASSUMPTIONS, CLAIMS)
-        .row(LogicalModel::new(ClockKind::Lamport))
-        .preset(&[without![Rule::PersistClock]]),
     &ntp::IGNORES_DELAY,
     &ntp::WALL_CLOCK_DURATION,
     &commit_wait::NO_COMMIT_WAIT,

@@ -63,8 +63,6 @@ const LOST_INCREMENT_RUN: &str =
 /// Bob's state includes Alice's increment, which she adds to her own.
 const DOUBLE_COUNT_RUN: &str =
     "crdt:sum-counter;r1;s1;automatic=off;@10000do.n1.increment;@25000do.n2.increment";
-/// Both writes have the time 1.
-const EQUAL_TIMES_RUN: &str = "crdt:no-tie-break;r1;s1;automatic=off;@10000do.n1.set.1;@15000do.n2.set.2";
 /// Concurrent insertions at both ends of "bc" give "abdc" and "abcd".
 const SHIFTED_INDEX_RUN: &str = "crdt:text-by-index;r1;s1;automatic=off;@10000do.n1.insert.0.b;\
     @15000do.n1.insert.1.c;@30000do.n1.insert.0.a;@35000do.n2.insert.2.d";
@@ -107,10 +105,6 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::SUM_COUNTER
         .naive(DOUBLE_COUNT_RUN, ASSUMPTIONS, &[COUNTS_EVERY_UPDATE, STRONG_CONVERGENCE])
         .row(CrdtModel::new(DataType::SumCounter, COUNTER)),
-    &variant::NO_TIE_BREAK
-        .naive(EQUAL_TIMES_RUN, ASSUMPTIONS, &[STRONG_CONVERGENCE])
-        .row(CrdtModel::new(DataType::LwwRegister, CONVERGENT))
-        .preset(&[without![Rule::TieBreak]]),
     &variant::TEXT_BY_INDEX
         .naive(SHIFTED_INDEX_RUN, ASSUMPTIONS, &[STRONG_CONVERGENCE])
         .row(CrdtModel::new(DataType::TextByIndex, CONVERGENT)),

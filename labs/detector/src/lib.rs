@@ -45,7 +45,6 @@ pub static LAB: Lab = Lab {
         ("ping", &["latency_us"]),
         ("swim", &["latency_us"]),
         ("tcp-check", &["latency_us"]),
-        ("n-in-a-row", &["latency_us"]),
         ("scrape", &["latency_us"]),
         ("locate-by-trace", &["latency_us"]),
         ("suspicion", &["latency_us"]),
@@ -60,9 +59,6 @@ const CLAIMS: &[PropertyId] = &[property::COMPLETENESS, property::ACCURACY, prop
 const HUNG_PROCESS_RUN: &str = "detector:tcp-check;r1;s1;@1182000do.n3.hang";
 const DEAD_MEMBER_RUN: &str = "detector:send-only;r1;s1;@1182000crash.n3";
 const EAGER_TIMEOUT_RUN: &str = "detector:eager;r1;s1";
-/// Counterexample: n3 flaps, and is up for only one check in three.
-const FLAPPING_RUN: &str = "detector:n-in-a-row;r1;s1;latency_us=2000-2000;@1000000crash.n3;@1450000restart.n3;\
-    @1600000crash.n3;@2050000restart.n3;@2200000crash.n3;@2650000restart.n3;@2800000crash.n3;@3250000restart.n3";
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
@@ -84,10 +80,6 @@ static VARIANTS: &[&dyn Variant] = &[
         .naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[property::COMPLETENESS])
         .row(DetectorModel)
         .preset(&[setting::METHOD.preset(DetectionMethod::Ping), without![Rule::ProcessAnswers]]),
-    &variant::N_IN_A_ROW
-        .naive(FLAPPING_RUN, ASSUMPTIONS, &[property::FLAPPING_SEEN])
-        .row(DetectorModel)
-        .preset(&[setting::METHOD.preset(DetectionMethod::Ping), without![Rule::CountAll]]),
     &variant::SEND_ONLY
         .naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[property::COMPLETENESS])
         .row(DetectorModel)

@@ -98,7 +98,5 @@ static VARIANTS: &[&dyn Variant] = &[
         .naive(interleaved_run!("no-deadlock-handling"), ASSUMPTIONS, &[TRANSACTIONS_FINISH])
         .row(IsolationModel::new(Level::TwoPhaseLocking, SERIAL))
         .preset(&[without![Rule::ResolveDeadlocks]]),
-    &percolator::IGNORES_LOCKS,
     &percolator::SECONDARY_FIRST,
-    &percolator::UNCHECKED_COMMIT,
 ];

@@ -48,9 +48,6 @@ const OPENING_KEYS: &[&str] = &["servers", "replicas", "read_quorum", "write_quo
 const DISJOINT_QUORUMS: &str = "quorum:weak;r1;s1;commands=0;@10000do.c1.write.1.1;\
     @100000latency.c1-n2.80000-80000;@100000latency.c1-n3.80000-80000;@100000latency.n1-c2.30000-30000;\
     @101000do.c1.write.1.2;@140000do.c2.read.1";
-/// Counterexample: n1 is down during the second write, then restarts.
-const MISSED_WRITE: &str = "quorum:no-versions;r1;s1;commands=0;@10000do.c1.write.1.1;\
-    @100000crash.n1;@110000do.c1.write.1.2;@200000restart.n1;@250000do.c2.read.1";
 /// Counterexample: fallbacks store the second write while n1 to n3 are partitioned away, and the read then
 /// goes to n1 to n3.
 const SLOPPY_WRITE: &str = "quorum:sloppy;r1;s1;commands=0;@10000do.c1.write.1.1;\
@@ -67,10 +64,6 @@ static VARIANTS: &[&dyn Variant] = &[
         setting::READ_QUORUM.preset(1),
         setting::WRITE_QUORUM.preset(1),
     ]),
-    &variant::NO_VERSIONS
-        .naive(MISSED_WRITE, ASSUMPTIONS, &[property::FRESH])
-        .row(STRICT.model)
-        .preset(&[without![Rule::NewestVersion]]),
     &variant::ABD
         .correct(ASSUMPTIONS, &[property::LINEARIZABLE, property::FRESH, property::CONVERGES])
         .row(QuorumModel { guarantee: ConsistencyGuarantee::Linearizable, ..STRICT.model }),

@@ -30,12 +30,6 @@ const LONE_EXECUTION_RUN: &str = "byzantine:no-commit-phase;r1;s1;automatic=off;
 /// The traitor promises c2 the ticket that c1 has bought.
 const FALSE_REPLY_RUN: &str =
     "byzantine:first-reply;r1;s1;automatic=off;@10000do.c1.buy;@70000do.n1.replies.lie;@80000do.c2.buy";
-/// The traitor repeats that promise until c2 accepts it.
-const REPEATED_REPLY_RUN: &str = "byzantine:repeated-votes;r1;s1;automatic=off;@10000do.c1.buy;\
-    @70000do.n1.replies.lie;@70000do.n1.votes.repeat;@80000do.c2.buy";
-/// n4 misses a request, which the next primary replaces with a null request.
-const REPLACED_REQUEST_RUN: &str = "byzantine:unverified-new-view;r1;s1;automatic=off;@1000do.n2.proofs.lie;\
-    @2000cut.n4;@10000do.c1.buy;@70000crash.n1;@70000heal;@80000do.c2.buy";
 /// The primary ignores a request.
 const SILENT_PRIMARY_RUN: &str =
     "byzantine:no-view-change;r1;s1;automatic=off;@1000do.n1.silence;@10000do.c1.buy";
@@ -57,17 +51,6 @@ pub(super) static FIRST_REPLY: VariantRow<PbftModel> = variant::FIRST_REPLY
     .naive(FALSE_REPLY_RUN, ASSUMPTIONS, CLAIMS)
     .row(PbftModel)
     .preset(&[without![Rule::MatchingReplies]]);
-
-pub(super) static REPEATED_VOTES: VariantRow<PbftModel> = variant::REPEATED_VOTES
-    .naive(REPEATED_REPLY_RUN, ASSUMPTIONS, CLAIMS)
-    .row(PbftModel)
-    .preset(&[without![Rule::DistinctSenders]]);
-
-/// The traitor is the primary of view 1.
-pub(super) static UNVERIFIED_NEW_VIEW: VariantRow<PbftModel> = variant::UNVERIFIED_NEW_VIEW
-    .naive(REPLACED_REQUEST_RUN, ASSUMPTIONS, CLAIMS)
-    .row(PbftModel)
-    .preset(&[setting::FIRST_TRAITOR.preset(2), without![Rule::VerifyNewView]]);
 
 pub(super) static NO_VIEW_CHANGE: VariantRow<PbftModel> = variant::NO_VIEW_CHANGE
     .naive(SILENT_PRIMARY_RUN, ASSUMPTIONS, CLAIMS)

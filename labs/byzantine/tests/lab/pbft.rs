@@ -116,8 +116,6 @@ fn pbft_withstands_the_counterexample_of_each_flawed_variant() {
         ("majority-quorum", ";replicas=5", "same-order"),
         ("no-commit-phase", "", "same-order"),
         ("first-reply", "", "valid-result"),
-        ("repeated-votes", "", "valid-result"),
-        ("unverified-new-view", ";first_traitor=2", "same-order"),
         ("no-view-change", "", "answered"),
     ] {
         let flawed = counterexample(&LAB, variant);

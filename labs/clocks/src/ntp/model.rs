@@ -30,7 +30,6 @@ impl LabModel for NtpModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<NtpNode> {
         let params = Params {
             poll_us: settings.read(setting::POLLING).then(|| settings.read(setting::POLL_US)),
-            panic_threshold_us: settings.read(setting::PANIC_THRESHOLD_S) * 1_000_000,
             ..setting::params(settings)
         };
         ClusterSpec::new(&[(1, 0), (2, CLIENT_ROLE)], 0, TypedFactory::new(params, parse_command))

@@ -122,15 +122,13 @@ impl LabView for LogicalModel {
         let (node, rules) = (NodeId::server(1), settings.disabled_rule_mask());
         let fault = if is_physical(self.clock) {
             Control::button(strings::CONTROL_STEP, [Action::StepClock { node, by_us: 50_000 }])
-        } else if rules.is_enabled(Rule::PersistClock as u8) {
+        } else {
             toggle(
                 strings::CONTROL_MAXIMUM,
                 DISABLED_RULES_KEY,
                 ["none", "maximum"],
                 rules.is_enabled(Rule::Maximum as u8),
             )
-        } else {
-            Control::button(strings::CONTROL_RESTART, [Action::crash(node), Action::Restart(node)])
         };
         vec![
             Control::switch(

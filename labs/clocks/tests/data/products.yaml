@@ -56,7 +56,7 @@
   tests: [labs/clocks/tests/lab/logical.rs::a_full_counter_carries_or_is_refused]
   difference: The counter has at most 16 bits.
 
-- items: [variant ntp, setting step_threshold_us, setting panic_threshold_s, lesson clock-synchronization]
+- items: [variant ntp, setting step_threshold_us, lesson clock-synchronization]
   product: NTP version 4, as specified in RFC 5905
   behavior: >-
     A client estimates its offset from four timestamps. It slews its clock for an offset below 125 ms, steps it for a

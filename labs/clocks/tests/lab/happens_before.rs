@@ -108,13 +108,14 @@ fn is_violated(spec: &str) -> bool {
 #[test]
 #[ignore = "slow"]
 fn monitors_agree_with_the_event_graph() {
-    let naive = ["wall-clock", "no-maximum", "lamport-causality", "volatile-counter"];
+    let correct = [("vector", None), ("lamport", None), ("hybrid", None)];
+    let naive = [("wall-clock", None), ("no-maximum", None), ("lamport-causality", None), ("lamport", Some(("without", "persist-clock")))];
     let mut broken = BTreeSet::new();
-    for id in ["vector", "lamport", "hybrid"].into_iter().chain(naive) {
+    for (id, setting) in correct.into_iter().chain(naive) {
         for seed in oracle_seeds(10) {
-            let spec = random_trial(&LAB, id, &[], seed, UNTIL_US).spec().to_string();
+            let spec = random_trial(&LAB, id, setting.as_slice(), seed, UNTIL_US).spec().to_string();
             let slow_disks = spec.replacen(";@", ";processes=4;disk_us=5000-40000;@", 1);
-            broken.extend([spec, slow_disks].iter().filter(|spec| is_violated(spec)).map(|_| id));
+            broken.extend([spec, slow_disks].iter().filter(|spec| is_violated(spec)).map(|_| (id, setting)));
         }
     }
     assert_eq!(broken, BTreeSet::from(naive));

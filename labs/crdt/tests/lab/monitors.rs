@@ -153,7 +153,6 @@ fn convergence_and_intent_are_judged_separately() {
         ("max-counter", "counter", "counts-every-update"),
         ("text-by-halving", "text", "no-interleaving"),
         ("text-by-index", "text", "strong-convergence"),
-        ("no-tie-break", "lww-register", "strong-convergence"),
         ("unordered-operations", "or-set-operations", "strong-convergence"),
     ] {
         let spec = counterexample(&LAB, variant);

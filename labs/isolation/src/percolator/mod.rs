@@ -30,30 +30,14 @@ const CLAIMS: &[PropertyId] = &[
     property::TRANSACTIONS_FINISH,
 ];
 
-/// The client crashes after the commit point, and a reader at timestamp 9 sees $3 and $2.
-const IGNORED_LOCK_RUN: &str = "isolation:ignores-locks;r1;s1;automatic=off;@10000do.n4.next;@100000do.n4.next;\
-    @150000do.n4.next;@200000do.n4.next;@250000crash.n4;@300000do.n5.read";
 /// The client crashes between its commits, and a reader rolls back only Bob: $10 and $9.
 const PARTIAL_ROLLBACK_RUN: &str = "isolation:secondary-first;r1;s1;automatic=off;@10000do.n4.next;@100000do.n4.next;\
     @150000do.n4.next;@200000do.n4.next;@250000crash.n4;@300000do.n5.read";
-/// The client is paused after its prewrites, and commits after a reader has rolled it back.
-const LATE_COMMIT_RUN: &str = "isolation:unchecked-commit;r1;s1;automatic=off;@10000do.n4.next;@100000do.n4.next;\
-    @150000do.n4.next;@200000do.n4.next;@201000pause.n4;@250000do.n5.read;@700000resume.n4";
 
 pub(super) static PERCOLATOR: VariantRow<PercolatorModel> =
     variant::PERCOLATOR.correct(ASSUMPTIONS, CLAIMS).row(PercolatorModel);
-
-pub(super) static IGNORES_LOCKS: VariantRow<PercolatorModel> = variant::IGNORES_LOCKS
-    .naive(IGNORED_LOCK_RUN, ASSUMPTIONS, CLAIMS)
-    .row(PercolatorModel)
-    .preset(&[without![Rule::WaitForLocks]]);
 
 pub(super) static SECONDARY_FIRST: VariantRow<PercolatorModel> = variant::SECONDARY_FIRST
     .naive(PARTIAL_ROLLBACK_RUN, ASSUMPTIONS, CLAIMS)
     .row(PercolatorModel)
     .preset(&[without![Rule::PrimaryFirst]]);
-
-pub(super) static UNCHECKED_COMMIT: VariantRow<PercolatorModel> = variant::UNCHECKED_COMMIT
-    .naive(LATE_COMMIT_RUN, ASSUMPTIONS, CLAIMS)
-    .row(PercolatorModel)
-    .preset(&[without![Rule::CheckPrimaryLock]]);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{
-    assert_shows, counterexample, observe, oracle_seeds, random_trial, session_at, violated_properties,
+    assert_shows, counterexample, observe, oracle_seeds, random_trial, rule_counterexample, session_at, violated_properties,
     violations_of,
 };
 use faultscope_core::NodeId;
@@ -148,17 +148,19 @@ fn crash_after_each_message_rolls_back_before_the_commit_point_and_forward_after
 
 #[test]
 fn flawed_variants_read_half_of_the_transfer() {
-    for (variant, property, balances) in [
-        ("ignores-locks", "consistent-snapshots", [3, 2]),
-        ("secondary-first", "atomic-commit", [10, 9]),
-        ("unchecked-commit", "atomic-commit", [3, 2]),
+    for (flawed, property, balances) in [
+        (rule_counterexample(&LAB, "wait-for-locks"), "consistent-snapshots", [3, 2]),
+        (counterexample(&LAB, "secondary-first"), "atomic-commit", [10, 9]),
+        (rule_counterexample(&LAB, "check-primary-lock"), "atomic-commit", [3, 2]),
     ] {
-        let spec = format!("{};@1000000do.n5.read", counterexample(&LAB, variant));
+        let spec = format!("{flawed};@1000000do.n5.read");
         assert!(violated_properties(&LAB, &spec, 2).contains(&property), "{spec}");
-        assert_eq!(violated_properties(&LAB, &spec.replace(variant, "percolator"), 2), [""; 0], "{spec}");
+        let (_, actions) = spec.split_once('@').expect("the run should have actions");
+        let correct = format!("isolation:percolator;r1;s1;automatic=off;@{actions}");
+        assert_eq!(violated_properties(&LAB, &correct, 2), [""; 0], "{correct}");
         let record = Record::of(&spec, 2_000_000);
-        assert_eq!(record.snapshots[&10], balances, "{variant}");
-        assert!(!record.is_exact(), "{variant}");
+        assert_eq!(record.snapshots[&10], balances, "{spec}");
+        assert!(!record.is_exact(), "{spec}");
     }
 }
 

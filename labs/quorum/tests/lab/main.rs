@@ -18,11 +18,15 @@ use lab_quorum::LAB;
 
 faultscope_conformance::tests!(lab_quorum::LAB);
 
+/// n1 is down during the second write, then restarts. The reader does not compare versions.
+const MISSED_WRITE: &str = "quorum:strict;r1;s1;commands=0;without=newest-version;@10000do.c1.write.1.1;\
+    @100000crash.n1;@110000do.c1.write.1.2;@200000restart.n1;@250000do.c2.read.1";
+
 #[test]
 fn counterexamples_violate_only_flawed_variants() {
     for (spec, from, to, property) in [
         (counterexample(&LAB, "weak"), "weak;r1;s1", "strict;r1;s1", "fresh"),
-        (counterexample(&LAB, "no-versions"), "no-versions;r1;s1", "strict;r1;s1", "fresh"),
+        (MISSED_WRITE, ";without=newest-version", "", "fresh"),
         (counterexample(&LAB, "sloppy"), "sloppy;r1;s1", "strict;r1;s1;servers=5", "fresh"),
         (counterexample(&LAB, "sloppy"), "sloppy;r1;s1", "abd;r1;s1;servers=5", "fresh"),
         (counterexample(&LAB, "lww"), "lww;r1;s1", "strict;r1;s1", "fresh"),
@@ -149,7 +153,7 @@ fn verdicts_match_history_oracle() {
             seen.extend(expected.then_some((id, trial.variant.info().id)));
         }
     }
-    for violated in [("fresh", "weak"), ("fresh", "no-versions"), ("no-update-lost", "lww")] {
+    for violated in [("fresh", "weak"), ("no-update-lost", "lww")] {
         assert!(seen.contains(&violated), "{violated:?}: {seen:?}");
     }
 }
@@ -173,8 +177,7 @@ fn read_inversion_occurs_only_without_write_back() {
 /// Without reads or anti-entropy, n1 stays stale.
 #[test]
 fn convergence_requires_anti_entropy() {
-    let run = counterexample(&LAB, "no-versions")
-        .replace("no-versions;r1;s1", "strict;r1;s1")
+    let run = MISSED_WRITE.replace(";without=newest-version", "")
         .replace(";@250000do.c2.read.1", "");
     let does_converge = |run: &str| verdict_on(&play(&LAB, run, 20_000_000), "converges").is_satisfied();
     assert!(does_converge(&run));

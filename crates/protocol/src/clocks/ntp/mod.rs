@@ -33,10 +33,11 @@ params! {
         processing_us: u64 = 1_000,
         /// The smallest offset that is stepped rather than slewed.
         step_threshold_us: u64 = 125_000,
-        /// The smallest offset that is refused.
-        panic_threshold_us: u64 = 0,
     }
 }
+
+/// The smallest offset that a client refuses to correct: 1,000 s, which is `PANICT` in RFC 5905.
+const PANIC_THRESHOLD_US: u64 = 1_000_000_000;
 
 impl Params {
     /// Returns a node's clock before any adjustment.
@@ -136,7 +137,7 @@ impl NtpNode {
         let params = fx.params();
         let offset_us = sample.offset_us(params.is_enabled(Rule::CompensateDelay));
         let (correction, step_us, slew_us) = match offset_us.unsigned_abs() {
-            size_us if size_us >= params.panic_threshold_us => (Correction::Refuse, 0, 0),
+            size_us if size_us >= PANIC_THRESHOLD_US => (Correction::Refuse, 0, 0),
             size_us if size_us >= params.step_threshold_us => (Correction::Step, offset_us, 0),
             _ => (Correction::Slew, 0, offset_us),
         };
