@@ -63,7 +63,7 @@ impl LabSummary {
             title: lab.title,
             summary: lab.description,
             broken_by: lab.broken_by,
-            variant_count: lab.variants.len(),
+            variant_count: lab.variants.len() - lab.hidden_variants.len(),
             lesson_count: lab.lessons.len(),
             first_lesson: match lab.lessons {
                 [first, ..] => Some(first.title),

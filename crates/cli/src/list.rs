@@ -33,7 +33,7 @@ fn write_lab(lab: &Lab, with_details: bool, out: &mut dyn Write) -> std::io::Res
     let en = |text: LocalizedText| text.get(Lang::En);
     writeln!(out, "{}: {}", lab.id, en(lab.title))?;
     writeln!(out, "  {}", en(lab.description))?;
-    for variant in lab.variants {
+    for variant in lab.menu_variants(None) {
         let info = variant.info();
         let (label, description) = match info.correctness {
             _ if info.traits.has_editor => ("challenge", en(info.description)),
@@ -85,7 +85,7 @@ fn term_json(term: &Term) -> Value {
 
 fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     let (family, question) = lab.family.title_and_question();
-    let variants: Vec<Value> = lab.variants.iter().map(|variant| variant_json(*variant)).collect();
+    let variants: Vec<Value> = lab.variants.iter().map(|variant| variant_json(lab, *variant)).collect();
     let lessons = faultscope_glossary::lessons(lab)?;
     let experiments: Vec<Value> = lab
         .experiments
@@ -129,7 +129,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     }))
 }
 
-fn variant_json(variant: &dyn Variant) -> Value {
+fn variant_json(lab: &Lab, variant: &dyn Variant) -> Value {
     let info = variant.info();
     let schema = variant.settings();
     let properties: Vec<Value> = properties(variant, &Settings::defaults(&schema))
@@ -156,6 +156,7 @@ fn variant_json(variant: &dyn Variant) -> Value {
         info.assumptions.other.iter().copied().chain(rules).map(localized_json).collect();
     json!({
         "id": info.id,
+        "hidden": lab.hidden_variants.contains(&info.id),
         "title": localized_json(info.title),
         "description": localized_json(info.description),
         "correctness": correctness,
@@ -165,12 +166,12 @@ fn variant_json(variant: &dyn Variant) -> Value {
         "faults": faults,
         "assumptions": assumptions,
         "properties": properties,
-        "settings": schema.iter().map(setting_json).collect::<Vec<_>>(),
+        "settings": schema.iter().map(|setting| setting_json(lab, setting)).collect::<Vec<_>>(),
         "commands": variant.commands().iter().map(command_json).collect::<Vec<_>>(),
     })
 }
 
-fn setting_json(setting: &Setting) -> Value {
+fn setting_json(lab: &Lab, setting: &Setting) -> Value {
     let unit = match setting.unit {
         Unit::Count => "count",
         Unit::Micros => "us",
@@ -178,6 +179,7 @@ fn setting_json(setting: &Setting) -> Value {
     };
     json!({
         "key": setting.key,
+        "hidden": lab.hidden_settings.contains(&setting.key),
         "title": localized_json(setting.title),
         "help": localized_json(setting.help),
         "unit": unit,

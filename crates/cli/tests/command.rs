@@ -86,7 +86,7 @@ fn lists_labs_as_text_and_json() {
     for lab in labs() {
         assert!(list.contains(as_str(&lab["title"]["en"])));
         for variant in lab["variants"].as_array().expect("variants") {
-            assert!(list.contains(as_str(&variant["id"])));
+            assert!(variant["hidden"] == true || list.contains(as_str(&variant["id"])));
             assert!(!variant["settings"].as_array().expect("settings").is_empty());
         }
         let single_lab = stdout_of(&["labs", as_str(&lab["id"])]);

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
-use faultscope_lab::VariantInfo;
 use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::{Variant, VariantInfo};
 use faultscope_lesson::LessonError;
 use faultscope_lesson::narrator::{Remark, Script, Story, StoryKey, Traffic};
 
@@ -172,6 +172,6 @@ impl Narrator {
 
 /// Returns the variant that the lab lists after the session's, if any.
 fn next_variant(session: &Session) -> Option<&'static VariantInfo> {
-    let variants = session.lab().variants.iter().map(|variant| variant.info());
+    let variants = session.menu_variants().map(Variant::info);
     variants.skip_while(|info| info.id != session.variant().info().id).nth(1)
 }

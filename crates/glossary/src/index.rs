@@ -55,7 +55,7 @@ fn translations(text: LocalizedText) -> [&'static str; 2] {
 fn lab_document(lab: &Lab) -> Document<'static> {
     let mut texts = vec![lab.description, lab.problem, lab.broken_by, lab.family.title_and_question().0];
     let mut keywords = Vec::new();
-    for variant in lab.variants {
+    for variant in lab.menu_variants(None) {
         let info = variant.info();
         keywords.push(info.id);
         texts.extend([info.title, info.description]);

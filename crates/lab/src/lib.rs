@@ -120,6 +120,11 @@ pub struct Lab {
     pub broken_by: LocalizedText,
     /// The variants. The first is the default.
     pub variants: &'static [&'static dyn Variant],
+    /// The ids of the variants that menus omit, because only tests and the products' reference need them. A run spec
+    /// can still name one.
+    pub hidden_variants: &'static [&'static str],
+    /// The keys of the settings that menus omit, for the same reason. A run spec can still set one.
+    pub hidden_settings: &'static [&'static str],
     /// Strings for every property that any variant checks.
     pub properties: &'static [PropertyStrings],
     /// The protocol rules that notes refer to.
@@ -181,6 +186,14 @@ pub fn node_name(variant: &dyn Variant, world: &World, id: NodeId, lang: Lang) -
 }
 
 impl Lab {
+    /// Returns the variants that menus offer: those that are not hidden, and the open run's, if its id is given.
+    pub fn menu_variants(&self, current_id: Option<&str>) -> impl Iterator<Item = &'static dyn Variant> {
+        self.variants.iter().copied().filter(move |variant| {
+            let id = variant.info().id;
+            current_id == Some(id) || !self.hidden_variants.contains(&id)
+        })
+    }
+
     /// Looks up a variant by id.
     pub fn variant(&self, id: &str) -> Option<&'static dyn Variant> {
         self.variants.iter().copied().find(|variant| variant.info().id == id)

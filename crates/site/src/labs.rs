@@ -12,7 +12,7 @@ pub(crate) struct SiteLab {
     pub(crate) id: &'static str,
     pub(crate) title: LocalizedText,
     pub(crate) definition: &'static Lab,
-    /// The first is the default.
+    /// The variants that are not hidden. The first is the default.
     pub(crate) variants: Vec<VariantInfo>,
     pub(crate) lessons: Vec<SiteLesson>,
     pub(crate) skills: &'static [Skill],
@@ -36,7 +36,7 @@ impl SiteLab {
             id: lab.id,
             title: lab.title,
             definition: lab,
-            variants: lab.variants.iter().map(|variant| *variant.info()).collect(),
+            variants: lab.menu_variants(None).map(|variant| *variant.info()).collect(),
             lessons: lessons.iter().map(SiteLesson::new).collect(),
             skills: faultscope_catalogue::skills(lab.id),
             terms: faultscope_glossary::terms(lab, &lessons)?,

@@ -57,6 +57,7 @@ pub static LAB: Lab = Lab {
             "client_timeout_us",
         ],
     )],
+    hidden_settings: &["check_for", "eject_on", "retry_on", "failures", "slow_start_us"],
     ..strings::LAB
 };
 

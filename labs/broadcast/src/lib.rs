@@ -38,6 +38,7 @@ pub static LAB: Lab = Lab {
     // With this seed, Bob's answer is about to overtake Alice's question on the way to Carol. The retry
     // interval just exceeds the longest round trip, so only a lost message is sent again.
     opening: "broadcast:causal;r1;s186;interval_us=500000-1300000;retry_us=1500000;latency_us=60000-700000",
+    hidden_variants: &["no-retransmission"],
     ..strings::LAB
 };
 

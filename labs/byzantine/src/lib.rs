@@ -33,6 +33,7 @@ pub static LAB: Lab = Lab {
     // An opening must be correct, so three generals are one tap away. There n3 is the traitor, and the command leaves
     // its first lie to the user.
     opening: "byzantine:oral;r1;s1;commander=loyal;@1000do.n3.tell.n2.truth",
+    hidden_variants: &["first-reply", "no-view-change"],
     ..strings::LAB
 };
 

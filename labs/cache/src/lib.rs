@@ -39,6 +39,7 @@ pub static LAB: Lab = Lab {
     preview_spec: "cache:write-delete;r1;s1;automatic=off;@10000do.c1.next;@20000do.c1.next;@30000do.c2.next;\
         @40000do.c2.next;@50000do.c1.next",
     opening: "cache:lease;r1;s1",
+    hidden_variants: &["in-transaction"],
     ..strings::LAB
 };
 

@@ -35,6 +35,8 @@ pub static LAB: Lab = Lab {
     // Events are rare enough that timestamps still have one digit when the opening starts. The latency is left
     // alone, because a switch of variant keeps it, and NTP and commit wait need their own.
     opening: "clocks:vector;r1;s1;interval_us=200000-500000",
+    hidden_variants: &["ignores-delay", "volatile-timestamp"],
+    hidden_settings: &["max_counter", "overflow", "max_sequence"],
     ..strings::LAB
 };
 

@@ -50,6 +50,16 @@ pub static LAB: Lab = Lab {
         ("suspicion", &["latency_us"]),
         ("locate-by-count", &["latency_us"]),
     ],
+    hidden_variants: &["eager"],
+    hidden_settings: &[
+        "alone_us",
+        "rules_us",
+        "lookback_us",
+        "stale_rounds",
+        "group_wait_us",
+        "group_interval_us",
+        "resolve_us",
+    ],
     ..strings::LAB
 };
 

@@ -38,6 +38,8 @@ pub static LAB: Lab = Lab {
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "election:bully;r1;s4;start=settled;@50000cut.n1_n2_n3;@900000heal;@1300000crash.n5;@2000000restart.n5",
     opening: "election:bully;r1;s1;start=elect",
+    hidden_variants: &["lease-not-extended"],
+    hidden_settings: &["service_heartbeat_us", "service_election_us"],
     ..strings::LAB
 };
 

@@ -44,6 +44,8 @@ pub static LAB: Lab = Lab {
     preview_spec: "isolation:repeatable-read;r1;s1;automatic=off;@10000do.c1.next;@15000do.c2.next;\
         @30000do.c1.next;@35000do.c2.next;@50000do.c1.next;@55000do.c2.next",
     opening: "isolation:repeatable-read;r1;s1",
+    hidden_variants: &["secondary-first"],
+    hidden_settings: &["idle_timeout_us"],
     ..strings::LAB
 };
 

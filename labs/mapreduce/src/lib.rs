@@ -41,6 +41,8 @@ pub static LAB: Lab = Lab {
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
     opening: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
+    hidden_variants: &["keep-dead-maps"],
+    hidden_settings: &["max_failures"],
     ..strings::LAB
 };
 

@@ -39,6 +39,7 @@ pub static LAB: Lab = Lab {
     preview_spec: "queue:eligible-leader-replicas;r1;s4;partitions=2;consumers=2;think_us=60000-100000;\
         @900000crash.n2;@1600000restart.n2",
     opening: "queue:eligible-leader-replicas;r1;s1;think_us=60000-100000",
+    hidden_settings: &["ahead", "refused", "duplicates_us", "idle_us"],
     ..strings::LAB
 };
 

@@ -42,6 +42,7 @@ pub static LAB: Lab = Lab {
     opening: "raft:basic;r1;s1;servers=5;clients=1;think_us=150000-250000",
     // The page opens on the first election.
     warm_up_us: 150_000,
+    hidden_settings: &["newer_term"],
     ..strings::LAB
 };
 

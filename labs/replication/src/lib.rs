@@ -39,6 +39,7 @@ pub static LAB: Lab = Lab {
     preview_spec: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000;\
         @900000crash.n1;@2000000restart.n1",
     opening: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000",
+    hidden_settings: &["named", "busy_one_in"],
     ..strings::LAB
 };
 

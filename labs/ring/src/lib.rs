@@ -58,6 +58,7 @@ pub static LAB: Lab = Lab {
         ("next-points", &["virtual_nodes", "replication_factor"]),
         ("unmixed", &["key_names"]),
     ],
+    hidden_variants: &["by-position", "unmixed", "next-points", "fixed-total"],
     ..strings::LAB
 };
 

@@ -125,7 +125,7 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
         props.on_intent.reform(move |_: MouseEvent| Intent::Compare(Some(versus.clone())))
     };
     let current_id = session.variant().info().id;
-    let others = session.lab().variants.iter().filter(|variant| variant.info().id != current_id);
+    let others = session.menu_variants().filter(|variant| variant.info().id != current_id);
     let branches = session.branches();
     let branches: Vec<_> = branches.iter().filter(|branch| !branch.is_current).collect();
     html! {
@@ -177,7 +177,7 @@ fn SettingField(props: &SettingFieldProps) -> Html {
     let session = panel.handle.read();
     let (chosen, draft, error_text) =
         (use_state(|| 0_usize), use_state(String::new), use_state(|| None::<String>));
-    let schema = session.schema();
+    let schema = Vec::from_iter(session.menu_settings());
     let Some(setting) = schema.get(*chosen).or_else(|| schema.first()) else { return html! {} };
     let choose = callback!([chosen, draft, error_text], move |event: Event| {
         chosen.set(selected_index(&event));

@@ -23,8 +23,7 @@ pub(crate) fn SettingsSheet(props: &PanelProps) -> Html {
     let engine = engine_settings((0, 0), (0, 0)).map(|setting| setting.key);
     let is_engine = |setting: &&Setting| engine.contains(&setting.key);
     let (environment, protocol): (Vec<&Setting>, Vec<&Setting>) = session
-        .schema()
-        .iter()
+        .menu_settings()
         .filter(|setting| !matches!(setting.kind, SettingKind::Code | SettingKind::Lists))
         .partition(is_engine);
     let set = props.on_intent.reform(|(key, text)| Intent::Setting(key, text));

@@ -12,7 +12,8 @@ use crate::prelude::*;
 pub(crate) fn VariantsSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
     let session = props.handle.read();
-    let (correct, flawed) = split_by_correctness(session.lab().variants);
+    let (correct, flawed): (Vec<_>, Vec<_>) =
+        session.menu_variants().partition(|variant| variant.info().correctness == Correctness::Correct);
     let current_id = session.variant().info().id;
     html! {
         <Sheet title={strings::VARIANTS.get(lang)} class="variants-sheet" {lang} on_intent={props.on_intent.clone()}>
@@ -20,13 +21,6 @@ pub(crate) fn VariantsSheet(props: &PanelProps) -> Html {
             { group(strings::FLAWED_VARIANTS.get(lang), &flawed, current_id, lang, &props.on_intent) }
         </Sheet>
     }
-}
-
-/// Splits variants into correct and flawed ones.
-fn split_by_correctness(
-    variants: &'static [&'static dyn Variant],
-) -> (Vec<&'static dyn Variant>, Vec<&'static dyn Variant>) {
-    variants.iter().copied().partition(|variant| variant.info().correctness == Correctness::Correct)
 }
 
 fn group(

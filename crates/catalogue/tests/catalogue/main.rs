@@ -12,6 +12,7 @@ mod layout;
 mod legibility;
 mod lesson_runs;
 mod lessons_and_traces;
+mod menus;
 mod node_names;
 mod opening;
 mod overlays;

@@ -27,7 +27,7 @@ fn merge<T: PartialEq>(values: impl IntoIterator<Item = (T, &'static str)>) -> V
 
 /// Returns a note that names either these variants or the others, whichever is shorter. It is empty for all variants.
 fn scope_note(lab: &Lab, variant_ids: &[&str]) -> String {
-    let all = lab.variants.iter().map(|variant| variant.info().id);
+    let all = lab.menu_variants(None).map(|variant| variant.info().id);
     let others: Vec<&str> = all.filter(|id| !variant_ids.contains(id)).collect();
     if others.is_empty() {
         String::new()
@@ -69,11 +69,12 @@ impl SettingText {
 /// Prints each setting as the first variant that has it defines it, followed by the differences of the others.
 pub(super) fn write_settings(lab: &Lab, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "\nSettings and their defaults. In a run spec, write ;KEY=VALUE.")?;
-    let of_variant = |variant: &&dyn Variant| {
+    let of_variant = |variant: &dyn Variant| {
         let id = variant.info().id;
         variant.settings().into_iter().map(move |setting| (setting, id))
     };
-    let settings: Vec<(Setting, &str)> = lab.variants.iter().flat_map(of_variant).collect();
+    let mut settings: Vec<(Setting, &str)> = lab.menu_variants(None).flat_map(of_variant).collect();
+    settings.retain(|(setting, _)| !lab.hidden_settings.contains(&setting.key));
     for (key, variant_ids) in merge(settings.iter().map(|(setting, id)| (setting.key, *id))) {
         let of_key = settings.iter().filter(|(setting, _)| setting.key == key);
         let texts = merge(of_key.map(|(setting, id)| (SettingText::new(setting), *id)));
@@ -89,11 +90,11 @@ pub(super) fn write_settings(lab: &Lab, out: &mut dyn Write) -> io::Result<()> {
 
 /// Prints each command as an action of a run spec, with its recipients and arguments.
 pub(super) fn write_commands(lab: &Lab, out: &mut dyn Write) -> io::Result<()> {
-    let of_variant = |&variant: &&'static dyn Variant| {
+    let of_variant = |variant: &'static dyn Variant| {
         let accepted = variant.commands().iter().filter(move |it| recipients(variant, it.target).is_some());
         accepted.map(move |command| (command, variant.info().id))
     };
-    let commands = merge(lab.variants.iter().flat_map(of_variant));
+    let commands = merge(lab.menu_variants(None).flat_map(of_variant));
     if !commands.is_empty() {
         let heading = "Commands. In a run spec, write ;@ and the time in µs before one, as in ;@200000do.…";
         writeln!(out, "\n{heading}")?;

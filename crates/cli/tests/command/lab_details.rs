@@ -60,18 +60,32 @@ fn default_in<'a>(entry: &Entry<'a>, variant_id: &str) -> (&'a str, &'a str) {
     (key, own_default.unwrap_or(default))
 }
 
+/// Returns the variants or settings that are not hidden.
+fn visible<'a>(parent: &'a Value, key: &'a str) -> impl Iterator<Item = &'a Value> {
+    items(parent, key).iter().filter(|item| item["hidden"] == false)
+}
+
+#[test]
+fn a_variant_is_listed_unless_it_is_hidden() {
+    for (lab, text) in listings() {
+        for variant in items(&lab, "variants") {
+            let id = as_str(&variant["id"]);
+            assert_eq!(variant["hidden"], !text.contains(&format!("\n  {id} (")), "{}:{id}", lab["id"]);
+        }
+    }
+}
+
 #[test]
 fn every_setting_is_listed_once_with_each_variants_default() {
     for (lab, text) in listings() {
         let settings = entries(&text, "  --set ");
         let keys: BTreeSet<&str> = settings.iter().map(|entry| default_in(entry, "").0).collect();
         assert_eq!(keys.len(), text.matches("--set ").count(), "{text}");
-        for variant in items(&lab, "variants") {
+        for variant in visible(&lab, "variants") {
             let id = as_str(&variant["id"]);
             let applicable = settings.iter().filter(|entry| entry.applies_to(id));
             let listed: BTreeSet<_> = applicable.map(|entry| default_in(entry, id)).collect();
-            let actual =
-                items(variant, "settings").iter().map(|it| (as_str(&it["key"]), as_str(&it["default"])));
+            let actual = visible(variant, "settings").map(|it| (as_str(&it["key"]), as_str(&it["default"])));
             assert_eq!(listed, actual.collect(), "{}:{id}", lab["id"]);
         }
     }
@@ -99,8 +113,8 @@ fn example_fields(entry: &Entry<'_>) -> String {
 fn every_command_is_listed_in_a_form_that_a_run_accepts() {
     for (lab, text) in listings() {
         let commands = entries(&text, "  do.");
-        let variant_ids = || items(&lab, "variants").iter().map(|variant| as_str(&variant["id"]));
-        for (id, variant) in variant_ids().zip(items(&lab, "variants")) {
+        let variant_ids = || visible(&lab, "variants").map(|variant| as_str(&variant["id"]));
+        for (id, variant) in variant_ids().zip(visible(&lab, "variants")) {
             let applicable = commands.iter().filter(|entry| entry.applies_to(id));
             let listed: BTreeSet<_> =
                 applicable.filter_map(|entry| entry.line.split(['.', ' ']).nth(1)).collect();

@@ -396,6 +396,19 @@ impl Session {
         &self.schema
     }
 
+    /// Returns the variants that menus offer, which include the run's own even if it is hidden.
+    pub fn menu_variants(&self) -> impl Iterator<Item = &'static dyn Variant> {
+        self.lab().menu_variants(Some(self.variant().info().id))
+    }
+
+    /// Returns the settings that menus offer, which include a hidden one if it differs from its default.
+    pub fn menu_settings(&self) -> impl Iterator<Item = &Setting> {
+        self.schema.iter().filter(|setting| {
+            !self.lab().hidden_settings.contains(&setting.key)
+                || self.settings().get(setting.key) != Some(setting.default_value())
+        })
+    }
+
     /// Returns the values of the run's settings.
     pub fn settings(&self) -> &Settings {
         &self.settings

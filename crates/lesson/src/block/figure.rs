@@ -4,10 +4,10 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::move_log::applied_actions;
 use faultscope_framework::run::session::Session;
-use faultscope_lab::VariantInfo;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, SYNTAX_DUPLICATE, fill};
 use faultscope_lab::interaction::Interaction;
+use faultscope_lab::{Variant, VariantInfo};
 use faultscope_sim::{Action, Status, World};
 
 use super::error::{BlockError, Line};
@@ -125,7 +125,7 @@ impl Offer {
         let (id, has_traffic) = (to_id(text), script.traffic(session).is_some());
         let kind = match (line.keyword, line.value) {
             _ if ids.contains(&id) => return Ok(Self { id, kind: OfferKind::Lab, label }),
-            ("variant", "") => OfferKind::Variants(lab.variants.iter().map(|it| it.info()).collect()),
+            ("variant", "") => OfferKind::Variants(session.menu_variants().map(Variant::info).collect()),
             ("variant", _) => OfferKind::Variants(read_variants(line, lab)?),
             ("traffic", "") if has_traffic => OfferKind::Traffic,
             ("heal", "") => OfferKind::Heal,

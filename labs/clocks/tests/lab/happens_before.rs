@@ -109,7 +109,12 @@ fn is_violated(spec: &str) -> bool {
 #[ignore = "slow"]
 fn monitors_agree_with_the_event_graph() {
     let correct = [("vector", None), ("lamport", None), ("hybrid", None)];
-    let naive = [("wall-clock", None), ("no-maximum", None), ("lamport-causality", None), ("lamport", Some(("without", "persist-clock")))];
+    let naive = [
+        ("wall-clock", None),
+        ("no-maximum", None),
+        ("lamport-causality", None),
+        ("lamport", Some(("without", "persist-clock"))),
+    ];
     let mut broken = BTreeSet::new();
     for (id, setting) in correct.into_iter().chain(naive) {
         for seed in oracle_seeds(10) {

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{
-    assert_shows, counterexample, observe, oracle_seeds, random_trial, rule_counterexample, session_at, violated_properties,
-    violations_of,
+    assert_shows, counterexample, observe, oracle_seeds, random_trial, rule_counterexample, session_at,
+    violated_properties, violations_of,
 };
 use faultscope_core::NodeId;
 use faultscope_protocol::isolation::percolator::{Ending, Note, Percolator, ROWS, Row};

@@ -177,8 +177,7 @@ fn read_inversion_occurs_only_without_write_back() {
 /// Without reads or anti-entropy, n1 stays stale.
 #[test]
 fn convergence_requires_anti_entropy() {
-    let run = MISSED_WRITE.replace(";without=newest-version", "")
-        .replace(";@250000do.c2.read.1", "");
+    let run = MISSED_WRITE.replace(";without=newest-version", "").replace(";@250000do.c2.read.1", "");
     let does_converge = |run: &str| verdict_on(&play(&LAB, run, 20_000_000), "converges").is_satisfied();
     assert!(does_converge(&run));
     assert!(!does_converge(&run.replace("r1;s1", "r1;s1;without=write-back+anti-entropy")));

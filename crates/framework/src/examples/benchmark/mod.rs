@@ -81,6 +81,8 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     problem: strings::BENCHMARK_PROBLEM,
     broken_by: strings::BENCHMARK_BROKEN_BY,
     variants: &[LARGE_CLUSTER_VARIANT],
+    hidden_variants: &[],
+    hidden_settings: &[],
     properties: &[],
     rules: &[],
     kinds: &KINDS,

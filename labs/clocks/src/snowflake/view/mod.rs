@@ -76,19 +76,15 @@ impl LabView for SnowflakeModel {
         let is_automatic = settings.read(setting::AUTOMATIC);
         let idle = world.node(APPLICATION).filter(|node| node.status == Status::Up && !is_automatic);
         let request = idle.map(|node| Action::command(node.id, command::REQUEST.name));
+        let option = |label, id, is_selected| (label, Interaction::Variant(id), is_selected);
+        let mut options = vec![option(strings::CHECK_NONE, variant::TRUSTED_CLOCK.id, !checks)];
+        // This variant is hidden, so only a run that behaves like it has the option.
+        if checks && !persists {
+            options.push(option(strings::CHECK_MEMORY, variant::VOLATILE_TIMESTAMP.id, true));
+        }
+        options.push(option(strings::CHECK_DISK, variant::SNOWFLAKE.id, checks && persists));
         vec![
-            Control::switch(
-                strings::CONTROL_CHECK,
-                [
-                    (strings::CHECK_NONE, Interaction::Variant(variant::TRUSTED_CLOCK.id), !checks),
-                    (
-                        strings::CHECK_MEMORY,
-                        Interaction::Variant(variant::VOLATILE_TIMESTAMP.id),
-                        checks && !persists,
-                    ),
-                    (strings::CHECK_DISK, Interaction::Variant(variant::SNOWFLAKE.id), checks && persists),
-                ],
-            ),
+            Control::switch(strings::CONTROL_CHECK, options),
             Control::button(strings::CONTROL_STEP, request.iter().chain(&step).cloned()),
             match is_automatic {
                 true => Control::button(strings::CONTROL_RESTART, restart.clone()),
