@@ -13,13 +13,13 @@ use faultscope_framework::render::diagram::{hotspots, render};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::cli_tool::{Host, ToolError};
-use faultscope_lab::config_builder::parse_settings;
+use faultscope_lab::config_builder::{parse_settings, resolve};
 use faultscope_lab::experiment::TrialSeries;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::{Interaction, PlacedHotspot};
 use faultscope_lab::{Correctness, Lab};
 use faultscope_scene::{HitTarget, Mark, Scene, Shape};
-use faultscope_sim::{MonitorStatus, Property, Run, RunSpec, SimState, Step, StepKind};
+use faultscope_sim::{KeyedRandom, MonitorStatus, Property, Run, RunSpec, SimState, Step, StepKind};
 use faultscope_testing::by_tier;
 use serde_json::Value;
 
@@ -396,11 +396,11 @@ pub fn named_series(lab: &Lab, id: &str, overrides: &[(&str, &str)], name: &str)
 }
 
 /// Returns the value of one trial, or its lower bound if it is censored. Panics if the trial is discarded.
-pub fn trial_value(series: &TrialSeries, seed: u64) -> f64 {
+fn trial_value(series: &TrialSeries, seed: u64) -> f64 {
     (series.trial)(seed).lower_bound().unwrap_or_else(|| panic!("{}: seed {seed} was discarded", series.name))
 }
 
-/// Returns the [`trial_value`] of each of the first `count` seeds.
+/// Returns the value, or its lower bound, of the trial of each of the first `count` seeds.
 pub fn trial_values(series: &TrialSeries, count: u64) -> Vec<f64> {
     (0..count).map(|seed| trial_value(series, seed)).collect()
 }
@@ -410,9 +410,9 @@ pub fn trial_mean(series: &TrialSeries, count: u64) -> f64 {
     trial_values(series, count).iter().sum::<f64>() / count as f64
 }
 
-/// Returns the median of [`trial_values`].
-pub fn trial_median(series: &TrialSeries, count: u64) -> f64 {
-    let mut values = trial_values(series, count);
+/// Returns the median of a measurement over the first `count` seeds.
+pub fn median_over_seeds(count: u64, measure: impl Fn(u64) -> f64) -> f64 {
+    let mut values = Vec::from_iter((0..count).map(measure));
     values.sort_by(f64::total_cmp);
     values[values.len() / 2]
 }
@@ -459,6 +459,39 @@ pub fn product(lab: &Lab, name: &str) -> ProductPreset {
 pub fn product_spec(lab: &Lab, name: &str, seed: u64, actions: &str) -> String {
     let spec: RunSpec = product(lab, name).run.parse().expect("the preset's run spec should parse");
     format!("{};{actions}", RunSpec { seed, actions: Vec::new(), ..spec })
+}
+
+/// Starts a run of a [`product`] without monitors. `fields` has settings and actions in run spec syntax: the settings
+/// override the preset's, and the actions replace its own.
+pub fn product_run(lab: &Lab, name: &str, seed: u64, fields: &str) -> Run {
+    let mut preset: RunSpec = product(lab, name).run.parse().expect("the preset's run spec should parse");
+    let text = format!("{}:{};r1;s{seed};{fields}", preset.lab, preset.variant);
+    let mut spec: RunSpec = text.parse().expect(&text);
+    preset.settings.retain(|(key, _)| spec.settings.iter().all(|(given, _)| given != key));
+    spec.settings.append(&mut preset.settings);
+    let mut resolved = resolve(lab, &spec).expect(&text);
+    assert!(resolved.inapplicable_keys.is_empty(), "{spec} ignores {:?}", resolved.inapplicable_keys);
+    resolved.config.properties.clear();
+    Run::new(resolved.config.into(), spec.actions)
+}
+
+/// Returns a duration below `limit_us` that depends only on the seed and the purpose.
+pub fn random_us(seed: u64, purpose: &'static str, limit_us: u64) -> u64 {
+    KeyedRandom::new(seed, purpose, 0, 0).in_range(&(0..limit_us))
+}
+
+/// Plays until the first matching note at or after `from_us`, and returns the seconds since `from_us`. Returns `None`
+/// if there is none within `limit_us`.
+pub fn seconds_until_note<N: 'static>(
+    run: &mut Run,
+    from_us: u64,
+    limit_us: u64,
+    is_match: impl Fn(&N) -> bool,
+) -> Option<f64> {
+    run.play_until_found(from_us + limit_us, |_, step| {
+        let elapsed_us = step.at_us.checked_sub(from_us)?;
+        step_notes(step).any(&is_match).then_some(elapsed_us as f64 / 1e6)
+    })
 }
 
 /// A computer without Go, whose files a function reads.

@@ -368,7 +368,7 @@ impl Generator {
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], field_labels: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
              scope: {scope}, claims: &[\n{claims}],\n\
-             variants: &[], tools: &[], experiments: &[], products: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\", warm_up_us: 1_000_000, opening_exceptions: &[],\n}};\n",
+             variants: &[], tools: &[], experiments: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\", warm_up_us: 1_000_000, opening_exceptions: &[],\n}};\n",
             location_comment(&self.file, lab),
             lab.rest,
         ))

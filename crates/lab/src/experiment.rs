@@ -1,7 +1,7 @@
 //! Experiment definitions: settings, data series, and trials as functions of a seed.
 
 use crate::i18n::LocalizedText;
-use crate::schema::{Preset, PresetValue, Setting, Settings};
+use crate::schema::{Setting, Settings};
 use crate::strings;
 
 /// A repeatable measurement that a lab offers.
@@ -49,30 +49,6 @@ impl ExperimentStrings {
     ) -> Experiment {
         let Self { id, title, question, method, source } = self;
         Experiment { id, title, question, method, source, trials, settings, series }
-    }
-}
-
-/// Settings that model a specific version of a real product.
-#[derive(Clone, Copy, Debug)]
-pub struct ProductPreset {
-    /// The product, version and non-default options in language-neutral form, such as
-    /// `HAProxy 2.6.12, redispatch`.
-    pub name: &'static str,
-    /// A run spec that shows the behaviour measured on the real product.
-    pub run: &'static str,
-    /// The id of the experiment that compares the simulation with the real measurement.
-    pub experiment_id: &'static str,
-}
-
-impl ProductPreset {
-    /// Returns the key-value pairs that the preset's run spec overrides.
-    pub fn settings(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        self.run.split(';').filter(|field| !field.starts_with('@')).filter_map(|field| field.split_once('='))
-    }
-
-    /// Returns [`ProductPreset::settings`] as overrides for a trial.
-    pub fn overrides(&self) -> Vec<Preset> {
-        self.settings().map(|(key, value)| Preset::new(key, PresetValue::Text(value))).collect()
     }
 }
 

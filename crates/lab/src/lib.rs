@@ -54,7 +54,7 @@ use self::cli_tool::Tool;
 use self::coding_task::CodingTask;
 use self::control::Control;
 use self::diagram::{Diagram, MessageStyle};
-use self::experiment::{Experiment, ProductPreset};
+use self::experiment::Experiment;
 use self::fidelity::{ModelScope, SourcedClaim};
 use self::i18n::{Lang, LocalizedText, Wording};
 #[cfg(doc)]
@@ -145,8 +145,6 @@ pub struct Lab {
     pub tools: &'static [Tool],
     /// Experiments that reproduce published figures and formulas.
     pub experiments: &'static [&'static Experiment],
-    /// Presets that model real products.
-    pub products: &'static [ProductPreset],
     /// The scope and limits of the model. `None` for example labs.
     pub scope: Option<ModelScope>,
     /// Statements about real systems and papers, each with a source and a demonstration.

@@ -21,8 +21,7 @@ pub use crate::diagram::{
     WidgetPainter, font, layout,
 };
 pub use crate::experiment::{
-    Experiment, ProductPreset, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample,
-    TrialSeries,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 pub use crate::fields::FieldGroup;
 pub use crate::i18n::{Lang, LocalizedText, Wording, fill};

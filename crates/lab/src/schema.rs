@@ -16,7 +16,6 @@ use faultscope_sim::{ClientWorkload, ParseCommandError};
 
 pub use self::key::{Lookup, SettingKey, SettingStrings};
 pub use self::list::SettingList;
-pub(crate) use self::preset::PresetValue;
 pub use self::preset::{Preset, with_presets};
 use crate::code_setting;
 use crate::i18n::{Lang, LocalizedText, fill};

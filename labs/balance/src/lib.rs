@@ -1,8 +1,8 @@
 //! The load balancing lab: how a balancer spreads requests over servers and reacts when one fails.
 //!
 //! All variants run [`faultscope_protocol::balance`] with different settings; the naive ones disable checks
-//! or rules. Times and rates are far below product defaults so that a run is easy to follow. The experiments,
-//! and the lessons that quote a measurement, use the products' values where they matter.
+//! or rules. Times and rates are far below product defaults so that a run is easy to follow. The tests and
+//! lessons that quote a measurement use the products' values where they matter.
 
 mod assumptions;
 mod experiments;
@@ -31,16 +31,7 @@ const MAX_LOAD: u64 = 1_000;
 /// The load balancing lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[
-        &experiments::MAX_LOAD,
-        &experiments::SOJOURN,
-        &experiments::FAILOVER,
-        &experiments::DETECTION,
-        &experiments::BAD_SERVER,
-        &experiments::NEWCOMER,
-        &experiments::OUTAGE,
-    ],
-    products: experiments::PRODUCTS,
+    experiments: &[&experiments::MAX_LOAD, &experiments::SOJOURN],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "balance:round-robin;r1;s4;requests=0;workers=2;service_us=60000;@5000do.c1.rate.45;\
         @10000do.c2.rate.40;@700000crash.n3;@2000000restart.n3",

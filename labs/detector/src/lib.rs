@@ -2,7 +2,7 @@
 //!
 //! Most variants run [`faultscope_protocol::detector`] with different methods, and the naive ones disable a
 //! rule. The variants in `monitor` use pull-based monitoring instead. Times are at most a fifth of product
-//! defaults so that a run is easy to follow; the experiments use the products' values.
+//! defaults so that a run is easy to follow; the tests of products use their real values.
 
 mod assumptions;
 mod experiments;
@@ -29,15 +29,7 @@ type Step<'a> = TypedStep<'a, Member>;
 /// The failure detection lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[
-        &experiments::TIMEOUT,
-        &experiments::PHI_SILENCE,
-        &experiments::PERIODS,
-        &experiments::CORRELATED_FAILURE,
-        &experiments::MISSING_TARGET,
-        &experiments::PAGE_DELAY,
-    ],
-    products: experiments::PRODUCTS,
+    experiments: &[&experiments::TIMEOUT, &experiments::PHI_SILENCE, &experiments::PERIODS],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",
     opening: "detector:heartbeat;r1;s1;latency_us=40000-50000",

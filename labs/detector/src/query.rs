@@ -1,4 +1,4 @@
-//! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
+//! Typed reads of the nodes' state, shared by the properties and the view.
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{Member, Note, PeerStatus};

@@ -32,9 +32,7 @@ pub static LAB: Lab = Lab {
         &experiments::BULLY_MESSAGES,
         &experiments::RING_ELECTION_MESSAGES,
         &experiments::RANDOM_MAX_TIES,
-        &experiments::takeover::TAKEOVER,
     ],
-    products: experiments::takeover::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "election:bully;r1;s4;start=settled;@50000cut.n1_n2_n3;@900000heal;@1300000crash.n5;@2000000restart.n5",
     opening: "election:bully;r1;s1;start=elect",
@@ -73,19 +71,6 @@ static RING: VariantRow<ElectionModel> = variant::RING
     .row(ElectionModel { algorithm: Algorithm::Ring })
     .preset(&[setting::DETECT_US.preset(1_000_000)]);
 
-static ZNODE: VariantRow<ElectionModel> = variant::ZNODE
-    .correct(
-        SERVICE_ASSUMPTIONS,
-        &[
-            property::ONE_LEADER_AN_EPOCH,
-            property::SAME_LEADER,
-            property::LEADER_ELECTED,
-            property::WAKES_ONE,
-            property::RENEWAL_EXTENDS,
-        ],
-    )
-    .row(ElectionModel { algorithm: Algorithm::Znode });
-
 static RANDOM_MAX: VariantRow<ElectionModel> = variant::RANDOM_MAX
     .naive(TIE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY)
     .row(ElectionModel { algorithm: Algorithm::RandomMax })
@@ -95,7 +80,18 @@ static RANDOM_MAX: VariantRow<ElectionModel> = variant::RANDOM_MAX
 static VARIANTS: &[&dyn Variant] = &[
     &BULLY,
     &RING,
-    &ZNODE,
+    &variant::ZNODE
+        .correct(
+            SERVICE_ASSUMPTIONS,
+            &[
+                property::ONE_LEADER_AN_EPOCH,
+                property::SAME_LEADER,
+                property::LEADER_ELECTED,
+                property::WAKES_ONE,
+                property::RENEWAL_EXTENDS,
+            ],
+        )
+        .row(ElectionModel { algorithm: Algorithm::Znode }),
     &RANDOM_MAX,
     &variant::RANDOM_PAIRWISE
         .naive(PAIRWISE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY)

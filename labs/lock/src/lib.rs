@@ -3,7 +3,6 @@
 //! Every variant runs [`faultscope_protocol::lock`].
 
 mod assumptions;
-mod experiments;
 mod model;
 mod properties;
 mod query;
@@ -26,8 +25,6 @@ type Step<'a> = TypedStep<'a, Lock>;
 /// The distributed lock lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::SESSION, &experiments::CLOCK],
-    products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000;@100000pause.c1;@600000resume.c1",
     opening: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000",
@@ -53,26 +50,6 @@ const TTL_PAUSE_RUN: &str = "lock:ttl;r1;s1;increments=0;clients=2;latency_us=20
 /// All responses are lost, so clients release expired locks and thereby delete those of others.
 const UNSAFE_DELETE_RUN: &str = "lock:ttl-plain-del;r1;s41;@400000oneway.n1_n2.c1_c2_c3";
 
-static ZNODE: VariantRow<LockModel> = variant::ZNODE
-    .correct(
-        SERVICE_ASSUMPTIONS,
-        &[
-            property::SERVICE_EXCLUSIVE,
-            property::NO_LOST_INCREMENT,
-            property::NO_STALE_WRITE,
-            property::TOKENS_RISE,
-            property::FIFO,
-            property::LOCK_GRANTED,
-        ],
-    )
-    .row(LockModel { protocol: LockKind::Znode });
-
-static TTL: VariantRow<LockModel> = variant::TTL
-    .naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[property::NO_LOST_INCREMENT, property::NO_STALE_WRITE])
-    .unfair()
-    .row(LockModel { protocol: LockKind::Store })
-    .preset(&[without![Rule::Fence]]);
-
 /// All variants, the default first. A lock without a queue is unfair: the same client can lose every race for it.
 static VARIANTS: &[&dyn Variant] = &[
     &variant::TTL_FENCED
@@ -88,7 +65,19 @@ static VARIANTS: &[&dyn Variant] = &[
         )
         .unfair()
         .row(LockModel { protocol: LockKind::Store }),
-    &ZNODE,
+    &variant::ZNODE
+        .correct(
+            SERVICE_ASSUMPTIONS,
+            &[
+                property::SERVICE_EXCLUSIVE,
+                property::NO_LOST_INCREMENT,
+                property::NO_STALE_WRITE,
+                property::TOKENS_RISE,
+                property::FIFO,
+                property::LOCK_GRANTED,
+            ],
+        )
+        .row(LockModel { protocol: LockKind::Znode }),
     &variant::CHUBBY
         .correct(
             SERVICE_ASSUMPTIONS,
@@ -103,7 +92,11 @@ static VARIANTS: &[&dyn Variant] = &[
         .unfair()
         .row(LockModel { protocol: LockKind::Chubby })
         .preset(&[setting::SERVERS.preset(5)]),
-    &TTL,
+    &variant::TTL
+        .naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[property::NO_LOST_INCREMENT, property::NO_STALE_WRITE])
+        .unfair()
+        .row(LockModel { protocol: LockKind::Store })
+        .preset(&[without![Rule::Fence]]),
     &variant::TTL_PLAIN_DEL
         .naive(
             UNSAFE_DELETE_RUN,

@@ -36,8 +36,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
-    experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER, &experiments::FAILURES],
-    products: experiments::PRODUCTS,
+    experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
     opening: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
@@ -72,15 +71,13 @@ const CLAIMS: &[PropertyId] = &[
 static MAPREDUCE: VariantRow<MapReduceModel> =
     variant::MAPREDUCE.correct(ASSUMPTIONS, CLAIMS).row(MapReduceModel);
 
-static LINEAGE: VariantRow<MapReduceModel> = variant::LINEAGE
-    .correct(ASSUMPTIONS, CLAIMS)
-    .row(MapReduceModel)
-    .preset(&[setting::OUTPUT.preset(OutputDestination::Memory)]);
-
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &MAPREDUCE,
-    &LINEAGE,
+    &variant::LINEAGE
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(MapReduceModel)
+        .preset(&[setting::OUTPUT.preset(OutputDestination::Memory)]),
     &variant::KEEP_DEAD_MAPS
         .naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &[property::FINISHES])
         .row(MapReduceModel)

@@ -4,7 +4,6 @@
 //! in real deployments. The variants in `work_queue` are work queues, which deliver each message to one worker.
 
 mod assumptions;
-mod experiments;
 mod model;
 mod properties;
 mod query;
@@ -33,8 +32,6 @@ const MAX_VALUE: u64 = 999_999;
 /// The message queue lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::REDELIVERIES, &experiments::RESTARTS, &experiments::ORDER],
-    products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "queue:eligible-leader-replicas;r1;s4;partitions=2;consumers=2;think_us=60000-100000;\
         @900000crash.n2;@1600000restart.n2",

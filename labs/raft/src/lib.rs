@@ -30,13 +30,7 @@ const KEYS: &[&str] = &["x", "y", "z"];
 /// The Raft lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[
-        &experiments::DOWNTIME,
-        &experiments::WAN,
-        &experiments::SPLIT_VOTES,
-        &experiments::etcd::OUTAGE,
-    ],
-    products: experiments::etcd::PRODUCTS,
+    experiments: &[&experiments::DOWNTIME, &experiments::WAN, &experiments::SPLIT_VOTES],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "raft:basic;r1;s1;servers=5;clients=1;think_us=100000-150000;@600000crash.n1;@1200000restart.n1;t16",
     opening: "raft:basic;r1;s1;servers=5;clients=1;think_us=150000-250000",
@@ -66,16 +60,6 @@ static BASIC: VariantRow<RaftModel> = variant::BASIC
     .correct(ASSUMPTIONS, GUARANTEES)
     .row(RaftModel { base: Params::PAPER })
     .search(&search::CORRECT);
-
-static CHECK_QUORUM: VariantRow<RaftModel> = variant::CHECK_QUORUM
-    .correct(ASSUMPTIONS, GUARANTEES)
-    .row(RaftModel { base: Params { check_quorum: true, ..Params::PAPER } })
-    .search(&search::ONE_ELECTION);
-
-static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = variant::CHECK_QUORUM_PREVOTE
-    .correct(ASSUMPTIONS, GUARANTEES)
-    .row(RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } })
-    .search(&search::ONE_ELECTION);
 
 /// The run spec for Figure 8 of the paper. The paper's terms 2, 3, 4 and 5 appear as 1, 2, 3 and 5.
 pub const FIGURE_8: &str = "raft:commit-by-counting;r1;s8;clients=0;election_timeout_us=8000000-9000000;\
@@ -118,8 +102,14 @@ static VARIANTS: &[&dyn Variant] = &[
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: PRE_VOTE })
         .search(&search::ONE_ELECTION),
-    &CHECK_QUORUM,
-    &CHECK_QUORUM_PREVOTE,
+    &variant::CHECK_QUORUM
+        .correct(ASSUMPTIONS, GUARANTEES)
+        .row(RaftModel { base: Params { check_quorum: true, ..Params::PAPER } })
+        .search(&search::ONE_ELECTION),
+    &variant::CHECK_QUORUM_PREVOTE
+        .correct(ASSUMPTIONS, GUARANTEES)
+        .row(RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } })
+        .search(&search::ONE_ELECTION),
     &variant::SNAPSHOT
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: Params::PAPER })

@@ -27,14 +27,7 @@ type Step<'a> = TypedStep<'a, Replication>;
 /// The replication lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[
-        &experiments::REPLICA_LAG,
-        &experiments::LOST_AT_PROMOTION,
-        &experiments::SEMI_SYNC_WITHOUT_REPLICA,
-        &experiments::READ_AFTER_COMMIT,
-        &experiments::PLANNED_HANDOVER,
-    ],
-    products: experiments::PRODUCTS,
+    experiments: &[&experiments::REPLICA_LAG],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000;\
         @900000crash.n1;@2000000restart.n1",
@@ -60,42 +53,32 @@ const TWO_WRITERS: &str = "replication:no-fencing;r1;s1;clients=2;operations=0;l
 const FALSE_SUSPICION: &str = "replication:pull-copy;r1;s1;clients=1;operations=30;@1500000cut.n1.n2_n3;\
     @4000000heal;@6000000crash.n1;@7000000restart.n1";
 
-/// One standby confirms each write, and a failover consults all of them.
-static QUORUM_ACK: VariantRow<ReplicationModel> =
-    variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS).row(ReplicationModel);
-
 /// Writes are acknowledged without confirmation.
 static ASYNC: VariantRow<ReplicationModel> = variant::ASYNC
     .naive(LOST_WRITE, ASSUMPTIONS, &[property::ACKNOWLEDGED_SURVIVE])
     .row(ReplicationModel)
     .preset(&[setting::WAIT_FOR.preset(0)]);
 
-/// One standby confirms each write, unless the primary times out.
-static SEMI_SYNC: VariantRow<ReplicationModel> = variant::SEMI_SYNC
-    .naive(DEGRADED, ASSUMPTIONS, &[property::ACKNOWLEDGED_SURVIVE])
-    .row(ReplicationModel)
-    .preset(&[setting::STANDBYS.preset(1), setting::ASK.preset(1), without![Rule::KeepWaiting]]);
-
-/// Asynchronous replication without fencing of the old primary.
-static NO_FENCING: VariantRow<ReplicationModel> = variant::NO_FENCING
-    .naive(
-        TWO_WRITERS,
-        ASSUMPTIONS,
-        &[property::ONE_WRITER, property::ACKNOWLEDGED_SURVIVE, property::LOG_PREFIX],
-    )
-    .row(ReplicationModel)
-    .preset(&[setting::WAIT_FOR.preset(0), without![Rule::Fence]]);
-
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
-    &QUORUM_ACK,
+    &variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS).row(ReplicationModel),
     &variant::SYNC
         .correct(ASSUMPTIONS, CLAIMS)
         .row(ReplicationModel)
         .preset(&[setting::WAIT_FOR.preset(4), setting::ASK.preset(1)]),
     &ASYNC,
-    &SEMI_SYNC,
-    &NO_FENCING,
+    &variant::SEMI_SYNC
+        .naive(DEGRADED, ASSUMPTIONS, &[property::ACKNOWLEDGED_SURVIVE])
+        .row(ReplicationModel)
+        .preset(&[setting::STANDBYS.preset(1), setting::ASK.preset(1), without![Rule::KeepWaiting]]),
+    &variant::NO_FENCING
+        .naive(
+            TWO_WRITERS,
+            ASSUMPTIONS,
+            &[property::ONE_WRITER, property::ACKNOWLEDGED_SURVIVE, property::LOG_PREFIX],
+        )
+        .row(ReplicationModel)
+        .preset(&[setting::WAIT_FOR.preset(0), without![Rule::Fence]]),
     &variant::PULL_COPY
         .naive(FALSE_SUSPICION, ASSUMPTIONS, &[property::CAUGHT_UP, property::ACKNOWLEDGED_SURVIVE])
         .row(ReplicationModel)

@@ -41,14 +41,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
-    experiments: &[
-        &experiments::BALANCE,
-        &experiments::MOVEMENT,
-        &experiments::LOOKUP,
-        &experiments::CONFIGURATION,
-        &experiments::NUMBERED_KEYS,
-    ],
-    products: experiments::PRODUCTS,
+    experiments: &[&experiments::BALANCE, &experiments::MOVEMENT, &experiments::LOOKUP],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
                 key_names=words;clients=1;reads=slow;join_after_us=80000;leave_after_us=0;batch_keys=1",
@@ -97,17 +90,6 @@ const LAST_LEAVES_FIRST: &[Preset] =
 static RING: VariantRow<RingModel> =
     variant::RING.correct(ASSUMPTIONS, CLAIMS).row(RingModel { algorithm: Algorithm::Ring });
 
-/// A ring that identifies servers by list position.
-static BY_POSITION: VariantRow<RingModel> = variant::BY_POSITION
-    .naive(SERVER_REMOVED, ASSUMPTIONS, VIOLATED_CLAIMS)
-    .row(RingModel { algorithm: Algorithm::ByPosition });
-
-/// A ring whose unmixed hash clusters keys.
-static UNMIXED: VariantRow<RingModel> = variant::UNMIXED
-    .naive("ring:unmixed;r1;s1", ASSUMPTIONS, &[property::WITHIN_BOUND])
-    .row(RingModel { algorithm: Algorithm::Unmixed })
-    .preset(&[setting::BOUND_PERCENT.preset(200)]);
-
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &RING,
@@ -132,8 +114,13 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::OFF_BY_RING
         .naive("ring:off-by-ring;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS)
         .row(RingModel { algorithm: Algorithm::OffByRing }),
-    &BY_POSITION,
-    &UNMIXED,
+    &variant::BY_POSITION
+        .naive(SERVER_REMOVED, ASSUMPTIONS, VIOLATED_CLAIMS)
+        .row(RingModel { algorithm: Algorithm::ByPosition }),
+    &variant::UNMIXED
+        .naive("ring:unmixed;r1;s1", ASSUMPTIONS, &[property::WITHIN_BOUND])
+        .row(RingModel { algorithm: Algorithm::Unmixed })
+        .preset(&[setting::BOUND_PERCENT.preset(200)]),
     &variant::NEXT_POINTS
         .naive("ring:next-points;r1;s1", ASSUMPTIONS, &[property::DISTINCT_REPLICAS])
         .row(RingModel { algorithm: Algorithm::Ring })

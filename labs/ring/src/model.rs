@@ -4,10 +4,9 @@ pub(super) mod layout;
 
 use std::sync::Arc;
 
-use faultscope_lab::config_builder::parse_settings;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme};
+use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, MakeCommand};
 
@@ -158,11 +157,4 @@ impl LabModel for RingModel {
         // A change of membership makes every server go through its keys, and takes few steps.
         1 + settings.read(setting::KEYS) * settings.read(setting::REPLICATION_FACTOR) / REPLICAS_PER_STEP_COST
     }
-}
-
-/// Returns the placement scheme configured by a product's run spec.
-pub(super) fn product_scheme(variant: &VariantRow<RingModel>, product: &ProductPreset) -> PlacementScheme {
-    let settings = parse_settings(&variant.settings(), product.settings());
-    let settings = settings.unwrap_or_else(|error| panic!("{}: {}", product.name, error.message(Lang::En)));
-    variant.model.params(&settings).scheme()
 }

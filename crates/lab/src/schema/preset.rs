@@ -52,7 +52,7 @@ pub struct Preset {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum PresetValue {
+pub(super) enum PresetValue {
     Number(u64),
     Range(u64, u64),
     /// A value in run spec syntax, such as the id of an option.
@@ -61,7 +61,7 @@ pub(crate) enum PresetValue {
 }
 
 impl Preset {
-    pub(crate) const fn new(key: &'static str, value: PresetValue) -> Self {
+    pub(super) const fn new(key: &'static str, value: PresetValue) -> Self {
         Self { key, value }
     }
 

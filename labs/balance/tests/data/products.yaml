@@ -8,7 +8,7 @@
     requests.
   sources: [https://docs.haproxy.org/2.6/configuration.html, measured]
   model: Uses the same interval, thresholds and retries.
-  tests: [labs/balance/tests/lab/experiments.rs::redispatch_masks_server_crash]
+  tests: [labs/balance/tests/lab/products.rs::redispatch_masks_server_crash]
   difference: The first checks start at random times. HAProxy's were evenly spaced.
 
 - items: ['preset HAProxy 2.6.12, redispatch']
@@ -19,7 +19,7 @@
     - findings/haproxy-ignores-redispatch-interval.sh
     - measured
   model: Retries on a server that has not been tried.
-  tests: [labs/balance/tests/lab/experiments.rs::redispatch_masks_server_crash]
+  tests: [labs/balance/tests/lab/products.rs::redispatch_masks_server_crash]
   difference: >-
     Every retry is redispatched, as HAProxy does with `roundrobin` and `leastconn`, whatever the option's interval. It
     honours the interval for a request that a cookie binds to a server, and the model has no cookies.
@@ -32,8 +32,8 @@
   sources: [https://docs.haproxy.org/2.6/configuration.html, measured]
   model: Counts consecutive failures too.
   tests:
-    - labs/balance/tests/lab/experiments.rs::flapping_server_fails_most_of_its_requests
-    - labs/balance/tests/lab/experiments.rs::fall_threshold_applies_after_first_success
+    - labs/balance/tests/lab/products.rs::flapping_server_fails_most_of_its_requests
+    - labs/balance/tests/lab/products.rs::fall_threshold_applies_after_first_success
 
 - items: ['preset HAProxy 2.6.12, TCP check', 'preset HAProxy 2.6.12, HTTP check', setting check_for]
   product: HAProxy 2.6.12
@@ -42,7 +42,7 @@
     detected it in 11.7 s.
   sources: [https://docs.haproxy.org/2.6/configuration.html, measured]
   model: A hung server accepts connections up to its queue limit, but never responds.
-  tests: [labs/balance/tests/lab/experiments.rs::hang_detection_depends_on_check_kind]
+  tests: [labs/balance/tests/lab/products.rs::hang_detection_depends_on_check_kind]
 
 - items:
     - preset HAProxy 2.6.12, leastconn, redispatch
@@ -54,8 +54,8 @@
   sources: [https://docs.haproxy.org/2.6/configuration.html, measured]
   model: Sends a burst of about 30, or 8 with slow start.
   tests:
-    - labs/balance/tests/lab/experiments.rs::slow_start_shortens_streak_to_recovered_server
-    - labs/balance/tests/lab/experiments.rs::preset_runs_show_measured_behavior
+    - labs/balance/tests/lab/products.rs::slow_start_shortens_streak_to_recovered_server
+    - labs/balance/tests/lab/products.rs::preset_runs_show_measured_behavior
   difference: The weight rises in tenths, and HAProxy's in sixteenths.
 
 - items: [preset nginx 1.22.1]
@@ -65,7 +65,7 @@
     requests failed when 1 of 3 servers was killed.
   sources: [https://nginx.org/en/docs/http/ngx_http_upstream_module.html, measured]
   model: Does the same.
-  tests: [labs/balance/tests/lab/experiments.rs::redispatch_masks_server_crash]
+  tests: [labs/balance/tests/lab/products.rs::redispatch_masks_server_crash]
   difference: All nginx presets set the read timeout to 1 s, which is not nginx's default.
 
 - items: ['preset nginx 1.22.1, least_conn', lesson least-connections]
@@ -78,7 +78,7 @@
     - https://docs.haproxy.org/2.6/configuration.html
     - measured
   model: Picks the server with the fewest outstanding requests.
-  tests: [labs/balance/tests/lab/experiments.rs::least_connections_favors_fast_failing_server]
+  tests: [labs/balance/tests/lab/products.rs::least_connections_favors_fast_failing_server]
   difference: The share is higher here, because an error takes 9 ms rather than 20 to 30 ms.
 
 - items: ['preset nginx 1.22.1, proxy_read_timeout 1s', 'preset nginx 1.22.1, 3 restarts']
@@ -89,8 +89,8 @@
   sources: [https://nginx.org/en/docs/http/ngx_http_upstream_module.html, measured]
   model: Ejects each server that the request fails on.
   tests:
-    - labs/balance/tests/lab/experiments.rs::one_request_ejects_all_servers
-    - labs/balance/tests/lab/experiments.rs::preset_runs_show_measured_behavior
+    - labs/balance/tests/lab/products.rs::one_request_ejects_all_servers
+    - labs/balance/tests/lab/products.rs::preset_runs_show_measured_behavior
   difference: nginx counts whole seconds, so its ejection can last up to 11 s.
 
 - items: [setting checks]
@@ -105,7 +105,7 @@
   behavior: '`inter` defaults to 2 s. `fastinter` and `downinter` can change it according to the server''s state.'
   sources: [https://docs.haproxy.org/2.6/configuration.html]
   model: Checks at one fixed interval.
-  tests: [labs/balance/tests/lab/experiments.rs::fall_threshold_applies_after_first_success]
+  tests: [labs/balance/tests/lab/products.rs::fall_threshold_applies_after_first_success]
   difference: There is no `fastinter` or `downinter`.
 
 - items: [setting eject_us]
@@ -115,7 +115,7 @@
   model: Ejects a server for this long, unless it is the only one.
   tests:
     - labs/balance/tests/lab/real_systems.rs::only_server_is_never_ejected
-    - labs/balance/tests/lab/experiments.rs::one_request_ejects_all_servers
+    - labs/balance/tests/lab/products.rs::one_request_ejects_all_servers
 
 - items: [setting eject_on]
   product: nginx 1.22.1
@@ -124,7 +124,7 @@
     `proxy_next_upstream` lists them; 403 and 404 never do.
   sources: [https://nginx.org/en/docs/http/ngx_http_proxy_module.html#proxy_next_upstream]
   model: Counts either all error responses or none.
-  tests: [labs/balance/tests/lab/experiments.rs::preset_runs_show_measured_behavior]
+  tests: [labs/balance/tests/lab/products.rs::preset_runs_show_measured_behavior]
   difference: Responses have no status codes.
 
 - items: [setting retry_on]
@@ -136,7 +136,7 @@
     - https://docs.haproxy.org/2.6/configuration.html
     - https://nginx.org/en/docs/http/ngx_http_proxy_module.html#proxy_next_upstream
   model: Offers both policies.
-  tests: [labs/balance/tests/lab/experiments.rs::redispatch_masks_server_crash]
+  tests: [labs/balance/tests/lab/products.rs::redispatch_masks_server_crash]
   difference: Requests have no method, so the nginx policy treats each as a GET.
 
 - items: [setting breaker_open_us]
@@ -159,7 +159,7 @@
   sources: [measured]
   model: Runs one client of each kind.
   tests:
-    - labs/balance/tests/lab/experiments.rs::redispatch_masks_server_crash
+    - labs/balance/tests/lab/products.rs::redispatch_masks_server_crash
     - labs/balance/tests/lab/real_systems.rs::closed_loop_client_sees_few_of_the_failures
 
 - items: [setting failures, setting max_fails]

@@ -1,6 +1,7 @@
 //! Tests of the lab's monitors against an oracle, of its diagram, and of reported incidents.
 
 mod experiments;
+mod products;
 mod rate_limit;
 mod real_systems;
 mod skills;

@@ -3,7 +3,7 @@
 mod assumptions;
 mod model;
 mod properties;
-pub(super) mod strings;
+mod strings;
 mod view;
 
 use faultscope_lab::prelude::*;

@@ -7,7 +7,7 @@
     25 to 56 s; among 30, one in 7.5 to 8.7 s.
   sources: [https://github.com/hashicorp/memberlist/blob/v0.2.2/config.go, measured]
   model: Runs SWIM with these times. A suspicion lasts longer if nobody confirms it.
-  tests: [labs/detector/tests/lab/experiments.rs::detection_slows_with_more_simultaneous_crashes]
+  tests: [labs/detector/tests/lab/products.rs::detection_slows_with_more_simultaneous_crashes]
   difference: There is no TCP fallback or full state sync.
 
 - items: [variant swim]
@@ -17,7 +17,7 @@
     foca's `new_lan` configuration, all three gave up after the partition healed.
   sources: [measured]
   model: Also pings one faulty member in each round, so three members trust each other again within 5 s of the heal.
-  tests: [labs/detector/tests/lab/experiments.rs::swim_heals_after_a_long_partition_only_by_probing_faulty_members]
+  tests: [labs/detector/tests/lab/products.rs::swim_heals_after_a_long_partition_only_by_probing_faulty_members]
   difference: The model heals by itself. Without the rule `ask-the-dead`, it stays split like memberlist.
 
 - items: [preset serf 0.9.4]
@@ -28,7 +28,7 @@
   sources: [https://github.com/hashicorp/memberlist/blob/v0.2.2/state.go, measured]
   model: Without generation numbers, a quick restart goes unnoticed.
   tests:
-    - labs/detector/tests/lab/experiments.rs::only_long_outages_are_reported
+    - labs/detector/tests/lab/products.rs::only_long_outages_are_reported
 
 - items: ['preset Prometheus 2.42.0, for: 5s']
   product: Prometheus 2.42.0
@@ -36,7 +36,7 @@
     With all intervals at 1 s, the alert fired 5.9 to 6.8 s after a target was killed, and 1 s later after a hang.
   sources: [https://github.com/prometheus/prometheus/blob/00315ce15e33/docs/configuration/configuration.md, measured]
   model: Scrapes, evaluates rules and holds the alert for the same times.
-  tests: [labs/detector/tests/lab/experiments.rs::detection_time_depends_on_how_target_disappears]
+  tests: [labs/detector/tests/lab/products.rs::detection_time_depends_on_how_target_disappears]
   difference: The offset between scrapes and evaluations is drawn for each trial.
 
 - items: ['preset Prometheus 2.42.0, scrape_interval: 5s', setting lookback_us]
@@ -45,7 +45,7 @@
     Queries look back 5 minutes by default. After a whole job was deleted, they returned its last samples for 297 s.
   sources: [https://prometheus.io/docs/prometheus/latest/querying/basics/#staleness, measured]
   model: A deleted job's samples stay valid for the lookback window.
-  tests: [labs/detector/tests/lab/experiments.rs::detection_time_depends_on_how_target_disappears]
+  tests: [labs/detector/tests/lab/products.rs::detection_time_depends_on_how_target_disappears]
   difference: The window starts at the deletion, not at the last scrape.
 
 - items: [setting stale_rounds]
@@ -53,7 +53,7 @@
   behavior: Waits two scrape intervals before it marks a removed target stale. With a 5 s interval, that took 12 s.
   sources: [https://github.com/prometheus/prometheus/blob/main/scrape/scrape.go, measured]
   model: Waits this many intervals.
-  tests: [labs/detector/tests/lab/experiments.rs::detection_time_depends_on_how_target_disappears]
+  tests: [labs/detector/tests/lab/products.rs::detection_time_depends_on_how_target_disappears]
   difference: The delay in applying a changed target list is omitted.
 
 - items: [setting scrape_us, setting rules_us]
@@ -65,7 +65,7 @@
     - https://github.com/prometheus/prometheus/blob/00315ce15e33/docs/configuration/configuration.md
     - https://github.com/prometheus/docs/blob/129cf383ae4c/docs/introduction/first_steps.md
   model: Has both timers. Rules can also be evaluated after each scrape.
-  tests: [labs/detector/tests/lab/experiments.rs::detection_time_depends_on_how_target_disappears]
+  tests: [labs/detector/tests/lab/products.rs::detection_time_depends_on_how_target_disappears]
   difference: Prometheus has no evaluation after each scrape.
 
 - items: [preset Alertmanager 0.25, setting group_wait_us, setting group_interval_us]
@@ -78,7 +78,7 @@
     - https://github.com/prometheus/alertmanager/blob/v0.25.0/dispatch/route.go
     - measured
   model: Pages on the same timers.
-  tests: [labs/detector/tests/lab/experiments.rs::pages_follow_group_timer]
+  tests: [labs/detector/tests/lab/products.rs::pages_follow_group_timer]
   difference: Routing by labels is omitted.
 
 - items: [lesson monitor-failure]
@@ -89,7 +89,7 @@
   sources: [https://github.com/prometheus/prometheus/blob/00f2a31d1af3/rules/alerting.go, measured]
   model: An alert expires unless the monitor refreshes it.
   tests:
-    - labs/detector/tests/lab/experiments.rs::pages_follow_group_timer
+    - labs/detector/tests/lab/products.rs::pages_follow_group_timer
     - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
 
 - items: [setting threshold]
@@ -115,7 +115,7 @@
   behavior: '`DefaultLANConfig` gossips to 3 members every 200 ms. The WAN configuration uses 500 ms.'
   sources: [https://github.com/hashicorp/memberlist/blob/v0.2.2/config.go]
   model: Sends pending updates at this interval, besides piggybacking them.
-  tests: [labs/detector/tests/lab/experiments.rs::detection_slows_with_more_simultaneous_crashes]
+  tests: [labs/detector/tests/lab/products.rs::detection_slows_with_more_simultaneous_crashes]
 
 - items: [lesson tcp-health-check]
   product: HAProxy 2.6.12
@@ -124,4 +124,4 @@
   model: The kernel of a hung host answers every check.
   tests:
     - crates/conformance/src/lessons_and_traces.rs::every_lesson_passes
-    - labs/balance/tests/lab/experiments.rs::hang_detection_depends_on_check_kind
+    - labs/balance/tests/lab/products.rs::hang_detection_depends_on_check_kind

@@ -1,8 +1,8 @@
 //! Tests of the lab's monitors, on chosen runs and against an oracle.
 
 mod diagram;
-mod experiments;
 mod monitor;
+mod products;
 mod real_systems;
 mod skills;
 

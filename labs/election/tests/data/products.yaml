@@ -7,7 +7,7 @@
     five ticks of 2 s.
   sources: [https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html, measured]
   model: Followers notice a kill at once, and a hang when heartbeats have stopped for the election timeout.
-  tests: [labs/election/tests/lab/experiments.rs::hang_waits_for_sync_limit_but_crash_does_not]
+  tests: [labs/election/tests/lab/products.rs::hang_waits_for_sync_limit_but_crash_does_not]
   difference: Reconnecting and comparing data after a vote take no time here.
 
 - items: [setting service_election_us, setting service_servers]

@@ -1,8 +1,6 @@
-//! Tests the experiments against formulas and against measurements of ZooKeeper.
+//! Tests the experiments against formulas.
 
-use faultscope_conformance::testing::{
-    all_series, named_series, reference_value, trial_median, trial_values,
-};
+use faultscope_conformance::testing::{all_series, named_series, reference_value, trial_values};
 use faultscope_lab::experiment::{SampleUnit, TrialSample};
 use lab_election::LAB;
 
@@ -57,13 +55,4 @@ fn random_results_match_formulas() {
         let tolerance = 4.5 * (variance / count).sqrt() + 1e-9;
         assert!((mean - expected).abs() <= tolerance, "{}: {mean} {expected}", series.name);
     }
-}
-
-#[test]
-fn hang_waits_for_sync_limit_but_crash_does_not() {
-    // Use the median, because an occasional split vote adds another timeout.
-    let median_s = |name| trial_median(&named_series(&LAB, "election-takeover", &[], name), 7) / 1e6;
-    let [killed, hangs] = ["ZooKeeper, killed", "ZooKeeper, hangs"].map(median_s);
-    assert!((0.2..0.5).contains(&killed), "{killed}");
-    assert!((9.2..10.5).contains(&hangs), "{hangs}");
 }

@@ -2,6 +2,7 @@
 
 mod diagram;
 mod experiments;
+mod products;
 mod skills;
 
 use std::collections::BTreeMap;

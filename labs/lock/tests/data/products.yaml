@@ -7,7 +7,7 @@
     4.0 to 6.0 s.
   sources: [https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html, measured]
   model: Has the same minimum and tick.
-  tests: [labs/lock/tests/lab/experiments.rs::handover_takes_min_session_timeout_plus_rest_of_tick]
+  tests: [labs/lock/tests/lab/products.rs::handover_takes_min_session_timeout_plus_rest_of_tick]
   difference: The maximum of 20 ticks is omitted.
 
 - items: ['preset ZooKeeper 3.8.0, 10 s']
@@ -18,7 +18,7 @@
     - https://github.com/apache/zookeeper/blob/065939ac9434/zookeeper-server/src/main/java/org/apache/zookeeper/server/SessionTrackerImpl.java
     - measured
   model: Does the same.
-  tests: [labs/lock/tests/lab/experiments.rs::new_leader_restarts_session_timeout]
+  tests: [labs/lock/tests/lab/products.rs::new_leader_restarts_session_timeout]
 
 - items: ['preset etcd 3.4.23, 1 s']
   product: etcd 3.4.23
@@ -30,7 +30,7 @@
     - https://github.com/etcd-io/etcd/blob/v3.4.23/etcdserver/server.go
     - measured
   model: Runs the ZooKeeper model with etcd's minimum and tick.
-  tests: [labs/lock/tests/lab/experiments.rs::handover_takes_min_session_timeout_plus_rest_of_tick]
+  tests: [labs/lock/tests/lab/products.rs::handover_takes_min_session_timeout_plus_rest_of_tick]
   difference: >-
     Only the minimum and the tick are etcd's, and a new leader adds no time. A woken old leader of etcd also revoked
     leases that were being renewed, which is omitted.
@@ -42,7 +42,7 @@
     clients.
   sources: [https://github.com/redis/docs/blob/104faa4a1d40/content/commands/expire.md, measured]
   model: Each server expires keys by its own wall clock.
-  tests: [labs/lock/tests/lab/experiments.rs::skewed_replica_grants_lock_twice]
+  tests: [labs/lock/tests/lab/products.rs::skewed_replica_grants_lock_twice]
 
 - items: [setting replicas, lesson redis-failover]
   product: Redis 7.0.15

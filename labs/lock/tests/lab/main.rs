@@ -1,7 +1,7 @@
 //! Tests that each monitor can fail, and that correct variants survive the runs that break naive ones.
 
 mod diagram;
-mod experiments;
+mod products;
 mod skills;
 
 use faultscope_conformance::coordination::committed_by_disks;

@@ -7,7 +7,7 @@
     failed it regardless.
   sources: [https://github.com/apache/spark/pull/14287, measured]
   model: Aborts the job at the same counts.
-  tests: [labs/mapreduce/tests/lab/main.rs::spark_presets_match_measurements]
+  tests: [labs/mapreduce/tests/lab/products.rs::spark_presets_match_measurements]
   difference: A reducer retries a failed fetch for ever, whereas Spark reruns the map stage.
 
 - items: ['preset PySpark 4.3.0, reduceByKey(words)', lesson map-versus-flatmap]
@@ -16,7 +16,7 @@
     Without `(word, 1)`, it unpacked two-letter words as pairs and returned wrong counts. Other words raised an error.
   sources: [https://github.com/apache/spark/blob/04403ab54247/python/pyspark/shuffle.py, measured]
   model: Does the same.
-  tests: [labs/mapreduce/tests/lab/main.rs::spark_presets_match_measurements]
+  tests: [labs/mapreduce/tests/lab/products.rs::spark_presets_match_measurements]
   difference: A whole line is a valid key here, whereas PySpark rejects a list.
 
 - items: [variant lineage, lesson lineage-recovery]

@@ -1,6 +1,7 @@
 //! Tests of the lab's monitors, command-line tool and experiments.
 
 mod diagram;
+mod products;
 mod skills;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -160,7 +161,7 @@ fn verdicts_match_disk_oracle() {
 /// The block loss rate matches the formula, and a straggler slows the job.
 #[test]
 fn experiments_match_predictions() {
-    let [lost, slow, _] = LAB.experiments else { panic!("expected three experiments") };
+    let [lost, slow] = LAB.experiments else { panic!("expected two experiments") };
     for line in all_series(&LAB, lost.id, &[]) {
         let (mean, expected) = (trial_mean(&line, 60), reference_value(&line));
         assert!((mean - expected).abs() < 0.15, "{}: {mean}, not {expected}", line.name);
@@ -168,11 +169,4 @@ fn experiments_match_predictions() {
     let slowest = all_series(&LAB, slow.id, &[]).pop().expect("the experiment should have a series");
     let costs = trial_values(&slowest, 6);
     assert!(costs.iter().any(|cost| *cost > 0.2), "{costs:?}");
-}
-
-#[test]
-fn spark_presets_match_measurements() {
-    for line in all_series(&LAB, LAB.experiments[2].id, &[]) {
-        assert_eq!(trial_values(&line, 3), [reference_value(&line); 3], "{}", line.name);
-    }
 }

@@ -4,7 +4,7 @@ mod assumptions;
 mod model;
 mod properties;
 mod query;
-pub(super) mod strings;
+mod strings;
 mod view;
 
 use faultscope_lab::prelude::*;
@@ -15,9 +15,9 @@ use self::model::WorkQueueModel;
 use self::strings::{setting, variant};
 use super::strings::property;
 
-pub(super) type World<'a> = TypedWorld<'a, WorkQueueNode>;
-pub(super) type Node<'a> = TypedNode<'a, WorkQueueNode>;
-pub(super) type Step<'a> = TypedStep<'a, WorkQueueNode>;
+type World<'a> = TypedWorld<'a, WorkQueueNode>;
+type Node<'a> = TypedNode<'a, WorkQueueNode>;
+type Step<'a> = TypedStep<'a, WorkQueueNode>;
 
 /// The largest value that a command accepts.
 const MAX_VALUE: u64 = 999_999;

@@ -7,7 +7,7 @@
     acknowledgements.
   sources: [https://www.rabbitmq.com/docs/confirms, measured]
   model: Does the same.
-  tests: [labs/queue/tests/lab/real_systems.rs::redeliveries_match_measurements]
+  tests: [labs/queue/tests/lab/products.rs::redeliveries_match_measurements]
   difference: There is one broker, and there are no negative acknowledgements.
 
 - items: ['preset RabbitMQ 3.10.8, quorum, delivery-limit=3', setting delivery_limit, lesson poison-message]
@@ -20,7 +20,7 @@
     - https://github.com/rabbitmq/rabbitmq-server/blob/v4.0.0/deps/rabbit/src/rabbit_quorum_queue.erl
     - measured
   model: Counts deliveries too.
-  tests: [labs/queue/tests/lab/real_systems.rs::redeliveries_match_measurements]
+  tests: [labs/queue/tests/lab/products.rs::redeliveries_match_measurements]
   difference: The queue is not replicated.
 
 - items:
@@ -37,7 +37,7 @@
     - https://github.com/rabbitmq/rabbitmq-server/blob/v3.10.8/deps/rabbit/src/rabbit_amqqueue_process.erl
     - measured
   model: Writes unconfirmed messages only after the idle time.
-  tests: [labs/queue/tests/lab/experiments.rs::restart_durability_matches_measurements]
+  tests: [labs/queue/tests/lab/products.rs::restart_durability_matches_measurements]
   difference: RabbitMQ also writes after 32,768 changes.
 
 - items: ['preset NATS 2.9.10, WorkQueuePolicy', setting duplicates_us]
@@ -46,7 +46,7 @@
     Remembers message IDs for 2 minutes by default. After a restart, it had forgotten those of consumed messages.
   sources: [https://docs.nats.io/using-nats/developer/develop_jetstream/model_deep_dive, measured]
   model: Rebuilds its IDs from the messages that are still stored.
-  tests: [labs/queue/tests/lab/experiments.rs::restart_durability_matches_measurements]
+  tests: [labs/queue/tests/lab/products.rs::restart_durability_matches_measurements]
   difference: Only deduplication is modelled; the rest is the RabbitMQ model.
 
 - items:
@@ -60,7 +60,7 @@
     by default.
   sources: [https://github.com/confluentinc/librdkafka/blob/01bdc1654e97/CONFIGURATION.md, measured]
   model: Sends a prepared request before it retries the rejected one.
-  tests: [labs/queue/tests/lab/experiments.rs::rejected_record_reorders_without_idempotence]
+  tests: [labs/queue/tests/lab/products.rs::rejected_record_reorders_without_idempotence]
   difference: The measurement used librdkafka's mock broker.
 
 - items: [setting idempotence, setting in_flight]
@@ -71,7 +71,7 @@
   sources:
     - https://github.com/apache/kafka/blob/0106e705f28a/clients/src/main/java/org/apache/kafka/clients/producer/ProducerConfig.java
   model: Allows 1 to 5 records in flight.
-  tests: [labs/queue/tests/lab/experiments.rs::rejected_record_reorders_without_idempotence]
+  tests: [labs/queue/tests/lab/products.rs::rejected_record_reorders_without_idempotence]
   difference: A request holds one record. The setting's title shortens the key.
 
 - items: [setting acks]

@@ -2,7 +2,7 @@
 //! messages.
 
 mod diagram;
-mod experiments;
+mod products;
 mod real_systems;
 mod skills;
 

@@ -1,6 +1,6 @@
 //! Runs whose outcome is known from a real system or a public bug report.
 
-use faultscope_conformance::testing::{all_series, run_for, violates};
+use faultscope_conformance::testing::{run_for, violates};
 use lab_queue::LAB;
 
 /// See KIP-966. The in-sync replica set shrinks to the leader, which then loses its page cache.
@@ -36,17 +36,4 @@ fn product_defaults_are_accepted() {
          poll_interval_us=300000000",
         1,
     );
-}
-
-/// Measured with RabbitMQ 3.10.8: the messages that are requeued after a crash, and dropped with a poison message.
-#[test]
-fn redeliveries_match_measurements() {
-    let mut compared = 0;
-    for series in all_series(&LAB, "redeliveries", &[]) {
-        for reference in series.statistics.iter().filter_map(|statistic| statistic.reference) {
-            assert_eq!((series.trial)(1).lower_bound(), Some(reference.value), "{}", series.name);
-            compared += 1;
-        }
-    }
-    assert!(compared >= 2, "only {compared} series have a measurement");
 }

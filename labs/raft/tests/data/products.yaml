@@ -7,7 +7,7 @@
     after the leader was killed or hung.
   sources: [https://github.com/etcd-io/website/blob/0d9360fcdfff/content/en/docs/v3.4/tuning.md, measured]
   model: Uses these times, with CheckQuorum.
-  tests: [labs/raft/tests/lab/experiments.rs::leader_crash_and_hang_both_cost_an_election_timeout]
+  tests: [labs/raft/tests/lab/products.rs::leader_crash_and_hang_both_cost_an_election_timeout]
   difference: etcd's 100 ms ticks are omitted, so outages are shorter here. Followers do not forward writes.
 
 - items: ['preset etcd 3.4.23, pre-vote']
@@ -20,14 +20,14 @@
     - https://github.com/etcd-io/etcd/blob/v3.5.0/server/embed/config.go
     - measured
   model: Does the same.
-  tests: [labs/raft/tests/lab/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
+  tests: [labs/raft/tests/lab/products.rs::rejoining_follower_causes_outage_without_pre_vote]
 
 - items: [setting newer_term]
   product: etcd's Raft library 3.7.0
   behavior: '`reset` restarts the election timer whenever a server adopts a new term.'
   sources: [https://github.com/etcd-io/raft/blob/v3.7.0/raft.go]
   model: Offers this and the paper's rule.
-  tests: [labs/raft/tests/lab/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
+  tests: [labs/raft/tests/lab/products.rs::rejoining_follower_causes_outage_without_pre_vote]
 
 - items: [lesson partial-partition]
   product: etcd at Cloudflare, 2 November 2020
@@ -109,7 +109,7 @@
     return (3 of 3 runs). With a journal, the term and vote survived a restart.
   sources: [measured]
   model: In basic Raft, a returning follower also deposes the leader. PreVote prevents this.
-  tests: [labs/raft/tests/lab/experiments.rs::rejoining_follower_causes_outage_without_pre_vote]
+  tests: [labs/raft/tests/lab/products.rs::rejoining_follower_causes_outage_without_pre_vote]
   difference: An isolated leader steps down after about an election timeout with CheckQuorum, and never without it.
 
 - items: [lesson prevote]

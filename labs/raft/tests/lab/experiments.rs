@@ -1,11 +1,8 @@
-//! Tests the experiments against formulas, an independent model and measurements of etcd.
+//! Tests the experiments against formulas and an independent model.
 
-use faultscope_conformance::testing::{
-    all_series, mean_and_error, named_series, observe, product_spec, reference_value, trial_value,
-    trial_values,
-};
+use faultscope_conformance::testing::{all_series, mean_and_error, reference_value, trial_values};
 use faultscope_lab::experiment::{TrialSample, TrialSeries};
-use lab_raft::{LAB, query};
+use lab_raft::LAB;
 
 /// The time at which a trial with short election timeouts is censored.
 const TRIAL_LIMIT_US: u64 = 20_000_000;
@@ -332,30 +329,4 @@ fn trial_limit_scales_with_election_timeout() {
     let samples: Vec<TrialSample> = (1..=20).map(series.trial.as_ref()).collect();
     assert!(samples.iter().all(|sample| matches!(sample, TrialSample::Value(_))), "{samples:?}");
     assert!(samples.iter().any(|sample| sample.lower_bound() > Some(20_000_000.0)), "{samples:?}");
-}
-
-fn etcd_outage_s(name: &str, seed: u64) -> f64 {
-    trial_value(&named_series(&LAB, "raft-etcd", &[], name), seed) / 1e6
-}
-
-#[test]
-fn leader_crash_and_hang_both_cost_an_election_timeout() {
-    for seed in 0..5 {
-        let killed = etcd_outage_s("etcd, leader killed", seed);
-        assert!(killed > 0.8, "{seed}: {killed}");
-        let hangs = etcd_outage_s("etcd, leader hangs", seed);
-        assert!((killed - hangs).abs() < 0.2, "{seed}: {killed} {hangs}");
-    }
-}
-
-#[test]
-fn rejoining_follower_causes_outage_without_pre_vote() {
-    for seed in 0..2 {
-        assert!(etcd_outage_s("etcd, follower returns", seed) > 0.8, "{seed}");
-        assert_eq!(etcd_outage_s("etcd, follower returns, pre-vote", seed), 0.0, "{seed}");
-        let spec =
-            product_spec(&LAB, "etcd 3.4.23, pre-vote", seed, "@10000fire.n1.0;@1000000cut.n3;@31000000heal");
-        let run = observe(&LAB, &spec, 41_000_000, |_, _| {});
-        assert_eq!(query::leader((&run.head().world).into()).map(|(_, term)| term), Some(1), "{spec}");
-    }
 }

@@ -5,6 +5,7 @@ mod benchmark_models;
 mod diagram;
 mod experiments;
 mod partial_connectivity;
+mod products;
 mod reported_bugs;
 mod setup;
 mod skills;

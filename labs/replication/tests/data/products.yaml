@@ -10,7 +10,7 @@
     - https://mariadb.com/kb/en/library/semisynchronous-replication/
     - measured
   model: Does the same.
-  tests: [labs/replication/tests/lab/experiments.rs::only_first_commit_waits_for_timeout]
+  tests: [labs/replication/tests/lab/products.rs::only_first_commit_waits_for_timeout]
   difference: MySQL was not measured.
 
 - items:
@@ -24,7 +24,7 @@
     standby missed 12% of new rows with `on`, and none with `remote_apply`.
   sources: [https://www.postgresql.org/docs/15/runtime-config-wal.html, measured]
   model: Confirms a write when it is received, flushed or applied.
-  tests: [labs/replication/tests/lab/experiments.rs::reads_are_fresh_only_on_awaited_standby]
+  tests: [labs/replication/tests/lab/products.rs::reads_are_fresh_only_on_awaited_standby]
   difference: The share of stale reads depends on the standby's load, which the presets imitate.
 
 - items: ['preset PostgreSQL 15.20, remote_apply, ANY 1 (a, b)', setting named]
@@ -34,7 +34,7 @@
     were stale.
   sources: [https://www.postgresql.org/docs/15/runtime-config-replication.html, measured]
   model: Waits for any of the candidates.
-  tests: [labs/replication/tests/lab/experiments.rs::reads_are_fresh_only_on_awaited_standby]
+  tests: [labs/replication/tests/lab/products.rs::reads_are_fresh_only_on_awaited_standby]
   difference: There is no `FIRST`, which picks standbys by priority.
 
 - items: ['preset PostgreSQL 15.20, ANY 1 (a, b)', lesson commit-and-failover-quorums]
@@ -42,7 +42,7 @@
   behavior: Promoting the slower of two standbys lost acknowledged rows in 10 of 10 runs.
   sources: [https://www.postgresql.org/docs/15/runtime-config-replication.html, measured]
   model: Loses writes if the commit and failover quorums do not overlap.
-  tests: [labs/replication/tests/lab/experiments.rs::promotion_without_overlap_loses_rows]
+  tests: [labs/replication/tests/lab/products.rs::promotion_without_overlap_loses_rows]
   difference: The manager that promotes a standby is the lab's own.
 
 - items: [variant quorum-ack]
@@ -62,7 +62,7 @@
     After a planned failover, the old master acknowledged writes for 10.6 to 11.3 s, and all 1,700 to 2,000 were lost.
   sources: [https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/, measured]
   model: Demotes the old primary after a fixed delay.
-  tests: [labs/replication/tests/lab/experiments.rs::old_primary_keeps_writing_without_min_replicas]
+  tests: [labs/replication/tests/lab/products.rs::old_primary_keeps_writing_without_min_replicas]
   difference: One manager replaces Sentinel's elections and periodic checks.
 
 - items: ['preset Redis 7.0.15, Sentinel, min-replicas-to-write 1']
@@ -72,7 +72,7 @@
     replication stays asynchronous.
   sources: [https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/, measured]
   model: The primary acknowledges only writes that a standby has confirmed.
-  tests: [labs/replication/tests/lab/experiments.rs::old_primary_keeps_writing_without_min_replicas]
+  tests: [labs/replication/tests/lab/products.rs::old_primary_keeps_writing_without_min_replicas]
   difference: 'The model is stronger: Redis can still lose acknowledged writes in a partition.'
 
 - items: [lesson epoch-fencing]

@@ -1,6 +1,6 @@
 //! Tests of the lab's monitors against two oracles, and of its diagram.
 
-mod experiments;
+mod products;
 mod real_systems;
 mod skills;
 

@@ -10,7 +10,7 @@
     the keys, or 29% with explicit IDs.
   sources: [https://docs.haproxy.org/2.6/configuration.html, measured]
   model: Places servers by position or by identity. The presets emulate HAProxy's ring exactly.
-  tests: [labs/ring/tests/lab/experiments.rs::key_movement_matches_measurements]
+  tests: [labs/ring/tests/lab/products.rs::key_movement_matches_measurements]
 
 - items: [algorithm by-position]
   product: HAProxy 2.6.12
@@ -32,7 +32,7 @@
     - https://github.com/haproxy/haproxy/blob/v2.6.0/src/cfgparse-listen.c
     - measured
   model: Emulates the ring and these functions.
-  tests: [labs/ring/tests/lab/experiments.rs::only_mixing_hashes_balance_numbered_keys]
+  tests: [labs/ring/tests/lab/products.rs::only_mixing_hashes_balance_numbered_keys]
 
 - items:
     - preset nutcracker 0.5.0, ketama
@@ -49,7 +49,7 @@
     - findings/twemproxy-default-hash-skews-keys.sh
   model: Emulates its ring and hash functions, in the lab and with `ring --as nutcracker`.
   tests:
-    - labs/ring/tests/lab/experiments.rs::only_mixing_hashes_balance_numbered_keys
+    - labs/ring/tests/lab/products.rs::only_mixing_hashes_balance_numbered_keys
     - labs/ring/tests/lab/tool.rs::owners_match_nutcracker
   difference: Failed servers are not ejected automatically.
 

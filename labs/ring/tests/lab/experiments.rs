@@ -1,7 +1,7 @@
-//! Tests the experiments against formulas and against measurements of real proxies.
+//! Tests the experiments against formulas.
 
 use faultscope_conformance::testing::{
-    all_series, mean_and_error, reference_value, trial_mean, trial_median, trial_values,
+    all_series, mean_and_error, reference_value, trial_mean, trial_values,
 };
 use lab_ring::LAB;
 
@@ -32,21 +32,4 @@ fn formulas_hold_at_arbitrary_settings() {
             );
         }
     }
-}
-
-/// The ring is identical to HAProxy's; only the keys differ from the measurement.
-#[test]
-fn key_movement_matches_measurements() {
-    for series in all_series(&LAB, "ring-configuration", &[]) {
-        let (median, expected) = (trial_median(&series, 9), reference_value(&series));
-        assert!((median - expected).abs() < 0.04, "{}: {median}, expected {expected}", series.name);
-    }
-}
-
-#[test]
-fn only_mixing_hashes_balance_numbered_keys() {
-    let medians: Vec<f64> =
-        all_series(&LAB, "ring-numbered-keys", &[]).iter().map(|series| trial_median(series, 15)).collect();
-    assert!(medians[0] < 1.3 && medians[1] > 2.0 && medians[2] > 3.0, "{medians:?}");
-    assert!(medians[3] > 1.3 && medians[4] == 4.0, "{medians:?}");
 }

@@ -4,6 +4,7 @@
 mod clients;
 mod diagram;
 mod experiments;
+mod products;
 mod range;
 mod replicas;
 mod setup;

@@ -93,7 +93,6 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     lessons: &[],
     tools: &[],
     experiments: &[],
-    products: &[],
     scope: None,
     claims: &[],
     keywords: "",

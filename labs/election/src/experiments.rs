@@ -1,8 +1,6 @@
 //! Experiments that compare message counts of the classic algorithms, and the tie rate of the naive one, with
 //! known formulas.
 
-pub(super) mod takeover;
-
 use faultscope_lab::config_builder::after_boots;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::election::{RingOrder, StartMode};

@@ -1,7 +1,5 @@
 //! Failure detector experiments: detection time, false suspicion rate and message load.
 
-mod products;
-
 use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{Member, Message, Note, Rule};
 use faultscope_sim::Step;
@@ -11,11 +9,7 @@ use super::strings::setting as lab_setting;
 use super::{HEARTBEAT, PHI, SWIM};
 use crate::strings::timer_name;
 
-pub(super) use products::{CORRELATED_FAILURE, MISSING_TARGET, PAGE_DELAY, PRODUCTS};
-
 mod strings {
-    use faultscope_protocol::detector::Params;
-
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
@@ -32,9 +26,8 @@ fn random_fault_time_us(seed: u64) -> u64 {
     WARM_UP_US + KeyedRandom::new(seed, "moment", 0, 0).in_range(&(0..SECOND_US))
 }
 
-/// Returns actions that crash the given members simultaneously.
-fn crash_all(at_us: u64, numbers: std::ops::RangeInclusive<u16>) -> Vec<ScheduledAction> {
-    numbers.map(|number| at(at_us, Action::crash(NodeId::server(number)))).collect()
+fn crash(at_us: u64, member: u16) -> Vec<ScheduledAction> {
+    vec![at(at_us, Action::crash(NodeId::server(member)))]
 }
 
 /// Returns the time from `from_us` to the first step that satisfies `predicate`.
@@ -84,7 +77,7 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<TrialSeries> {
     let name = |label: &str| format!("{} ms, {label}", timeout_us / 1_000);
     let detection = move |seed| {
         let from_us = random_fault_time_us(seed);
-        time_until(&HEARTBEAT, &overrides(0), seed, (from_us, crash_all(from_us, 2..=2)), has_suspicion)
+        time_until(&HEARTBEAT, &overrides(0), seed, (from_us, crash(from_us, 2)), has_suspicion)
     };
     // Each of the two members expects 300 heartbeats per minute.
     let loss_rate = loss as f64 / 100.0;
@@ -162,7 +155,7 @@ fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
                     sent_us = step.at_us;
                 }
             });
-            let actions = crash_all(sent_us + 500, 2..=2);
+            let actions = crash(sent_us + 500, 2);
             time_until(&PHI, &overrides, seed, (sent_us + 1_000, actions), has_suspicion)
         })
     });
@@ -211,7 +204,7 @@ fn periods_until_probed(seed: u64, members: u64) -> TrialSample {
     let probes_dead = |step: &Step| {
         step.sent.iter().any(|sent| sent.to == dead && matches!(sent.body.get(), Some(Message::Ping { .. })))
     };
-    let actions = crash_all(from_us, members as u16..=members as u16);
+    let actions = crash(from_us, members as u16);
     match time_until(&SWIM, &cluster_settings(members), seed, (from_us, actions), probes_dead) {
         TrialSample::Value(us) => TrialSample::Value((us / INTERVAL_US as f64).ceil().max(1.0)),
         other => other,

@@ -1,7 +1,5 @@
 //! Reproductions of the Raft authors' measurements of leaderless time and split votes.
 
-pub(super) mod etcd;
-
 use faultscope_lab::config_builder::after_boots;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::Note;

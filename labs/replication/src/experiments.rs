@@ -1,6 +1,4 @@
-//! The replica lag experiment. `products` reproduces measurements of real databases.
-
-mod products;
+//! The replica lag experiment.
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::Reply;
@@ -13,10 +11,6 @@ use super::{ASYNC, Step};
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
-
-pub(super) use products::{
-    LOST_AT_PROMOTION, PLANNED_HANDOVER, PRODUCTS, READ_AFTER_COMMIT, SEMI_SYNC_WITHOUT_REPLICA,
-};
 
 const SECOND_US: u64 = 1_000_000;
 /// The time of the baseline measurement, which excludes constant in-flight lag from the growth.
@@ -74,7 +68,8 @@ fn latency_ratio_series(apply_us: u64, seconds: u64) -> TrialSeries {
         // Total read latency and read count, for n1 and n2.
         let mut reads = [(0_u64, 0_u64); 2];
         lag_run(apply_us, seed).play_with_observer(seconds * SECOND_US, u64::MAX, |_, step| {
-            if let (Some(Reply::Found { at, .. }), Some(called_us)) = (reply_in(step.into()), step.called_us)
+            if let (Some(Reply::Found { at, .. }), Some(called_us)) =
+                (Step::from(step).reply(), step.called_us)
                 && let Some(read) = reads.get_mut(usize::from(at.number()) - 1)
             {
                 *read = (read.0 + step.at_us - called_us, read.1 + 1);
@@ -83,8 +78,4 @@ fn latency_ratio_series(apply_us: u64, seconds: u64) -> TrialSeries {
         let [source, replica] = reads.map(|(time_us, count)| time_us as f64 / count as f64);
         if replica > 0.0 { TrialSample::Value(source / replica) } else { TrialSample::Discarded }
     })
-}
-
-fn reply_in(step: Step<'_>) -> Option<Reply> {
-    step.reply().copied()
 }

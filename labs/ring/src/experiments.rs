@@ -1,8 +1,6 @@
 //! Experiments that check the known formulas for consistent hashing: load balance, lookup cost and key
 //! movement.
 
-mod proxies;
-
 use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
 use strings::{experiment, setting};
@@ -10,8 +8,6 @@ use strings::{experiment, setting};
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
-
-pub(super) use proxies::{CONFIGURATION, NUMBERED_KEYS, PRODUCTS};
 
 /// The variation in ring shares, by number of virtual nodes.
 pub(super) static BALANCE: Experiment =

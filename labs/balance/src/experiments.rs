@@ -1,29 +1,13 @@
-//! Load balancing experiments: maximum load, sojourn time, and the cost of faults under HAProxy and nginx
-//! settings.
-
-mod bad_server;
-mod detection;
-mod new_server;
-mod outage;
-mod products;
+//! Load balancing experiments: maximum load and sojourn time.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::balance::{Algorithm, Backend, Balance, HealthChecking, Message, pick};
+use faultscope_protocol::balance::{Algorithm, Backend, HealthChecking, Message, pick};
 use strings::{experiment, setting};
 
-use self::products::{HAPROXY, NGINX, REDISPATCH, run_from_preset};
 use super::strings::setting as lab_setting;
-use super::{Node, ROUND_ROBIN, Step, World};
-
-pub(super) use bad_server::BAD_SERVER;
-pub(super) use detection::DETECTION;
-pub(super) use new_server::NEWCOMER;
-pub(super) use outage::OUTAGE;
-pub(super) use products::PRODUCTS;
+use super::{ROUND_ROBIN, Step};
 
 mod strings {
-    use faultscope_protocol::balance::Params;
-
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
@@ -123,7 +107,9 @@ fn sojourn_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
 }
 
 fn sojourn(seed: u64, algorithm: Algorithm, rate: u64, servers: u64) -> TrialSample {
-    let overrides = with_base_settings(&[
+    let overrides = [
+        lab_setting::REQUESTS.preset(0),
+        lab_setting::CLIENTS.preset(1),
         lab_setting::ALGORITHM.preset(algorithm),
         lab_setting::CHECKS.preset(HealthChecking::None),
         lab_setting::SERVERS.preset(servers as u16),
@@ -135,8 +121,10 @@ fn sojourn(seed: u64, algorithm: Algorithm, rate: u64, servers: u64) -> TrialSam
         lab_setting::SERVER_TIMEOUT_US.preset(10_000_000),
         lab_setting::CLIENT_TIMEOUT_US.preset(10_000_000),
         engine::LATENCY_US.preset((0, 0)),
-    ]);
-    let mut run = trial_run(&ROUND_ROBIN, &overrides, seed, vec![at(1_000, set_load("rate", rate))]);
+        engine::DISK_US.preset((0, 0)),
+    ];
+    let load = Action::command(NodeId::client(1), &format!("rate.{rate}"));
+    let mut run = trial_run(&ROUND_ROBIN, &overrides, seed, vec![at(1_000, load)]);
     let (mut open, mut total_sojourn_us, mut count) = (VecMap::new(), 0_u64, 0_u32);
     run.play_with_observer(2 * WARM_UP_US, u64::MAX, |_, step| {
         let Some(client) = step.node.filter(|node| node.is_client()) else { return };
@@ -154,81 +142,4 @@ fn sojourn(seed: u64, algorithm: Algorithm, rate: u64, servers: u64) -> TrialSam
         }
     });
     TrialSample::Value(total_sojourn_us as f64 / f64::from(count) / SERVICE_US as f64)
-}
-
-fn with_base_settings(overrides: &[Preset]) -> Vec<Preset> {
-    let base =
-        [lab_setting::REQUESTS.preset(0), lab_setting::CLIENTS.preset(1), engine::DISK_US.preset((0, 0))];
-    [&base, overrides].concat()
-}
-
-fn crash(server: u16) -> Action {
-    Action::crash(NodeId::server(server))
-}
-
-/// Returns the command that sets the single client's user count or request rate.
-fn set_load(kind: &str, count: u64) -> Action {
-    Action::command(NodeId::client(1), &format!("{kind}.{count}"))
-}
-
-/// Measures failed requests when one of three servers crashes, under HAProxy and nginx settings.
-pub(super) static FAILOVER: Experiment =
-    experiment::BALANCE_FAILOVER.build(40, || vec![setting::RATE.schema()], failover_series);
-
-/// HAProxy's mean time to detect a dead server: three checks, the first of them within two seconds.
-const MEAN_DETECTION_S: f64 = 5.0;
-const CRASH_US: u64 = 10_000_000;
-
-fn failover_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let rate = settings.read(setting::RATE);
-    // The products were measured at 200 requests per second.
-    let (haproxy, nginx) = if rate == 200 {
-        (strings::HAPROXY, strings::NGINX)
-    } else {
-        (strings::HAPROXY_SCALED, strings::NGINX_SCALED)
-    };
-    let measured =
-        |value: f64, source: LocalizedText| ReferenceValue { value: value * rate as f64 / 200.0, source };
-    let series = |name: &str, statistics, product, command, count| {
-        TrialSeries::new(name, SampleUnit::Count, statistics, move |seed| {
-            count_failed_requests(seed, product, set_load(command, count))
-        })
-    };
-    let median = |reference| ReportedStatistic { statistic: Statistic::MEDIAN, reference: Some(reference) };
-    let mut lossy = vec![ReportedStatistic::mean(rate as f64 / 3.0 * MEAN_DETECTION_S, strings::FORMULA)];
-    lossy.push(median(measured(337.0, haproxy)));
-    let closed_loop = ReferenceValue { value: 2.0, source: strings::HAPROXY };
-    Ok(vec![
-        series("HAProxy", lossy, HAPROXY, "rate", rate),
-        series("HAProxy, 1 user", vec![median(closed_loop)], HAPROXY, "users", 1),
-        series("HAProxy, redispatch", vec![median(measured(1.0, haproxy))], REDISPATCH, "rate", rate),
-        series("nginx", vec![median(measured(0.0, nginx))], NGINX, "rate", rate),
-    ])
-}
-
-/// Counts the requests that fail when one of three servers crashes.
-fn count_failed_requests(seed: u64, product: ProductPreset, load: Action) -> TrialSample {
-    // Requests and checks are periodic, so randomise the phase of the crash. Six seconds cover three checks
-    // and a whole number of round-robin cycles at any rate.
-    let crash_us = CRASH_US + KeyedRandom::new(seed, "crash", 0, 0).in_range(&(0..6_000_000));
-    let actions = vec![at(CRASH_US - 1_000_000, load), at(crash_us, crash(3))];
-    let mut run = run_from_preset(product, &[], seed, actions);
-    run.play_until(crash_us + 10_000_000, u64::MAX);
-    TrialSample::Value(request_counts(&run).failed)
-}
-
-/// The numbers of completed and failed requests at the single client.
-#[derive(Clone, Copy, Default)]
-struct RequestCounts {
-    total: f64,
-    failed: f64,
-}
-
-fn request_counts(run: &Run) -> RequestCounts {
-    match World::from(&run.head().world).node(NodeId::client(1)).and_then(Node::machine) {
-        Some(Balance::Client(client)) => {
-            RequestCounts { total: (client.ok + client.failed) as f64, failed: client.failed as f64 }
-        }
-        _ => RequestCounts::default(),
-    }
 }
