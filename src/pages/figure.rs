@@ -48,7 +48,7 @@ async fn open(fragment: &str) -> Result<Content, LocalizedString> {
         return Ok(Content::Setup(render, block_fragment(&spec, fields)));
     }
     if block.is_experiment() {
-        let open = chart::load_chart_chunk().await.map_err(|_| not_loaded())?;
+        let open = chart::load(lab).await.map_err(|_| not_loaded())?;
         return open(&block, lab).map(Content::Chart).map_err(mistake);
     }
     let script = if block.is_figure() { fetch_script(lab.id).await? } else { Script::default() };

@@ -15,6 +15,7 @@ checks![
     Once(offline_navigation_resumes_when_back_online),
     Once(chunk_from_another_build_is_rejected),
     Once(failed_sheet_load_can_be_retried),
+    Once(failed_experiments_load_can_be_retried),
     Once(only_long_links_load_the_codec),
     Once(figure_opens_a_compressed_link),
     Once(lesson_opens_its_challenge),
@@ -104,13 +105,22 @@ fn chunk_from_another_build_is_rejected() {
 }
 
 fn failed_sheet_load_can_be_retried() {
+    assert_sheet_opens_after_retry("sheets", "f");
+}
+
+fn failed_experiments_load_can_be_retried() {
+    assert_sheet_opens_after_retry("raft_experiments", "e");
+}
+
+/// Presses the key of a sheet while a chunk that it needs is missing, and retries once the chunk is back.
+fn assert_sheet_opens_after_retry(chunk: &str, key: &str) {
     let folder = TempDir::with_site_copy();
     let site = serve(folder.path().to_owned());
-    let file = chunk_path(folder.path(), "sheets");
+    let file = chunk_path(folder.path(), chunk);
     let backup = file.with_extension("aside");
     fs::rename(&file, &backup).unwrap();
     let mut page = open_first_lab(&site);
-    page.key("f");
+    page.key(key);
     page.wait_for(ERROR_CARD_JS);
     assert_eq!(page.eval("document.querySelector('.sheet')"), json!(null));
     assert_eq!(current_step(&mut page), 40, "the run should be unchanged");

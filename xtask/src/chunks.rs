@@ -5,7 +5,7 @@
 //! Development and single-file builds are not split, and use `static/js/chunk-loader-stub.js` instead.
 //!
 //! A lab's file has its own copy of the code that it shares with other labs, so a link to one lab downloads nothing for
-//! the others. A variant's chunk, named `LAB_VARIANT`, has only what its lab's chunk lacks, and so has `LAB_experiments`.
+//! the others. The chunk `LAB_experiments` has only what its lab's chunk lacks.
 
 mod import_names;
 mod packing;
@@ -41,7 +41,10 @@ const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 /// The chunk that loads and runs a user's compiled program.
 pub(crate) const BINARY_CHUNK: &str = "binary";
 
-/// The UI chunks. Every other chunk is a lab, a variant of one, or its experiments.
+/// What follows a lab's id in the name of the chunk of its experiments.
+const EXPERIMENTS_SUFFIX: &str = "_experiments";
+
+/// The UI chunks. Every other chunk is a lab or its experiments.
 const UI_CHUNKS: [&str; 18] = [
     "home",
     "previews",
@@ -93,38 +96,20 @@ pub(crate) fn split(splitter: &Path, wasm: &Path, folder: &Path) -> Result<Vec<F
         Some(Fragment {
             name: fields.next()?,
             is_stateful: fields.next()? != "stateless",
-            chunks: fields.collect(),
+            chunks: without_redundant_experiments(&Vec::from_iter(fields)),
         })
     };
-    let fragments =
-        output.lines().map(|line| parse(line).with_context(|| format!("invalid fragment: {line}")));
-    let mut fragments = fragments.collect::<Result<Vec<_>>>()?;
-    move_from_variants_to_labs(&mut fragments);
-    Ok(fragments)
+    output.lines().map(|line| parse(line).with_context(|| format!("invalid fragment: {line}"))).collect()
 }
 
-/// Gives a lab what all its variants need, and takes from them what it has, because they are loaded only after it.
-fn move_from_variants_to_labs(fragments: &mut [Fragment]) {
-    let mut variants_by_lab: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for chunk in fragments.iter().flat_map(|fragment| &fragment.chunks) {
-        if let Some(lab) = lab_of_variant(chunk) {
-            variants_by_lab.entry(lab.to_owned()).or_default().insert(chunk.clone());
-        }
-    }
-    for (lab, variants) in variants_by_lab {
-        for Fragment { chunks, .. } in &mut *fragments {
-            let is_needed_by = |variant: &String| is_run_chunk(variant) && chunks.contains(variant);
-            if chunks.contains(&lab) || variants.iter().all(is_needed_by) {
-                chunks.retain(|chunk| *chunk != lab && !variants.contains(chunk));
-                chunks.push(lab.clone());
-            }
-        }
-    }
-}
-
-/// Returns the lab's chunk, if `chunk` is that of a variant.
-pub(crate) fn lab_of_variant(chunk: &str) -> Option<&str> {
-    chunk.split_once('_').map(|(lab, _)| lab)
+/// Returns the chunks that need a copy of a fragment that these share. Experiments are loaded only after their lab.
+fn without_redundant_experiments(chunks: &[String]) -> Vec<String> {
+    let is_listed = |lab: &str| chunks.iter().any(|chunk| chunk == lab);
+    chunks
+        .iter()
+        .filter(|chunk| !chunk.strip_suffix(EXPERIMENTS_SUFFIX).is_some_and(is_listed))
+        .cloned()
+        .collect()
 }
 
 /// Merges fragments into chunk files and adds the manifest and loader to the site's script. `site` must
@@ -178,9 +163,9 @@ fn is_ui_chunk(chunk: &str) -> bool {
     UI_CHUNKS.contains(&chunk)
 }
 
-/// Returns whether a chunk is that of a lab or a variant, which a link to a run may need.
-pub(crate) fn is_run_chunk(chunk: &str) -> bool {
-    !is_ui_chunk(chunk) && !chunk.ends_with("_experiments")
+/// Returns whether a chunk is that of a lab, which a link to a run may need.
+pub(crate) fn is_lab_chunk(chunk: &str) -> bool {
+    !is_ui_chunk(chunk) && !chunk.ends_with(EXPERIMENTS_SUFFIX)
 }
 
 /// Parses the manifest in a release script into the `[URL, digest]` pairs of each chunk.
@@ -206,7 +191,7 @@ pub(crate) fn preload_links(script: &str) -> Result<String> {
     let mut chunks_by_file: BTreeMap<[String; 2], Vec<String>> = BTreeMap::new();
     for (chunk, files) in parse_manifest(script)? {
         for file in
-            files.into_iter().filter(|_| PRELOADED_CHUNKS.contains(&chunk.as_str()) || is_run_chunk(&chunk))
+            files.into_iter().filter(|_| PRELOADED_CHUNKS.contains(&chunk.as_str()) || is_lab_chunk(&chunk))
         {
             chunks_by_file.entry(file).or_default().push(chunk.clone());
         }
@@ -329,21 +314,9 @@ mod tests {
     }
 
     #[test]
-    fn variants_do_not_repeat_their_lab() {
-        let mut fragments =
-            ["a a_one panels", "a_one a_two b", "a_two b", "b b_experiments", "b_experiments"].map(|names| {
-                Fragment {
-                    name: String::new(),
-                    is_stateful: false,
-                    chunks: names.split(' ').map(str::to_owned).collect(),
-                }
-            });
-        move_from_variants_to_labs(&mut fragments);
-        assert_eq!(
-            fragments.map(|it| it.chunks.join(" ")),
-            ["panels a", "a b", "a_two b", "b", "b_experiments"]
-        );
-        assert_eq!(bundles("a_one a_two b", false), "a_one a_two b");
+    fn experiments_do_not_repeat_their_lab() {
+        let chunks = ["a", "a_experiments", "b_experiments", "panels"].map(str::to_owned);
+        assert_eq!(without_redundant_experiments(&chunks), ["a", "b_experiments", "panels"]);
     }
 
     #[test]

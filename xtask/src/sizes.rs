@@ -141,7 +141,7 @@ fn transfer_bytes(
     };
     manifest
         .keys()
-        .filter(|chunk| chunks::is_run_chunk(chunk) && *chunk != PLAYGROUND)
+        .filter(|chunk| chunks::is_lab_chunk(chunk) && *chunk != PLAYGROUND)
         .map(|lab| total_for_lab(lab))
         .max()
         .unwrap_or_else(|| total_for_lab(""))

@@ -8,7 +8,6 @@
 
 pub mod bench;
 pub mod binary;
-mod descriptions;
 
 use std::pin::Pin;
 use std::sync::Mutex;
@@ -88,6 +87,9 @@ impl From<wasm_split_helpers::SplitLoaderError> for ChunkLoadError {
 /// The labs loaded so far.
 static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 
+/// The experiments loaded so far, with the id of their lab.
+static LOADED_EXPERIMENTS: Mutex<Vec<(&str, &[&Experiment])>> = Mutex::new(Vec::new());
+
 /// The lab whose servers run the user's program. It is not part of the course, and has no card on the home page.
 pub static CODING_LAB: LabSummary = LabSummary::from_lab(&lab_playground::LAB, "echo");
 
@@ -115,7 +117,7 @@ pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
 }
 
 macro_rules! catalogue {
-    ($($name:ident => $package:ident: $first:literal $(+ $trials:ident)?,)*) => {
+    ($($name:ident => $package:ident: $first:literal $(+ $experiments:ident)?,)*) => {
         /// The labs with built-in protocols, in home page order. Not available on the web, where it would
         /// defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
@@ -153,22 +155,17 @@ macro_rules! catalogue {
         }
 
         mod chunks {
-            use super::descriptions::{describe, with_descriptions};
             use super::{ChunkLoadError, Experiment, Lab};
             $(
                 #[wasm_split_helpers::wasm_split($name, fallible)]
                 pub(super) fn $name() -> Result<&'static Lab, ChunkLoadError> {
-                    const COUNT: usize = $package::LAB.experiments.len();
-                    const _: () = assert!((COUNT == 0) == stringify!($($trials)?).is_empty(), "exactly the labs with experiments need `+ LAB_experiments`");
-                    static LAB: Lab = Lab { experiments: &[], ..$package::LAB };
-                    static DESCRIPTIONS: [Option<Experiment>; COUNT] = describe($package::LAB.experiments);
-                    Ok(with_descriptions(&LAB, &DESCRIPTIONS))
+                    Ok(&$package::LAB)
                 }
 
                 $(
-                    #[wasm_split_helpers::wasm_split($trials, fallible)]
-                    pub(super) fn $trials() -> Result<&'static Lab, ChunkLoadError> {
-                        Ok(&$package::LAB)
+                    #[wasm_split_helpers::wasm_split($experiments, fallible)]
+                    pub(super) fn $experiments() -> Result<&'static [&'static Experiment], ChunkLoadError> {
+                        Ok($package::EXPERIMENTS)
                     }
                 )?
             )*
@@ -179,20 +176,36 @@ macro_rules! catalogue {
             }
         }
 
-        /// Loads a lab together with the trials of its experiments, which [`open_experiment`] needs on the web.
+        /// Loads the experiments of the lab with this id. An unknown lab has none.
+        ///
+        /// Each lab's experiments have their own chunk, because they run its variants: a common chunk would contain
+        /// most labs.
         ///
         /// # Errors
         /// Returns [`ChunkLoadError`] if a chunk fails to load. The call can be retried.
         pub async fn load_experiments(id: &str) -> Result<(), ChunkLoadError> {
+            // Their chunk lacks whatever the lab's has.
             load_lab(id).await?;
-            let complete = match id {
-                $($(stringify!($name) => chunks::$trials().await?,)?)*
+            let entry = match id {
+                _ if !experiments_of(id).is_empty() => return Ok(()),
+                $($(stringify!($name) => (stringify!($name), chunks::$experiments().await?),)?)*
                 _ => return Ok(()),
             };
-            let mut loaded = LOADED_LABS.lock().map_err(|_| ChunkLoadError)?;
-            loaded.retain(|lab| lab.id != id);
-            loaded.push(complete);
+            LOADED_EXPERIMENTS.lock().map_err(|_| ChunkLoadError)?.push(entry);
             Ok(())
+        }
+
+        /// Returns the experiments of the lab with this id. On the web, it has none until they are
+        /// [loaded](load_experiments).
+        pub fn experiments_of(id: &str) -> &'static [&'static Experiment] {
+            #[cfg(not(target_family = "wasm"))]
+            let loaded = {
+                $($(let $experiments = (stringify!($name), $package::EXPERIMENTS);)?)*
+                [$($($experiments,)?)*]
+            };
+            #[cfg(target_family = "wasm")]
+            let Ok(loaded) = LOADED_EXPERIMENTS.lock() else { return &[] };
+            loaded.iter().find(|(lab, _)| *lab == id).map_or(&[], |(_, experiments)| *experiments)
         }
 
         /// Loads a lab's chunk, or returns `None` if the id is unknown.
@@ -416,13 +429,13 @@ pub fn start_lesson(lesson: &Lesson) -> Result<(Session, Player), LessonError> {
     Player::new(lab_of(&lesson.run).map_err(|error| lesson.run_error(error))?, lesson)
 }
 
-/// Returns every experiment of the loaded labs with its lab, in catalogue order.
+/// Returns every loaded experiment with its lab, in catalogue order.
 pub fn experiments() -> impl Iterator<Item = (&'static Lab, &'static Experiment)> {
     let loaded = LAB_SUMMARIES.iter().filter_map(|summary| lab(summary.id));
-    loaded.flat_map(|lab| lab.experiments.iter().map(move |experiment| (lab, *experiment)))
+    loaded.flat_map(|lab| experiments_of(lab.id).iter().map(move |experiment| (lab, *experiment)))
 }
 
-/// Returns the experiment with this id, if its lab is loaded.
+/// Returns the experiment with this id, if it is loaded.
 pub fn experiment(id: &str) -> Option<&'static Experiment> {
     experiments().map(|(_, experiment)| experiment).find(|experiment| experiment.id == id)
 }

@@ -11,7 +11,6 @@ pub mod controls;
 pub mod coordination;
 pub mod determinism;
 pub mod disks;
-pub mod experiments;
 pub mod explain;
 pub mod exports;
 pub mod faults;

@@ -35,10 +35,6 @@ macro_rules! tests {
                 fast built_in instant_writes_hide_no_property,
                 fast built_in instant_writes_hide_no_violation,
             }
-            experiments {
-                fast built_in every_experiment_runs_and_renders,
-                fast built_in setting_bounds_run_or_are_rejected,
-            }
             explain {
                 slow built_in reported_causes_are_necessary_and_minimal,
             }

@@ -14,7 +14,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::cli_tool::{Host, ToolError};
 use faultscope_lab::config_builder::{parse_settings, resolve};
-use faultscope_lab::experiment::TrialSeries;
+use faultscope_lab::experiment::{Experiment, TrialSeries};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::{Interaction, PlacedHotspot};
 use faultscope_lab::{Correctness, Lab};
@@ -380,18 +380,24 @@ impl Page {
     }
 }
 
-/// Returns the series of one of the lab's experiments, with `overrides` in run spec syntax.
-pub fn all_series(lab: &Lab, id: &str, overrides: &[(&str, &str)]) -> Vec<TrialSeries> {
-    let experiment = lab.experiments.iter().find(|experiment| experiment.id == id);
-    let experiment = experiment.unwrap_or_else(|| panic!("{} has no experiment {id}", lab.id));
+/// Returns the series of the experiment with this id, with `overrides` in run spec syntax.
+pub fn all_series(experiments: &[&Experiment], id: &str, overrides: &[(&str, &str)]) -> Vec<TrialSeries> {
+    let experiment = experiments.iter().find(|experiment| experiment.id == id);
+    let experiment = experiment.unwrap_or_else(|| panic!("there is no experiment {id}"));
     let settings = parse_settings(&(experiment.settings)(), overrides.iter().copied())
         .unwrap_or_else(|error| panic!("{id}: {error:?}"));
     (experiment.series)(&settings).unwrap_or_else(|error| panic!("{id}: {error:?}"))
 }
 
 /// Returns the first of [`all_series`] whose name starts with `name`.
-pub fn named_series(lab: &Lab, id: &str, overrides: &[(&str, &str)], name: &str) -> TrialSeries {
-    let found = all_series(lab, id, overrides).into_iter().find(|series| series.name.starts_with(name));
+pub fn named_series(
+    experiments: &[&Experiment],
+    id: &str,
+    overrides: &[(&str, &str)],
+    name: &str,
+) -> TrialSeries {
+    let found =
+        all_series(experiments, id, overrides).into_iter().find(|series| series.name.starts_with(name));
     found.unwrap_or_else(|| panic!("{id} has no series {name:?}"))
 }
 

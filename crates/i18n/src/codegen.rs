@@ -174,6 +174,8 @@ struct Generator {
     texts: String,
     variants: String,
     experiments: String,
+    /// The names of the experiments' constants, each followed by a comma.
+    experiment_names: String,
     settings: String,
     commands: String,
     fields: String,
@@ -283,6 +285,7 @@ impl Generator {
             "experiment" => {
                 let title = text_expr(entry)?;
                 let [question, method, source] = text_exprs(entry, ["question", "method", "source"])?;
+                self.experiment_names += &format!("{name},");
                 self.experiments += &format!(
                     "{location}pub(crate) const {name}: faultscope_lab::experiment::ExperimentStrings =\n\
                      faultscope_lab::experiment::ExperimentStrings {{ id: {id:?}, title: {title}, question: {question}, \
@@ -316,12 +319,18 @@ impl Generator {
                 self.settings
             );
         }
+        if !self.experiments.is_empty() {
+            items += &format!(
+                "pub(crate) mod experiment {{\n{}\
+                 pub(crate) const ALL: &[faultscope_lab::experiment::ExperimentStrings] = &[{}];\n}}\n",
+                self.experiments, self.experiment_names
+            );
+        }
         for (name, list) in [
             ("property", &self.property_ids),
             ("evidence", &self.evidence),
             ("stall", &self.stall_reasons),
             ("variant", &self.variants),
-            ("experiment", &self.experiments),
             ("timer_name", &self.timer_names),
         ] {
             if !list.is_empty() {

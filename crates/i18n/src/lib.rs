@@ -47,7 +47,7 @@
 //! | `command ID`† | `command::ID`, `command::Parsed::Id` and `command_name::ID` | see [Commands](#commands) |
 //! | `commands TYPE` | that commands are parsed into the enum `TYPE` instead of `command::Parsed` | |
 //! | `argument ID`† | `argument::ID` | see [Commands](#commands) |
-//! | `experiment ID`† | `experiment::ID` | `question`†, `method`†, `source`† |
+//! | `experiment ID`† | `experiment::ID`, listed in `experiment::ALL` | `question`†, `method`†, `source`† |
 //! | `lab ID` | `LAB` | `family NAME`, `title`†, `description`†, `problem`†, `broken-by`† |
 //!
 //! Constants are in upper snake case. A second word overrides the name: `variant 2pc two-phase` defines

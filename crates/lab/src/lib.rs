@@ -54,7 +54,7 @@ use self::cli_tool::Tool;
 use self::coding_task::CodingTask;
 use self::control::Control;
 use self::diagram::{Diagram, MessageStyle};
-use self::experiment::Experiment;
+use self::experiment::ExperimentStrings;
 use self::fidelity::{ModelScope, SourcedClaim};
 use self::i18n::{Lang, LocalizedText, Wording};
 #[cfg(doc)]
@@ -143,8 +143,9 @@ pub struct Lab {
     pub lessons: &'static [LessonSource],
     /// Lab-specific command-line tools.
     pub tools: &'static [Tool],
-    /// Experiments that reproduce published figures and formulas.
-    pub experiments: &'static [&'static Experiment],
+    /// Strings for the experiments, which reproduce published figures and formulas. The experiments themselves are the
+    /// crate's `EXPERIMENTS`, so that opening the lab does not download them.
+    pub experiments: &'static [ExperimentStrings],
     /// The scope and limits of the model. `None` for example labs.
     pub scope: Option<ModelScope>,
     /// Statements about real systems and papers, each with a source and a demonstration.

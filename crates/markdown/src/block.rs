@@ -170,7 +170,7 @@ fn read_lines(file: &str, source: &str) -> Result<BlockContent, Box<dyn std::err
         return Ok(BlockContent::Setup(lab, Box::new(block.setup_spec(lab)?)));
     }
     if block.is_experiment() {
-        return Ok(BlockContent::Experiment(block.experiment_plan(lab)?));
+        return Ok(BlockContent::Experiment(block.experiment_plan(catalogue::experiments_of(lab.id))?));
     }
     Ok(match catalogue::open_block(source)? {
         Embed::Figure(figure) => BlockContent::Figure(figure.into()),

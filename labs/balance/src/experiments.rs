@@ -7,16 +7,19 @@ use strings::{experiment, setting};
 use super::strings::setting as lab_setting;
 use super::{ROUND_ROBIN, Step};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&MAX_LOAD, &SOJOURN];
 
 /// The algorithms compared, each with the number of servers it samples per pick.
 const ALGORITHMS: [(&str, Algorithm, u32); 2] =
     [("random", Algorithm::Random, 1), ("two-choices", Algorithm::TwoChoices, 2)];
 
 /// Measures the maximum load when n requests are assigned to n servers and none completes.
-pub(super) static MAX_LOAD: Experiment =
+static MAX_LOAD: Experiment =
     experiment::BALANCE_MAX_LOAD.build(100, || vec![setting::MOST.schema()], max_load_series);
 
 fn max_load_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
@@ -74,7 +77,7 @@ fn expected_max_load(servers: u64, choices: u32) -> f64 {
 }
 
 /// Measures a request's time in the system, in multiples of the service time.
-pub(super) static SOJOURN: Experiment = experiment::BALANCE_SOJOURN.build(
+static SOJOURN: Experiment = experiment::BALANCE_SOJOURN.build(
     20,
     || vec![setting::LOAD.schema(), setting::SERVERS.schema()],
     sojourn_series,

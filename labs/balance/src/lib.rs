@@ -17,6 +17,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::balance::{Algorithm, Balance, HealthChecking, LimiterKind, Rule};
 
 use self::assumptions::{ASSUMPTIONS, RATE_LIMIT_ASSUMPTIONS};
+pub use self::experiments::EXPERIMENTS;
 use self::model::BalanceModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -31,7 +32,7 @@ const MAX_LOAD: u64 = 1_000;
 /// The load balancing lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::MAX_LOAD, &experiments::SOJOURN],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "balance:round-robin;r1;s4;requests=0;workers=2;service_us=60000;@5000do.c1.rate.45;\
         @10000do.c2.rate.40;@700000crash.n3;@2000000restart.n3",

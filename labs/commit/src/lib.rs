@@ -26,6 +26,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Rule, Variant as Protocol};
 
 use self::assumptions::{ASSUMPTIONS, SYNCHRONOUS_ASSUMPTIONS};
+pub use self::experiments::EXPERIMENTS;
 use self::model::CommitModel;
 pub use self::setup::EDITORS;
 pub use self::skills::SKILLS;
@@ -43,7 +44,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
-    experiments: &[&experiments::COMMIT_COSTS],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "commit:2pc;r1;s2;participants=3;clients=1;transfers=0;accounts=1;@10000do.c1.transfer.20.n2.n3.n4;\
                 @160000do.c1.transfer.20.n3.n2.n4;@225000crash.n1;@600000restart.n1;t20",

@@ -9,9 +9,12 @@ use super::strings::setting as lab_setting;
 use super::{HEARTBEAT, PHI, SWIM};
 use crate::strings::timer_name;
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&TIMEOUT, &PHI_SILENCE, &PERIODS];
 
 const SECOND_US: u64 = 1_000_000;
 /// The time by which every member has received a message from every other.
@@ -51,7 +54,7 @@ fn has_suspicion(step: &Step) -> bool {
 }
 
 /// Measures the trade-off between detection time and false suspicions as the timeout grows.
-pub(super) static TIMEOUT: Experiment =
+static TIMEOUT: Experiment =
     experiment::DETECTOR_TIMEOUT.build(100, || vec![setting::LOSS.schema()], timeout_series);
 
 const INTERVAL_US: u64 = 200_000;
@@ -125,7 +128,7 @@ fn false_suspicions(overrides: &[Preset], seed: u64) -> (u32, u64) {
 }
 
 /// Measures the silence needed to reach each phi threshold.
-pub(super) static PHI_SILENCE: Experiment =
+static PHI_SILENCE: Experiment =
     experiment::DETECTOR_PHI.build(20, || vec![setting::DEVIATION.schema()], phi_series);
 
 /// Phi thresholds, each with the corresponding number of standard deviations above the mean.
@@ -163,7 +166,7 @@ fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
 }
 
 /// Measures the number of SWIM periods until a dead member is probed, and the message load.
-pub(super) static PERIODS: Experiment =
+static PERIODS: Experiment =
     experiment::DETECTOR_SWIM.build(200, || vec![setting::MOST.schema()], swim_series);
 
 fn swim_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {

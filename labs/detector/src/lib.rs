@@ -18,6 +18,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Rule};
 
 use self::assumptions::ASSUMPTIONS;
+pub use self::experiments::EXPERIMENTS;
 use self::model::DetectorModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -29,7 +30,7 @@ type Step<'a> = TypedStep<'a, Member>;
 /// The failure detection lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::TIMEOUT, &experiments::PHI_SILENCE, &experiments::PERIODS],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",
     opening: "detector:heartbeat;r1;s1;latency_us=40000-50000",

@@ -9,11 +9,14 @@ use strings::{experiment, setting};
 use super::strings::setting as lab_setting;
 use super::{BULLY, RANDOM_MAX, RING, query};
 
-mod strings {
+pub(super) mod strings {
     use faultscope_protocol::election::Params;
 
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&BULLY_MESSAGES, &RING_ELECTION_MESSAGES, &RANDOM_MAX_TIES];
 
 /// The duration of a trial: long enough for any election, and shorter than the followers' timeouts.
 const TRIAL_DURATION_US: u64 = 5_000_000;
@@ -52,7 +55,7 @@ fn count_messages(mut run: Run, kinds: &[&str]) -> TrialSample {
 }
 
 /// Measures the number of messages that the bully algorithm sends after the highest node crashes.
-pub(super) static BULLY_MESSAGES: Experiment =
+static BULLY_MESSAGES: Experiment =
     experiment::BULLY_MESSAGES.build(2, || vec![setting::NODES.schema()], all_bully_series);
 
 fn all_bully_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
@@ -90,7 +93,7 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> T
 }
 
 /// Measures the number of `ELECTION` hops in the Chang–Roberts algorithm.
-pub(super) static RING_ELECTION_MESSAGES: Experiment = experiment::RING_ELECTION_MESSAGES.build(
+static RING_ELECTION_MESSAGES: Experiment = experiment::RING_ELECTION_MESSAGES.build(
     500,
     || vec![setting::NODES.with_default(50).schema()],
     all_ring_series,
@@ -121,7 +124,7 @@ fn ring_series(nodes: u64, name: &str, order: RingOrder, value: f64) -> TrialSer
 }
 
 /// Measures the probability of a tie for the highest random number.
-pub(super) static RANDOM_MAX_TIES: Experiment =
+static RANDOM_MAX_TIES: Experiment =
     experiment::RANDOM_MAX_TIES.build(4_000, || vec![setting::NUMBERS.schema()], all_tie_series);
 
 fn all_tie_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {

@@ -17,6 +17,7 @@ use faultscope_protocol::coordination::Rule as ServiceRule;
 use faultscope_protocol::election::{Election, Rule, Variant as Algorithm};
 
 use self::assumptions::{BULLY_ASSUMPTIONS, RING_ASSUMPTIONS, SERVICE_ASSUMPTIONS, TUTORIAL_ASSUMPTIONS};
+pub use self::experiments::EXPERIMENTS;
 use self::model::ElectionModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -28,11 +29,7 @@ type Step<'a> = TypedStep<'a, Election>;
 /// The election lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[
-        &experiments::BULLY_MESSAGES,
-        &experiments::RING_ELECTION_MESSAGES,
-        &experiments::RANDOM_MAX_TIES,
-    ],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "election:bully;r1;s4;start=settled;@50000cut.n1_n2_n3;@900000heal;@1300000crash.n5;@2000000restart.n5",
     opening: "election:bully;r1;s1;start=elect",

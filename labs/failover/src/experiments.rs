@@ -10,9 +10,12 @@ use super::query::{acknowledged_write, site_of};
 use super::strings::setting as lab_setting;
 use super::{ASYNC, WITH_WITNESS, World};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&RPO];
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -39,7 +42,7 @@ fn run_with_site_latency(
 }
 
 /// Measures the number of acknowledged writes that only the active site has.
-pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new, |_| {
+static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new, |_| {
     let series =
         |name: &str, variant: &'static VariantRow<FailoverModel>, site_latency_us: u64, expected: f64| {
             let statistics = [ReportedStatistic::mean(expected, strings::FORMULA)];

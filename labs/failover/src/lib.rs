@@ -16,6 +16,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{Failover, FailoverTrigger, Rule};
 
 use self::assumptions::ASSUMPTIONS;
+pub use self::experiments::EXPERIMENTS;
 use self::model::FailoverModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -27,7 +28,7 @@ type Step<'a> = TypedStep<'a, Failover>;
 /// The disaster recovery lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::RPO],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "failover:witness;r1;s1;think_us=80000-160000;@600000crash.z1",
     opening: "failover:witness;r1;s1;clients=1;think_us=20000-80000;latency_us=20000-25000",

@@ -8,14 +8,17 @@ use strings::{experiment, setting};
 use super::strings::setting as lab_setting;
 use super::{COMPLETE, Step};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&AVAILABILITY];
 
 const SECOND_US: u64 = 1_000_000;
 
 /// Measures the fraction of successful requests while hosts fail and recover, independently or together.
-pub(super) static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.build(
+static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.build(
     150,
     || vec![setting::UP.schema()],
     |settings: &Settings| {

@@ -17,6 +17,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::incident::{IncidentNode, Rule};
 
 use self::assumptions::ASSUMPTIONS;
+pub use self::experiments::EXPERIMENTS;
 use self::model::IncidentModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -31,7 +32,7 @@ const MAX_REQUESTS: u64 = 1_000_000;
 /// The incident response lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::AVAILABILITY],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "incident:whole;r1;s1;@1000000crash.n3;@5000000restart.n3",
     opening: "incident:whole;r1;s1;clients=3;think_us=1000-8000;latency_us=10000-12000;call_us=54000;check_us=250000",

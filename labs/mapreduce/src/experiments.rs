@@ -8,15 +8,18 @@ use super::query::master;
 use super::strings::setting as lab_setting;
 use super::{MAPREDUCE, World};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&LOST_BLOCK, &STRAGGLER];
 
 const WORKERS: u64 = 6;
 const REPLICAS: u64 = 3;
 
 /// The probability of losing every replica of a block, by number of disks wiped.
-pub(super) static LOST_BLOCK: Experiment =
+static LOST_BLOCK: Experiment =
     experiment::LOST_BLOCK.build(200, Vec::new, |_| Ok((REPLICAS..WORKERS).map(block_loss_series).collect()));
 
 /// Returns the number of ways to choose `chosen` items out of `total`.
@@ -55,7 +58,7 @@ fn block_loss_series(wiped: u64) -> TrialSeries {
 }
 
 /// The slowdown that a straggler causes when backup tasks are disabled.
-pub(super) static STRAGGLER: Experiment =
+static STRAGGLER: Experiment =
     experiment::STRAGGLER.build(20, Vec::new, |_| Ok([20, 50, 100].map(straggler_series).into()));
 
 fn straggler_series(slow_ms: u64) -> TrialSeries {

@@ -23,6 +23,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{MapReduce, OutputDestination, Rule};
 
 use self::assumptions::ASSUMPTIONS;
+pub use self::experiments::EXPERIMENTS;
 use self::model::MapReduceModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -36,7 +37,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
-    experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
     opening: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",

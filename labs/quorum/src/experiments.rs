@@ -10,9 +10,12 @@ use strings::{experiment, setting};
 use super::strings::setting as lab_setting;
 use super::{STRICT, Step};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&STALENESS];
 
 /// The paper's results for N = 3, R = W = 1 and a 1 ms mean latency for messages other than writes, as (mean
 /// write latency in µs, time since the write in µs, fraction of fresh reads).
@@ -24,8 +27,7 @@ const READ_DELAYS: [u64; 6] = [0, 1, 2, 4, 8, 13];
 const NEVER_US: u64 = 10_000_000;
 
 /// Measures the probability of a stale read, by time since the write.
-pub(super) static STALENESS: Experiment =
-    experiment::QUORUM_STALENESS.build(2_000, settings, staleness_series);
+static STALENESS: Experiment = experiment::QUORUM_STALENESS.build(2_000, settings, staleness_series);
 
 fn settings() -> Vec<Setting> {
     vec![

@@ -15,6 +15,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::quorum::{Quorum, Rule, Versioning};
 
 use self::assumptions::ASSUMPTIONS;
+pub use self::experiments::EXPERIMENTS;
 use self::model::QuorumModel;
 use self::properties::ConsistencyGuarantee;
 pub use self::skills::SKILLS;
@@ -30,7 +31,7 @@ const MAX_VALUE: u64 = 9_999_999;
 /// The quorum lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::STALENESS],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "quorum:strict;r1;s4;servers=5;replicas=5;read_quorum=3;write_quorum=3;commands=0;\
         @10000do.c1.write.1.4;@60000cut.c1.n4_n5;@70000do.c1.write.1.7;@110000heal;@120000crash.n1;\

@@ -9,11 +9,14 @@ use strings::{experiment, setting};
 use super::strings::setting as lab_setting;
 use super::{BASIC, query};
 
-mod strings {
+pub(super) mod strings {
     use faultscope_protocol::raft::Params;
 
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&DOWNTIME, &WAN, &SPLIT_VOTES];
 
 /// The virtual time at which a trial is censored, unless [`TRIAL_LIMIT_TIMEOUTS`] gives a later one.
 const TRIAL_LIMIT_US: u64 = 20_000_000;
@@ -21,8 +24,7 @@ const TRIAL_LIMIT_US: u64 = 20_000_000;
 const TRIAL_LIMIT_TIMEOUTS: u64 = 20;
 
 /// Measures the time from a leader's crash until all other servers follow a new one (Figure 16).
-pub(super) static DOWNTIME: Experiment =
-    experiment::RAFT_DOWNTIME.build(1_000, downtime_settings, downtime_series);
+static DOWNTIME: Experiment = experiment::RAFT_DOWNTIME.build(1_000, downtime_settings, downtime_series);
 
 /// A range of timeouts in milliseconds.
 type RangeMs = (u64, u64);
@@ -108,7 +110,7 @@ fn with_default_statistics(
 }
 
 /// Measures the time to elect the first leader over a wide-area network (dissertation, chapter 9).
-pub(super) static WAN: Experiment = experiment::RAFT_WAN.build(
+static WAN: Experiment = experiment::RAFT_WAN.build(
     10_000,
     || {
         vec![
@@ -144,7 +146,7 @@ fn wan_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
 }
 
 /// Measures the split vote rate and compares it with the dissertation's formula.
-pub(super) static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.build(
+static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.build(
     5_000,
     || {
         vec![

@@ -15,6 +15,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::raft::{MembershipMode, Params, Raft, ReadMode, Rule};
 
 use self::assumptions::{ASSUMPTIONS, LEASE_ASSUMPTIONS};
+pub use self::experiments::EXPERIMENTS;
 use self::model::RaftModel;
 pub use self::setup::EDITORS;
 pub use self::skills::SKILLS;
@@ -30,7 +31,7 @@ const KEYS: &[&str] = &["x", "y", "z"];
 /// The Raft lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::DOWNTIME, &experiments::WAN, &experiments::SPLIT_VOTES],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "raft:basic;r1;s1;servers=5;clients=1;think_us=100000-150000;@600000crash.n1;@1200000restart.n1;t16",
     opening: "raft:basic;r1;s1;servers=5;clients=1;think_us=150000-250000",

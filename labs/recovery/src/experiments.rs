@@ -7,15 +7,18 @@ use strings::{experiment, setting};
 use super::strings::setting as lab_setting;
 use super::{COORDINATED, Step};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&INTERVAL];
 
 /// The time by which all branches have booted and taken a checkpoint.
 const WARM_UP_US: u64 = 1_000_000;
 
 /// Measures the fraction of time that a branch loses to checkpoints and rollbacks.
-pub(super) static INTERVAL: Experiment = experiment::RECOVERY_INTERVAL.build(
+static INTERVAL: Experiment = experiment::RECOVERY_INTERVAL.build(
     100,
     || vec![setting::COST_US.schema(), setting::MTBF_US.schema()],
     interval_series,

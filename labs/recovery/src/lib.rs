@@ -16,6 +16,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::recovery::{CheckpointMethod, RecoveryNode, Rule};
 
 use self::assumptions::ASSUMPTIONS;
+pub use self::experiments::EXPERIMENTS;
 use self::model::RecoveryModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -27,7 +28,7 @@ type Step<'a> = TypedStep<'a, RecoveryNode>;
 /// The recovery lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::INTERVAL],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t70",
     opening: "recovery:coordinated;r1;s1;clients=2;interval_us=200000",

@@ -8,9 +8,12 @@ use super::query::{self, as_server};
 use super::strings::setting as lab_setting;
 use super::{ASYNC, Step};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
+
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&REPLICA_LAG];
 
 const SECOND_US: u64 = 1_000_000;
 /// The time of the baseline measurement, which excludes constant in-flight lag from the growth.
@@ -19,7 +22,7 @@ const START_US: u64 = 3 * SECOND_US;
 const PERIOD_US: u64 = 50_000;
 
 /// Measures the growth in lag of a standby that applies writes more slowly than they arrive.
-pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
+static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
     5,
     || vec![setting::APPLY_US.schema()],
     |settings: &Settings| {

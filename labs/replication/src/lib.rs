@@ -16,6 +16,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::replication::{Replication, ReplicationMode, Rule};
 
 use self::assumptions::ASSUMPTIONS;
+pub use self::experiments::EXPERIMENTS;
 use self::model::ReplicationModel;
 pub use self::skills::SKILLS;
 use self::strings::{property, setting, variant};
@@ -27,7 +28,7 @@ type Step<'a> = TypedStep<'a, Replication>;
 /// The replication lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    experiments: &[&experiments::REPLICA_LAG],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000;\
         @900000crash.n1;@2000000restart.n1",

@@ -5,12 +5,15 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
 use strings::{experiment, setting};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&BALANCE, &MOVEMENT, &LOOKUP];
+
 /// The variation in ring shares, by number of virtual nodes.
-pub(super) static BALANCE: Experiment =
+static BALANCE: Experiment =
     experiment::RING_BALANCE.build(400, || vec![setting::NODES.schema()], balance_series);
 
 const VIRTUAL_NODES: [u32; 7] = [1, 2, 5, 10, 40, 100, 200];
@@ -49,7 +52,7 @@ fn node_names(seed: u64, nodes: u64) -> impl Iterator<Item = String> {
 }
 
 /// The number of comparisons per lookup.
-pub(super) static LOOKUP: Experiment =
+static LOOKUP: Experiment =
     experiment::RING_LOOKUP.build(200, || vec![setting::NODES.with_default(16).schema()], lookup_series);
 
 fn lookup_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
@@ -73,7 +76,7 @@ fn lookup_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText>
 }
 
 /// The fraction of keys that move when a node joins.
-pub(super) static MOVEMENT: Experiment = experiment::RING_MOVEMENT.build(
+static MOVEMENT: Experiment = experiment::RING_MOVEMENT.build(
     300,
     || vec![setting::NODES.with_default(8).schema(), setting::KEYS.schema()],
     movement_series,

@@ -23,6 +23,7 @@ use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Ring, Rule};
 
 use self::assumptions::ASSUMPTIONS;
+pub use self::experiments::EXPERIMENTS;
 use self::model::RingModel;
 pub use self::setup::EDITORS;
 pub use self::skills::SKILLS;
@@ -41,7 +42,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
-    experiments: &[&experiments::BALANCE, &experiments::MOVEMENT, &experiments::LOOKUP],
+    experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
                 key_names=words;clients=1;reads=slow;join_after_us=80000;leave_after_us=0;batch_keys=1",

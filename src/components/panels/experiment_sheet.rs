@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::PanelProps;
 use super::settings::Field;
 use super::sheet::Sheet;
+use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::icons::icon;
 use crate::prelude::*;
 use crate::worker::{run_trials, send_request};
@@ -70,7 +71,23 @@ pub(crate) fn ExperimentSheet(props: &ExperimentSheetProps) -> Html {
     let PanelProps { handle, lang, on_intent, .. } = &props.panel;
     let (lang, initial_index) = (*lang, usize::from(props.initial_index));
     let lab = handle.read().lab();
-    let experiments = lab.experiments;
+    let experiments = faultscope_catalogue::experiments_of(lab.id);
+    let is_loading = experiments.is_empty() && !lab.experiments.is_empty();
+    let failure = use_state(|| None);
+    let set_failure = failure.setter();
+    use_effect_with((is_loading && failure.is_none()).then_some(lab.id), move |&missing| {
+        if let Some(id) = missing {
+            spawn_local(async move {
+                set_failure
+                    .set(faultscope_catalogue::load_experiments(id).await.err().map(|_| LoadFailure::last()));
+            });
+        }
+    });
+    if is_loading {
+        let Some(reason) = *failure else { return Html::default() };
+        let retry = Callback::from(move |()| failure.set(None));
+        return load_failure_card(reason, lang, &retry, &on_intent.reform(|()| Intent::Overlay(None)));
+    }
     html! {
         <Sheet title={strings::EXPERIMENTS.get(lang)} class="experiments" {lang} on_intent={on_intent.clone()}>
             if experiments.is_empty() {

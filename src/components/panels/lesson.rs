@@ -7,7 +7,7 @@ use faultscope_controller::intent::{LessonIntent, Tool};
 use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_lab::LessonSource;
-use faultscope_lab::experiment::Experiment;
+use faultscope_lab::experiment::ExperimentStrings;
 use faultscope_lab::i18n::LocalizedString;
 use faultscope_lesson::progress::LessonProgress;
 use faultscope_lesson::sentence::Sentence;
@@ -373,7 +373,7 @@ fn experiment_list(lab: &'static Lab, cx: &RenderContext) -> Html {
     if lab.experiments.is_empty() {
         return html! {};
     }
-    let line = |(index, experiment): (u8, &&'static Experiment)| {
+    let line = |(index, experiment): (u8, &ExperimentStrings)| {
         let onclick =
             cx.on_intent.reform(move |_: MouseEvent| Intent::Overlay(Some(Overlay::Experiments(index))));
         html! {

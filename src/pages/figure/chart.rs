@@ -1,6 +1,8 @@
 //! An `experiment` block: a chart that fills as the worker runs its trials.
 
-use faultscope_catalogue::ChunkLoadError;
+use std::pin::Pin;
+
+use faultscope_catalogue::{ChunkLoadError, experiments_of, load_experiments};
 use faultscope_controller::url::experiment_link;
 use faultscope_controller::worker::request::{ExperimentOptions, Request};
 use faultscope_lesson::block::{Block, BlockError, ExperimentPlan};
@@ -20,13 +22,21 @@ const MIN_WIDTH_PX: u64 = 320;
 /// Renders an open block in a language.
 pub(super) type Renderer = Rc<dyn Fn(Lang) -> Html>;
 type Opener = fn(&Block<'_>, &'static Lab) -> Result<Renderer, BlockError>;
+type Loading = Pin<Box<dyn Future<Output = Result<Opener, ChunkLoadError>>>>;
 
 #[wasm_split(chart, fallible)]
-pub(super) fn load_chart_chunk() -> Result<Opener, ChunkLoadError> {
-    Ok(|block, lab| {
-        let plan = block.experiment_plan(lab)?;
-        Ok(Rc::new(move |lang| html! { <Chart {lab} plan={plan.clone()} {lang} /> }))
-    })
+fn load_chart_chunk(lab: &'static Lab) -> Result<Loading, ChunkLoadError> {
+    Ok(Box::pin(async move { load_experiments(lab.id).await.map(|()| open as Opener) }))
+}
+
+/// Loads the chart's code and the lab's experiments.
+pub(super) async fn load(lab: &'static Lab) -> Result<Opener, ChunkLoadError> {
+    load_chart_chunk(lab).await?.await
+}
+
+fn open(block: &Block<'_>, lab: &'static Lab) -> Result<Renderer, BlockError> {
+    let plan = block.experiment_plan(experiments_of(lab.id))?;
+    Ok(Rc::new(move |lang| html! { <Chart {lab} plan={plan.clone()} {lang} /> }))
 }
 
 #[derive(Properties)]

@@ -1,7 +1,6 @@
 //! Blocks that show an experiment's chart.
 
 use faultscope_framework::analysis::experiment::ExperimentError;
-use faultscope_lab::Lab;
 use faultscope_lab::experiment::Experiment;
 use faultscope_lab::i18n::SYNTAX_DUPLICATE;
 
@@ -30,16 +29,18 @@ pub struct ExperimentPlan {
 }
 
 impl Block<'_> {
-    /// Reads an `experiment` block.
+    /// Reads an `experiment` block, given the experiments of its lab.
     ///
     /// # Errors
     /// Returns the first line with an unknown experiment, or an unknown, repeated or invalid setting.
-    pub fn experiment_plan(&self, lab: &Lab) -> Result<ExperimentPlan, BlockError> {
+    pub fn experiment_plan(&self, experiments: &[&'static Experiment]) -> Result<ExperimentPlan, BlockError> {
         let line = self.line("experiment").unwrap_or(self.source);
-        let known = Vec::from_iter(lab.experiments.iter().map(|it| it.id));
-        let experiment = match lab.experiments.iter().find(|it| it.id == line.value) {
+        let known = Vec::from_iter(experiments.iter().map(|it| it.id));
+        let experiment = match experiments.iter().find(|it| it.id == line.value) {
             Some(experiment) => *experiment,
-            None if known.is_empty() => return Err(line.refusal(strings::BLOCK_NO_EXPERIMENTS, lab.id)),
+            None if known.is_empty() => {
+                return Err(line.refusal(strings::BLOCK_NO_EXPERIMENTS, self.lab_id()));
+            }
             None => return Err(line.unknown(strings::BLOCK_EXPERIMENT, line.value, known)),
         };
         let mut plan =

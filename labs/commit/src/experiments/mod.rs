@@ -7,12 +7,15 @@ use strings::{experiment, setting};
 
 use self::costs::{CostLine, costs};
 
-mod strings {
+pub(super) mod strings {
     include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
 }
 
+/// The lab's experiments, in the order of `experiments.i18n`.
+pub static EXPERIMENTS: &[&Experiment] = &[&COMMIT_COSTS];
+
 /// Reproduces the cost tables of Gray and Lamport and of textbooks.
-pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
+static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
     2,
     || vec![setting::PARTICIPANTS.schema(), setting::FAULTS.schema()],
     build_series,

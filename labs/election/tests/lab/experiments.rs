@@ -2,14 +2,15 @@
 
 use faultscope_conformance::testing::{all_series, named_series, reference_value, trial_values};
 use faultscope_lab::experiment::{SampleUnit, TrialSample};
-use lab_election::LAB;
+use lab_election::EXPERIMENTS;
 
 #[test]
 fn tie_probability_matches_known_values() {
     let known =
         [(3, "10", 0.145), (5, "10", 0.2333), (5, "100", 0.0248), (10, "10", 0.4257), (10, "1000", 0.005)];
     for (nodes, numbers, probability) in known {
-        let series = named_series(&LAB, "random-max-ties", &[("numbers", numbers)], &format!("n = {nodes},"));
+        let series =
+            named_series(EXPERIMENTS, "random-max-ties", &[("numbers", numbers)], &format!("n = {nodes},"));
         assert!((reference_value(&series) - probability).abs() < 1e-4, "{nodes} {numbers}");
     }
 }
@@ -17,8 +18,8 @@ fn tie_probability_matches_known_values() {
 #[test]
 fn deterministic_counts_match_formulas() {
     for nodes in ["4", "7", "13", "31", "60"] {
-        let [bully, ring] =
-            ["bully-messages", "ring-election-messages"].map(|id| all_series(&LAB, id, &[("nodes", nodes)]));
+        let [bully, ring] = ["bully-messages", "ring-election-messages"]
+            .map(|id| all_series(EXPERIMENTS, id, &[("nodes", nodes)]));
         let largest = format!("n = {nodes},");
         let exact = bully.into_iter().chain(ring).filter(|series| !series.name.contains("drawn"));
         for series in exact.filter(|series| series.name.starts_with(&largest)) {
@@ -31,10 +32,10 @@ fn deterministic_counts_match_formulas() {
 fn random_results_match_formulas() {
     let trials = 300;
     let ties = ["1", "2", "7", "33", "150"]
-        .map(|numbers| all_series(&LAB, "random-max-ties", &[("numbers", numbers)]));
+        .map(|numbers| all_series(EXPERIMENTS, "random-max-ties", &[("numbers", numbers)]));
     let rings = [4, 6, 9, 15, 24].map(|nodes: u32| {
         let series = named_series(
-            &LAB,
+            EXPERIMENTS,
             "ring-election-messages",
             &[("nodes", &nodes.to_string())],
             &format!("n = {nodes}, drawn"),

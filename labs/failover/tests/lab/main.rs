@@ -14,7 +14,7 @@ use faultscope_lab::units::parse_duration_us;
 use faultscope_protocol::failover::{Message, Reply, Stable, View};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
-use lab_failover::LAB;
+use lab_failover::{EXPERIMENTS, LAB};
 
 faultscope_conformance::tests!(lab_failover::LAB);
 
@@ -120,7 +120,7 @@ fn monitors_agree_with_oracle() {
 /// The trials do not have access to the formulas, so agreement is meaningful.
 #[test]
 fn data_loss_matches_formula() {
-    for series in all_series(&LAB, "failover-rpo", &[]) {
+    for series in all_series(EXPERIMENTS, "failover-rpo", &[]) {
         let (mean, expected) = (trial_mean(&series, 40), reference_value(&series));
         assert!((mean - expected).abs() <= 1.0, "{}: {mean}, not {expected}", series.name);
     }

@@ -19,7 +19,7 @@ use faultscope_protocol::incident::{
 };
 use faultscope_scene::Theme;
 use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
-use lab_incident::LAB;
+use lab_incident::{EXPERIMENTS, LAB};
 
 faultscope_conformance::tests!(lab_incident::LAB);
 
@@ -88,7 +88,7 @@ fn monitors_agree_with_oracle() {
 /// The trials do not have access to the formulas. The availability formula must fail for correlated crashes.
 #[test]
 fn availability_matches_formula_unless_failures_correlate() {
-    for line in all_series(&LAB, "incident-availability", &[]) {
+    for line in all_series(EXPERIMENTS, "incident-availability", &[]) {
         let ((mean, error), expected) = (mean_and_error(&trial_values(&line, 24)), reference_value(&line));
         let tolerance = 4.0 * error + 0.002;
         let is_correlated = line.name.contains("z1");

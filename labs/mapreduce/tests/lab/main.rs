@@ -13,7 +13,7 @@ use faultscope_conformance::testing::{
 };
 use faultscope_protocol::mapreduce::{BlockId, Message, Params, Stable};
 use faultscope_sim::{Step, StepKind, World};
-use lab_mapreduce::LAB;
+use lab_mapreduce::{EXPERIMENTS, LAB};
 
 faultscope_conformance::tests!(lab_mapreduce::LAB);
 
@@ -162,11 +162,11 @@ fn verdicts_match_disk_oracle() {
 #[test]
 fn experiments_match_predictions() {
     let [lost, slow] = LAB.experiments else { panic!("expected two experiments") };
-    for line in all_series(&LAB, lost.id, &[]) {
+    for line in all_series(EXPERIMENTS, lost.id, &[]) {
         let (mean, expected) = (trial_mean(&line, 60), reference_value(&line));
         assert!((mean - expected).abs() < 0.15, "{}: {mean}, not {expected}", line.name);
     }
-    let slowest = all_series(&LAB, slow.id, &[]).pop().expect("the experiment should have a series");
+    let slowest = all_series(EXPERIMENTS, slow.id, &[]).pop().expect("the experiment should have a series");
     let costs = trial_values(&slowest, 6);
     assert!(costs.iter().any(|cost| *cost > 0.2), "{costs:?}");
 }

@@ -2,7 +2,7 @@
 
 use faultscope_conformance::testing::{all_series, mean_and_error, reference_value, trial_values};
 use faultscope_lab::experiment::{TrialSample, TrialSeries};
-use lab_raft::LAB;
+use lab_raft::EXPERIMENTS;
 
 /// The time at which a trial with short election timeouts is censored.
 const TRIAL_LIMIT_US: u64 = 20_000_000;
@@ -33,7 +33,7 @@ fn split_vote_formula_matches_dissertation() {
 
 #[test]
 fn fixed_timeout_never_elects_leader() {
-    let series = &all_series(&LAB, "raft-downtime", &[("election_timeout_us", "150000-150000")])[0];
+    let series = &all_series(EXPERIMENTS, "raft-downtime", &[("election_timeout_us", "150000-150000")])[0];
     // Downtime is measured from the crash, which happens within one heartbeat interval.
     let min_us = (TRIAL_LIMIT_US - 75_000) as f64;
     let sample = (series.trial)(1);
@@ -234,7 +234,7 @@ fn cluster_series(
     let [timeout_us, latency_us] = [timeout_us, latency_us].map(|(low, high)| format!("{low}-{high}"));
     let servers = servers.to_string();
     let cluster = [("servers", &*servers), ("election_timeout_us", &timeout_us), ("latency_us", &latency_us)];
-    all_series(&LAB, id, &[&cluster, others].concat())
+    all_series(EXPERIMENTS, id, &[&cluster, others].concat())
 }
 
 /// A range in microseconds.

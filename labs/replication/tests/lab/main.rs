@@ -14,7 +14,7 @@ use faultscope_conformance::testing::{
 use faultscope_core::NodeId;
 use faultscope_protocol::replication::{Message, Reply, Stable, Write};
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
-use lab_replication::LAB;
+use lab_replication::{EXPERIMENTS, LAB};
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
@@ -170,7 +170,7 @@ fn primary_reads_verdict_matches_stateright() {
 /// Trials measure the lag without using the formula.
 #[test]
 fn lag_matches_formula() {
-    for line in all_series(&LAB, "replica-lag", &[]) {
+    for line in all_series(EXPERIMENTS, "replica-lag", &[]) {
         let Some(reference) = line.statistics[0].reference else { continue };
         let samples = trial_values(&line, 3);
         // Lag is a whole number of records.
