@@ -49,9 +49,6 @@ pub use statistics::{BalanceStats, MovedKey, moved};
 /// The default number of virtual nodes, small enough to draw individually.
 pub const DEFAULT_VIRTUAL_NODES: u32 = 10;
 
-/// A virtual node count at which shares vary by about 10%.
-pub const VIRTUAL_NODES_FOR_BALANCE: u32 = 100;
-
 /// The number of Redis Cluster hash slots.
 pub const SLOTS: u64 = 1 << 14;
 
