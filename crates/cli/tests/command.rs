@@ -997,15 +997,14 @@ fn cache_orders_prints_the_stale_order_and_a_run_that_replays_it() {
     );
 }
 
-/// The claims of a lesson with random backoff hold for few seeds. An unusable seed must not block other students'
+/// The claims of a lesson about random timeouts hold for few seeds. An unusable seed must not block other students'
 /// links.
 #[test]
 fn unusable_seed_gets_a_replacement() {
     let file = std::env::temp_dir().join(format!("faultscope-seeds-{}", std::process::id()));
     let starting_links = |seeds: &[u8]| {
         std::fs::write(&file, seeds).expect("a file");
-        let output =
-            invoke(&["grade", "--goal", "paxos/dueling-proposers", "--seeds", &file.to_string_lossy()]);
+        let output = invoke(&["grade", "--goal", "raft/first-election", "--seeds", &file.to_string_lossy()]);
         (output.status.code(), utf8(&output.stdout).lines().count(), utf8(&output.stderr))
     };
     let class: String = (100..110).map(|seed| format!("s{seed}\t{seed}\n")).collect();
