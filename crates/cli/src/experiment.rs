@@ -4,7 +4,8 @@ use faultscope_catalogue::{experiment, experiments};
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun, chart};
 use faultscope_lab::experiment::TrialSample;
 use faultscope_lab::open_error::OpenError;
-use faultscope_lesson::block::{SEED_KEY, TRIALS_KEY, find_setting};
+use faultscope_lesson::block::{SEED_KEY, TRIALS_KEY};
+use faultscope_lesson::settings::find_setting;
 use faultscope_scene::{ColorToken, SvgOptions, svg};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 

@@ -2,7 +2,8 @@
 
 use faultscope_lab::Variant;
 use faultscope_lab::schema::{Setting, SettingKind, Settings};
-use faultscope_lesson::block::{SEED_KEY, SIZE_KEY, find_setting, read_value, size_setting};
+use faultscope_lesson::block::SEED_KEY;
+use faultscope_lesson::settings::{SIZE_KEY, find_setting, read_value, size_setting};
 
 use crate::prelude::*;
 
@@ -20,7 +21,9 @@ pub(crate) fn push_pair(
     setting: Option<&Setting>,
     (key, value): (&str, &str),
 ) -> Result<(), CliError> {
-    let (key, value) = match setting.map(|setting| (setting, read_value(setting, key, value))) {
+    let (key, value) = match setting
+        .map(|setting| (setting, read_value(setting, key, value).map_err(|what| what.en)))
+    {
         Some((setting, _)) if setting.key == key && setting.parse(value).is_some() => (key, value.to_owned()),
         Some((setting, Ok(value))) => (setting.key, value.to_string()),
         Some((setting, Err(what))) if setting.key != key || setting.kind == SettingKind::Lists => {

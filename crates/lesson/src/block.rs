@@ -20,7 +20,6 @@ mod lines;
 mod plan;
 mod run;
 mod sequence;
-mod values;
 mod writer;
 
 use faultscope_framework::run::comparison::ComparisonSpec;
@@ -35,8 +34,7 @@ pub use self::experiment::{ExperimentPlan, TRIALS_KEY};
 pub use self::figure::{Figure, ShownControl};
 pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
 pub use self::plan::PlannedMove;
-pub use self::run::{SEED_KEY, size_setting};
-pub use self::values::{SIZE_KEY, find_setting, read_value};
+pub use self::run::SEED_KEY;
 pub use self::writer::write_figure;
 use super::narrator::{Script, Story};
 use super::player::execute_directive;

@@ -129,6 +129,7 @@ mod player;
 pub mod progress;
 pub mod review;
 pub mod sentence;
+pub mod settings;
 mod step_focus;
 mod strings;
 mod syntax;

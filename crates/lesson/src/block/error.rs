@@ -2,9 +2,10 @@
 
 use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, closest_match, excerpt, fill};
 use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::{Setting, SettingValue};
 pub(super) use faultscope_lab::text_setting::COMMAS;
 
-use crate::{LessonError, strings};
+use crate::{LessonError, settings, strings};
 
 /// A mistake in a block.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -67,6 +68,12 @@ impl<'a> Line<'a> {
     pub(super) fn invalid_value(self, expected: &dyn Fn(Lang) -> String) -> BlockError {
         let (key, value) = (self.keyword, excerpt(self.value));
         self.error(&|lang| fill!(strings::BLOCK_INVALID_VALUE, lang, key, value, expected = expected(lang)))
+    }
+
+    /// Reads the value of a line whose keyword names `setting`.
+    pub(super) fn read_value(self, setting: &Setting) -> Result<SettingValue, BlockError> {
+        settings::read_value(setting, self.keyword, self.value)
+            .map_err(|what| BlockError { line: self.number, what })
     }
 
     pub(super) fn open_error(self, error: &OpenError) -> BlockError {

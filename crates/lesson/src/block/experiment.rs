@@ -7,7 +7,7 @@ use faultscope_lab::i18n::SYNTAX_DUPLICATE;
 use super::error::{BlockError, Line};
 use super::lines::Block;
 use super::run::SEED_KEY;
-use super::values::{self, short_key};
+use crate::settings::{find_setting, short_key};
 use crate::strings;
 
 /// The key that sets the number of trials per series.
@@ -62,12 +62,12 @@ impl ExperimentPlan {
     fn set(&mut self, line: Line<'_>) -> Result<(), BlockError> {
         let (key, schema) = (line.keyword.replace('-', "_"), (self.experiment.settings)());
         let number = line.value.parse().ok();
-        match values::find_setting(&schema, None, &key) {
+        match find_setting(&schema, None, &key) {
             Some(setting) if self.settings.iter().any(|(given, _)| given == setting.key) => {
                 return Err(line.refusal(SYNTAX_DUPLICATE, &key));
             }
             Some(setting) => {
-                self.settings.push((setting.key.to_owned(), values::read(setting, line)?.to_string()));
+                self.settings.push((setting.key.to_owned(), line.read_value(setting)?.to_string()));
             }
             None if key == SEED_KEY => {
                 self.seed = number.ok_or_else(|| line.refusal(strings::BLOCK_INVALID_SEED, line.value))?;

@@ -8,14 +8,14 @@ use faultscope_lab::config_builder::{ResolvedSpec, overridden_settings, resolve}
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::{SYNTAX_DUPLICATE, fill};
 use faultscope_lab::open_error::OpenError;
-use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings, Unit};
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings};
 use faultscope_lab::{Lab, Variant};
 use faultscope_sim::{Action, RunSpec};
 
 use super::error::{BlockError, COMMAS, Line};
 use super::lines::{Block, read_variants};
-use super::values::{self, SIZE_KEY, short_key};
 use crate::narrator::Script;
+use crate::settings::{SIZE_KEY, find_setting, short_key, size_setting};
 use crate::strings;
 
 /// The key that sets the seed.
@@ -82,24 +82,6 @@ fn base_spec(block: &Block<'_>, lab: &'static Lab, script: &Script) -> Result<Ru
     Ok(start.unwrap_or_else(|| opening::with_variant(lab, opening, &variant)))
 }
 
-/// Returns the setting that `servers` stands for: the one of that name, or else the largest count that adds servers.
-pub fn size_setting(variant: &dyn Variant, settings: &Settings) -> Option<Setting> {
-    let added_servers = |setting: &Setting| {
-        let SettingKind::Number { min, max, default } = setting.kind else { return None };
-        let count = |value: u64| {
-            let mut settings = settings.clone();
-            settings.set(setting.key, SettingValue::Number(value));
-            variant.cluster_spec(&settings).nodes.iter().filter(|node| !node.id.is_client()).count()
-        };
-        (setting.unit == Unit::Count && count(min) < count(max.min(default + 1)))
-            .then_some((default, *setting))
-    };
-    let schema = variant.settings();
-    let largest =
-        || schema.iter().rev().filter_map(added_servers).max_by_key(|(count, _)| *count).map(|(_, it)| it);
-    schema.iter().find(|it| it.key == SIZE_KEY).copied().or_else(largest)
-}
-
 /// Returns the number of servers, such as a failover manager, that come after those which the setting `size` counts.
 fn trailing_servers(variant: &dyn Variant, settings: &Settings, size: &Setting) -> usize {
     let SettingKind::Number { min, max, .. } = size.kind else { return 0 };
@@ -154,12 +136,12 @@ impl<'a> Builder<'a> {
         let (block, size) = (self.block, size_setting(variant, &settings));
         for line in block.lines("set").map(Line::inner).chain(block.line("look")) {
             let (key, count) = (line.keyword.replace('-', "_"), config.servers.len().to_string());
-            match values::find_setting(&schema, size.as_ref(), &key) {
+            match find_setting(&schema, size.as_ref(), &key) {
                 Some(setting) if self.line_of(setting.key).is_some() => {
                     return Err(line.refusal(SYNTAX_DUPLICATE, &key));
                 }
                 Some(setting) => {
-                    let value = values::read(setting, line)?;
+                    let value = line.read_value(setting)?;
                     settings.set(setting.key, value);
                     self.set(setting.key, value, line);
                 }

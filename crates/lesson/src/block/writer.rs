@@ -10,8 +10,8 @@ use super::error::{BlockError, COMMAS};
 use super::figure::MAX_CONTROLS;
 use super::lines::Block;
 use super::run::{self, SEED_KEY};
-use super::values::{self, short_key};
 use crate::narrator::Script;
+use crate::settings::{short_key, write_value};
 
 /// Returns a block with the session's variants, seed, settings, names and initial faults, and the lab's first controls. It omits
 /// whatever the lab's start implies.
@@ -35,7 +35,7 @@ pub fn write_figure(session: &Session, script: &Script) -> Result<String, BlockE
     let set_line = |setting: &Setting| {
         let short = short_key(setting.key);
         let key = if session.settings().get(short).is_some() { setting.key } else { short };
-        Some(format!("set {key} {}", values::write(setting, session.settings().get(setting.key)?)))
+        Some(format!("set {key} {}", write_value(setting, session.settings().get(setting.key)?)))
     };
     let is_needed = |setting: &Setting, written: &Session| {
         written.settings().get(setting.key) != session.settings().get(setting.key)

@@ -1,11 +1,11 @@
 //! The keys and values of `set` lines, which have units, commas and spaces where a run spec has none.
 
-use faultscope_lab::i18n::{Lang, fill};
-use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit};
-use faultscope_lab::text_setting::on_one_line;
+use faultscope_lab::Variant;
+use faultscope_lab::i18n::{Lang, LocalizedString, excerpt, fill};
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings, Unit};
+use faultscope_lab::text_setting::{COMMAS, on_one_line};
 use faultscope_lab::units::{format_scaled, parse_duration_us, parse_scaled};
 
-use super::error::{BlockError, Line};
 use crate::strings;
 
 /// The key that stands for the size of any lab.
@@ -18,12 +18,22 @@ pub fn find_setting<'a>(schema: &'a [Setting], size: Option<&'a Setting>, key: &
     exact.or_else(|| schema.iter().find(|it| short_key(it.key) == key))
 }
 
-/// Reads a value as in the line `set KEY VALUE`.
-///
-/// # Errors
-/// Returns an English message with the setting's syntax.
-pub fn read_value(setting: &Setting, key: &str, value: &str) -> Result<SettingValue, String> {
-    read(setting, Line { number: 1, keyword: key, value }).map_err(|error| error.what.en)
+/// Returns the setting that `servers` stands for: the one of that name, or else the largest count that adds servers.
+pub fn size_setting(variant: &dyn Variant, settings: &Settings) -> Option<Setting> {
+    let added_servers = |setting: &Setting| {
+        let SettingKind::Number { min, max, default } = setting.kind else { return None };
+        let count = |value: u64| {
+            let mut settings = settings.clone();
+            settings.set(setting.key, SettingValue::Number(value));
+            variant.cluster_spec(&settings).nodes.iter().filter(|node| !node.id.is_client()).count()
+        };
+        (setting.unit == Unit::Count && count(min) < count(max.min(default + 1)))
+            .then_some((default, *setting))
+    };
+    let schema = variant.settings();
+    let largest =
+        || schema.iter().rev().filter_map(added_servers).max_by_key(|(count, _)| *count).map(|(_, it)| it);
+    schema.iter().find(|it| it.key == SIZE_KEY).copied().or_else(largest)
 }
 
 /// Returns a key without its unit, since the value has one.
@@ -31,31 +41,41 @@ pub(super) fn short_key(key: &str) -> &str {
     key.strip_suffix("_us").or_else(|| key.strip_suffix("_ppm")).unwrap_or(key)
 }
 
-/// Reads the value of a line whose keyword names `setting`.
-pub(super) fn read(setting: &Setting, line: Line<'_>) -> Result<SettingValue, BlockError> {
+/// Reads a value as in the line `set KEY VALUE`.
+///
+/// # Errors
+/// Returns a message with the setting's syntax.
+pub fn read_value(setting: &Setting, key: &str, value: &str) -> Result<SettingValue, LocalizedString> {
     let words = |text: &str, separator| Vec::from_iter(text.split_whitespace()).join(separator);
-    let lists = |inner, outer| Vec::from_iter(line.items().map(|item| words(item, inner))).join(outer);
+    let lists = |inner, outer| {
+        Vec::from_iter(value.split_terminator(COMMAS).map(|item| words(item, inner))).join(outer)
+    };
     let text = match setting.kind {
-        SettingKind::FreeText { .. } => setting.encode_text(line.value),
+        SettingKind::FreeText { .. } => setting.encode_text(value),
         SettingKind::Lists => lists(".", "_"),
         SettingKind::Rules { .. } => lists("+", "+"),
         SettingKind::Number { .. } | SettingKind::Range { .. } => {
-            without_units(setting, line).unwrap_or_default()
+            without_units(setting, key, value).unwrap_or_default()
         }
-        SettingKind::Choice { .. } | SettingKind::Code => line.value.to_owned(),
+        SettingKind::Choice { .. } | SettingKind::Code => value.to_owned(),
     };
-    setting.parse(&text).ok_or_else(|| line.invalid_value(&|lang| expected(setting, &text, lang)))
+    setting.parse(&text).ok_or_else(|| {
+        LocalizedString::from_fn(&|lang| {
+            let expected = expected(setting, &text, lang);
+            fill!(strings::BLOCK_INVALID_VALUE, lang, key, value = excerpt(value), expected)
+        })
+    })
 }
 
 /// Converts a number or a range, such as `0.5s` or `150-300ms`, to the setting's unit. One number can stand for a range.
-fn without_units(setting: &Setting, line: Line<'_>) -> Option<String> {
+fn without_units(setting: &Setting, key: &str, value: &str) -> Option<String> {
     let is_unit = |ch: char| ch.is_alphabetic() || ch == '%';
-    let last_unit = &line.value[line.value.trim_end_matches(is_unit).len()..];
+    let last_unit = &value[value.trim_end_matches(is_unit).len()..];
     let convert = |text: &str| {
         let (number, unit) = text.find(is_unit).map_or((text, last_unit), |at| text.split_at(at));
         let decimals = match (setting.unit, unit.trim()) {
             // Nobody who writes `set timeout 150` means microseconds.
-            (unit, "") if unit == Unit::Count || line.keyword == setting.key || number == "0" => 0,
+            (unit, "") if unit == Unit::Count || key == setting.key || number == "0" => 0,
             (Unit::Micros, unit) if !unit.is_empty() => {
                 return parse_duration_us(&[number.trim(), unit].concat());
             }
@@ -66,14 +86,14 @@ fn without_units(setting: &Setting, line: Line<'_>) -> Option<String> {
         parse_scaled(number, decimals).filter(|_| !number.contains(','))
     };
     let SettingValue::Range(default_low, default_high) = setting.default_value() else {
-        return Some(convert(line.value)?.to_string());
+        return Some(convert(value)?.to_string());
     };
-    if let Some((low, high)) = line.value.split_once(['-', '–']) {
+    if let Some((low, high)) = value.split_once(['-', '–']) {
         return Some(format!("{}-{}", convert(low)?, convert(high)?));
     }
     // A product's manual gives one number for a timeout that it then randomises. Equal timeouts would never elect anyone.
     let is_randomized = setting.key.ends_with("timeout_us") && default_low < default_high;
-    let low = convert(line.value)?;
+    let low = convert(value)?;
     Some(format!("{low}-{}", if is_randomized { low.checked_mul(2)? } else { low }))
 }
 
@@ -86,7 +106,7 @@ fn expected(setting: &Setting, text: &str, lang: Lang) -> String {
                 lang,
                 min,
                 max,
-                example = write(setting, setting.default_value())
+                example = write_value(setting, setting.default_value())
             )
         }
         SettingKind::Lists => strings::BLOCK_EXPECTED_LISTS.get(lang).to_owned(),
@@ -94,8 +114,8 @@ fn expected(setting: &Setting, text: &str, lang: Lang) -> String {
     }
 }
 
-/// Writes a value as [`read`] accepts it.
-pub(super) fn write(setting: &Setting, value: SettingValue) -> String {
+/// Writes a value as [`read_value`] accepts it.
+pub(super) fn write_value(setting: &Setting, value: SettingValue) -> String {
     match value {
         SettingValue::Range(low, high) => {
             format!("{}-{}", with_unit(low, setting.unit), with_unit(high, setting.unit))
