@@ -9,6 +9,8 @@ pub mod actions;
 pub mod comparison;
 mod controller;
 mod effect;
+#[cfg(not(target_family = "wasm"))]
+pub mod headless;
 pub mod highlight;
 mod input;
 pub mod intent;

@@ -3,7 +3,7 @@
 use faultscope_lab::interaction::Interaction;
 
 use crate::prelude::*;
-use crate::screen::{DESKTOP, PHONE, Screen};
+use crate::screen::{DESKTOP, PHONE};
 
 /// Opens a run in which A has had one event, at 20 ms.
 fn open() -> Page {

@@ -30,16 +30,30 @@ fn play(link: &str) -> Page {
     page
 }
 
-impl Page {
-    pub(crate) fn remarks(&self) -> Vec<Remark> {
+/// What a test hears from the narrator.
+pub(crate) trait NarratedPage {
+    fn remarks(&self) -> Vec<Remark>;
+    fn said(&self) -> String;
+    fn refusal(&self) -> Option<String>;
+    fn met(&self) -> Vec<bool>;
+    /// Plays for this many seconds of real time, or until the run ends. No event may be told before its step.
+    fn listen(&mut self, seconds: u32);
+    /// Plays until a message of this type is on its way to `to`, and returns its id and the action that drops it.
+    fn wait_for_message(&mut self, name: &str, to: NodeId) -> (u64, Action);
+    /// Returns the number of commands that were given after `step`.
+    fn commands_after(&self, step: u64) -> usize;
+}
+
+impl NarratedPage for Page {
+    fn remarks(&self) -> Vec<Remark> {
         self.controller.narrator_view().remarks.clone()
     }
 
-    pub(crate) fn said(&self) -> String {
+    fn said(&self) -> String {
         Vec::from_iter(self.remarks().iter().map(Remark::text)).join(" ")
     }
 
-    pub(crate) fn refusal(&self) -> Option<String> {
+    fn refusal(&self) -> Option<String> {
         match self.controller.narrator_view().advice.clone()? {
             Advice::Refusal(reason) => Some(reason),
             Advice::Suggestion(_) => None,
@@ -50,7 +64,6 @@ impl Page {
         self.controller.narrator_view().challenges.iter().map(|(_, is_met)| *is_met).collect()
     }
 
-    /// Plays for this many seconds of real time, or until the run ends. No event may be told before its step.
     fn listen(&mut self, seconds: u32) {
         let end_ms = self.now_ms + f64::from(seconds) * 1_000.0;
         while self.now_ms < end_ms && self.frame() {
@@ -60,7 +73,6 @@ impl Page {
         }
     }
 
-    /// Plays until a message of this type is on its way to `to`, and returns its id and the action that drops it.
     fn wait_for_message(&mut self, name: &str, to: NodeId) -> (u64, Action) {
         let find = |page: &Self| {
             let session = page.session();
@@ -73,7 +85,6 @@ impl Page {
         find(self).unwrap()
     }
 
-    /// Returns the number of commands that were given after `step`.
     fn commands_after(&self, step: u64) -> usize {
         let session = self.session();
         let steps = session.run().index().iter().take(session.step() as usize).skip(step as usize);

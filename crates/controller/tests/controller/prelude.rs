@@ -1,6 +1,7 @@
 //! The names that most of the controller's tests use.
 
 pub(crate) use faultscope_catalogue::LABS;
+pub(crate) use faultscope_controller::headless::{Page, Screen};
 pub(crate) use faultscope_controller::intent::{Intent, LessonIntent, Selection};
 pub(crate) use faultscope_controller::{Environment, Input};
 pub(crate) use faultscope_core::NodeId;
@@ -9,7 +10,9 @@ pub(crate) use faultscope_lab::Lab;
 pub(crate) use faultscope_lab::i18n::Lang;
 pub(crate) use faultscope_sim::Action;
 
-pub(crate) use crate::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion};
+pub(crate) use crate::driver::{PageExt, lesson_link, lessons_of, link_at, reduced_motion};
+pub(crate) use crate::narrator::NarratedPage;
+pub(crate) use crate::screen::ScreenExt;
 
 /// Returns the lab on which behaviour is tested that does not depend on the lab.
 pub(crate) fn raft() -> &'static Lab {

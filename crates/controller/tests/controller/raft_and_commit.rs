@@ -4,7 +4,7 @@ use faultscope_controller::view::panels::context_actions::NodeMenu;
 use faultscope_scene::{Point, Shape};
 
 use crate::prelude::*;
-use crate::screen::{DESKTOP, PHONE, Screen};
+use crate::screen::{DESKTOP, PHONE};
 
 const CLIENT: NodeId = NodeId::client(1);
 const COORDINATOR: NodeId = NodeId::server(1);

@@ -6,7 +6,7 @@ use faultscope_lab::interaction::HotspotKind;
 use faultscope_scene::{Layer, Mark, Point, Rect, Shape};
 
 use crate::prelude::*;
-use crate::screen::{DESKTOP, PHONE, Screen};
+use crate::screen::{DESKTOP, PHONE};
 
 const CORNER: Point = Point::new(15.0, 15.0);
 

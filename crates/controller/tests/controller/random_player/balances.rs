@@ -3,7 +3,7 @@
 use faultscope_scene::{HitTarget, Scene, Shape};
 
 use crate::prelude::*;
-use crate::screen::{DESKTOP, PHONE, Screen};
+use crate::screen::{DESKTOP, PHONE};
 
 /// Returns the first whole number in a text, negated if the text starts with a minus sign.
 fn amount(text: &str) -> i64 {

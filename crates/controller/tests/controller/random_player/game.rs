@@ -14,7 +14,7 @@ use super::moves::{Move, UNDO, VARIANT};
 use super::{lab_rules, picture, wording};
 use crate::driver::narrator_text;
 use crate::prelude::*;
-use crate::screen::{DESKTOP, PHONE, SHORT_PHONE, Screen};
+use crate::screen::{DESKTOP, PHONE, SHORT_PHONE};
 
 /// The longest frame that the page plays in full, in milliseconds.
 const FRAME_MS: f64 = 50.0;

@@ -6,7 +6,6 @@ use faultscope_scene::{HitTarget, Layer, MarkRole, Point, Segment, Shape};
 use faultscope_sim::{KeyedRandom, Status};
 
 use crate::prelude::*;
-use crate::screen::Screen;
 
 /// Makes a move of one kind and describes it, unless the page offers none.
 type Kind = fn(Move, &mut Screen) -> Option<String>;

@@ -4,7 +4,7 @@ use faultscope_lab::diagram::Tint;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, MarkRole, Point, Scene, Shape};
 
 use crate::prelude::*;
-use crate::screen::{DESKTOP, Screen};
+use crate::screen::DESKTOP;
 
 /// The radius up to which a circle on the ring is a key, in pixels.
 const MAX_KEY_RADIUS: f64 = 7.0;
