@@ -467,7 +467,7 @@ pub(crate) struct NarratorArgs {
     /// Check only this variant (may be repeated).
     #[arg(long, value_name = "ID")]
     pub(crate) variant: Vec<String>,
-    /// Only narrate these moves, such as "press Heal; wait; until time >= 2s; do crash.n1".
+    /// Only narrate these moves, such as "press heal; wait; until time >= 2s; do crash.n1".
     #[arg(long, value_name = "MOVES")]
     pub(crate) moves: Option<String>,
     /// Only narrate games of ten random moves, one for each seed in FIRST..END (END is exclusive).

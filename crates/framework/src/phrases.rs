@@ -16,7 +16,5 @@ pub const YOUR_MOVES: LocalizedText = strings::YOUR_MOVES;
 pub const NO_MOVES: LocalizedText = strings::NO_MOVES;
 /// Describes the action `restore` as a move.
 pub const MOVE_RESTORE: LocalizedText = strings::MOVE_RESTORE;
-/// The error for an unknown property, as a template for [`faultscope_lab::i18n::unknown_name_message`].
-pub const UNKNOWN_PROPERTY: LocalizedText = strings::UNKNOWN_PROPERTY;
 /// Says that `{setting}` has no effect because of `{other}`.
 pub const NOTICE_OVERRIDDEN_SETTING: LocalizedText = strings::NOTICE_OVERRIDDEN_SETTING;

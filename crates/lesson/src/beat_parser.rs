@@ -3,35 +3,36 @@
 use faultscope_i18n::Entry;
 use faultscope_lab::i18n::LocalizedString;
 
-use super::directive::{Bindings, Directive, parse_directive, resolve_node};
 use super::model::{Beat, Spotlight, Word};
+use super::moves::Instruction;
+use super::scope::{Scope, resolve_node};
 use super::sentence::{append_sentence, strip_markup};
 use super::syntax::{EntryExt, Translations, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind};
 
 const KEYWORDS: &[&str] =
-    &["text:", "en:", "zh:", "until", "do", "assert", "focus", "note", "hold", "interactive"];
+    &["text:", "en:", "zh:", "until", "do", "drop", "wait", "assert", "focus", "note", "hold", "interactive"];
 pub(super) const NOTE_SYNTAX: &str = "note NODE | note PART | note NODE PART";
 /// The length limit of a note in each language, in characters. A note is wrapped again on every frame.
 const MAX_NOTE_CHARS: usize = 80;
 
-/// Parses a beat, appending its directives to the step's and its sentence to the step's `narration`.
+/// Parses a beat, appending its instructions to the step's and its sentence to the step's `narration`.
 pub(super) fn parse_beat(
     block: &Entry<'_>,
-    directives: &mut Vec<Directive>,
+    instructions: &mut Vec<Instruction>,
     narration: &mut LocalizedString,
-    bindings: &mut Bindings,
+    scope: &mut Scope,
 ) -> Result<Beat, LessonError> {
     block.expect_no_argument()?;
-    let (first, mut others) = (directives.len(), Vec::new());
+    let (first, mut others) = (instructions.len(), Vec::new());
     for entry in &block.children {
-        match parse_directive(entry, bindings)? {
-            Some(directive) => directives.push(directive),
+        match Instruction::parse_entry(entry, scope)? {
+            Some(instruction) => instructions.push(instruction),
             None => others.push(entry),
         }
     }
-    // The other lines may use the names that the directives bind, wherever they stand.
-    let mut beat = Beat { line: block.line, directives: first..directives.len(), ..Beat::default() };
+    // The other lines may use the names that the instructions bind, wherever they stand.
+    let mut beat = Beat { line: block.line, instructions: first..instructions.len(), ..Beat::default() };
     let mut translations = Translations::default();
     for entry in others {
         if entry.keyword == "hold" {
@@ -40,7 +41,7 @@ pub(super) fn parse_beat(
         } else if entry.keyword == "interactive" {
             entry.expect_no_argument()?;
             beat.is_interactive = true;
-        } else if !translations.accept(entry)? && !beat.spotlight.accept(entry, bindings)? {
+        } else if !translations.accept(entry)? && !beat.spotlight.accept(entry, scope)? {
             return Err(entry.unknown_keyword(KEYWORDS));
         }
     }
@@ -53,12 +54,12 @@ pub(super) fn parse_beat(
 
 impl Spotlight {
     /// Consumes `entry` if it is a `focus` or `note` line, and returns whether it was.
-    pub(super) fn accept(&mut self, entry: &Entry<'_>, bindings: &Bindings) -> Result<bool, LessonError> {
+    pub(super) fn accept(&mut self, entry: &Entry<'_>, scope: &Scope) -> Result<bool, LessonError> {
         match entry.keyword {
-            "focus" => self.lit.extend(parse_words(entry, "focus NODE… PART… TYPE…", bindings)?),
+            "focus" => self.lit.extend(parse_words(entry, "focus NODE… PART… TYPE…", scope)?),
             "note" if entry.rest.is_empty() => return Err(entry.error(LessonErrorKind::Syntax(NOTE_SYNTAX))),
             "note" => {
-                let note = (split_words(entry, bindings)?, parse_translations(entry, "")?);
+                let note = (split_words(entry, scope)?, parse_translations(entry, "")?);
                 if [&note.1.en, &note.1.zh].iter().any(|text| text.chars().count() > MAX_NOTE_CHARS) {
                     return Err(entry.error(LessonErrorKind::NoteTooLong(MAX_NOTE_CHARS)));
                 }
@@ -74,17 +75,17 @@ impl Spotlight {
 pub(super) fn parse_words(
     entry: &Entry<'_>,
     syntax: &'static str,
-    bindings: &Bindings,
+    scope: &Scope,
 ) -> Result<Vec<Word>, LessonError> {
     entry.expect_argument(syntax)?;
-    split_words(entry, bindings)
+    split_words(entry, scope)
 }
 
-fn split_words(entry: &Entry<'_>, bindings: &Bindings) -> Result<Vec<Word>, LessonError> {
+fn split_words(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<Word>, LessonError> {
     let mut words = Vec::new();
     for name in entry.rest.split_whitespace() {
         if name.starts_with('$') {
-            resolve_node(name, &bindings.0, entry.line)?;
+            resolve_node(name, &scope.declared, entry.line)?;
         }
         words.push((entry.line, name.to_owned()));
     }

@@ -19,13 +19,15 @@ mod figure;
 mod lines;
 mod plan;
 mod run;
-mod sequence;
 mod writer;
 
+use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::move_log::MoveLog;
+use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
+use faultscope_sim::Action;
 
 pub use self::attributes::{check_attributes, parse_time_us};
 pub use self::error::BlockError;
@@ -36,8 +38,9 @@ pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
 pub use self::plan::PlannedMove;
 pub use self::run::SEED_KEY;
 pub use self::writer::write_figure;
+use super::moves::{Actor, Instruction, Place, Scope};
 use super::narrator::{Script, Story};
-use super::player::execute_directive;
+use crate::LessonErrorKind;
 
 /// What a block shows.
 pub enum Embed {
@@ -54,19 +57,12 @@ impl Block<'_> {
     /// Returns the first line that the lab refuses.
     pub fn open(&self, lab: &'static Lab, script: Script) -> Result<Embed, BlockError> {
         let mut session = run::open(self, lab, &script)?;
-        let mut bindings = Vec::new();
+        let (mut scope, mut bindings) = (Scope::default(), Vec::new());
         for line in self.scene_lines() {
-            let directive = sequence::directive(line);
-            if line.keyword == "do" {
-                session
-                    .apply_action(directive.action(&bindings)?)
-                    .map_err(|error| line.open_error(&error))?;
-            } else {
-                execute_directive(&directive, &mut session, &mut bindings)?;
-                let position = session.cursor_position();
-                plan::go_past(&mut session, position);
-                session.discard_future();
-            }
+            let text = format!("{} {}", line.keyword, line.value);
+            let instruction = Instruction::parse(&text, line.number, Place::Lesson, &mut scope)?;
+            instruction.validate(&session, &[])?;
+            instruction.execute(&mut Prologue(&mut session), &mut bindings)?;
         }
         if let [_, second] = self.variants(lab)?[..] {
             session.set_comparison(Some(ComparisonSpec::Variant(second.id.to_owned())));
@@ -82,5 +78,26 @@ impl Block<'_> {
             session.go_to(stop, u64::MAX);
         }
         Ok(Embed::Figure(Box::new(Figure::new(self, session, script)?)))
+    }
+}
+
+/// A run that a block's `do` and `until` lines bring to its first frame.
+struct Prologue<'a>(&'a mut Session);
+
+impl Actor for Prologue<'_> {
+    fn session(&self) -> &Session {
+        self.0
+    }
+
+    /// Unlike a lesson, a block may act before the actions of the lab's opening scenario.
+    fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
+        self.0.apply_actions(actions).map_err(LessonErrorKind::Run)
+    }
+
+    fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
+        let node = self.0.play_until(predicate)?;
+        plan::go_past(self.0, self.0.cursor_position());
+        self.0.discard_future();
+        Some(node)
     }
 }

@@ -34,7 +34,7 @@ pub struct Caption {
     /// The number of steps at that time that precede the caption.
     after_steps: u32,
     /// The `until` and `do` lines that lead here from the previous caption.
-    directives: Vec<String>,
+    instructions: Vec<String>,
 }
 
 impl Caption {
@@ -58,7 +58,7 @@ impl Draft {
         // spec.
         let mut in_spec = 0;
         loop {
-            self.write_directives(session, &run, in_spec);
+            self.write_instructions(session, &run, in_spec);
             match self.first_misplaced_action(session, &run.actions) {
                 Some(misplaced) if in_spec < run.actions.len() => in_spec = misplaced.max(in_spec) + 1,
                 _ => return index,
@@ -71,7 +71,7 @@ impl Draft {
         if index < self.captions.len() {
             let removed = self.captions.remove(index);
             if let Some(next) = self.captions.get_mut(index) {
-                next.directives.splice(..0, removed.directives);
+                next.instructions.splice(..0, removed.instructions);
             }
         }
     }
@@ -104,12 +104,12 @@ impl Draft {
         for (node, name) in self.names.iter().filter(|(_, name)| !name.trim().is_empty()) {
             lesson += &format!("name {node} {}\n", one_line(name));
         }
-        let (mut directives, mut has_steps) = (String::new(), false);
+        let (mut instructions, mut has_steps) = (String::new(), false);
         for caption in &self.captions {
-            directives.extend(caption.directives.iter().map(|line| format!("  {line}\n")));
+            instructions.extend(caption.instructions.iter().map(|line| format!("  {line}\n")));
             if !caption.text.trim().is_empty() {
-                lesson += &format!("\nstep\n{directives}  text: {}\n", one_line(&caption.text));
-                (directives, has_steps) = (String::new(), true);
+                lesson += &format!("\nstep\n{instructions}  text: {}\n", one_line(&caption.text));
+                (instructions, has_steps) = (String::new(), true);
             }
         }
         has_steps.then_some(lesson)
@@ -125,8 +125,8 @@ impl Draft {
         run
     }
 
-    /// Generates the directives, leaving the first `in_spec` actions in the run spec.
-    fn write_directives(&mut self, session: &Session, run: &RunSpec, in_spec: usize) {
+    /// Generates the instructions, leaving the first `in_spec` actions in the run spec.
+    fn write_instructions(&mut self, session: &Session, run: &RunSpec, in_spec: usize) {
         let (kept, applied) = run.actions.split_at(in_spec.min(run.actions.len()));
         self.start = RunSpec { actions: kept.to_vec(), ..run.clone() }.to_string();
         let last_booted = session.run().config().nodes.last().map(|node| node.id);
@@ -153,11 +153,11 @@ impl Draft {
                 lines.push(format!("do {}", scheduled.action));
             }
             wait_until(caption.at_us, &mut lines);
-            caption.directives = lines;
+            caption.instructions = lines;
         }
     }
 
-    /// Plays the directives and returns the index of the first action that they do not reproduce exactly.
+    /// Plays the instructions and returns the index of the first action that they do not reproduce exactly.
     fn first_misplaced_action(&self, session: &Session, expected: &[ScheduledAction]) -> Option<usize> {
         let mut numbered = Self { names: Vec::new(), ..self.clone() };
         numbered
@@ -168,7 +168,7 @@ impl Draft {
         let play = || {
             let lesson = Lesson::parse(&numbered.lesson_text()?).ok()?;
             let (mut replay, mut player) = Player::new(session.lab(), &lesson).ok()?;
-            // A failed directive leaves its action missing, which the comparison finds.
+            // A failed instruction leaves its action missing, which the comparison finds.
             while player.next(&mut replay) == Ok(true) {}
             Some(replay.run().actions().to_vec())
         };

@@ -8,14 +8,16 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString, describe_action, fill};
 use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, Status, World};
 
-use super::directive::{Directive, DirectiveKind, parse_predicate};
+use super::condition::{MOVED, Span};
 use super::goal_parser::targets;
 use super::is_free_action;
-use super::miss::{MOVED, Miss, Situation};
+use super::miss::Miss;
 use super::model::{Goal, Offer};
+use super::moves::Actor;
 use super::placeholders::{self, Placeholder};
-use super::player::{Player, execute_directive};
-use crate::strings;
+use super::player::Player;
+use super::scope::{Bindings, parse_predicate};
+use crate::{LessonErrorKind, strings};
 
 /// The verbs of the actions that the menus of nodes and messages contain.
 const DIAGRAM_VERBS: [&str; 15] = [
@@ -81,7 +83,7 @@ pub(crate) struct Solution {
     unfinished_misses: Vec<usize>,
 }
 
-/// One `solve do` line, with the `solve until` lines before it.
+/// One action of a solution, with the waits before it.
 pub(crate) struct SolutionMove {
     /// The conditions to wait for, in order.
     pub(crate) cues: Vec<Predicate>,
@@ -351,10 +353,10 @@ impl Exercise {
         bindings
     }
 
-    fn situation<'a>(&self, session: &'a Session, run: &'a Run, state: &'a SimState) -> Situation<'a> {
+    fn span<'a>(&self, session: &'a Session, run: &'a Run, state: &'a SimState) -> Span<'a> {
         let moves = run.actions().get(self.lesson_actions..state.actions_applied()).unwrap_or_default();
         let bindings = self.bindings_after(moves);
-        Situation { session, run, state, start_step: self.start.step, moves, bindings }
+        Span { session, run, state, start_step: self.start.step, moves, bindings }
     }
 
     /// Returns the first `miss` that applies at the cursor.
@@ -362,12 +364,12 @@ impl Exercise {
     /// While budget is left or the attempt is not over, a dead end takes precedence. Other misses were written for a complete attempt, so they
     /// apply only if they have a predicate that is false wherever the solution makes a move.
     pub(crate) fn applicable_miss(&self, session: &Session, is_over: bool) -> Option<&Miss> {
-        let situation = self.situation(session, session.run(), session.state());
-        let has_moved = situation.bindings.iter().any(|(name, _)| name == MOVED);
+        let span = self.span(session, session.run(), session.state());
+        let has_moved = span.bindings.iter().any(|(name, _)| name == MOVED);
         let applies =
-            |miss: &Miss| (has_moved || !miss.text.get(Lang::En).contains(MOVED)) && miss.holds(&situation);
+            |miss: &Miss| (has_moved || !miss.text.get(Lang::En).contains(MOVED)) && miss.holds(&span);
         let misses = &self.goal.misses;
-        if is_over && !self.has_budget(situation.moves, session.world()) {
+        if is_over && !self.has_budget(span.moves, session.world()) {
             return misses.iter().find(|miss| applies(miss));
         }
         let is_mistake = |index: &usize| !self.solution.unfinished_misses.contains(index);
@@ -391,22 +393,21 @@ impl Exercise {
 
     /// Returns the indices of the `miss` lines that have a predicate and apply at the cursor.
     pub(crate) fn holding_misses(&self, session: &Session) -> Vec<usize> {
-        let (situation, misses) =
-            (self.situation(session, session.run(), session.state()), &self.goal.misses);
-        let applies = |index: &usize| !misses[*index].is_unconditional() && misses[*index].holds(&situation);
+        let (span, misses) = (self.span(session, session.run(), session.state()), &self.goal.misses);
+        let applies = |index: &usize| !misses[*index].is_unconditional() && misses[*index].holds(&span);
         (0..misses.len()).filter(applies).collect()
     }
 
     /// Returns whether the lesson states that the goal cannot be reached from `state`, which is a state of `run`.
     pub(crate) fn is_dead_end(&self, session: &Session, run: &Run, state: &SimState) -> bool {
-        let situation = self.situation(session, run, state);
-        self.goal.misses.iter().any(|miss| miss.is_dead_end && miss.holds(&situation))
+        let span = self.span(session, run, state);
+        self.goal.misses.iter().any(|miss| miss.is_dead_end && miss.holds(&span))
     }
 
     /// Returns the goal's first condition on a field of one node that is false at the cursor, as the field and
     /// the requirement, such as `n1.term` and `>= 2`.
     pub(crate) fn unmet_field(&self, session: &Session) -> Option<[String; 2]> {
-        self.goal.condition.split(" and ").find_map(|source| {
+        self.goal.condition.as_str().split(" and ").find_map(|source| {
             let (field, requirement) = source.split_once(' ')?;
             let (node, _) = field.split_once('.')?;
             let is_unmet = targets(node).count() == 1
@@ -443,42 +444,87 @@ impl Solution {
     /// Plays the goal's solution from the start of the exercise. With a seed other than the lesson's it may fail,
     /// and then only the moves before the failure are known.
     fn play(goal: &Goal, player: &Player, session: &mut Session) -> Self {
-        let (mut solution, mut cues, mut bindings) =
-            (Self::default(), Vec::new(), player.bindings().to_vec());
-        let (start_us, mut previous) = (session.now_us(), session.cursor_position());
-        let (start_step, lesson_actions) = (session.step(), session.run().actions().len());
-        for directive in &goal.solution {
-            if directive.kind == DirectiveKind::Until {
-                cues.extend(directive.predicate(&bindings).ok());
-                // The move that follows is still offered, unless it needs a name that this line binds.
-                _ = execute_directive(directive, session, &mut bindings);
-                continue;
-            }
-            let is_delayed = session.cursor_position() != previous;
-            let Ok(action) = directive.action(&bindings) else { break };
-            let (run, state) = (session.run(), session.state());
-            let moves = run.actions().get(lesson_actions..).unwrap_or_default();
-            let situation = Situation { session, run, state, start_step, moves, bindings: bindings.clone() };
-            let applies = |index: &usize| goal.misses[*index].holds(&situation);
-            solution.unfinished_misses.extend((0..goal.misses.len()).filter(applies));
-            if execute_directive(directive, session, &mut bindings).is_err() {
+        let (start, mut bindings) = (session.cursor_position(), player.bindings().to_vec());
+        let mut recorder = SolutionRecorder {
+            goal,
+            start_step: start.step,
+            lesson_actions: session.run().actions().len(),
+            session,
+            bindings: Vec::new(),
+            cues: Vec::new(),
+            last_move: start,
+            solution: Self::default(),
+        };
+        for instruction in &goal.solution {
+            recorder.bindings.clone_from(&bindings);
+            // The move after a failed wait is still offered, unless it needs a name that the wait binds.
+            if instruction.execute(&mut recorder, &mut bindings).is_err() && instruction.is_move() {
                 break;
             }
-            solution.moves.push(SolutionMove { cues: std::mem::take(&mut cues), is_delayed, action });
-            previous = session.cursor_position();
         }
-        let reach = Directive { line: goal.line, kind: DirectiveKind::Until, source: goal.condition.clone() };
-        if execute_directive(&reach, session, &mut bindings).is_ok() {
-            solution.effects_us = session.now_us().saturating_sub(previous.now_us);
+        let SolutionRecorder { session, last_move, mut solution, .. } = recorder;
+        if goal.wait().execute(session, &mut bindings).is_ok() {
+            solution.effects_us = session.now_us().saturating_sub(last_move.now_us);
         }
-        solution.moves_us = previous.now_us.saturating_sub(start_us);
+        solution.moves_us = last_move.now_us.saturating_sub(start.now_us);
         solution
+    }
+}
+
+/// A session that records the moves of a goal's solution.
+struct SolutionRecorder<'a> {
+    goal: &'a Goal,
+    session: &'a mut Session,
+    /// The step after which the exercise starts.
+    start_step: u64,
+    /// The number of actions in the lesson's own run.
+    lesson_actions: usize,
+    bindings: Bindings,
+    /// What the solution has waited for since its last move.
+    cues: Vec<Predicate>,
+    /// The position after that move, or else the start.
+    last_move: CursorPosition,
+    solution: Solution,
+}
+
+impl Actor for SolutionRecorder<'_> {
+    fn session(&self) -> &Session {
+        self.session
+    }
+
+    fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
+        // The learner applies one action at a time.
+        for action in actions {
+            let (session, misses) = (&*self.session, &self.goal.misses);
+            let attempt = Span {
+                session,
+                run: session.run(),
+                state: session.state(),
+                start_step: self.start_step,
+                moves: session.run().actions().get(self.lesson_actions..).unwrap_or_default(),
+                bindings: self.bindings.clone(),
+            };
+            self.solution
+                .unfinished_misses
+                .extend((0..misses.len()).filter(|&it| misses[it].holds(&attempt)));
+            let (cues, is_delayed) =
+                (std::mem::take(&mut self.cues), session.cursor_position() != self.last_move);
+            self.session.apply(std::slice::from_ref(action))?;
+            self.solution.moves.push(SolutionMove { cues, is_delayed, action: action.clone() });
+            self.last_move = self.session.cursor_position();
+        }
+        Ok(())
+    }
+
+    fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
+        self.cues.push(predicate.clone());
+        self.session.play_until(predicate)
     }
 }
 
 impl ButtonGroup {
     fn offered(offer: &Offer, bindings: &[(String, NodeId)]) -> Self {
-        let actions = offer.actions.iter().filter_map(|directive| directive.action(bindings).ok()).collect();
+        let actions = offer.actions.iter().filter_map(|action| action.resolve(bindings).ok()).collect();
         Self::new(offer.label.clone(), actions, false)
     }
 

@@ -5,8 +5,9 @@ use faultscope_i18n::Entry;
 use faultscope_lab::units::parse_duration_us;
 use faultscope_sim::{Action, ParseErrorKind};
 
-use super::directive::{Bindings, Directive, DirectiveKind, build_directive, parse_predicate};
 use super::model::{Goal, Offer};
+use super::moves::{Instruction, Place};
+use super::scope::Scope;
 use super::syntax::{EntryExt, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_US, Miss};
 
@@ -16,18 +17,19 @@ const DEFAULT_LIMIT_US: u64 = 10_000_000;
 const KEYWORDS: &[&str] =
     &["reach", "within", "allow", "offer", "progress", "miss", "dead-end", "hint", "solve", "explanation"];
 
-pub(super) fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal, LessonError> {
+pub(super) fn parse_goal(block: &Entry<'_>, scope: &Scope) -> Result<Goal, LessonError> {
     block.expect_no_argument()?;
     let mut goal = Goal { line: block.line, ..Goal::default() };
     let (mut condition, mut within_us) = (None, None);
     // Names bound in a solution are local to it.
-    let mut local_bindings = Bindings(bindings.0.clone());
+    let mut local_scope = scope.clone();
     for entry in &block.children {
         match entry.keyword {
             "reach" => {
                 let source = entry.expect_argument("reach PREDICATE")?;
-                parse_predicate(source, &bindings.0).map_err(|kind| entry.error(kind))?;
-                set_once(&mut condition, source.to_owned(), entry)?;
+                let predicate = scope.clone().predicate(source).map_err(|kind| entry.error(kind))?;
+                set_once(&mut condition, predicate, entry)?;
+                goal.reach_line = entry.line;
             }
             "within" => {
                 let syntax = LessonErrorKind::Syntax("within 10s");
@@ -36,12 +38,15 @@ pub(super) fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal,
                 set_once(&mut within_us, us.ok_or_else(|| entry.error(syntax))?, entry)?;
             }
             "allow" => goal.allowed.push(parse_fault_budget(entry)?),
-            "offer" => goal.offers.push(parse_offer(entry, bindings)?),
+            "offer" => goal.offers.push(parse_offer(entry, scope)?),
             "progress" => set_once(&mut goal.progress, parse_translations(entry, entry.rest)?, entry)?,
-            "miss" => goal.misses.push(Miss::parse(entry, bindings, false)?),
-            "dead-end" => goal.misses.push(Miss::parse(entry, bindings, true)?),
+            "miss" => goal.misses.push(Miss::parse(entry, scope, false)?),
+            "dead-end" => goal.misses.push(Miss::parse(entry, scope, true)?),
             "hint" => goal.hints.push(parse_translations(entry, entry.rest)?),
-            "solve" => goal.solution.push(parse_solution(entry, &mut local_bindings)?),
+            "solve" => {
+                let text = entry.expect_argument("solve INSTRUCTION")?;
+                goal.solution.push(Instruction::parse(text, entry.line, Place::Lesson, &mut local_scope)?);
+            }
             "explanation" => set_once(&mut goal.explanation, parse_translations(entry, entry.rest)?, entry)?,
             _ => return Err(entry.unknown_keyword(KEYWORDS)),
         }
@@ -51,10 +56,10 @@ pub(super) fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal,
     if goal.solution.is_empty() {
         return Err(block.error(LessonErrorKind::Missing("solve")));
     }
-    for directive in goal.offers.iter().flat_map(|offer| &offer.actions) {
-        let action = directive.action(&bindings.0)?;
-        if !goal.allows_action(&action) {
-            return Err(LessonError::new(directive.line, LessonErrorKind::OfferNotAllowed(action.verb())));
+    for offer in &goal.offers {
+        let mut actions = offer.actions.iter().filter_map(|action| action.resolve(&scope.declared).ok());
+        if let Some(action) = actions.find(|action| !goal.allows_action(action)) {
+            return Err(LessonError::new(offer.line, LessonErrorKind::OfferNotAllowed(action.verb())));
         }
     }
     Ok(goal)
@@ -71,21 +76,17 @@ fn parse_fault_budget(entry: &Entry<'_>) -> Result<(String, u32), LessonError> {
     Ok((verb.to_owned(), times.trim().parse().map_err(|_| to_error())?))
 }
 
-fn parse_offer(entry: &Entry<'_>, bindings: &Bindings) -> Result<Offer, LessonError> {
-    let sources: Vec<&str> = entry.rest.split_whitespace().collect();
-    if sources.is_empty() {
+fn parse_offer(entry: &Entry<'_>, scope: &Scope) -> Result<Offer, LessonError> {
+    let actions = scope.actions(entry.rest).map_err(|kind| entry.error(kind))?;
+    if actions.is_empty() {
         return Err(entry.error(LessonErrorKind::Syntax("offer ACTION…")));
     }
-    let mut actions = Vec::new();
-    for (index, source) in sources.iter().enumerate() {
-        let directive = Directive { line: entry.line, kind: DirectiveKind::Do, source: (*source).to_owned() };
-        directive.action(&bindings.0)?;
-        if sources[..index].iter().any(|other| targets(other).eq(targets(source))) {
+    for (index, action) in actions.iter().enumerate() {
+        if actions[..index].iter().any(|other| targets(other.as_str()).eq(targets(action.as_str()))) {
             return Err(entry.error(LessonErrorKind::AmbiguousOffer));
         }
-        actions.push(directive);
     }
-    Ok(Offer { label: parse_translations(entry, "")?, actions })
+    Ok(Offer { label: parse_translations(entry, "")?, actions, line: entry.line })
 }
 
 /// Returns the nodes, zones and bound names in the source of an action, in order.
@@ -94,15 +95,6 @@ pub(super) fn targets(source: &str) -> impl Iterator<Item = &str> {
         let is_zone = word.strip_prefix('z').is_some_and(|number| number.parse::<u16>().is_ok());
         is_zone || word.starts_with('$') || word.parse::<NodeId>().is_ok()
     })
-}
-
-fn parse_solution(entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Directive, LessonError> {
-    const SYNTAX: &str = "solve until PREDICATE | solve do ACTION";
-    match entry.expect_argument(SYNTAX)?.split_once(' ') {
-        Some(("until", argument)) => build_directive(DirectiveKind::Until, argument.trim(), entry, bindings),
-        Some(("do", argument)) => build_directive(DirectiveKind::Do, argument.trim(), entry, bindings),
-        _ => Err(entry.error(LessonErrorKind::Syntax(SYNTAX))),
-    }
 }
 
 #[cfg(test)]
@@ -152,7 +144,7 @@ step
             ("offer do.$L.leave do.n2.leave", "offer", 7, "offer ACTION"),
             ("offer do.$L", "offer do.$MOVED", 7, "as MOVED"),
             ("$MOVED.role = left", "$MOVED.role is left", 11, "unexpected “is”"),
-            ("miss $MOVED.role = left", "dead-end", 11, "dead-end PREDICATE"),
+            ("miss $MOVED.role = left", "dead-end", 11, "dead-end CONDITIONS"),
             ("$MOVED.role = left", "made do after cut", 11, "made ACTION"),
             ("$MOVED.role = left", "made do before crush", 11, "crush"),
             ("$MOVED.role = left", "once reply yes", 11, "unexpected “yes”"),

@@ -65,15 +65,14 @@
 //! - `name n1 Frankfurt`: the author's name for a node, in the diagram, the log and `{n1}` in text.
 //! - `en:`, `zh:` and `text:`: a text in English, in Chinese, and for any language without its own. One of them
 //!   is enough. `title`, `name` and `explanation` also take their text on the same line.
-//! - `step`: continues from the end of the previous step. Its directives execute in order: `until PREDICATE`
-//!   plays until a [predicate](faultscope_framework::run::predicate) holds, which may be immediately; `do ACTION` applies an
-//!   action in run spec syntax; `assert PREDICATE` fails the lesson unless the predicate holds.
+//! - `step`: continues from the end of the previous step. Its [instructions](moves), such as `until PREDICATE`,
+//!   `do ACTION` and `assert PREDICATE`, execute in order.
 //! - `run` in a step, before its events: the lesson continues from the start of this run of the same lab. `hide`
 //!   applies afresh, and the names bound with `as` are dropped.
-//! - `beat`: one sentence of a step, with the directives of the event that it describes. `focus` names the nodes,
+//! - `beat`: one sentence of a step, with the instructions of the event that it describes. `focus` names the nodes,
 //!   parts and message types that stay lit, `note` annotates a node or part, and `hold` lengthens the pause after the
 //!   event. `interactive` marks a sentence that needs a control.
-//!   In the sentence, `*words*` are emphasised and `[label]` names a datum. Directives before the first beat are
+//!   In the sentence, `*words*` are emphasised and `[label]` names a datum. Instructions before the first beat are
 //!   applied without being played. A step without `beat` has its own text, and plays as a whole.
 //! - `hide c1 logs`: nodes and parts that appear only when a `focus` first names them, or in an exercise.
 //! - `highlight n3`: highlights one or more space-separated nodes.
@@ -93,11 +92,11 @@
 //!   with an `explanation`.
 //! - `goal`: a task for the reader. `reach PREDICATE` is the target, `within TIME` the limit on virtual time
 //!   (10 s by default), and each `allow VERB TIMES` a budget. Restart, resume, heal and release are free. The
-//!   `solve until …` and `solve do …` lines form one solution; tests check that it succeeds and that doing
+//!   `solve INSTRUCTION` lines form one solution; tests check that it succeeds and that doing
 //!   nothing fails. The `explanation` is shown once the goal is reached by any means.
-//! - `offer ACTION…`, `progress`, `miss [PREDICATE]` and `hint`, each with a text, belong to a goal: named
+//! - `offer ACTION…`, `progress`, `miss [CONDITIONS]` and `hint`, each with a text, belong to a goal: named
 //!   buttons, a clause on where the goal stands, the reason why an attempt failed, and a hint. In a `miss`, `$MOVED`
-//!   and `{MOVED}` are the node of the reader's last move. `dead-end PREDICATE` is a `miss` from which no move reaches
+//!   and `{MOVED}` are the node of the reader's last move. `dead-end CONDITIONS` is a `miss` from which no move reaches
 //!   the goal.
 //! - `result`, with a text: what is appended to the text of a step without beats once it has played.
 //! - `hide-diagram`: shows only the on-call [console](faultscope_lab::on_call_console::OnCallConsole) instead of
@@ -108,8 +107,8 @@
 pub mod attempt;
 mod beat_parser;
 pub mod block;
+pub mod condition;
 pub mod counterexample_lessons;
-mod directive;
 mod draft;
 #[cfg(test)]
 mod examples;
@@ -120,6 +119,7 @@ pub mod grade;
 pub mod import;
 mod miss;
 mod model;
+pub mod moves;
 mod name_colors;
 pub mod narrator;
 mod numerals;
@@ -128,6 +128,7 @@ mod placeholders;
 mod player;
 pub mod progress;
 pub mod review;
+mod scope;
 pub mod sentence;
 pub mod settings;
 mod step_focus;
@@ -136,9 +137,9 @@ mod syntax;
 
 pub use draft::{Caption, Draft};
 use faultscope_core::NodeId;
-use faultscope_framework::phrases;
+use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::predicate::ParsePredicateError;
-use faultscope_lab::i18n::{self, Lang, fill, unknown_name_message};
+use faultscope_lab::i18n::{self, Lang, LocalizedString, fill, unknown_name_message};
 use faultscope_lab::open_error::OpenError;
 use faultscope_sim::ParseErrorKind;
 pub use miss::Miss;
@@ -195,8 +196,16 @@ pub enum LessonErrorKind {
     UnknownName(String),
     /// A predicate has a syntax error.
     Predicate(ParsePredicateError),
-    /// An unknown property, and the properties that the variant checks.
-    UnknownProperty(String, Vec<&'static str>),
+    /// A predicate or an action names something that the run does not have.
+    Name(NameError),
+    /// A predicate that is tested on a state asks for an event, such as a note.
+    EventInState,
+    /// An unknown setting, and the variant's settings.
+    UnknownSetting(String, Vec<&'static str>),
+    /// An unknown variant, and the lab's variants.
+    UnknownVariant(String, Vec<&'static str>),
+    /// A setting cannot have a value. Holds the message.
+    InvalidValue(LocalizedString),
     /// An unknown message type, and the lab's message types.
     UnknownMessageType(String, Vec<&'static str>),
     /// An unknown part of the diagram, and the names that are valid there.
@@ -213,6 +222,10 @@ pub enum LessonErrorKind {
     NoValue(String),
     /// A setting that has no slider or text field, and the settings that have one.
     UnknownControl(String, Vec<&'static str>),
+    /// An unknown button, and the ids of those that can be pressed.
+    UnknownButton(String, Vec<String>),
+    /// A simulated user cannot make a move. Holds the reason, in English.
+    Refused(String),
     /// A step with a goal hands over a setting, which would change the run in which the goal is set.
     ControlInExercise,
     /// A name is given to a node that the run does not have.
@@ -265,7 +278,8 @@ impl LessonError {
 }
 
 impl LessonErrorKind {
-    fn message(&self, lang: Lang) -> String {
+    /// Returns a localised message.
+    pub fn message(&self, lang: Lang) -> String {
         match self {
             Self::TooLong(limit) => fill!(strings::LESSON_TOO_LONG, lang, limit),
             Self::UnknownKeyword(word, known) => {
@@ -279,9 +293,14 @@ impl LessonErrorKind {
             Self::Options => strings::LESSON_INVALID_QUESTION.get(lang).to_owned(),
             Self::UnknownName(name) => fill!(strings::LESSON_UNBOUND_NAME, lang, name),
             Self::Predicate(error) => error.message(lang),
-            Self::UnknownProperty(word, known) => {
-                unknown_name_message(phrases::UNKNOWN_PROPERTY, word, known, lang)
+            Self::Name(error) => error.message(lang),
+            Self::UnknownSetting(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_SETTING, word, known, lang)
             }
+            Self::UnknownVariant(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_VARIANT, word, known, lang)
+            }
+            Self::InvalidValue(message) => message.get(lang).to_owned(),
             Self::UnknownMessageType(word, known) => {
                 unknown_name_message(strings::LESSON_UNKNOWN_MESSAGE_TYPE, word, known, lang)
             }
@@ -303,6 +322,12 @@ impl LessonErrorKind {
                 fill!(strings::LESSON_UNKNOWN_NODE, lang, node)
             }
             Self::Action(kind) => i18n::describe_syntax_error_kind(kind, lang),
+            Self::UnknownButton(word, known) => {
+                let known = Vec::from_iter(known.iter().map(String::as_str));
+                unknown_name_message(strings::LESSON_UNKNOWN_BUTTON, word, &known, lang)
+            }
+            Self::Refused(reason) => reason.clone(),
+            Self::EventInState => strings::LESSON_EVENT_IN_STATE.get(lang).to_owned(),
             Self::ActsInThePast => strings::LESSON_ACTION_ORDER.get(lang).to_owned(),
             Self::StepRun => strings::LESSON_STEP_RUN.get(lang).to_owned(),
             Self::ClipSpansRuns => strings::LESSON_CLIP_SPANS_RUNS.get(lang).to_owned(),

@@ -1,172 +1,54 @@
-//! The `miss` and `dead-end` lines of a goal, whose conditions can also test the learner's moves and the past.
+//! The `miss` and `dead-end` lines of a goal.
 
-use faultscope_core::NodeId;
-use faultscope_framework::run::predicate::PredicateMatcher;
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::i18n::LocalizedString;
-use faultscope_sim::{Action, ParseErrorKind, Run, ScheduledAction, SimState};
 
-use super::directive::{
-    Bindings, Directive, DirectiveKind, build_directive, parse_predicate, substitute_bindings,
-};
+use super::condition::{Condition, MOVED, Span, Topic};
+use super::scope::Scope;
 use super::syntax::{EntryExt, parse_translations};
 use super::{LessonError, LessonErrorKind};
-
-/// The name that a `miss` binds to the node of the learner's last move.
-pub(super) const MOVED: &str = "MOVED";
 
 /// The explanation of a wrong attempt at a goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Miss {
     /// The explanation, with placeholders.
     pub text: LocalizedString,
-    /// The conditions under which it applies, each with the value that it must have.
-    conditions: Vec<(Condition, bool)>,
+    /// The one-based line number in the file.
+    line: usize,
+    /// The conditions under which it applies.
+    conditions: Vec<Condition>,
     /// Whether the lesson states that no further move reaches the goal once the conditions hold.
     pub(super) is_dead_end: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Condition {
-    /// The predicate holds in the latest state.
-    Now(Directive),
-    /// The predicate has held at some step of the attempt.
-    Once(Directive),
-    Made(Made),
-}
-
-/// The condition that at least `count` moves start with `prefix`, and precede every move that starts with `before`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Made {
-    prefix: String,
-    count: usize,
-    before: Option<String>,
-}
-
-/// An attempt up to one step of a run.
-pub(super) struct Situation<'a> {
-    /// The session that defines the run. Its cursor is not used.
-    pub(super) session: &'a Session,
-    pub(super) run: &'a Run,
-    /// The latest state.
-    pub(super) state: &'a SimState,
-    /// The step after which the exercise starts.
-    pub(super) start_step: u64,
-    pub(super) moves: &'a [ScheduledAction],
-    pub(super) bindings: Vec<(String, NodeId)>,
-}
-
 impl Miss {
     /// Parses a `miss` or `dead-end` line with its text.
-    pub(super) fn parse(
-        entry: &Entry<'_>,
-        bindings: &Bindings,
-        is_dead_end: bool,
-    ) -> Result<Self, LessonError> {
+    pub(super) fn parse(entry: &Entry<'_>, scope: &Scope, is_dead_end: bool) -> Result<Self, LessonError> {
         if is_dead_end && entry.rest.is_empty() {
-            return Err(entry.error(LessonErrorKind::Syntax("dead-end PREDICATE")));
+            return Err(entry.error(LessonErrorKind::Syntax("dead-end CONDITIONS")));
         }
-        let mut bindings = Bindings(bindings.0.clone());
-        bindings.0.push((MOVED.to_owned(), NodeId::server(1)));
-        let (mut conditions, mut present) = (Vec::new(), Vec::new());
-        for source in entry.rest.split(" and ").map(str::trim).filter(|_| !entry.rest.is_empty()) {
-            let positive = source.strip_prefix("not ").unwrap_or(source);
-            let condition = match positive.split_once(' ') {
-                Some(("made", rest)) => {
-                    Condition::Made(Made::parse(rest, &bindings).map_err(|kind| entry.error(kind))?)
-                }
-                Some(("once", rest)) => {
-                    Condition::Once(build_directive(DirectiveKind::Until, rest, entry, &mut bindings)?)
-                }
-                _ => {
-                    present.push(source);
-                    continue;
-                }
-            };
-            conditions.push((condition, positive.len() == source.len()));
-        }
-        if !present.is_empty() {
-            let directive =
-                build_directive(DirectiveKind::Assert, &present.join(" and "), entry, &mut bindings)?;
-            // It is cheaper than a replay.
-            conditions.insert(0, (Condition::Now(directive), true));
-        }
-        Ok(Self { text: parse_translations(entry, "")?, conditions, is_dead_end })
+        let mut scope = scope.clone();
+        scope.declare(MOVED);
+        let conditions =
+            Condition::parse_all(entry.rest, Topic::Span, &mut scope).map_err(|kind| entry.error(kind))?;
+        Ok(Self { text: parse_translations(entry, "")?, line: entry.line, conditions, is_dead_end })
     }
 
-    /// Returns whether the line has no predicate, and so applies to every attempt.
+    /// Checks every name in the conditions against a run.
+    pub(super) fn validate(&self, session: &Session) -> Result<(), LessonError> {
+        let result = self.conditions.iter().try_for_each(|condition| condition.validate(session));
+        result.map_err(|kind| LessonError::new(self.line, kind))
+    }
+
+    /// Returns whether the line has no conditions, and so applies to every attempt.
     pub(super) const fn is_unconditional(&self) -> bool {
         self.conditions.is_empty()
     }
 
-    /// Returns the predicates over the run that the conditions contain.
-    pub(super) fn predicates(&self) -> impl Iterator<Item = &Directive> {
-        self.conditions.iter().filter_map(|(condition, _)| match condition {
-            Condition::Now(directive) | Condition::Once(directive) => Some(directive),
-            Condition::Made(_) => None,
-        })
-    }
-
-    /// Returns whether every condition has its value. One that names an unbound node has neither value.
-    pub(super) fn holds(&self, situation: &Situation<'_>) -> bool {
-        self.conditions.iter().all(|(condition, value)| condition.evaluate(situation) == Some(*value))
-    }
-}
-
-impl Made {
-    /// Parses the words after `made`.
-    pub(super) fn parse(source: &str, bindings: &Bindings) -> Result<Self, LessonErrorKind> {
-        const SYNTAX: LessonErrorKind = LessonErrorKind::Syntax("made ACTION [>= COUNT | before ACTION]");
-        let words: Vec<&str> = source.split_whitespace().collect();
-        let (prefix, count, before) = match words[..] {
-            [prefix] => (prefix, 1, None),
-            [prefix, ">=", count] => (prefix, count.parse().map_err(|_| SYNTAX)?, None),
-            [prefix, "before", other] => (prefix, 1, Some(other)),
-            _ => return Err(SYNTAX),
-        };
-        for prefix in [prefix, before.unwrap_or(prefix)] {
-            if let Err(kind @ ParseErrorKind::UnknownVerb(..)) =
-                Action::parse(&substitute_bindings(prefix, &bindings.0)?)
-            {
-                return Err(LessonErrorKind::Action(kind));
-            }
-        }
-        Ok(Self { prefix: prefix.to_owned(), count, before: before.map(str::to_owned) })
-    }
-
-    /// Tests the moves, which are in order. Returns `None` if the condition names an unbound node.
-    pub(super) fn evaluate(&self, moves: &[ScheduledAction], bindings: &[(String, NodeId)]) -> Option<bool> {
-        let resolve = |prefix: &str| {
-            // A complete action may have several spellings.
-            let prefix = substitute_bindings(prefix, bindings).ok()?;
-            Some(Action::parse(&prefix).map_or(prefix, |action| action.to_string()) + ".")
-        };
-        // No action starts with a dot.
-        let (prefix, before) = (resolve(&self.prefix)?, resolve(self.before.as_deref().unwrap_or_default())?);
-        let sources = moves.iter().map(|scheduled| format!("{}.", scheduled.action));
-        let earlier = sources.take_while(|source| !source.starts_with(&before));
-        Some(earlier.filter(|source| source.starts_with(&prefix)).count() >= self.count)
-    }
-}
-
-impl Condition {
-    fn evaluate(&self, situation: &Situation<'_>) -> Option<bool> {
-        let &Situation { session, run, state, start_step, moves, ref bindings } = situation;
-        match self {
-            Self::Now(directive) | Self::Once(directive) => {
-                let predicate = parse_predicate(&directive.source, bindings).ok()?;
-                let mut holds = predicate.holds(session, state, None).is_some();
-                if !holds && matches!(self, Self::Once(_)) {
-                    let mut matcher = PredicateMatcher::new(&predicate, session);
-                    run.replay(start_step + 1, state.world.steps(), |state, step| {
-                        holds = holds || matcher.holds(state, Some(step)).is_some();
-                    });
-                }
-                Some(holds)
-            }
-            Self::Made(made) => made.evaluate(moves, bindings),
-        }
+    /// Returns whether the line applies to an attempt.
+    pub(super) fn holds(&self, attempt: &Span<'_>) -> bool {
+        attempt.test(&self.conditions).is_some()
     }
 }
 
@@ -194,6 +76,9 @@ mod tests {
             ("once n2.status = down and n2.status = up", true),
             ("once event restart at n2", true),
             ("not once event pause", true),
+            ("never event pause", true),
+            ("never event crash", false),
+            ("once event restart as R and made crash.$R", true),
             ("connected n1 n2", true),
             ("connected n1 n3", false),
             ("connected n1 any and not connected n1 all and not connected n3 any", true),

@@ -8,7 +8,8 @@ use faultscope_lab::i18n::LocalizedString;
 use faultscope_lab::open_error::OpenError;
 use faultscope_sim::{Action, NodeAction, RunSpec, SimConfig};
 
-use super::directive::Directive;
+use super::moves::{Instruction, InstructionKind};
+use super::scope::{ActionTemplate, PredicateTemplate};
 use super::{LessonError, LessonErrorKind, Miss, is_free_action};
 
 /// A parsed lesson file.
@@ -87,8 +88,8 @@ pub struct LessonStep {
     pub hides_diagram: bool,
     /// The keys of the settings whose sliders or text fields the reader may use during the step.
     pub controls: Vec<String>,
-    /// The directives of all beats. Those before the first beat's are applied without being played.
-    pub(super) directives: Vec<Directive>,
+    /// The instructions of all beats. Those before the first beat's are applied without being played.
+    pub(super) instructions: Vec<Instruction>,
     /// The beats, of which there is at least one.
     pub(super) beats: Vec<Beat>,
     /// The message types under `watch`.
@@ -112,8 +113,8 @@ pub(super) struct Beat {
     pub(super) text: LocalizedString,
     /// What follows the text of a step without beats once it has played.
     pub(super) result: LocalizedString,
-    /// The indices of the beat's directives among the step's.
-    pub(super) directives: Range<usize>,
+    /// The indices of the beat's instructions among the step's.
+    pub(super) instructions: Range<usize>,
     pub(super) spotlight: Spotlight,
     /// Whether the beat has a `hold` line.
     pub(super) has_long_hold: bool,
@@ -180,8 +181,10 @@ pub struct Goal {
     pub offers: Vec<Offer>,
     /// The explanations of wrong attempts. The first that applies is shown.
     pub misses: Vec<Miss>,
-    pub(super) condition: String,
-    pub(super) solution: Vec<Directive>,
+    pub(super) condition: PredicateTemplate,
+    /// The one-based line number of `reach`.
+    pub(super) reach_line: usize,
+    pub(super) solution: Vec<Instruction>,
 }
 
 /// Actions that a goal offers as buttons under one label.
@@ -189,10 +192,17 @@ pub struct Goal {
 pub struct Offer {
     /// The name of a single action's button, or the label of the group.
     pub label: LocalizedString,
-    pub(super) actions: Vec<Directive>,
+    pub(super) actions: Vec<ActionTemplate>,
+    /// The one-based line number in the file.
+    pub(super) line: usize,
 }
 
 impl Goal {
+    /// Returns the instruction that plays until the goal is reached.
+    pub(super) fn wait(&self) -> Instruction {
+        Instruction { line: self.line, kind: InstructionKind::Until(self.condition.clone()) }
+    }
+
     /// Returns whether the budget lists `verb`.
     pub fn allows(&self, verb: &str) -> bool {
         self.allowed.iter().any(|(allowed, _)| allowed == verb)
@@ -206,11 +216,12 @@ impl Goal {
     /// Returns how many uses of its verb an action counts as. An action on a zone counts once per node, unless
     /// it is a partition or the goal's own solution acts on a zone.
     pub(super) fn cost(&self, action: &Action, config: &SimConfig) -> u32 {
-        let is_zone_action =
-            |directive: &Directive| matches!(Action::parse(&directive.source), Ok(Action::Zone { .. }));
+        let is_zone_action = |action: &ActionTemplate| matches!(action.resolve(&[]), Ok(Action::Zone { .. }));
         match *action {
             Action::Zone { node_action: NodeAction::Partition { .. }, .. } => 1,
-            Action::Zone { zone, .. } if !self.solution.iter().any(is_zone_action) => {
+            Action::Zone { zone, .. }
+                if !self.solution.iter().flat_map(Instruction::actions).any(is_zone_action) =>
+            {
                 config.nodes.iter().filter(|node| node.zone == zone).count() as u32
             }
             _ => 1,

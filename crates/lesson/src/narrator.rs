@@ -23,10 +23,11 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_lab::control::ControlKind;
+use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use self::condition::{Context, Line, Role};
+pub use self::control::to_id;
 use self::event::Event;
 use self::forecast::Forecast;
 pub use self::retarget::retargeted_spec;
@@ -146,8 +147,8 @@ impl Voice<'_> {
 pub struct Story {
     /// What the user did, and the line of the script that says so. `None` before the first move.
     acknowledgement: Option<(LocalizedString, Option<usize>)>,
-    /// The English label of the button that made the move, if any.
-    button: Option<&'static str>,
+    /// The id of the button that made the move, if any.
+    button: Option<String>,
     /// The key of the setting that the move changed, if any.
     changed_key: Option<&'static str>,
     /// The event that sums up the move, which need not be among those to tell.
@@ -197,7 +198,9 @@ impl Story {
             None => acknowledge(script, &forecast, made, !events.is_empty(), changed.len()),
         });
         let (button, changed_key) = match forecast.made().map(|made| &made.kind) {
-            Some(MoveKind::Actions(_, label)) => (label.map(|it| it.get(Lang::En)), None),
+            Some(MoveKind::Actions(_, label)) => {
+                (label.map(|it| script.control_id(session, &Control::button(it, []))), None)
+            }
             Some(MoveKind::Change(key, _)) => (None, Some(*key)),
             _ => (None, None),
         };
@@ -327,10 +330,10 @@ impl Story {
         let is_under_way = |id: &str| self.successes.iter().any(|(met, _)| met == id);
         let challenges = script.offered_challenges(session, is_met);
         let open = challenges.into_iter().filter(|it| !is_met(&it.id) && !is_under_way(&it.id));
-        let is_new = |line: &&Line| self.button.is_none_or(|label| !line.names_button(label));
+        let is_new = |line: &&Line| self.button.is_none() || line.button != self.button;
         let lines = open.flat_map(|challenge| &challenge.suggestions).filter(is_new);
         let (remark, line) = Voice { script, session, lang }.first_remark(RemarkKind::Suggestion, lines)?;
-        Some((remark, line.button.as_ref().and_then(|label| script::find_button(session, label))))
+        Some((remark, line.button.as_ref().and_then(|id| script.find_button(session, id).ok())))
     }
 
     /// Returns the step by which the run rests and the moves have met their challenges.
@@ -382,8 +385,8 @@ impl Script {
         if control.kind != ControlKind::Button(Vec::new()) {
             return None;
         }
-        let (voice, label) = (Voice { script: self, session, lang }, control.label.get(Lang::En));
-        let lines = self.lines(Role::Refusal, session).filter(|line| line.names_button(label));
+        let (voice, id) = (Voice { script: self, session, lang }, self.control_id(session, &control));
+        let lines = self.lines(Role::Refusal, session).filter(|line| line.button.as_ref() == Some(&id));
         let written = voice.first_remark(RemarkKind::Refusal, lines).map(|(remark, _)| remark);
         written.or_else(|| {
             Some(Remark::new(

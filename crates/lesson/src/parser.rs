@@ -7,9 +7,10 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_sim::RunSpec;
 
 use super::beat_parser::{parse_beat, parse_words};
-use super::directive::{Bindings, parse_directive, resolve_node};
 use super::goal_parser::parse_goal;
 use super::model::{Beat, Choice, Lesson, LessonStep, Question, Spotlight};
+use super::moves::{Instruction, Place};
+use super::scope::{Scope, resolve_node};
 use super::sentence::append_sentence;
 use super::syntax::{EntryExt, Translations, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
@@ -41,7 +42,7 @@ impl Lesson {
             return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
         }
         let (mut id, mut title, mut run, mut steps) = (None, None, None, Vec::new());
-        let mut bindings = Bindings::default();
+        let mut scope = Scope::default();
         let (mut node_names, mut recap, mut hidden) = (Vec::new(), Vec::new(), Vec::new());
         let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
         let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
@@ -51,8 +52,8 @@ impl Lesson {
                 "title" => set_once(&mut title, parse_translations(entry, entry.rest)?, entry)?,
                 "name" => node_names.push(parse_node_name(entry, &node_names)?),
                 "run" => set_once(&mut run, (parse_run(entry)?, entry.line), entry)?,
-                "hide" => hidden.extend(parse_words(entry, "hide NODE… PART…", &Bindings::default())?),
-                "step" => steps.push(parse_step(entry, &mut bindings)?),
+                "hide" => hidden.extend(parse_words(entry, "hide NODE… PART…", &Scope::default())?),
+                "step" => steps.push(parse_step(entry, &mut scope)?),
                 "recap" => recap.push(parse_translations(entry, entry.rest)?),
                 _ => {
                     return Err(
@@ -87,6 +88,8 @@ const STEP_KEYWORDS: &[&str] = &[
     "beat",
     "until",
     "do",
+    "drop",
+    "wait",
     "assert",
     "watch",
     "ignore",
@@ -105,10 +108,10 @@ const STEP_KEYWORDS: &[&str] = &[
     "run",
 ];
 
-fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, LessonError> {
+fn parse_step(block: &Entry<'_>, scope: &mut Scope) -> Result<LessonStep, LessonError> {
     block.expect_no_argument()?;
     let mut step = LessonStep { line: block.line, ..LessonStep::default() };
-    let others = parse_events(block, &mut step, bindings)?;
+    let others = parse_events(block, &mut step, scope)?;
     let (mut pace, mut result) = (None, None);
     let mut translations = Translations::default();
     for entry in others {
@@ -120,9 +123,9 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
                 let names = entry.expect_argument("watch TYPE…")?.split_whitespace();
                 step.watched_types.extend(names.map(|name| (entry.line, name.to_owned())));
             }
-            "ignore" => parse_ignored(entry, bindings, &mut step)?,
-            "highlight" => step.highlighted_nodes.extend(parse_node_list(entry, bindings)?),
-            "mask" => step.masked.extend(parse_words(entry, "mask NODE… PART… | mask none", bindings)?),
+            "ignore" => parse_ignored(entry, scope, &mut step)?,
+            "highlight" => step.highlighted_nodes.extend(parse_node_list(entry, scope)?),
+            "mask" => step.masked.extend(parse_words(entry, "mask NODE… PART… | mask none", scope)?),
             "pace" => set_once(&mut pace, parse_pace(entry)?, entry)?,
             "result" => {
                 entry.expect_no_argument()?;
@@ -138,8 +141,8 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
             }
             // Only `unchecked_numerals` reads constants.
             "constant" => _ = entry.expect_argument("constant NUMBER")?,
-            "ask" => set_once(&mut step.question, parse_question(entry, step.has_beats, bindings)?, entry)?,
-            "goal" => set_once(&mut step.goal, parse_goal(entry, bindings)?, entry)?,
+            "ask" => set_once(&mut step.question, parse_question(entry, step.has_beats, scope)?, entry)?,
+            "goal" => set_once(&mut step.goal, parse_goal(entry, scope)?, entry)?,
             _ => return Err(entry.unknown_keyword(STEP_KEYWORDS)),
         }
     }
@@ -153,29 +156,29 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
         if result.is_none() || !translations.is_empty() {
             step.narration = translations.finish(block)?;
         }
-        let (text, directives) = (step.narration.clone(), 0..step.directives.len());
+        let (text, instructions) = (step.narration.clone(), 0..step.instructions.len());
         if let Some(result) = &result {
             append_sentence(&mut step.narration.en, &result.en);
             append_sentence(&mut step.narration.zh, &result.zh);
         }
         let result = result.unwrap_or_default();
-        step.beats.push(Beat { line: block.line, text, result, directives, ..Beat::default() });
+        step.beats.push(Beat { line: block.line, text, result, instructions, ..Beat::default() });
     }
     step.pace = pace.unwrap_or_default();
     Ok(step)
 }
 
-/// Parses a step's run, beats and directives, and returns its other lines, which may use the names that those bind.
+/// Parses a step's run, beats and instructions, and returns its other lines, which may use the names that those bind.
 fn parse_events<'block, 'text>(
     block: &'block Entry<'text>,
     step: &mut LessonStep,
-    bindings: &mut Bindings,
+    scope: &mut Scope,
 ) -> Result<Vec<&'block Entry<'text>>, LessonError> {
     step.has_beats = block.children.iter().any(|entry| entry.keyword == "beat");
     let mut others = Vec::new();
     for entry in &block.children {
         let is_misplaced = match entry.keyword {
-            "until" | "do" | "assert" => !step.beats.is_empty(),
+            verb if Place::Lesson.verbs().contains(&verb) => !step.beats.is_empty(),
             "text:" | "en:" | "zh:" | "result" | "highlight" | "pace" => step.has_beats,
             "focus" | "note" | "hold" => true,
             // A misspelt `until` would otherwise be reported later, where the name that it binds is missing.
@@ -188,16 +191,16 @@ fn parse_events<'block, 'text>(
             return Err(entry.error(LessonErrorKind::OutsideBeat(entry.keyword.to_owned())));
         }
         if entry.keyword == "run" {
-            if !step.beats.is_empty() || !step.directives.is_empty() {
+            if !step.beats.is_empty() || !step.instructions.is_empty() {
                 return Err(entry.error(LessonErrorKind::StepRun));
             }
             set_once(&mut step.run, parse_run(entry)?, entry)?;
             step.run_line = entry.line;
-            bindings.0.clear();
+            scope.declared.clear();
         } else if entry.keyword == "beat" {
-            step.beats.push(parse_beat(entry, &mut step.directives, &mut step.narration, bindings)?);
-        } else if let Some(directive) = parse_directive(entry, bindings)? {
-            step.directives.push(directive);
+            step.beats.push(parse_beat(entry, &mut step.instructions, &mut step.narration, scope)?);
+        } else if let Some(instruction) = Instruction::parse_entry(entry, scope)? {
+            step.instructions.push(instruction);
         } else {
             others.push(entry);
         }
@@ -205,9 +208,9 @@ fn parse_events<'block, 'text>(
     Ok(others)
 }
 
-fn parse_ignored(entry: &Entry<'_>, bindings: &Bindings, step: &mut LessonStep) -> Result<(), LessonError> {
+fn parse_ignored(entry: &Entry<'_>, scope: &Scope, step: &mut LessonStep) -> Result<(), LessonError> {
     for name in entry.expect_argument("ignore TYPE… | ignore NODE…")?.split_whitespace() {
-        match resolve_node(name, &bindings.0, entry.line) {
+        match resolve_node(name, &scope.declared, entry.line) {
             Ok(_) => step.ignored_nodes.push(name.to_owned()),
             Err(error) if name.starts_with('$') => return Err(error),
             Err(_) => step.ignored_types.push((entry.line, name.to_owned())),
@@ -223,21 +226,21 @@ fn parse_pace(entry: &Entry<'_>) -> Result<Pace, LessonError> {
     known.map(|(_, pace)| *pace).ok_or_else(|| entry.error(LessonErrorKind::Syntax(SYNTAX)))
 }
 
-fn parse_node_list(entry: &Entry<'_>, bindings: &Bindings) -> Result<Vec<String>, LessonError> {
+fn parse_node_list(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<String>, LessonError> {
     let names: Vec<String> =
         entry.expect_argument("highlight NODE…")?.split_whitespace().map(str::to_owned).collect();
     for name in &names {
-        resolve_node(name, &bindings.0, entry.line)?;
+        resolve_node(name, &scope.declared, entry.line)?;
     }
     Ok(names)
 }
 
-fn parse_question(block: &Entry<'_>, has_beats: bool, bindings: &Bindings) -> Result<Question, LessonError> {
+fn parse_question(block: &Entry<'_>, has_beats: bool, scope: &Scope) -> Result<Question, LessonError> {
     block.expect_no_argument()?;
     let (mut translations, mut options) = (Translations::default(), Vec::new());
     let mut spotlight = Spotlight::default();
     for entry in &block.children {
-        if translations.accept(entry)? || (has_beats && spotlight.accept(entry, bindings)?) {
+        if translations.accept(entry)? || (has_beats && spotlight.accept(entry, scope)?) {
             continue;
         }
         match entry.keyword {
@@ -325,7 +328,7 @@ step
         assert_eq!((lesson.id.as_str(), lesson.run.to_string().as_str()), ("sample", "x:y;r1;s4"));
         assert_eq!(lesson.title.get(Lang::Zh), "样例");
         let step = &lesson.steps[0];
-        assert_eq!((step.line, step.directives.len(), step.highlighted_nodes.len()), (8, 2, 2));
+        assert_eq!((step.line, step.instructions.len(), step.highlighted_nodes.len()), (8, 2, 2));
         assert_eq!(step.narration.get(Lang::En), "{L} goes, and more.");
         assert_eq!(step.narration.get(Lang::Zh), "{L} 离开，还有更多。");
         let question = step.question.as_ref().expect("the step should have a question");
@@ -416,7 +419,7 @@ step
         let step = &lesson.steps[0];
         assert_eq!(step.narration.get(Lang::En), "{C} becomes a candidate. It holds dog, not [1].");
         assert_eq!(step.narration.get(Lang::Zh), "{C} 成为候选人。它持有 dog。");
-        let beats = step.beats.iter().map(|beat| (beat.directives.clone(), beat.has_long_hold));
+        let beats = step.beats.iter().map(|beat| (beat.instructions.clone(), beat.has_long_hold));
         assert_eq!(beats.collect::<Vec<_>>(), [(1..2, true), (2..2, false)]);
         assert_eq!((step.has_beats, lesson.hidden.len(), step.beats[0].spotlight.lit.len()), (true, 2, 2));
     }

@@ -11,22 +11,20 @@ pub use clip::LessonClip;
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::playback::{CursorTransition, Pace};
-use faultscope_framework::run::predicate::{Predicate, PredicateMatcher};
+use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::{Lab, Variant};
-use faultscope_sim::{ActionTime, RunSpec, ScheduledAction, SimState};
+use faultscope_sim::{ActionTime, RunSpec, ScheduledAction};
 
-use super::directive::{Directive, DirectiveKind, parse_predicate, resolve_node};
 use super::model::{Goal, GoalStatus, Lesson, LessonStep, Question, Referee};
+use super::moves::{Instruction, first_match};
 use super::placeholders::{self, Placeholder};
+use super::scope::resolve_node;
 use super::sentence::{MarkedText, append_sentence};
 use super::step_focus::Named;
-use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, Miss, is_free_action};
-
-/// The number of steps replayed at a time.
-const CHUNK_STEPS: u64 = 256;
+use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, is_free_action};
 
 /// The state needed to return to a lesson step and replay the transition to it.
 #[derive(Clone)]
@@ -105,7 +103,7 @@ impl Player {
                 runs.push(open_run(lab, lesson, run, step.run_line)?);
             }
             let session = &runs[runs.len() - 1];
-            check_predicates(step, session)?;
+            check_instructions(step, session)?;
             check_controls(step, session)?;
             step.check_names(session)?;
         }
@@ -120,8 +118,8 @@ impl Player {
             })
         };
         let may_join = |id: NodeId| {
-            let mut directives = lesson.steps.iter().flat_map(|step| &step.directives);
-            directives.any(|directive| directive.source == format!("join.{id}"))
+            let instructions = lesson.steps.iter().flat_map(|step| &step.instructions);
+            instructions.flat_map(Instruction::actions).any(|action| action.as_str() == format!("join.{id}"))
         };
         if let Some(unknown) = lesson.node_names.iter().find(|it| !exists(it.node) && !may_join(it.node)) {
             return Err(LessonError::new(unknown.line, LessonErrorKind::UnknownNode(unknown.node)));
@@ -169,7 +167,7 @@ impl Player {
     /// the session is replaced.
     ///
     /// # Errors
-    /// Returns [`LessonError`] if a directive fails. The session is left at the point of failure.
+    /// Returns [`LessonError`] if an instruction fails. The session is left at the point of failure.
     pub fn next(&mut self, session: &mut Session) -> Result<bool, LessonError> {
         let lesson = self.lesson.clone();
         let Some(step) = lesson.steps.get(self.checkpoints.len() - 1) else { return Ok(false) };
@@ -436,7 +434,7 @@ impl Player {
 
     /// Returns the condition that reaches the current goal, if there is one.
     pub(crate) fn goal_condition(&self) -> Option<Predicate> {
-        parse_predicate(&self.goal()?.condition, &self.checkpoints.last()?.bindings).ok()
+        self.goal()?.condition.resolve(self.bindings()).ok()
     }
 
     /// Returns each verb that the current goal allows or the reader has used, with its used and allowed counts.
@@ -534,16 +532,16 @@ impl Player {
     /// Plays the solution until the goal is reached, and returns the waypoints.
     fn play_solution(&self, goal: &Goal, session: &mut Session) -> Result<Vec<CursorPosition>, LessonError> {
         let (mut bindings, mut waypoints) = (self.bindings().to_vec(), Vec::new());
-        let condition =
-            Directive { line: goal.line, kind: DirectiveKind::Until, source: goal.condition.clone() };
         let start = session.step();
-        for directive in &goal.solution {
-            execute_directive(directive, session, &mut bindings)?;
+        for instruction in &goal.solution {
+            instruction.execute(session, &mut bindings)?;
             waypoints.push(session.cursor_position());
         }
         // The goal may be an event that has already happened, such as the last move itself.
-        if first_match(session, &condition.predicate(&bindings)?, start, session.step()).is_none() {
-            execute_directive(&condition, session, &mut bindings)?;
+        let condition =
+            goal.condition.resolve(&bindings).map_err(|kind| LessonError::new(goal.reach_line, kind))?;
+        if first_match(session, &condition, start, session.step()).is_none() {
+            goal.wait().execute(session, &mut bindings)?;
             waypoints.push(session.cursor_position());
         }
         Ok(waypoints)
@@ -568,31 +566,17 @@ fn rewind(session: &mut Session, from: CursorPosition) {
     session.discard_future();
 }
 
-/// Rejects predicates on properties that the variant does not check, since they could never match.
-fn check_predicates(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
-    let known: Vec<&'static str> = session.properties().iter().map(|property| property.id).collect();
-    let goal = step.goal.iter();
-    let predicates = step
-        .directives
-        .iter()
-        .chain(step.goal.iter().flat_map(|goal| &goal.solution))
-        .chain(step.goal.iter().flat_map(|goal| &goal.misses).flat_map(Miss::predicates))
-        .filter(|directive| directive.kind != DirectiveKind::Do)
-        .map(|directive| (directive.line, &directive.source));
-    for (line, source) in predicates.chain(goal.map(|goal| (goal.line, &goal.condition))) {
-        let placeholders: Vec<(String, NodeId)> = source
-            .split('$')
-            .skip(1)
-            .map(|part| part.chars().take_while(char::is_ascii_alphanumeric).collect())
-            .map(|name| (name, NodeId::server(1)))
-            .collect();
-        let predicate =
-            parse_predicate(source, &placeholders).map_err(|kind| LessonError::new(line, kind))?;
-        if let Some(id) = predicate.properties().find(|id| !known.contains(id)) {
-            return Err(LessonError::new(line, LessonErrorKind::UnknownProperty(id.to_owned(), known)));
-        }
+/// Rejects a name in the step's instructions or goal that the run does not have.
+fn check_instructions(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
+    step.instructions.iter().try_for_each(|instruction| instruction.validate(session, &[]))?;
+    let Some(goal) = &step.goal else { return Ok(()) };
+    goal.condition.validate(session).map_err(|kind| LessonError::new(goal.reach_line, kind))?;
+    for offer in &goal.offers {
+        let result = offer.actions.iter().try_for_each(|action| action.validate(session));
+        result.map_err(|kind| LessonError::new(offer.line, kind))?;
     }
-    Ok(())
+    goal.misses.iter().try_for_each(|miss| miss.validate(session))?;
+    goal.solution.iter().try_for_each(|instruction| instruction.validate(session, &[]))
 }
 
 /// Rejects a `control` for which the lab has no slider or text field.
@@ -623,114 +607,4 @@ fn check_placeholders(
         }
     }
     Ok(())
-}
-
-pub(super) fn execute_directive(
-    directive: &Directive,
-    session: &mut Session,
-    bindings: &mut Vec<(String, NodeId)>,
-) -> Result<(), LessonError> {
-    let to_error = |kind| LessonError::new(directive.line, kind);
-    match directive.kind {
-        DirectiveKind::Until => {
-            let predicate = directive.predicate(bindings)?;
-            let from = session.step();
-            let node = play_until(session, &predicate)
-                .ok_or_else(|| to_error(LessonErrorKind::NotReached(directive.source.clone(), from)))?;
-            bindings.extend(predicate.binding().zip(node).map(|(name, node)| (name.to_owned(), node)));
-        }
-        DirectiveKind::Assert => {
-            let predicate = directive.predicate(bindings)?;
-            let sim_state = session.run().state_after(session.step());
-            let held = predicate.holds(session, &sim_state, None);
-            let node = held.ok_or_else(|| {
-                to_error(LessonErrorKind::ClaimFails(directive.source.clone(), session.step()))
-            })?;
-            bindings.extend(predicate.binding().zip(node).map(|(name, node)| (name.to_owned(), node)));
-        }
-        DirectiveKind::Do => {
-            let action = directive.action(bindings)?;
-            if has_waiting_action(session) {
-                return Err(to_error(LessonErrorKind::ActsInThePast));
-            }
-            // Discard the search's lookahead so that the action does not fork a branch.
-            session.discard_future();
-            session.apply_action(action).map_err(|error| to_error(LessonErrorKind::Run(error)))?;
-        }
-    }
-    Ok(())
-}
-
-/// Returns whether an action is scheduled after the cursor. Acting earlier would drop it.
-fn has_waiting_action(session: &Session) -> bool {
-    let (now_us, steps) = (session.now_us(), session.world().steps_at(session.now_us()));
-    session
-        .run()
-        .actions()
-        .iter()
-        .any(|scheduled| (scheduled.time.at_us, scheduled.time.after_steps) > (now_us, steps))
-}
-
-/// Plays until a predicate holds. Returns `None` if it never does; the inner option is the node that matched.
-fn play_until(session: &mut Session, predicate: &Predicate) -> Option<Option<NodeId>> {
-    if let Some(at_us) = predicate.time_us() {
-        let is_near = at_us.saturating_sub(session.now_us()) <= MAX_UNTIL_US;
-        let has_arrived = at_us <= session.now_us() || (is_near && session.advance(at_us, MAX_UNTIL_STEPS));
-        return has_arrived.then_some(None);
-    }
-    let (start, until_us) = (session.step(), session.now_us().saturating_add(MAX_UNTIL_US));
-    if let Some(node) = predicate.holds(session, &session.run().state_after(start), None) {
-        return Some(node);
-    }
-    let mut from = start;
-    while from < start + MAX_UNTIL_STEPS {
-        if from >= session.len() && session.play_ahead(until_us, CHUNK_STEPS) == 0 {
-            return None;
-        }
-        let last = session.len().min(from + CHUNK_STEPS);
-        if let Some((step, node)) = next_match(session, predicate, from, last) {
-            session.seek_step(step);
-            return (session.now_us() <= until_us).then_some(node);
-        }
-        from = last;
-    }
-    None
-}
-
-/// Finds the first step in `start..=last` at which a predicate holds.
-fn first_match(
-    session: &Session,
-    predicate: &Predicate,
-    start: u64,
-    last: u64,
-) -> Option<(u64, Option<NodeId>)> {
-    let sim_state = session.run().state_after(start);
-    match predicate.holds(session, &sim_state, None) {
-        Some(node) => Some((start, node)),
-        None => next_match(session, predicate, start, last),
-    }
-}
-
-/// Finds the first step after `from`, up to `last`, at which a predicate holds.
-fn next_match(
-    session: &Session,
-    predicate: &Predicate,
-    from: u64,
-    last: u64,
-) -> Option<(u64, Option<NodeId>)> {
-    let mut found = None;
-    let mut matcher = PredicateMatcher::new(predicate, session);
-    let mut first = from + 1;
-    while found.is_none() && first <= last {
-        let chunk_last = last.min(first + CHUNK_STEPS - 1);
-        session.run().replay(first, chunk_last, |sim_state: &SimState, step| {
-            if found.is_none() {
-                // The nodes of a zone fail one step at a time, but at the same instant.
-                let node = matcher.holds(sim_state, Some(step)).filter(|_| !sim_state.is_within_action());
-                found = node.map(|node| (step.number, node));
-            }
-        });
-        first = chunk_last + 1;
-    }
-    found
 }

@@ -1,12 +1,13 @@
 //! The keys and values of `set` lines, which have units, commas and spaces where a run spec has none.
 
+use faultscope_framework::run::session::Session;
 use faultscope_lab::Variant;
 use faultscope_lab::i18n::{Lang, LocalizedString, excerpt, fill};
 use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings, Unit};
 use faultscope_lab::text_setting::{COMMAS, on_one_line};
 use faultscope_lab::units::{format_scaled, parse_duration_us, parse_scaled};
 
-use crate::strings;
+use crate::{LessonErrorKind, strings};
 
 /// The key that stands for the size of any lab.
 pub const SIZE_KEY: &str = "servers";
@@ -34,6 +35,14 @@ pub fn size_setting(variant: &dyn Variant, settings: &Settings) -> Option<Settin
     let largest =
         || schema.iter().rev().filter_map(added_servers).max_by_key(|(count, _)| *count).map(|(_, it)| it);
     schema.iter().find(|it| it.key == SIZE_KEY).copied().or_else(largest)
+}
+
+/// Returns the error for a key that is none of the session's settings.
+pub(crate) fn unknown_setting(session: &Session, key: &str) -> LessonErrorKind {
+    LessonErrorKind::UnknownSetting(
+        key.to_owned(),
+        session.schema().iter().map(|setting| setting.key).collect(),
+    )
 }
 
 /// Returns a key without its unit, since the value has one.

@@ -9,8 +9,9 @@ use faultscope_lab::diagram::parts;
 use faultscope_lab::i18n::LocalizedString;
 
 use super::beat_parser::NOTE_SYNTAX;
-use super::directive::{Directive, DirectiveKind, resolve_node};
 use super::model::{Lesson, LessonStep, Spotlight, Word};
+use super::moves::{Instruction, InstructionKind};
+use super::scope::resolve_node;
 use super::{LessonError, LessonErrorKind};
 
 /// The word for a `mask` that hides nothing.
@@ -75,22 +76,24 @@ impl Spotlight {
 impl LessonStep {
     /// Returns the focus of the whole step, which dims and hides nothing, given the names bound at its end.
     pub(super) fn focus(&self, session: &Session, bindings: &[(String, NodeId)]) -> Focus {
-        let mut focus = self.foreground(&self.directives, bindings);
+        let mut focus = self.foreground(&self.instructions, bindings);
         let known = session.lab().kinds.iter().map(|kind| kind.name);
         let spelt = known.filter(|name| spells_type(&self.narration.en, name));
         focus.watched_types.extend(spelt.map(str::to_owned));
         focus
     }
 
-    /// Returns the focus that the step's own lines give to the time in which `directives` play.
-    pub(super) fn foreground(&self, directives: &[Directive], bindings: &[(String, NodeId)]) -> Focus {
+    /// Returns the focus that the step's own lines give to the time in which `instructions` play.
+    pub(super) fn foreground(&self, instructions: &[Instruction], bindings: &[(String, NodeId)]) -> Focus {
         let nodes = |names: &[String]| {
             names.iter().filter_map(|name| resolve_node(name, bindings, self.line).ok()).collect()
         };
         let names = |types: &[Word]| types.iter().map(|(_, name)| name.clone()).collect();
         let mut watched_types: Vec<String> = names(&self.watched_types);
-        for directive in directives.iter().filter(|directive| directive.kind == DirectiveKind::Until) {
-            if let Ok(predicate) = directive.predicate(bindings) {
+        for instruction in instructions {
+            if let InstructionKind::Until(awaited) | InstructionKind::Drop(awaited) = &instruction.kind
+                && let Ok(predicate) = awaited.resolve(bindings)
+            {
                 watched_types.extend(predicate.message_types().map(str::to_owned));
             }
         }

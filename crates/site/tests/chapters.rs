@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use faultscope_catalogue::LABS;
+use faultscope_lesson::narrator::to_id;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd, TextMergeStream};
 
 /// The labs whose chapters are longer.
@@ -72,11 +73,13 @@ fn without_translations(block: &str) -> Vec<String> {
     let labels: Vec<&str> =
         controls.filter_map(|line| Some(line.rsplit(';').next()?.split_once(" as ")?.1)).collect();
     let number_label = |instruction: &str| {
+        let pressed = instruction.split_once("press ").filter(|(start, _)| ["", "check "].contains(start));
         for (number, label) in labels.iter().enumerate() {
-            if let Some(start) = instruction.strip_suffix(label)
-                && [" as ", "press "].iter().any(|word| start.ends_with(word))
-            {
+            if let Some(start) = instruction.strip_suffix(label).filter(|start| start.ends_with(" as ")) {
                 return format!("{start}{number}");
+            }
+            if let Some((start, _)) = pressed.filter(|(_, id)| *id == to_id(label)) {
+                return format!("{start}press {number}");
             }
         }
         instruction.to_owned()

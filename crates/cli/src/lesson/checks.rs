@@ -13,7 +13,7 @@ use faultscope_markdown::{BlockContent, FencedBlock, split_attribute};
 use self::experiment::ChartPage;
 use self::figure::FigurePage;
 use self::lesson::LessonPage;
-use self::subject::{Subject, contains_words};
+use self::subject::{Failure, Subject, contains_words};
 use crate::prelude::*;
 
 /// Reports the mistakes that only the page's own form finds in a setup.
@@ -33,10 +33,14 @@ pub(super) fn run(block: &FencedBlock, out: &mut dyn Write) -> Result<CliOutcome
         let mut subject = open(block).map_err(|what| CliError::Input(format!("{place}: {what}")))?;
         let result = follow(&mut *subject, instructions, &mut transcript);
         writeln!(out, "{}", transcript.join("\n"))?;
-        if let Err(what) = result {
-            out.flush()?;
-            eprintln!("faultscope: {place}: {what}");
-            outcome = CliOutcome::Failed;
+        match result {
+            Ok(()) => {}
+            Err(Failure::Invalid(what)) => return Err(CliError::Input(format!("{place}: {what}"))),
+            Err(Failure::Unmet(what)) => {
+                out.flush()?;
+                eprintln!("faultscope: {place}: {what}");
+                outcome = CliOutcome::Failed;
+            }
         }
     }
     Ok(outcome)
@@ -57,51 +61,57 @@ fn open(block: &FencedBlock) -> Result<Box<dyn Subject>, String> {
     })
 }
 
-/// The kind of an instruction, which decides whether the reader first waits for the picture to rest.
+/// What an instruction does, which decides whether the reader first waits for the picture to rest.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum InstructionKind {
+enum Timing {
     Move,
     Watch,
     Assertion,
 }
 
 /// Follows instructions that semicolons separate, up to the first that fails.
-fn follow(subject: &mut dyn Subject, instructions: &str, transcript: &mut Vec<String>) -> Result<(), String> {
-    use InstructionKind::{Assertion, Move, Watch};
+fn follow(
+    subject: &mut dyn Subject,
+    instructions: &str,
+    transcript: &mut Vec<String>,
+) -> Result<(), Failure> {
+    use Timing::{Assertion, Move, Watch};
 
     let mut previous = Assertion;
     transcript.extend(describe(subject));
     for instruction in instructions.split(';').map(str::trim) {
         let (side, rest) = instruction.strip_prefix("second ").map_or((0, instruction), |rest| (1, rest));
         let (verb, argument) = split_attribute(rest);
-        let explain = |what| format!("“{instruction}”: {what}");
+        let explain = |failure: Failure| failure.at(instruction);
         let kind = match verb {
             "says" | "shows" | "draws" | "assert" => Assertion,
-            "watch" => Watch,
+            "watch" | "until" => Watch,
             _ => Move,
         };
-        if matches!((previous, kind), (Move, Move) | (Move | Watch, Assertion)) {
-            subject.wait_for_rest().map_err(explain)?;
+        // `drop` waits for its own moment.
+        if verb != "drop" && matches!((previous, kind), (Move, Move) | (Move | Watch, Assertion)) {
+            subject.wait_for_rest().map_err(|what| explain(what.into()))?;
             transcript.extend(describe(subject));
         }
         previous = kind;
         let views = subject.views();
-        let view = views.get(side).ok_or_else(|| explain("the block shows only one run".to_owned()))?;
+        let view =
+            views.get(side).ok_or_else(|| explain(Failure::invalid("the block shows only one run")))?;
         let holds = match verb {
             "says" => Ok(view.sentences.iter().any(|it| contains_words(it, argument))),
             "shows" => Ok(contains_words(&view.labels.join(" "), argument)),
             "draws" => {
                 transcript.push(format!("    draws {}", view.marks.join(" | ")));
                 transcript.dedup();
-                marks::matches(&view.marks, argument)
+                marks::matches(&view.marks, argument).map_err(Failure::Invalid)
             }
             "assert" => subject.holds(side, argument),
-            "watch" => subject.watch(side, argument).map(|()| true),
-            _ if side > 0 => Err("a move applies to both runs; remove “second”".to_owned()),
+            "watch" => subject.watch(side, argument).map(|()| true).map_err(Failure::Unmet),
+            _ if side > 0 => Err(Failure::invalid("a move applies to both runs; remove “second”")),
             _ => subject.act(verb, argument).map(|()| true),
         };
         if !holds.map_err(explain)? {
-            return Err(format!("“{instruction}” does not hold"));
+            return Err(format!("“{instruction}” does not hold").into());
         }
         if kind != Assertion {
             transcript.push(format!("  {instruction}"));
@@ -112,7 +122,7 @@ fn follow(subject: &mut dyn Subject, instructions: &str, transcript: &mut Vec<St
         transcript.extend(describe(subject));
     }
     if previous == Move {
-        return Err("end the check with “says”, “shows” or “assert”".to_owned());
+        return Err(Failure::invalid("end the check with “says”, “shows” or “assert”"));
     }
     Ok(())
 }

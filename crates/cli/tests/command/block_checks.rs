@@ -15,16 +15,17 @@ fn assert_checked(file: &str, block: &str, error: &str) {
 #[test]
 fn figure_must_do_what_its_checks_say() {
     for (check, error) in [
-        ("press Add server; says 2 of 12 keys; assert run.servers = 4", ""),
+        ("press add-server; says 2 of 12 keys; assert run.servers = 4", ""),
         ("shows 12; assert run.servers = 3", ""),
-        ("press Add server; says 2 of 1", "does not hold"),
+        ("press add-server; says 2 of 1", "does not hold"),
         ("says has joined", "does not hold"),
         ("shows elephant", "does not hold"),
-        ("press Add server; assert run.servers = 3", "does not hold"),
+        ("press add-server; assert run.servers = 3", "does not hold"),
         ("assert not run.serverz = 3", "serverz"),
-        ("press Remove server; shows 12", "Add server"),
-        ("set vnodes 10; shows 12", "offers nothing"),
-        ("shows 12; press Add server", "end the check"),
+        ("press remove-server; shows 12", "add-server"),
+        ("set virtual_nodes 10; shows 12", "offers nothing"),
+        ("set vnodes 10; shows 12", "“vnodes”"),
+        ("shows 12; press add-server", "end the check"),
         ("second shows 12", "only one run"),
     ] {
         let block =
@@ -36,24 +37,24 @@ fn figure_must_do_what_its_checks_say() {
 #[test]
 fn checks_watch_and_touch_the_moving_picture() {
     for (check, error) in [
-        ("press Transfer; watch PREPARE; watch YES; assert run.committed = 3", ""),
-        ("press Transfer; watch PREPARE; tap PREPARE; choose Drop; says dropped", ""),
+        ("press transfer; watch PREPARE; watch YES; assert run.committed = 3", ""),
+        ("press transfer; watch PREPARE; tap PREPARE; choose Drop; says dropped", ""),
         ("tap Bank B; choose Crash; says Bank B is down", ""),
         ("drag 1% 1% onto 99% 1%; says does not separate", ""),
-        ("press Transfer; assert once message Prepare; assert never message Abort", ""),
-        ("draws no lock; press Transfer; watch draws lock n2; draws no lock", ""),
-        ("press Transfer; reset; width 320; play 1s; assert run.committed = 0", ""),
-        ("press Transfer; assert never message Prepare", "does not hold"),
+        ("press transfer; assert once message Prepare; assert never message Abort", ""),
+        ("draws no lock; press transfer; watch draws lock n2; draws no lock", ""),
+        ("press transfer; reset; width 320; wait 1s; assert run.committed = 0", ""),
+        ("press transfer; assert never message Prepare", "does not hold"),
         ("assert once message Prepare", "does not hold"),
-        ("assert never message Abrot", "expected one of"),
+        ("assert never message Abrot", "“Abrot”"),
         ("draws red sword", "does not hold"),
         ("draws no box n2", "does not hold"),
         ("draws no lokc", "any of"),
-        ("press Transfer; watch draws sword", "came to rest"),
+        ("press transfer; watch draws sword", "came to rest"),
         ("width 0; says transfer", "200 to 2000"),
-        ("press Transfer; watch ABORT", "came to rest"),
-        ("press Transfer; assert run.committed = 3; watch PREPARE", "came to rest"),
-        ("press Transfer; tap PREPARE; says dropped", "expected one of"),
+        ("press transfer; watch ABORT", "came to rest"),
+        ("press transfer; assert run.committed = 3; watch PREPARE", "came to rest"),
+        ("press transfer; tap PREPARE; says dropped", "expected one of"),
         ("choose Crash; says crashed", "offers nothing"),
         ("drag Bank B; says crashed", "onto"),
         ("tap 101% 5%; says crashed", "expected one of"),
@@ -63,18 +64,38 @@ fn checks_watch_and_touch_the_moving_picture() {
 }
 
 #[test]
+fn checks_have_the_moves_and_conditions_of_buttons_and_lessons() {
+    for (check, error) in [
+        ("press transfer; drop Commit to n4; says sends COMMIT again; assert made drop", ""),
+        ("press transfer; until arrives Yes; assert run.committed = 0; wait; assert run.committed = 3", ""),
+        ("press transfer; until any.state = prepared as P; do crash.$P; assert $P.status = down", ""),
+        ("do crash.n2 crash.n3; assert count status = down = 2", ""),
+        ("set variant 3pc; press transfer; assert once message PreCommit", ""),
+        ("press transfer; until message Abort", "never becomes true"),
+        ("press transfer; assert made crash", "does not hold"),
+        ("press transfer; assert not message Prepare", "once EVENT"),
+        ("press Transfer; shows Bank A", "did you mean “transfer”"),
+        ("press transfer; drop Comit; shows Bank A", "“Comit”"),
+        ("do crash.n9; shows Bank A", "n9"),
+    ] {
+        let block = format!("lab commit|control transfer|control variant 2pc, 3pc|check {check}");
+        assert_checked("move-checks.md", &block, error);
+    }
+}
+
+#[test]
 fn own_buttons_follow_their_instructions() {
     for (block, error) in [
         (
-            "lab commit|control press transfer; drop Commit to n4 as Lose|check press Lose; press Lose; says sends COMMIT again",
+            "lab commit|control press transfer; drop Commit to n4 as Lose|check press lose; press lose; says sends COMMIT again",
             "",
         ),
         (
-            "lab commit|control press transfer; drop Nothing as Lose|check press Lose; assert run.committed = 0",
+            "lab commit|control press transfer; drop Abort as Lose|check press lose; assert run.committed = 0",
             "",
         ),
         (
-            "lab raft|control until any.role = leader as L; do pause.$L as Stop|check press Stop; press Resume n1; assert n1.role = follower",
+            "lab raft|control until any.role = leader as L; do pause.$L as Stop|check press stop; press resume-n1; assert n1.role = follower",
             "",
         ),
         (
@@ -82,16 +103,18 @@ fn own_buttons_follow_their_instructions() {
             "",
         ),
         (
-            "lab commit|variant 2pc, 3pc|control crash-coordinator|check press Crash the coordinator; assert run.aborted = 0; second assert run.aborted = 3",
+            "lab commit|variant 2pc, 3pc|control crash-coordinator|check press crash-coordinator; assert run.aborted = 0; second assert run.aborted = 3",
             "",
         ),
         (
-            "lab commit|control until n2.balances.1 = 100; press transfer as Once|check press Once; press Once; says Every vote is YES; shows $60",
+            "lab commit|control until n2.balances.1 = 100; press transfer as Once|check press once; press once; says Every vote is YES; shows $60",
             "",
         ),
         ("lab raft|control do crash.n1", "needs a label"),
         ("lab raft|control do crash.n1; wait as A", "ends with a move"),
         ("lab raft|control do crash.$L as A", "L"),
+        ("lab raft|control do crash.n9 as A", "n9"),
+        ("lab commit|control press transfer; drop Comit to n4 as A", "“Comit”"),
         ("lab raft|control press nothing as A", "crash-leader"),
     ] {
         assert_checked("own-buttons.md", block, error);
@@ -122,7 +145,7 @@ fn setup_must_answer_as_its_checks_say() {
 #[test]
 fn experiment_must_measure_what_its_checks_say() {
     for (line, error) in [
-        ("check assert deviation of v = 1 > 60%; press Measure again; assert deviation of v = 200 < 10%", ""),
+        ("check assert deviation of v = 1 > 60%; press measure-again; assert deviation of v = 200 < 10%", ""),
         ("check says The deviation ranges from; shows v = 40", ""),
         ("check assert deviation of v = 1 < 60%", "does not hold"),
         ("check assert deviation of v = 200 > 10%", "does not hold"),

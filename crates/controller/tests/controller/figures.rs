@@ -417,11 +417,11 @@ fn the_reference_lists_every_id() {
 #[test]
 fn the_narrator_check_rejects_what_a_lab_lacks() {
     for (entry, expected) in [
-        ("control partition|press Split", "label “Split”"),
-        ("control split|after write", "id “split”"),
-        ("control partition|before read", "id “read”"),
+        ("control partition|label Split", "label “Split”"),
+        ("control split|after press write", "id “split”"),
+        ("control partition|before press read", "id “read”"),
         ("control partition|after do crash.n99", "n99"),
-        ("control write|press Partition", "two controls have the id “write”"),
+        ("control write|label Partition", "two controls have the id “write”"),
     ] {
         let script =
             Script::parse(&format!("{}{}", narrator_text(raft()), entry.replace('|', "\n  "))).unwrap();

@@ -41,7 +41,9 @@ use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::{SettingValue, Settings};
 use faultscope_lab::units::parse_duration_us;
 use faultscope_lab::{Variant, liveness_timeout_us, obligation};
-use faultscope_sim::{MonitorStatus, Node, Payload, PropertyKind, SimState, Status, Step, StepKind, World};
+use faultscope_sim::{
+    InFlightMessage, MonitorStatus, Node, Payload, PropertyKind, SimState, Status, Step, StepKind, World,
+};
 use serde_json::{Map, Value};
 
 use self::node_fault::NodeFault;
@@ -224,6 +226,11 @@ pub const fn status_name(status: Status) -> Option<&'static str> {
 }
 
 impl Condition {
+    const fn tests_step(&self) -> bool {
+        use ConditionKind::{Event, Message, Note, Reply};
+        matches!(self.kind, Event { .. } | Message { .. } | Note { .. } | Reply { .. })
+    }
+
     const fn reads_fields(&self) -> bool {
         matches!(
             self.kind,
@@ -241,10 +248,12 @@ impl Predicate {
 
     /// Returns whether every condition tests a step, such as a note, and so none needs a state.
     pub fn tests_only_steps(&self) -> bool {
-        use ConditionKind::{Event, Message, Note, Reply};
-        self.conditions
-            .iter()
-            .all(|it| matches!(it.kind, Event { .. } | Message { .. } | Note { .. } | Reply { .. }))
+        self.conditions.iter().all(Condition::tests_step)
+    }
+
+    /// Returns whether a condition tests a step, and so means nothing in a state alone.
+    pub fn tests_any_step(&self) -> bool {
+        self.conditions.iter().any(Condition::tests_step)
     }
 
     /// Parses a predicate.
@@ -297,6 +306,18 @@ impl Predicate {
         self.conditions.iter().filter_map(|condition| match &condition.kind {
             ConditionKind::Property { id, .. } => Some(id.as_str()),
             _ => None,
+        })
+    }
+
+    /// Returns whether a condition, such as `message Commit to n4`, fits a message's type, sender and receiver.
+    pub fn describes_message(&self, message: &InFlightMessage) -> bool {
+        self.conditions.iter().any(|condition| match &condition.kind {
+            ConditionKind::Message { name, from, to, .. } => {
+                message.body.name() == name
+                    && from.matches(Some(message.from))
+                    && to.matches(Some(message.to))
+            }
+            _ => false,
         })
     }
 

@@ -13,7 +13,7 @@ use faultscope_sim::{Action, Status, World};
 use super::error::{BlockError, Line};
 use super::lines::{Block, read_variants};
 use super::plan::{PlannedMove, actions_of, plan, plan_sequence};
-use super::sequence::{self, Instruction};
+use crate::moves::{Instruction, Place};
 use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, lab_controls, to_id};
 use crate::narrator::{Script, open_leniently};
 use crate::strings;
@@ -108,14 +108,29 @@ fn read_nodes(line: Line<'_>, session: &Session) -> Result<Vec<NodeId>, BlockErr
 }
 
 impl Offer {
+    /// Parses an author's own button, such as `press transfer; drop Commit to n4 as Lose it`.
+    fn parse_sequence(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
+        // An earlier `as` binds a name.
+        let last = line.value.rfind(';').unwrap_or(0);
+        let malformed = || line.refusal(strings::BLOCK_SEQUENCE, "");
+        let (tail, label) = line.value[last..].split_once(" as ").ok_or_else(malformed)?;
+        let instructions =
+            Instruction::parse_all(&line.value[..last + tail.len()], line.number, Place::Button)?;
+        if !instructions.last().is_some_and(Instruction::is_move) {
+            return Err(malformed());
+        }
+        let button_ids = script.button_ids(session);
+        instructions.iter().try_for_each(|instruction| instruction.validate(session, &button_ids))?;
+        Ok(Self {
+            id: String::new(),
+            kind: OfferKind::Sequence(instructions),
+            label: Some(label.trim().to_owned()),
+        })
+    }
+
     fn parse(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
-        if sequence::VERBS.contains(&line.inner().keyword) {
-            let (instructions, label) = sequence::parse(line, &script.control_ids(session))?;
-            return Ok(Self {
-                id: String::new(),
-                kind: OfferKind::Sequence(instructions),
-                label: Some(label),
-            });
+        if Place::Button.verbs().contains(&line.inner().keyword) {
+            return Self::parse_sequence(line, session, script);
         }
         let (text, label) = match line.value.split_once(" as ") {
             Some((text, label)) => (text, Some(label.trim().to_owned())),
@@ -212,6 +227,14 @@ impl Figure {
             Some(ShownControl { index, label, kind, is_repair, is_waiting: false })
         };
         self.controls.iter().enumerate().filter_map(show).collect()
+    }
+
+    /// Returns the id of a button that is shown in English: the lab's, or else one that is derived from its label.
+    pub fn button_id(&self, shown: &ShownControl) -> String {
+        match self.controls.get(shown.index) {
+            Some(Offer { id, kind: OfferKind::Lab | OfferKind::Heal, .. }) if !shown.is_repair => id.clone(),
+            _ => to_id(&shown.label),
+        }
     }
 
     /// Returns the moves that a press of a button makes in a run, in order. There are none if it cannot act there.
@@ -322,7 +345,8 @@ impl Figure {
             OfferKind::Sequence(instructions) => {
                 let initial = repairs(&self.start, self.start.world());
                 open.retain(|repair| {
-                    !initial.contains(repair) && instructions.iter().any(|it| it.is_repaired_by(repair))
+                    !initial.contains(repair)
+                        && instructions.iter().any(|it| it.is_repaired_by(repair, session.world()))
                 });
             }
             _ => {

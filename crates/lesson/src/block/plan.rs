@@ -12,9 +12,9 @@ use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_sim::{Action, World};
 
-use super::sequence::Instruction;
-use crate::MAX_UNTIL_STEPS;
-use crate::narrator::control::{ControlRule, Request, lab_controls};
+use crate::LessonErrorKind;
+use crate::moves::{Actor, Instruction, InstructionKind};
+use crate::narrator::control::{ControlRule, lab_controls};
 use crate::narrator::{Script, Story};
 
 /// The most virtual time by which a move follows the step for which it has waited, in microseconds.
@@ -52,20 +52,21 @@ pub(super) fn plan(
     rule: &ControlRule,
 ) -> Vec<PlannedMove> {
     let waits = rule.until.is_some() || actions_of(button(session.world())).is_empty();
-    let attempt = |requests: &[Request], until: Option<&Predicate>| {
+    let attempt = |requests: &[Instruction], until: Option<&Predicate>| {
         let mut planner = Planner { script, session: session.fork(), moves: Vec::new() };
         planner.make_requests(requests)?;
         if !waits {
-            planner.wait_for_rest();
+            planner.rest();
         }
-        planner.press(button, until)?;
+        planner.press_when(button, until)?;
         planner.moves.last_mut()?.is_chosen = true;
         // The fault stands even if it leaves nobody to make the request.
         _ = planner.make_requests(&rule.after);
         Some(planner.moves)
     };
     // A request may already be under way. Another fault may keep the moment from coming at all.
-    let until = rule.until.as_ref();
+    let until = rule.until.as_ref().and_then(|until| until.resolve(&[]).ok());
+    let until = until.as_ref();
     let unaided = waits.then(|| attempt(&[], until)).flatten();
     unaided.or_else(|| attempt(&rule.before, until)).or_else(|| attempt(&[], None)).unwrap_or_default()
 }
@@ -78,7 +79,7 @@ pub(super) fn plan_sequence(
 ) -> Vec<PlannedMove> {
     let (mut planner, mut bindings) =
         (Planner { script, session: session.fork(), moves: Vec::new() }, Vec::new());
-    if instructions.iter().try_for_each(|it| planner.follow(it, &mut bindings)).is_none() {
+    if instructions.iter().try_for_each(|it| it.execute(&mut planner, &mut bindings)).is_err() {
         return Vec::new();
     }
     planner.moves.into_iter().map(|planned| PlannedMove { is_chosen: true, ..planned }).collect()
@@ -92,64 +93,22 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    /// Makes each request once the move before it has been told. Returns `None` if one is impossible.
-    fn make_requests(&mut self, requests: &[Request]) -> Option<()> {
+    /// Follows a control's `before` or `after` lines. Unless they say when, each move waits until the one before it has been
+    /// told. Returns `None` if one is impossible.
+    fn make_requests(&mut self, requests: &[Instruction]) -> Option<()> {
+        let (mut bindings, mut has_waited) = (Vec::new(), false);
         for request in requests {
-            self.wait_for_rest();
-            match request {
-                Request::Act(actions) => self.apply(actions.clone())?,
-                Request::Press(id) => self.press_lab_button(id)?,
+            if matches!(request.kind, InstructionKind::Do(_) | InstructionKind::Press(_)) && !has_waited {
+                self.rest();
             }
-        }
-        Some(())
-    }
-
-    fn press_lab_button(&mut self, id: &str) -> Option<()> {
-        let index = self.script.control_ids(&self.session).iter().position(|it| it == id)?;
-        self.session.go_to(self.script.press_position(&self.session, index)?, u64::MAX);
-        self.apply(buttons::actions(&self.session, self.session.state(), index))
-    }
-
-    /// Follows an instruction. Returns `None` if it is impossible, or if its moment does not come soon.
-    fn follow(&mut self, instruction: &Instruction, bindings: &mut Vec<(String, NodeId)>) -> Option<()> {
-        match instruction {
-            Instruction::Do(directive) => self.apply(vec![directive.action(bindings).ok()?])?,
-            Instruction::Press(id) => self.press_lab_button(id)?,
-            Instruction::Drop(name, to) => {
-                let find = |world: &World| {
-                    let mut messages =
-                        world.messages_in_flight().filter(|it| to.is_none_or(|to| to == it.to));
-                    Some(Action::Drop(
-                        messages.find(|it| it.body.name().eq_ignore_ascii_case(name))?.message_id(),
-                    ))
-                };
-                let position =
-                    buttons::first_position(&self.session, &mut |state, _| find(&state.world).is_some())?;
-                go_past(&mut self.session, position);
-                self.apply(vec![find(self.session.world())?])?;
-            }
-            Instruction::Until(directive) => {
-                let predicate = directive.predicate(bindings).ok()?;
-                let (mut matcher, mut found) = (PredicateMatcher::new(&predicate, &self.session), None);
-                let position = buttons::first_position(&self.session, &mut |state, step| {
-                    found = matcher.holds(state, step);
-                    found.is_some()
-                })?;
-                bindings.extend(predicate.binding().map(str::to_owned).zip(found.flatten()));
-                if position != self.session.cursor_position() {
-                    go_past(&mut self.session, position);
-                }
-            }
-            Instruction::Wait(Some(wait_us)) => {
-                self.session.advance(self.session.now_us() + wait_us, MAX_UNTIL_STEPS).then_some(())?;
-            }
-            Instruction::Wait(None) => self.wait_for_rest(),
+            request.execute(self, &mut bindings).ok()?;
+            has_waited = !request.is_move();
         }
         Some(())
     }
 
     /// Presses a button as soon as it can act and `until` holds. Returns `None` if that is not soon.
-    fn press(&mut self, button: Button<'_>, until: Option<&Predicate>) -> Option<()> {
+    fn press_when(&mut self, button: Button<'_>, until: Option<&Predicate>) -> Option<()> {
         let mut matcher = until.map(|until| PredicateMatcher::new(until, &self.session));
         let position = buttons::first_position(&self.session, &mut |state, step| {
             matcher.as_mut().is_none_or(|it| it.holds(state, step).is_some())
@@ -158,30 +117,68 @@ impl Planner<'_> {
         if position != self.session.cursor_position() || !self.moves.is_empty() {
             go_past(&mut self.session, position);
         }
-        self.apply(actions_of(button(self.session.world())))
-    }
-
-    fn apply(&mut self, actions: Vec<Action>) -> Option<()> {
-        let (position, kind) = (self.session.cursor_position(), ControlKind::Button(actions.clone()));
-        let label = lab_controls(&self.session, self.session.world())
-            .iter()
-            .find(|it| it.kind == kind)
-            .map(|it| it.label);
-        self.session.apply_actions(&actions).ok().filter(|()| !actions.is_empty())?;
-        self.moves.push(PlannedMove { position, actions, label, is_chosen: false });
-        Some(())
+        self.apply(&actions_of(button(self.session.world()))).ok()
     }
 
     /// Moves on to the last sentence about the plan's latest move, if it has one.
-    fn wait_for_rest(&mut self) {
+    fn rest(&mut self) {
         if !self.moves.is_empty() {
             let story = Story::new(self.script, &MoveLog::default(), &self.session, &|_| true);
             while let Some(stop) = story.next_stop(&self.session) {
                 self.session.go_to(stop, u64::MAX);
             }
-            let position = self.session.cursor_position();
+            self.show_state();
+        }
+    }
+}
+
+impl Actor for Planner<'_> {
+    fn session(&self) -> &Session {
+        &self.session
+    }
+
+    fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
+        let (position, kind) = (self.session.cursor_position(), ControlKind::Button(actions.to_vec()));
+        let controls = lab_controls(&self.session, self.session.world());
+        let label = controls.iter().find(|it| it.kind == kind).map(|it| it.label);
+        self.session.apply_actions(actions).map_err(LessonErrorKind::Run)?;
+        self.moves.push(PlannedMove { position, actions: actions.to_vec(), label, is_chosen: false });
+        Ok(())
+    }
+
+    /// The reader is waiting, so this looks no further ahead than a press does, except for a given time.
+    fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
+        if predicate.time_us().is_some() {
+            return self.session.play_until(predicate);
+        }
+        let (mut matcher, mut found) = (PredicateMatcher::new(predicate, &self.session), None);
+        let position = buttons::first_position(&self.session, &mut |state, step| {
+            found = matcher.holds(state, step);
+            found.is_some()
+        })?;
+        if position != self.session.cursor_position() {
             go_past(&mut self.session, position);
         }
+        found
+    }
+
+    fn show_state(&mut self) {
+        let position = self.session.cursor_position();
+        go_past(&mut self.session, position);
+    }
+
+    fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
+        let index = self.script.find_button(&self.session, id)?;
+        let Some(position) = self.script.press_position(&self.session, index) else {
+            return Err(LessonErrorKind::Refused(format!("“{id}” cannot act now")));
+        };
+        self.session.go_to(position, u64::MAX);
+        self.apply(&buttons::actions(&self.session, self.session.state(), index))
+    }
+
+    fn wait_for_rest(&mut self) -> Result<(), LessonErrorKind> {
+        self.rest();
+        Ok(())
     }
 }
 

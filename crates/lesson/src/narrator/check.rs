@@ -3,23 +3,24 @@
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
+use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::SettingKind;
-use faultscope_sim::{KeyedRandom, StepKind};
+use faultscope_sim::{Action, KeyedRandom, StepKind};
 
-use super::condition::{Condition, Line, Role, Test, Trigger};
-use super::control::{CRASH_ID, ISOLATE_ID, Request, initial_controls};
+use super::condition::{Line, Role};
+use super::control::{CRASH_ID, ISOLATE_ID, initial_controls, lab_controls, reachable_controls};
 use super::forecast::Forecast;
 use super::retarget::retargeted_spec;
-use super::script::{Instruction, find_button, parse_entries};
 use super::start::{open_leniently, set};
 use super::words::Words;
 use super::{Challenge, Remark, RemarkKind, Script, Story, random_moves, working_copy};
-use crate::MAX_UNTIL_STEPS;
-use crate::directive::{Bindings, Directive, DirectiveKind};
-use crate::player::execute_directive;
+use crate::condition::{Condition, Test};
+use crate::moves::{Actor, Instruction, InstructionKind, Place, find_button_id};
+use crate::scope::{Bindings, PredicateTemplate};
+use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
 
 /// The number of challenges that every variant has at first, and the number of hard ones, if it has any.
 pub const CHALLENGE_COUNT: usize = 3;
@@ -34,7 +35,7 @@ const MAX_QUIET_STEPS: u64 = 5_000;
 /// What the narrator has said once the run rests after a move.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// The instructions since the previous report, written as `solve` lines and separated by semicolons.
+    /// The instructions since the previous report, separated by semicolons.
     pub moves: String,
     /// The sentences, in order.
     pub remarks: Vec<Remark>,
@@ -57,13 +58,15 @@ struct Visitor<'a> {
     lang: Lang,
     session: Session,
     log: MoveLog,
-    bindings: Vec<(String, NodeId)>,
+    bindings: Bindings,
     /// The instructions since the previous report.
     moves: Vec<String>,
     met: Vec<String>,
     story: Story,
     /// The session just before the latest move, and that move.
     latest: Option<(Session, MoveKind)>,
+    /// The report on the current instruction, once it has made a move or been refused.
+    pending: Option<Report>,
 }
 
 impl<'a> Visitor<'a> {
@@ -92,71 +95,30 @@ impl<'a> Visitor<'a> {
             met,
             story,
             latest: None,
+            pending: None,
         })
     }
 
     /// Follows an instruction, and returns a report if it was a move.
     fn follow(&mut self, instruction: &Instruction) -> Result<Option<Report>, String> {
-        self.moves.push(describe(instruction));
+        self.moves.push(instruction.to_string());
         self.met.extend(self.story.met_challenges(self.session.step()).map(str::to_owned));
-        let mut before = self.session.fork();
-        let kind = match instruction {
-            Instruction::Directive(directive) => {
-                execute_directive(directive, &mut self.session, &mut self.bindings)
-                    .map_err(|it| it.to_string())?;
-                MoveKind::edit(before.run().actions(), &self.session)
-            }
-            Instruction::Press(label) => match self.press(label, &mut before)? {
-                Some(kind) => Some(kind),
-                None => return Ok(Some(self.refusal(label))),
-            },
-            Instruction::Set(key, value) => Some(self.set(key, value)?),
-            Instruction::Wait => {
-                play_to(&mut self.session, self.story.last_step());
-                None
-            }
-        };
-        let Some(kind) = kind else { return Ok(None) };
+        let mut bindings = self.bindings.clone();
+        instruction.execute(self, &mut bindings).map_err(|error| describe_error(instruction, &error))?;
+        self.bindings = bindings;
+        Ok(self.pending.take())
+    }
+
+    /// Records and reports the move that has led from `before` to the present.
+    fn record(&mut self, before: Session, kind: MoveKind) {
         self.log.record(Some(kind.clone()), &self.session);
         self.latest = Some((before, kind));
         self.story = Story::new(self.script, &self.log, &self.session, &|id| self.has_met(id));
-        Ok(Some(self.report()))
+        self.pending = Some(self.report());
     }
 
     fn has_met(&self, id: &str) -> bool {
         self.met.iter().any(|met| met == id)
-    }
-
-    /// Presses a button as the page does, and returns `None` if it is refused. `before` becomes the session at the moment at
-    /// which it acts.
-    fn press(&mut self, label: &str, before: &mut Session) -> Result<Option<MoveKind>, String> {
-        let controls = self.session.variant().controls(self.session.world(), self.session.settings());
-        let Some(index) = find_button(&self.session, label) else {
-            let known: Vec<&str> = controls.iter().map(|control| control.label.get(Lang::En)).collect();
-            return Err(format!("there is no button “{label}”; the controls are: {}", known.join(", ")));
-        };
-        let Some(ready) = self.script.press_position(&self.session, index) else { return Ok(None) };
-        play_to(&mut self.session, ready.step);
-        *before = self.session.fork();
-        let actions = buttons::actions(&self.session, self.session.state(), index);
-        self.session.apply_actions(&actions).map_err(|error| error.message(Lang::En))?;
-        Ok(Some(MoveKind::latest_actions(actions.len(), Some(controls[index].label), &self.session)))
-    }
-
-    fn set(&mut self, key: &str, value: &str) -> Result<MoveKind, String> {
-        let (lab, mut spec) = (self.session.lab(), self.session.spec_without_cursor());
-        let (key, opened) = if key == VARIANT_KEY {
-            let variant = lab.variant(value).ok_or_else(|| format!("there is no variant “{value}”"))?;
-            (VARIANT_KEY, open_leniently(lab, &self.script.with_variant(lab, spec, variant.info().id))?)
-        } else {
-            let setting = self.session.schema().iter().find(|setting| setting.key == key);
-            let key = setting.ok_or_else(|| format!("there is no setting “{key}”"))?.key;
-            set(&mut spec, key, Some(value.to_owned()));
-            (key, Session::open(lab, &spec).map_err(|error| error.message(Lang::En))?)
-        };
-        let mut session = open_leniently(lab, &retargeted_spec(&self.session, &opened))?;
-        session.advance(self.session.now_us(), MAX_UNTIL_STEPS);
-        Ok(MoveKind::change(key, &std::mem::replace(&mut self.session, session)))
     }
 
     fn report(&mut self) -> Report {
@@ -169,14 +131,15 @@ impl<'a> Visitor<'a> {
         Report { moves: std::mem::take(&mut self.moves).join("; "), remarks, met }
     }
 
-    fn refusal(&mut self, label: &str) -> Report {
-        let index = find_button(&self.session, label).unwrap_or_default();
-        let remarks = Vec::from_iter(self.script.refusal(&self.session, index, self.lang));
-        Report { moves: std::mem::take(&mut self.moves).join("; "), remarks, met: Vec::new() }
-    }
-
+    /// Validates each instruction in the run that the earlier ones leave, which may have another variant, and follows it.
     fn follow_all(&mut self, instructions: &[Instruction]) -> Result<Vec<Report>, String> {
-        instructions.iter().filter_map(|instruction| self.follow(instruction).transpose()).collect()
+        let mut reports = Vec::new();
+        for instruction in instructions {
+            let ids = self.script.button_ids(&self.session);
+            instruction.validate(&self.session, &ids).map_err(|error| describe_error(instruction, &error))?;
+            reports.extend(self.follow(instruction)?);
+        }
+        Ok(reports)
     }
 
     /// Plays a challenge's solution, and checks that its last move is what meets the challenge.
@@ -207,7 +170,9 @@ impl<'a> Visitor<'a> {
     fn play_randomly(mut self, seed: u64) -> Vec<Report> {
         let mut reports = Vec::new();
         for index in 0..GAME_MOVES {
-            let Some(instruction) = random_moves::draw(&self.session, seed, index) else { break };
+            let Some(instruction) = random_moves::draw(self.script, &self.session, seed, index) else {
+                break;
+            };
             // A value of a slider may not suit the moves before it, which the page then omits.
             match self.follow(&instruction) {
                 Ok(report) => reports.extend(report),
@@ -216,12 +181,13 @@ impl<'a> Visitor<'a> {
             let draw = |purpose| KeyedRandom::new(seed, purpose, 0, index);
             let (now_us, rest_us) = (self.session.now_us(), self.story.rest.now_us);
             let pause = if rest_us > now_us + 1 && draw("interrupt").below(3) == 0 {
-                let source = format!("time >= {}us", draw("time").in_range(&(now_us + 1..rest_us)));
-                Instruction::Directive(Directive { line: 0, kind: DirectiveKind::Until, source })
+                InstructionKind::Until(PredicateTemplate::from_time(
+                    draw("time").in_range(&(now_us + 1..rest_us)),
+                ))
             } else {
-                Instruction::Wait
+                InstructionKind::WaitForRest
             };
-            if self.follow(&pause).is_err() {
+            if self.follow(&pause.into()).is_err() {
                 break;
             }
         }
@@ -231,11 +197,69 @@ impl<'a> Visitor<'a> {
     /// Returns whether, with the traffic off, a command is given that the user did not choose.
     fn has_requests(mut self) -> Result<bool, String> {
         if let Some(traffic) = self.script.traffic(&self.session).filter(|traffic| traffic.is_on) {
-            self.set(traffic.key, &traffic.other_value)?;
+            self.set(traffic.key, &traffic.other_value).map_err(|kind| kind.message(Lang::En))?;
         }
         let (from, session) = (self.session.step() as usize, &mut self.session);
         session.play_ahead(session.now_us() + QUIET_US, MAX_QUIET_STEPS);
         Ok(session.run().index().iter().skip(from).any(|it| it.kind == StepKind::Command || it.is_action()))
+    }
+}
+
+impl Actor for Visitor<'_> {
+    fn session(&self) -> &Session {
+        &self.session
+    }
+
+    fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
+        let before = self.session.fork();
+        self.session.apply(actions)?;
+        if let Some(kind) = MoveKind::edit(before.run().actions(), &self.session) {
+            self.record(before, kind);
+        }
+        Ok(())
+    }
+
+    fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
+        self.session.play_until(predicate)
+    }
+
+    fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
+        let index = self.script.find_button(&self.session, id)?;
+        let label = lab_controls(&self.session, self.session.world())[index].label;
+        let Some(ready) = self.script.press_position(&self.session, index) else {
+            let remarks = Vec::from_iter(self.script.refusal(&self.session, index, self.lang));
+            let moves = std::mem::take(&mut self.moves).join("; ");
+            self.pending = Some(Report { moves, remarks, met: Vec::new() });
+            return Ok(());
+        };
+        play_to(&mut self.session, ready.step);
+        let before = self.session.fork();
+        let actions = buttons::actions(&self.session, self.session.state(), index);
+        self.session.apply_actions(&actions).map_err(LessonErrorKind::Run)?;
+        self.record(before, MoveKind::latest_actions(actions.len(), Some(label), &self.session));
+        Ok(())
+    }
+
+    fn set(&mut self, key: &'static str, value: &str) -> Result<(), LessonErrorKind> {
+        let (lab, mut spec) = (self.session.lab(), self.session.spec_without_cursor());
+        let open = |spec| open_leniently(lab, &spec).map_err(LessonErrorKind::Refused);
+        let opened = if key == VARIANT_KEY {
+            open(self.script.with_variant(lab, spec, value))?
+        } else {
+            set(&mut spec, key, Some(value.to_owned()));
+            Session::open(lab, &spec).map_err(LessonErrorKind::Run)?
+        };
+        let mut session = open(retargeted_spec(&self.session, &opened))?;
+        session.advance(self.session.now_us(), MAX_UNTIL_STEPS);
+        let kind = MoveKind::change(key, &self.session);
+        let before = std::mem::replace(&mut self.session, session);
+        self.record(before, kind);
+        Ok(())
+    }
+
+    fn wait_for_rest(&mut self) -> Result<(), LessonErrorKind> {
+        play_to(&mut self.session, self.story.last_step());
+        Ok(())
     }
 }
 
@@ -258,14 +282,8 @@ fn play_to(session: &mut Session, step: u64) {
     }
 }
 
-fn describe(instruction: &Instruction) -> String {
-    match instruction {
-        Instruction::Directive(Directive { kind: DirectiveKind::Do, source, .. }) => format!("do {source}"),
-        Instruction::Directive(directive) => format!("until {}", directive.source),
-        Instruction::Press(label) => format!("press {label}"),
-        Instruction::Set(key, value) => format!("set {key} {value}"),
-        Instruction::Wait => "wait".to_owned(),
-    }
+fn describe_error(instruction: &Instruction, error: &LessonError) -> String {
+    format!("“{instruction}”: {}", error.kind.message(Lang::En))
 }
 
 fn all_lines(script: &Script) -> impl Iterator<Item = &Line> {
@@ -273,9 +291,9 @@ fn all_lines(script: &Script) -> impl Iterator<Item = &Line> {
     script.sections.iter().flat_map(|section| &section.lines).chain(suggestions)
 }
 
-/// Returns the mistakes that need no simulation, each with its line number.
-pub fn text_problems(lab: &Lab, script: &Script) -> Vec<String> {
-    let mut problems = Vec::new();
+/// Returns the mistakes that show without a move, each with its line number.
+pub fn text_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
+    let mut problems = Vec::from_iter(name_problems(lab, script).iter().map(ToString::to_string));
     if let Some(Words { line, setting: (key, option), .. }) = &script.words {
         let has_option = |kind| matches!(kind, SettingKind::Choice { options } if options.iter().any(|(id, _)| id == option));
         if !lab.variants.iter().flat_map(|it| it.settings()).any(|it| it.key == key && has_option(it.kind)) {
@@ -302,12 +320,55 @@ pub fn text_problems(lab: &Lab, script: &Script) -> Vec<String> {
         if line.text.get(Lang::En).starts_with(|ch: char| ch.is_ascii_lowercase()) {
             report("start the sentence with a capital letter");
         }
-        if matches!(&line.trigger, Some(Trigger::Violates(id)) if lab.property(id).is_none()) {
-            report("there is no such property");
+    }
+    problems
+}
+
+/// Returns the names in triggers, conditions and `press` lines that no variant to which they apply has.
+fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
+    // `variant_problems` reports a start that does not open.
+    let starts =
+        lab.variants.iter().filter_map(|variant| script.open_start(lab, variant.info().id, None).ok());
+    let runs = starts.flat_map(|start| start_variations(script, &start));
+    let runs = Vec::from_iter(runs.map(|run| (script.button_ids(&run), run)));
+    let mut problems = Vec::new();
+    for section in &script.sections {
+        let own = runs.iter().filter(|(_, run)| section.applies_to(run.variant().info().id));
+        let mut check = |line, validate: Validator<'_>| {
+            let errors: Option<Vec<_>> = own.clone().map(|(ids, run)| validate(run, ids).err()).collect();
+            problems.extend(errors.into_iter().flatten().next().map(|kind| LessonError::new(line, kind)));
+        };
+        for line in section.lines.iter().chain(section.challenges.iter().flat_map(|it| &it.suggestions)) {
+            if let Some(trigger) = &line.trigger {
+                check(line.number, &|run, _| trigger.validate(run));
+            }
+            for condition in &line.conditions {
+                check(line.number, &|run, _| condition.validate(run));
+            }
+            // The buttons for a user's program depend on that program.
+            if let Some(id) =
+                line.button.as_ref().filter(|_| own.clone().all(|(_, run)| !run.traits().is_untested))
+            {
+                check(line.number, &|_, ids| find_button_id(id, ids).map(drop));
+            }
+        }
+        for challenge in &section.challenges {
+            for condition in challenge.reach.iter().flatten() {
+                check(challenge.line, &|run, _| condition.validate(run));
+            }
+        }
+        for (line, until) in section.controls.iter().filter_map(|it| Some((it.line, it.until.as_ref()?))) {
+            check(line, &|run, _| until.validate(run));
+        }
+        if let Some(until) = section.start.as_ref().and_then(|start| start.until.as_ref()) {
+            check(until.line, &|run, ids| until.validate(run, ids).map_err(|error| error.kind));
         }
     }
     problems
 }
+
+/// A check of names against a run and the ids of its buttons.
+type Validator<'a> = &'a dyn Fn(&Session, &[String]) -> Result<(), LessonErrorKind>;
 
 /// Returns the run of a start, and those that differ from it in the traffic or one choice, which may have other controls.
 pub fn start_variations(script: &Script, start: &Session) -> Vec<Session> {
@@ -335,27 +396,23 @@ fn control_problems(script: &Script, start: &Session) -> Vec<String> {
         let own = script.control_ids(&session);
         let repeated = own.iter().enumerate().filter(|(index, id)| own[..*index].contains(id));
         problems.extend(repeated.map(|(_, id)| format!("two controls have the id “{id}”")));
-        labels.extend(initial_controls(&session).iter().map(|control| control.label.get(Lang::En)));
-        ids.extend(own);
+        for control in initial_controls(&session).into_iter().chain(reachable_controls(&session)) {
+            labels.push(control.label.get(Lang::En));
+            ids.push(script.control_id(&session, &control));
+        }
     }
     problems.dedup();
     for rule in script.control_rules(start) {
         let mut report = |what: String| problems.push(format!("line {}: {what}", rule.line));
-        let mut named = Vec::from_iter(&rule.ids);
         for request in rule.before.iter().chain(&rule.after) {
-            match request {
-                Request::Press(id) => named.push(id),
-                Request::Act(actions) => {
-                    if let Err(error) = start.fork().apply_actions(actions) {
-                        report(error.message(Lang::En));
-                    }
-                }
+            if let Err(error) = request.validate(start, &script.button_ids(start)) {
+                report(describe_error(request, &error));
             }
         }
         for label in rule.labels.iter().filter(|label| !labels.contains(&label.as_str())) {
             report(format!("no control has the label “{label}”"));
         }
-        for id in named.into_iter().filter(|id| !ids.contains(id)) {
+        for id in rule.ids.iter().filter(|id| !ids.contains(id)) {
             report(format!(
                 "no control has the id “{id}”; the ids are: {}",
                 script.control_ids(start).join(", ")
@@ -379,8 +436,8 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
         Ok(true) => problems.push("requests are made by themselves; change “start” or “traffic”".to_owned()),
         Err(error) => problems.push(format!("traffic: {error}")),
     }
-    let controls = random_moves::control_moves(session);
-    for press in controls.chunks(1).filter(|it| matches!(it, [Instruction::Press(_)])) {
+    let controls = random_moves::control_moves(script, session);
+    for press in controls.chunks(1).filter(|it| matches!(it[0].kind, InstructionKind::Press(_))) {
         let reports = visitor.clone().follow_all(press);
         problems.extend(reports.and_then(|reports| check_one_challenge_per_move(&reports)).err());
     }
@@ -394,6 +451,7 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
     if !script.lines(Role::Opening, session).any(|line| line.conditions.is_empty()) {
         problems.push("there is no “opening” without conditions".to_owned());
     }
+    let button_ids = script.button_ids(session);
     for (index, challenge) in challenges.iter().enumerate() {
         let mut report =
             |what: &str| problems.push(format!("line {}: {}: {what}", challenge.line, challenge.id));
@@ -403,13 +461,10 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
         if !challenge.suggestions.iter().any(|line| line.conditions.is_empty()) {
             report("there is no “try” without conditions");
         }
-        let labels = challenge.suggestions.iter().filter_map(|line| line.button.as_deref());
-        let is_pressed = |label: &str| {
-            challenge.solution.iter().any(|it| matches!(it, Instruction::Press(other) if other == label))
-        };
-        // A label may change with the state, so the solution may find one that the start lacks.
-        for label in labels.filter(|label| find_button(session, label).is_none() && !is_pressed(label)) {
-            report(&format!("there is no button “{label}”"));
+        for id in challenge.suggestions.iter().filter_map(|line| line.button.as_deref()) {
+            if let Err(kind) = find_button_id(id, &button_ids) {
+                report(&kind.message(Lang::En));
+            }
         }
         let mut solver = visitor.clone();
         solver
@@ -434,7 +489,7 @@ pub fn survey(
 ) -> Result<Vec<Vec<Report>>, String> {
     let mut start = Visitor::new(lab, script, variant, false, lang)?;
     let mut games = vec![vec![start.report()]];
-    let controls = random_moves::control_moves(&start.session);
+    let controls = random_moves::control_moves(script, &start.session);
     let solutions = script.challenges(&start.session).map(|challenge| &challenge.solution[..]);
     for instructions in controls.chunks(1).chain(solutions) {
         games.extend(start.clone().follow_all(instructions));
@@ -468,13 +523,9 @@ pub fn try_moves(
     moves: &str,
     lang: Lang,
 ) -> Result<Vec<Report>, String> {
-    let lines: Vec<String> = moves.split(';').map(|line| format!("solve {}", line.trim())).collect();
-    let (text, mut bindings) = (lines.join("\n"), Bindings::default());
-    let instructions = parse_entries(&text).and_then(|entries| {
-        entries.iter().map(|entry| Instruction::parse(entry, &mut bindings)).collect::<Result<Vec<_>, _>>()
-    });
-    Visitor::new(lab, script, variant, false, lang)?
-        .follow_all(&instructions.map_err(|error| error.to_string())?)
+    let instructions =
+        Instruction::parse_all(moves, 0, Place::Play).map_err(|error| error.kind.message(Lang::En))?;
+    Visitor::new(lab, script, variant, false, lang)?.follow_all(&instructions)
 }
 
 /// Returns the numbers of the script's lines that none of the reports has used, in order.

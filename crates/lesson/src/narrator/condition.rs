@@ -1,4 +1,4 @@
-//! The conditions of the narrator's lines, and how they and the placeholders are evaluated in one state.
+//! The narrator's lines, and how their conditions and placeholders are evaluated in one state.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::{Move, MoveKind};
@@ -6,21 +6,18 @@ use faultscope_framework::run::predicate::{BodyTest, value_at};
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::i18n::{Lang, LocalizedString};
-use faultscope_lab::units::parse_duration_us;
 use faultscope_sim::{Action, Payload, SimState};
 use serde_json::{Map, Value};
 
 use super::words::{self, Alternative};
-use crate::directive::{Bindings, Directive, DirectiveKind, build_directive, substitute_bindings};
-use crate::miss::{MOVED, Made};
+use crate::condition::{BODY, Condition, MOVED, Test, Topic, split_first};
 use crate::placeholders::Placeholder;
+use crate::scope::{PredicateTemplate, Scope, bind, substitute_bindings};
 use crate::syntax::EntryExt;
 use crate::{LessonError, LessonErrorKind, placeholders};
 
 /// The names of the node at which an event happens, and of the sender and the receiver of its message.
 pub(super) const EVENT_NODES: [&str; 3] = ["NODE", "FROM", "TO"];
-/// The prefix of a field of the note, message, command or reply that a line is about.
-const BODY: &str = "body.";
 
 /// The occasion for which a sentence is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +51,7 @@ pub(super) struct Line {
     pub(super) conditions: Vec<Condition>,
     pub(super) text: LocalizedString,
     pub(super) alternative: Option<Alternative>,
-    /// The English label of the button that a suggestion needs, or that a refusal explains.
+    /// The id of the button that a suggestion needs, or that a refusal explains.
     pub(super) button: Option<String>,
     /// Whether its event sums up a move, so that a figure ends with it.
     pub(super) is_outcome: bool,
@@ -72,88 +69,10 @@ pub(super) enum Trigger {
     /// It violates the invariant with this id.
     Violates(String),
     /// It makes this predicate true.
-    Becomes(Directive),
-}
-
-/// A test, and the value that it must have.
-#[derive(Clone, Debug)]
-pub(super) struct Condition {
-    pub(super) test: Test,
-    pub(super) is_expected: bool,
-}
-
-/// What a [`Condition`] asks.
-#[derive(Clone, Debug)]
-pub(super) enum Test {
-    /// The predicate holds now. For a challenge, that is when the move's effects have played out.
-    Now(Directive),
-    /// The predicate held just before the move or the event.
-    Was(Directive),
-    /// A field of the body compares so. Holds the text after `body.`.
-    Body(String),
-    /// Binds the name to the node in this field of the body.
-    BodyNode(String, String),
-    /// The move has such actions.
-    Made(Made),
-    /// The move changed the setting with this key.
-    Changed(String),
-    /// The command that the move sent gets a reply, with this outcome if one is given.
-    Answered(Option<String>),
-    /// The predicate holds at some step of the move's effects.
-    Once(Directive),
-    /// The predicate holds at some step from that by which the earlier conditions' events have happened.
-    Then(Directive),
-    /// This virtual time has passed since the move, in microseconds.
-    After(u64),
+    Becomes(PredicateTemplate),
 }
 
 impl Test {
-    /// Returns whether a line with this role may have the test. `None` stands for a challenge's `reach`.
-    const fn suits(&self, role: Option<Role>) -> bool {
-        match self {
-            Self::Now(_) => true,
-            Self::Was(_) => matches!(role, None | Some(Role::Move | Role::Event)),
-            Self::Body(_) | Self::BodyNode(..) => matches!(role, Some(Role::Move | Role::Event)),
-            Self::Made(_) | Self::Changed(_) => matches!(role, None | Some(Role::Move)),
-            Self::Answered(_) | Self::Once(_) | Self::Then(_) | Self::After(_) => role.is_none(),
-        }
-    }
-
-    fn parse(source: &str, entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Self, LessonError> {
-        let syntax = |expected| entry.error(LessonErrorKind::Syntax(expected));
-        if let Some(field) = source.strip_prefix(BODY) {
-            if let Some((path, name)) = field.split_once(" as ") {
-                bindings.0.push((name.to_owned(), NodeId::server(1)));
-                return Ok(Self::BodyNode(path.to_owned(), name.to_owned()));
-            }
-            let text = substitute_bindings(field, &bindings.0).map_err(|kind| entry.error(kind))?;
-            BodyTest::parse(&text).map_err(|error| entry.error(LessonErrorKind::Predicate(error)))?;
-            return Ok(Self::Body(field.to_owned()));
-        }
-        Ok(match source.split_once(' ') {
-            Some(("was", rest)) => Self::Was(state_predicate(rest, entry, bindings)?),
-            Some(("once", rest)) => {
-                Self::Once(build_directive(DirectiveKind::Assert, rest, entry, bindings)?)
-            }
-            Some(("then", rest)) => {
-                Self::Then(build_directive(DirectiveKind::Assert, rest, entry, bindings)?)
-            }
-            Some(("made", rest)) => {
-                Self::Made(Made::parse(rest, bindings).map_err(|kind| entry.error(kind))?)
-            }
-            None if source == "answered" => Self::Answered(None),
-            Some(("answered", outcome @ ("ok" | "fail" | "info"))) => {
-                Self::Answered(Some(outcome.to_owned()))
-            }
-            Some(("answered", _)) => return Err(syntax("answered [ok | fail | info]")),
-            Some(("changed", key)) => Self::Changed(key.to_owned()),
-            Some(("after", time)) => {
-                Self::After(parse_duration_us(time).ok_or_else(|| syntax("after 500ms"))?)
-            }
-            _ => Self::Now(state_predicate(source, entry, bindings)?),
-        })
-    }
-
     /// Tests the move itself, which needs no simulation. Returns `None` for any other test, and for an unbound node.
     pub(super) fn of_move(&self, made: Option<&Move>, bindings: &[(String, NodeId)]) -> Option<bool> {
         match self {
@@ -166,26 +85,26 @@ impl Test {
     }
 }
 
-/// Parses a predicate that is tested on a state, and so must not be about a step.
-fn state_predicate(
-    source: &str,
-    entry: &Entry<'_>,
-    bindings: &mut Bindings,
-) -> Result<Directive, LessonError> {
-    let directive = build_directive(DirectiveKind::Assert, source, entry, bindings)?;
-    if directive.predicate(&bindings.0)?.tests_only_steps() {
-        return Err(entry.error(LessonErrorKind::Syntax("event EVENT and … | reach … and once EVENT")));
-    }
-    Ok(directive)
-}
-
 impl Trigger {
-    fn parse(source: &str, entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Self, LessonError> {
+    /// Checks that a run has what the trigger names.
+    pub(super) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
+        match self {
+            Self::Becomes(predicate) => predicate.validate(session),
+            Self::Violates(id) => Scope::default().predicate(&format!("broken {id}"))?.validate(session),
+            Self::Note(name) if name != "any" => session.check_note(name).map_err(LessonErrorKind::Name),
+            Self::Sends(name) | Self::Receives(name) | Self::Loses(name) if name != "any" => {
+                session.check_message_type(name).map_err(LessonErrorKind::Name)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn parse(source: &str, scope: &mut Scope) -> Result<Self, LessonErrorKind> {
         const SYNTAX: &str = "event note NAME | message TYPE | arrives TYPE | lost TYPE | reply OUTCOME | timer NAME | \
                               breaks PROPERTY | becomes PREDICATE";
         let (keyword, rest) = source.split_once(' ').unwrap_or_default();
         if keyword == "becomes" {
-            return state_predicate(rest, entry, bindings).map(Self::Becomes);
+            return scope.state_predicate(rest).map(Self::Becomes);
         }
         let quoted = rest.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
         let name = quoted.or_else(|| (!rest.contains([' ', '"'])).then_some(rest)).map(str::to_owned);
@@ -199,7 +118,7 @@ impl Trigger {
             }
             ("timer", Some(name)) => Self::Timer(name),
             ("breaks", Some(id)) => Self::Violates(id),
-            _ => return Err(entry.error(LessonErrorKind::Syntax(SYNTAX))),
+            _ => return Err(LessonErrorKind::Syntax(SYNTAX)),
         })
     }
 }
@@ -210,28 +129,23 @@ pub(super) fn parse_conditions(
     entry: &Entry<'_>,
     role: Option<Role>,
 ) -> Result<(Option<Trigger>, Vec<Condition>), LessonError> {
-    let (names, syntax): (&[&str], _) = match role {
-        None => (&[MOVED], "made | changed | was | once | then | answered | after | PREDICATE"),
-        Some(Role::Move) => (&[MOVED], "made | changed | was | body.FIELD | PREDICATE"),
-        Some(Role::Event) => (&EVENT_NODES, "was | body.FIELD | PREDICATE"),
-        Some(_) => (&[], "PREDICATE"),
+    let (topic, names): (_, &[&str]) = match role {
+        None => (Topic::Effects, &[MOVED]),
+        Some(Role::Move) => (Topic::Move, &[MOVED]),
+        Some(Role::Event) => (Topic::Event, &EVENT_NODES),
+        Some(_) => (Topic::State, &[]),
     };
-    let mut bindings = Bindings(names.iter().map(|name| ((*name).to_owned(), NodeId::server(1))).collect());
-    let mut sources = entry.rest.split(" and ").map(str::trim).filter(|_| !entry.rest.is_empty());
-    let trigger = match role {
-        Some(Role::Event) => Some(Trigger::parse(sources.next().unwrap_or_default(), entry, &mut bindings)?),
-        _ => None,
-    };
-    let mut conditions = Vec::new();
-    for source in sources {
-        let positive = source.strip_prefix("not ").unwrap_or(source);
-        let test = Test::parse(positive, entry, &mut bindings)?;
-        if !test.suits(role) {
-            return Err(entry.error(LessonErrorKind::Syntax(syntax)));
-        }
-        conditions.push(Condition { test, is_expected: positive.len() == source.len() });
+    let (mut scope, to_error) = (Scope::default(), |kind| entry.error(kind));
+    for name in names {
+        scope.declare(name);
     }
-    Ok((trigger, conditions))
+    let (trigger, conditions) = if topic == Topic::Event {
+        let (trigger, rest) = split_first(entry.rest);
+        (Some(Trigger::parse(trigger, &mut scope).map_err(to_error)?), rest)
+    } else {
+        (None, entry.rest)
+    };
+    Ok((trigger, Condition::parse_all(conditions, topic, &mut scope).map_err(to_error)?))
 }
 
 /// Binds `MOVED` to the first node that the move's last action names.
@@ -292,8 +206,8 @@ impl<'a> Context<'a> {
     /// Returns a line's text if its conditions hold and its placeholders have values. Nodes become placeholders such as
     /// `{n1}`. Those of [`EVENT_NODES`] stay as they are, because equal events merge.
     pub(super) fn apply(mut self, line: &Line) -> Option<LocalizedString> {
-        if let Some(Trigger::Becomes(directive)) = &line.trigger
-            && (!self.holds(directive, self.state)? || self.holds(directive, self.before)?)
+        if let Some(Trigger::Becomes(predicate)) = &line.trigger
+            && (!self.holds(predicate, self.state)? || self.holds(predicate, self.before)?)
         {
             return None;
         }
@@ -315,8 +229,8 @@ impl<'a> Context<'a> {
     /// Returns the value of a test, or `None` if it names an unbound node.
     fn test(&mut self, test: &Test) -> Option<bool> {
         match test {
-            Test::Now(directive) => self.holds(directive, self.state),
-            Test::Was(directive) => self.holds(directive, self.before),
+            Test::Now(predicate) => self.holds(predicate, self.state),
+            Test::Was(predicate) => self.holds(predicate, self.before),
             Test::Body(source) => {
                 let test = BodyTest::parse(&substitute_bindings(source, &self.bindings).ok()?).ok()?;
                 Some(test.holds(&self.fields()))
@@ -330,10 +244,10 @@ impl<'a> Context<'a> {
         }
     }
 
-    fn holds(&mut self, directive: &Directive, state: &SimState) -> Option<bool> {
-        let predicate = directive.predicate(&self.bindings).ok()?;
+    fn holds(&mut self, predicate: &PredicateTemplate, state: &SimState) -> Option<bool> {
+        let predicate = predicate.resolve(&self.bindings).ok()?;
         let value = predicate.holds(self.session, state, None);
-        self.bindings.extend(predicate.binding().map(str::to_owned).zip(value.flatten()));
+        bind(&mut self.bindings, &predicate, value.flatten());
         Some(value.is_some())
     }
 

@@ -1,13 +1,13 @@
 //! The ids of a lab's controls, and the `control` entries of a narrator's file, which adapt them to figures.
 
-use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::Lang;
-use faultscope_sim::{Action, World};
+use faultscope_sim::World;
 
-use crate::directive::parse_predicate;
+use crate::moves::{Instruction, Place};
+use crate::scope::{PredicateTemplate, Scope};
 use crate::syntax::{EntryExt, set_once};
 use crate::{LessonError, LessonErrorKind};
 
@@ -27,46 +27,33 @@ pub(crate) struct ControlRule {
     /// Whether a figure with the control starts with its traffic on, because nothing else makes requests.
     pub(super) needs_traffic: bool,
     /// The requests that come first, unless the moment for which the control waits would come without them.
-    pub(crate) before: Vec<Request>,
+    pub(crate) before: Vec<Instruction>,
     /// The condition for which the control waits.
-    pub(crate) until: Option<Predicate>,
+    pub(crate) until: Option<PredicateTemplate>,
     /// The requests that follow once the control's effects have been told.
-    pub(crate) after: Vec<Request>,
-}
-
-/// A move that a figure makes for its reader.
-#[derive(Clone, Debug)]
-pub(crate) enum Request {
-    /// Presses the lab's button with this id.
-    Press(String),
-    /// Applies actions for which the lab has no button, all at once.
-    Act(Vec<Action>),
+    pub(crate) after: Vec<Instruction>,
 }
 
 impl ControlRule {
     pub(super) fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
         let ids = block.rest.split_whitespace().map(str::to_owned).collect();
         let mut rule = Self { line: block.line, ids, ..Self::default() };
+        let (mut before, mut after) = (Scope::default(), Scope::default());
         for entry in &block.children {
-            let argument =
-                entry.expect_argument("press LABEL | before ID | until PREDICATE | after ID | traffic on")?;
-            let request = || match argument.strip_prefix("do ") {
-                Some(words) => {
-                    let actions: Result<_, _> = words.split_whitespace().map(Action::parse).collect();
-                    actions.map(Request::Act).map_err(|kind| entry.error(LessonErrorKind::Action(kind)))
-                }
-                None => Ok(Request::Press(argument.to_owned())),
-            };
+            const SYNTAX: &str =
+                "label TEXT | before INSTRUCTION | until PREDICATE | after INSTRUCTION | traffic on";
+            let argument = entry.expect_argument(SYNTAX)?;
+            let request = |scope| Instruction::parse(argument, entry.line, Place::Button, scope);
             match entry.keyword {
-                "press" => rule.labels.push(argument.to_owned()),
+                "label" => rule.labels.push(argument.to_owned()),
                 "traffic" if argument == "on" => rule.needs_traffic = true,
-                "before" => rule.before.push(request()?),
-                "after" => rule.after.push(request()?),
+                "before" => rule.before.push(request(&mut before)?),
+                "after" => rule.after.push(request(&mut after)?),
                 "until" => {
-                    let until = parse_predicate(argument, &[]).map_err(|kind| entry.error(kind))?;
+                    let until = Scope::default().predicate(argument).map_err(|kind| entry.error(kind))?;
                     set_once(&mut rule.until, until, entry)?;
                 }
-                _ => return Err(entry.unknown_keyword(&["press", "before", "until", "after", "traffic on"])),
+                _ => return Err(entry.unknown_keyword(&["label", "before", "until", "after", "traffic on"])),
             }
         }
         if rule.ids.is_empty() || (rule.ids.len() > 1 && !rule.labels.is_empty()) {
@@ -85,9 +72,9 @@ pub(super) fn control_id<'a>(control: &Control, mut rules: impl Iterator<Item = 
 }
 
 /// Joins the words of a label or a key with hyphens, without a label's articles or a key's unit.
-pub(crate) fn to_id(text: &str) -> String {
+pub fn to_id(text: &str) -> String {
     let text = text.to_ascii_lowercase().replace(" a ", " ");
-    let words = text.split(|ch: char| !ch.is_ascii_alphanumeric());
+    let words = text.split(|ch: char| !ch.is_alphanumeric());
     Vec::from_iter(words.filter(|word| !["", "an", "the", "us", "ppm"].contains(word))).join("-")
 }
 
@@ -99,4 +86,17 @@ pub(crate) fn lab_controls(session: &Session, world: &World) -> Vec<Control> {
 /// Returns the lab's controls before any action, when none has yet turned into a repair.
 pub(super) fn initial_controls(session: &Session) -> Vec<Control> {
     lab_controls(session, &session.run().state_after(session.boot_steps()).world)
+}
+
+/// Returns the lab's controls at the cursor, and after a press of each button, which may turn it into its repair.
+pub(super) fn reachable_controls(session: &Session) -> Vec<Control> {
+    let mut controls = lab_controls(session, session.world());
+    for Control { kind, .. } in controls.clone() {
+        let ControlKind::Button(actions) = kind else { continue };
+        let mut pressed = session.fork();
+        if pressed.apply_actions(&actions).is_ok() {
+            controls.extend(lab_controls(&pressed, pressed.world()));
+        }
+    }
+    controls
 }

@@ -9,7 +9,9 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::{Action, MonitorStatus, Payload, Property, ScheduledAction, SimState, Step, StepKind};
 
-use super::condition::{Condition, Test, moved_binding};
+use super::condition::moved_binding;
+use crate::condition::{Condition, Test};
+use crate::scope::bind;
 
 /// The maximum number of steps for which effects are followed.
 const MAX_STEPS: u64 = 2_000;
@@ -194,11 +196,8 @@ impl<'a> Forecast<'a> {
                     met_step = met_step.max(self.step_after(*delay_us));
                     true
                 }
-                Test::Was(directive)
-                | Test::Once(directive)
-                | Test::Then(directive)
-                | Test::Now(directive) => {
-                    let predicate = directive.predicate(&bindings).ok()?;
+                Test::Was(template) | Test::Once(template) | Test::Then(template) | Test::Now(template) => {
+                    let predicate = template.resolve(&bindings).ok()?;
                     let value = match test {
                         Test::Was(_) => predicate.holds(session, &self.before, None),
                         Test::Now(_) => predicate.holds(session, session.state(), None),
@@ -210,7 +209,7 @@ impl<'a> Forecast<'a> {
                             })
                         }
                     };
-                    bindings.extend(predicate.binding().map(str::to_owned).zip(value.flatten()));
+                    bind(&mut bindings, &predicate, value.flatten());
                     if matches!(test, Test::Now(_)) {
                         finals.push((predicate, value.is_some()));
                     }

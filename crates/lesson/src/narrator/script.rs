@@ -7,12 +7,14 @@ use faultscope_i18n::Entry;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::open_error::OpenError;
-use faultscope_sim::{Action, RunSpec};
+use faultscope_sim::RunSpec;
 
-use super::condition::{Condition, Line, Role, parse_conditions};
-use super::control::{ControlRule, control_id, initial_controls};
+use super::condition::{Line, Role, parse_conditions};
+use super::control::{ControlRule, control_id, initial_controls, lab_controls, reachable_controls};
 use super::words::{self, Alternative, Words};
-use crate::directive::{Bindings, Directive, DirectiveKind, build_directive};
+use crate::condition::Condition;
+use crate::moves::{Instruction, Place, find_button_id};
+use crate::scope::Scope;
 use crate::syntax::{EntryExt, Translations, set_once};
 use crate::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
 
@@ -50,8 +52,8 @@ pub(super) struct Section {
 pub(super) struct Start {
     /// The seed, settings and actions. The lab and the variant are placeholders.
     pub(super) spec: RunSpec,
-    /// The condition up to which the run is skipped.
-    pub(super) until: Option<Directive>,
+    /// The `until` up to which the run is skipped.
+    pub(super) until: Option<Instruction>,
 }
 
 /// A goal for free play.
@@ -70,19 +72,6 @@ pub struct Challenge {
     pub(super) reach: Vec<Vec<Condition>>,
     pub(super) suggestions: Vec<Line>,
     pub(super) solution: Vec<Instruction>,
-}
-
-/// One `solve` line.
-#[derive(Clone, Debug)]
-pub(super) enum Instruction {
-    /// `until` or `do`, as in a lesson.
-    Directive(Directive),
-    /// Presses the button with this English label.
-    Press(String),
-    /// Changes a setting, or the variant, given as key and value.
-    Set(String, String),
-    /// Plays until the run has come to rest.
-    Wait,
 }
 
 impl Script {
@@ -153,6 +142,27 @@ impl Script {
         initial_controls(session).iter().map(|control| self.control_id(session, control)).collect()
     }
 
+    /// Returns the ids of the buttons at the session's cursor, and of the repairs into which they turn.
+    pub(crate) fn button_ids(&self, session: &Session) -> Vec<String> {
+        let mut ids = Vec::new();
+        for control in reachable_controls(session) {
+            let id = self.control_id(session, &control);
+            if matches!(control.kind, ControlKind::Button(_)) && !ids.contains(&id) {
+                ids.push(id);
+            }
+        }
+        ids
+    }
+
+    /// Returns the index, among the lab's controls at the cursor, of the button with this id.
+    pub(crate) fn find_button(&self, session: &Session, id: &str) -> Result<usize, LessonErrorKind> {
+        let controls = lab_controls(session, session.world()).into_iter().enumerate();
+        let buttons = controls.filter(|(_, control)| matches!(control.kind, ControlKind::Button(_)));
+        let (indices, ids): (Vec<_>, Vec<_>) =
+            buttons.map(|(index, control)| (index, self.control_id(session, &control))).unzip();
+        Ok(indices[find_button_id(id, &ids)?])
+    }
+
     /// Returns the lines with this role for the session's variant, in order.
     pub(super) fn lines<'a>(
         &'a self,
@@ -165,11 +175,15 @@ impl Script {
 
     pub(super) fn sections_for<'a>(&'a self, variant: &str) -> impl Iterator<Item = &'a Section> + use<'a> {
         let variant = variant.to_owned();
-        self.sections.iter().filter(move |it| it.variants.contains(&variant) != it.is_exclusive)
+        self.sections.iter().filter(move |it| it.applies_to(&variant))
     }
 }
 
 impl Section {
+    pub(super) fn applies_to(&self, variant: &str) -> bool {
+        self.variants.iter().any(|id| id == variant) != self.is_exclusive
+    }
+
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
         let ids = block.rest.strip_prefix("not ").unwrap_or(block.rest);
         if ids.is_empty() {
@@ -244,29 +258,19 @@ impl Start {
             if entry.keyword != "until" {
                 return Err(entry.unknown_keyword(&["until"]));
             }
-            let source = entry.expect_argument("until PREDICATE")?;
-            set_once(
-                &mut until,
-                build_directive(DirectiveKind::Until, source, entry, &mut Bindings::default())?,
-                entry,
-            )?;
+            set_once(&mut until, Instruction::parse_entry(entry, &mut Scope::default())?, entry)?;
         }
-        Ok(Self { spec, until })
+        Ok(Self { spec, until: until.flatten() })
     }
 }
 
 impl Line {
-    /// Returns whether the line is about the button that has this English label in the session.
-    pub(super) fn names_button(&self, label: &str) -> bool {
-        self.button.as_deref() == Some(label)
-    }
-
     fn parse(block: &Entry<'_>, role: Role) -> Result<Self, LessonError> {
         let (mut translations, mut button, mut is_outcome) = (Translations::default(), None, false);
         let has_button = matches!(role, Role::Suggestion | Role::Refusal);
         for entry in &block.children {
             if has_button && entry.keyword == "press" {
-                set_once(&mut button, entry.expect_argument("press LABEL")?.to_owned(), entry)?;
+                set_once(&mut button, entry.expect_argument("press ID")?.to_owned(), entry)?;
             } else if role == Role::Event && entry.keyword == "outcome" {
                 is_outcome = true;
             } else if entry.keyword == "say" {
@@ -328,8 +332,8 @@ impl Challenge {
             [id, "hard"] => (id.to_owned(), true),
             _ => return Err(block.error(LessonErrorKind::Syntax("challenge ID [hard]"))),
         };
-        let (mut translations, mut reach, mut bindings) =
-            (Translations::default(), Vec::new(), Bindings::default());
+        let (mut translations, mut reach, mut scope) =
+            (Translations::default(), Vec::new(), Scope::default());
         let (mut suggestions, mut solution) = (Vec::new(), Vec::new());
         for entry in &block.children {
             match entry.keyword {
@@ -339,7 +343,10 @@ impl Challenge {
                     reach.push(parse_conditions(entry, None)?.1);
                 }
                 "try" => suggestions.push(Line::parse(entry, Role::Suggestion)?),
-                "solve" => solution.push(Instruction::parse(entry, &mut bindings)?),
+                "solve" => {
+                    let text = entry.expect_argument("solve INSTRUCTION")?;
+                    solution.push(Instruction::parse(text, entry.line, Place::Play, &mut scope)?);
+                }
                 _ => return Err(entry.unknown_keyword(&["en:", "zh:", "reach", "try", "solve"])),
             }
         }
@@ -361,38 +368,7 @@ impl Challenge {
     }
 }
 
-impl Instruction {
-    /// Creates the instruction that applies an action.
-    pub(super) fn act(action: &Action) -> Self {
-        Self::Directive(Directive { line: 0, kind: DirectiveKind::Do, source: action.to_string() })
-    }
-
-    /// Parses a `solve` line.
-    pub(super) fn parse(entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Self, LessonError> {
-        const SYNTAX: &str =
-            "solve until PREDICATE | solve do ACTION | solve press LABEL | solve set KEY VALUE | solve wait";
-        let (verb, argument) = entry.expect_argument(SYNTAX)?.split_once(' ').unwrap_or_default();
-        let mut directive = |kind| build_directive(kind, argument, entry, bindings).map(Self::Directive);
-        match (verb, argument.split_once(' ')) {
-            _ if entry.rest == "wait" => Ok(Self::Wait),
-            ("until", _) => directive(DirectiveKind::Until),
-            ("do", _) => directive(DirectiveKind::Do),
-            ("press", _) => Ok(Self::Press(argument.to_owned())),
-            ("set", Some((key, value))) => Ok(Self::Set(key.to_owned(), value.to_owned())),
-            _ => Err(entry.error(LessonErrorKind::Syntax(SYNTAX))),
-        }
-    }
-}
-
-pub(super) fn parse_entries(text: &str) -> Result<Vec<Entry<'_>>, LessonError> {
+fn parse_entries(text: &str) -> Result<Vec<Entry<'_>>, LessonError> {
     let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
     entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))
-}
-
-/// Returns the index, among the lab's controls at the cursor, of the button with this English label.
-pub(super) fn find_button(session: &Session, label: &str) -> Option<usize> {
-    let controls = session.variant().controls(session.world(), session.settings());
-    controls
-        .iter()
-        .position(|it| matches!(it.kind, ControlKind::Button(_)) && it.label.get(Lang::En) == label)
 }

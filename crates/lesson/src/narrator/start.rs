@@ -9,7 +9,6 @@ use faultscope_lab::schema::SettingValue;
 use faultscope_sim::RunSpec;
 
 use super::script::{Script, Start};
-use crate::player::execute_directive;
 
 /// The switch for the requests and events that a lab generates by itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,7 +87,7 @@ impl Script {
     pub fn warm_up(&self, session: &mut Session) -> Result<(), String> {
         session.seek_step(session.boot_steps());
         let until = self.start(session.variant().info().id).and_then(|start| start.until.as_ref());
-        let result = until.map_or(Ok(()), |until| execute_directive(until, session, &mut Vec::new()));
+        let result = until.map_or(Ok(()), |until| until.execute(session, &mut Vec::new()));
         result.map_err(|error| {
             session.seek_step(session.boot_steps());
             error.to_string()

@@ -25,10 +25,10 @@ challenge revive
   en: Bring a player back
   reach made restart and once note caught at $MOVED
   try any.status = down as D
-    press Heal
+    press heal
     en: Restart {D}
   try
-    press Crash the holder
+    press crash-holder
     en: Crash a player
   solve do crash.n3
   solve until time >= 2500ms
@@ -60,7 +60,7 @@ fn move_is_followed_by_its_events_and_the_situation() {
             "You crashed n3. Throw 2 from n2 to n3 is lost. Nobody throws again. Restart n3.",
         ),
         ("again", "do crash.n1; do crash.n2", "You crashed the holder n2. n1 and n2 are down. Restart n1."),
-        ("again", "do crash.n2; press Crash the holder", "“Crash the holder” is not possible now."),
+        ("again", "do crash.n2; press crash-holder", "“Crash the holder” is not possible now."),
     ] {
         let script = SCRIPT.replace("s1;players=3", "s1;players=3;latency_us=2000-2000;disk_us=1000-1000");
         let moves = format!("until arrives Ack; {moves}");
@@ -109,7 +109,7 @@ fn rare_faults_are_explained() {
         ("do crash.n3; do cut.n1_n2", "across that line anyway"),
         ("do crash.n2; do cut.n2", "matters once it restarts"),
         ("do processor.n2.20000-20000", "the others queue"),
-        ("do processor.n2.20000-20000; do crash.n1; press Heal", "then reset the speeds"),
+        ("do processor.n2.20000-20000; do crash.n1; press heal", "then reset the speeds"),
     ] {
         let said = said(SCRIPT, "again", moves);
         assert!(said.contains(expected), "{moves}: {said}");
@@ -160,9 +160,9 @@ fn violation_without_a_line_is_told_in_general_words() {
 
 #[test]
 fn suggestion_is_never_the_button_just_pressed() {
-    let script = SCRIPT.replace("  try any.status = down as D\n    press Heal\n    en: Restart {D}\n", "");
+    let script = SCRIPT.replace("  try any.status = down as D\n    press heal\n    en: Restart {D}\n", "");
     assert!(said(&script, "again", "do crash.n1").ends_with("Crash a player."));
-    assert!(said(&script, "again", "press Crash the holder").ends_with("n2 is down."));
+    assert!(said(&script, "again", "press crash-holder").ends_with("n2 is down."));
 }
 
 #[test]
@@ -200,7 +200,13 @@ fn check_rejects_a_challenge_that_needs_no_move_or_is_missed() {
         ("reach made restart and", "reach", "needs a “made”"),
         ("variants once", "variants twice", "line 10: there is no variant “twice”"),
         ("goes round", "goes round.", "line 4: remove the final punctuation"),
-        ("lost Ball", "breaks gravity", "line 8: there is no such property"),
+        ("lost Ball", "breaks gravity", "“gravity”"),
+        ("lost Ball", "lost Bal", "“Bal”"),
+        ("was $MOVED.has_ball", "was $MOVED.has_bal", "“has_bal”"),
+        ("once note caught", "once note cought", "“cought”"),
+        ("made crash and", "made crash.n9 and", "n9"),
+        ("made crash and", "changed player and", "“player”"),
+        ("press heal", "press hael", "line 18: no button has the id “hael”"),
         ("players=3", "players=3;@900000crash.n1", "requests are made by themselves"),
     ] {
         assert!(problems(from, to).contains(expected), "{to}: {}", problems(from, to));
@@ -218,7 +224,7 @@ fn errors_name_the_line() {
         ("situation idle", "situation made crash", 11, "PREDICATE"),
         ("and once note", "and note", 17, "once EVENT"),
         ("was $MOVED", "was $OTHER", 6, "as OTHER"),
-        ("solve do restart.n3", "solve restart.n3", 26, "solve press LABEL"),
+        ("solve do restart.n3", "solve restart.n3", 26, "unexpected keyword “restart.n3”"),
     ] {
         let error = Script::parse(&SCRIPT.replacen(from, to, 1)).expect_err(to);
         assert!(error.line == line && error.message(Lang::En).contains(part), "{to}: {error}");

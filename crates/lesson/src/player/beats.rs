@@ -6,9 +6,9 @@ use faultscope_framework::run::pacing::BeatPlan;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
-use super::{check_placeholders, execute_directive};
-use crate::directive::DirectiveKind;
+use super::check_placeholders;
 use crate::model::{Beat, LessonStep, Spotlight};
+use crate::moves::Instruction;
 use crate::placeholders::Placeholder;
 use crate::sentence::{MarkedText, Role, append_sentence, reading_us};
 use crate::step_focus::Named;
@@ -29,7 +29,7 @@ pub struct PlayedBeat {
     pub is_interactive: bool,
     /// The sentence, in the order of [`Lang::ALL`].
     texts: [MarkedText; 2],
-    /// The cursor after each of the beat's directives.
+    /// The cursor after each of the beat's instructions.
     pub(super) waypoints: Vec<CursorPosition>,
     /// Whether the last frame is an outcome that deserves a longer look.
     pub has_long_hold: bool,
@@ -111,11 +111,12 @@ pub(super) struct StepRun<'a> {
 }
 
 impl StepRun<'_> {
-    /// Plays all beats, after the directives that precede them.
+    /// Plays all beats, after the instructions that precede them.
     pub(super) fn play(&mut self) -> Result<Vec<PlayedBeat>, LessonError> {
         let step = self.step;
-        for directive in &step.directives[..step.beats.first().map_or(0, |beat| beat.directives.start)] {
-            execute_directive(directive, self.session, &mut self.bindings)?;
+        for instruction in &step.instructions[..step.beats.first().map_or(0, |beat| beat.instructions.start)]
+        {
+            instruction.execute(self.session, &mut self.bindings)?;
         }
         step.beats.iter().map(|beat| self.play_beat(beat)).collect()
     }
@@ -123,13 +124,13 @@ impl StepRun<'_> {
     fn play_beat(&mut self, beat: &Beat) -> Result<PlayedBeat, LessonError> {
         let (step, start, boot_steps) =
             (self.step, self.session.cursor_position(), self.session.boot_steps());
-        let (directives, mut waypoints) = (&step.directives[beat.directives.clone()], Vec::new());
+        let (instructions, mut waypoints) = (&step.instructions[beat.instructions.clone()], Vec::new());
         // An action before booting would already have happened in the first frame.
-        if step.has_beats && directives.first().is_some_and(|first| first.kind == DirectiveKind::Do) {
+        if step.has_beats && instructions.first().is_some_and(Instruction::is_move) {
             self.boot();
         }
-        for directive in directives {
-            execute_directive(directive, self.session, &mut self.bindings)?;
+        for instruction in instructions {
+            instruction.execute(self.session, &mut self.bindings)?;
             waypoints.push(self.session.cursor_position());
         }
         // A node that has not booted is not drawn, and a move has no effect on it.
@@ -138,7 +139,7 @@ impl StepRun<'_> {
         }
         check_placeholders(&[&beat.text, &beat.result], beat.line, self.session, &self.bindings)?;
         let focus = match step.has_beats {
-            true => Focus { withholds_departures: true, ..step.foreground(directives, &self.bindings) },
+            true => Focus { withholds_departures: true, ..step.foreground(instructions, &self.bindings) },
             false => step.focus(self.session, &self.bindings),
         };
         let end = self.session.cursor_position();

@@ -10,7 +10,7 @@ fn script() -> Script {
 
 #[test]
 fn general_who_missed_the_order_does_not_count_as_attacking() {
-    let moves = "do cut.n2; press Send again; until idle; do heal";
+    let moves = "do cut.n2; press send-again; until idle; do heal";
     let report = check::try_moves(&LAB, &script(), "oral", moves, Lang::En).unwrap().pop().unwrap();
     let said = Vec::from_iter(report.remarks.iter().map(Remark::text)).join(" ");
     assert!(said.contains("The loyal generals are divided"), "{said}");

@@ -182,8 +182,8 @@ fn challenges_can_be_met_with_services() {
 
 #[test]
 fn last_sentence_explains_a_crash_after_the_votes_and_the_restart() {
-    let crash = "press Start a transaction; until count state = prepared >= 3; press Crash the coordinator";
-    for (then, words) in [("", "voted YES, so they wait"), ("; wait; press Heal", "no COMMIT in its log, so")]
+    let crash = "press transfer; until count state = prepared >= 3; press crash-coordinator";
+    for (then, words) in [("", "voted YES, so they wait"), ("; wait; press heal", "no COMMIT in its log, so")]
     {
         let reports =
             check::try_moves(&LAB, &script("services"), "2pc", &format!("{crash}{then}"), Lang::En).unwrap();

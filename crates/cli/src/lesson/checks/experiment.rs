@@ -1,10 +1,9 @@
 //! Reads an experiment's chart.
 
-use faultscope_controller::strings::shared::MEASURE_AGAIN;
 use faultscope_framework::analysis::experiment::{Report, chart};
 use faultscope_lesson::block::ExperimentPlan;
 
-use super::subject::{PICTURE_SIZE, Subject, View, choose};
+use super::subject::{Failure, PICTURE_SIZE, Subject, View, choose};
 use crate::prelude::*;
 
 /// A chart whose trials have all run.
@@ -20,10 +19,9 @@ impl ChartPage {
 }
 
 impl Subject for ChartPage {
-    fn act(&mut self, verb: &str, argument: &str) -> Result<(), String> {
-        let label = MEASURE_AGAIN.get(Lang::En);
-        if (verb, argument) != ("press", label) {
-            return Err(format!("expected press {label}, says, shows or assert"));
+    fn act(&mut self, verb: &str, argument: &str) -> Result<(), Failure> {
+        if (verb, argument) != ("press", "measure-again") {
+            return Err(Failure::invalid("expected press measure-again, says, shows or assert"));
         }
         *self = Self::new(self.plan.with_next_seed())?;
         Ok(())
@@ -37,9 +35,10 @@ impl Subject for ChartPage {
     }
 
     /// Tests a comparison such as `mean of v = 100 < 10%`.
-    fn holds(&self, _side: usize, comparison: &str) -> Result<bool, String> {
-        let (name, bound) =
-            comparison.rsplit_once(['<', '>']).ok_or("expected STATISTIC of SERIES < VALUE, or >")?;
+    fn holds(&mut self, _side: usize, comparison: &str) -> Result<bool, Failure> {
+        let (name, bound) = comparison
+            .rsplit_once(['<', '>'])
+            .ok_or_else(|| Failure::invalid("expected STATISTIC of SERIES < VALUE, or >"))?;
         let mut known = Vec::new();
         for series in &self.report.series {
             known.extend(series.estimates.iter().map(|(reported, estimate)| {

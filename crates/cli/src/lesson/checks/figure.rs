@@ -2,172 +2,140 @@
 
 use std::rc::Rc;
 
+use faultscope_controller::headless::{Page, Screen};
 use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::diagram::geometry::node_centers;
-use faultscope_controller::view::diagram::surface::{Pointer, Surface, SurfaceEvent};
 use faultscope_controller::view::panels::context_actions::{NodeMenu, message_actions};
-use faultscope_controller::{Controller, Effect, Environment, Input};
+use faultscope_core::NodeId;
 use faultscope_framework::render::diagram;
-use faultscope_framework::run::session::CursorPosition;
+use faultscope_framework::run::move_log::VARIANT_KEY;
+use faultscope_framework::run::predicate::Predicate;
 use faultscope_lab::appearance::RenderOptions;
-use faultscope_lab::control::ControlKind;
-use faultscope_lab::i18n::describe_syntax_error_kind;
-use faultscope_lab::units::parse_duration_us;
-use faultscope_lesson::block::Figure;
+use faultscope_lab::control::{ControlKind, SwitchOption};
+use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::block::{Figure, ShownControl};
+use faultscope_lesson::moves::{Actor, Instruction, Place, find_button_id, first_match};
+use faultscope_lesson::{LessonError, LessonErrorKind};
 use faultscope_scene::{HitTarget, Point, Scene, Shape};
 use faultscope_sim::Action;
 
 use super::marks;
-use super::subject::{PICTURE_SIZE, Subject, View, choose, contains_words, holds_in};
+use super::subject::{Context, Failure, PICTURE_SIZE, Subject, View, choose, contains_words};
 use crate::prelude::*;
-use crate::run::render_options;
 
 /// The time between frames, in milliseconds.
 const FRAME_MS: f64 = 50.0;
 /// The time within which a figure must come to rest after a move, in milliseconds.
 const MAX_PLAYBACK_MS: f64 = 60_000.0;
 
-const INSTRUCTIONS: &str =
-    "press, choose, set, tap, drag, do, reset, play, width, watch, says, shows, draws or assert";
+/// The instructions that only a check has.
+const OWN_VERBS: &str = "choose, tap, drag, reset, width, watch, says, shows, draws or assert";
 
 /// A figure, and the reader's mouse on the picture of its first run.
 pub(super) struct FigurePage {
-    controller: Controller,
-    surface: Surface,
-    /// The position of the first frame.
-    start: CursorPosition,
-    width_px: u32,
-    now_ms: f64,
-    is_frame_requested: bool,
+    figure: Rc<Figure>,
+    screen: Screen,
+    context: Context,
     /// Each run's sentences since the latest move.
     sentences: [Vec<String>; 2],
 }
 
 impl FigurePage {
     pub(super) fn new(figure: Rc<Figure>) -> Result<Self, String> {
-        let environment = Environment { is_embedded: true, ..Environment::default() };
-        let (mut controller, mut effects) =
-            Controller::new(SessionHandle::new(figure.start.fork()), None, environment);
-        effects.extend(controller.show_figure(figure));
-        let start = controller.session().read().cursor_position();
-        let mut page = Self {
-            controller,
-            surface: Surface::default(),
-            start,
-            width_px: PICTURE_SIZE.0,
-            now_ms: 0.0,
-            is_frame_requested: false,
-            sentences: Default::default(),
-        };
-        page.observe(&effects);
+        let mut page = Page::with_figure(figure.clone());
+        page.frame_ms = FRAME_MS;
+        let context = Context::new(&page.session());
+        let screen = Screen::new(page, (PICTURE_SIZE.0.into(), PICTURE_SIZE.1.into()));
+        let mut page = Self { figure, screen, context, sentences: Default::default() };
+        page.resize(PICTURE_SIZE.0);
+        page.listen();
         page.wait_for_rest()?;
         Ok(page)
     }
 
-    fn send(&mut self, input: Input) {
-        let effects = self.controller.handle(input);
-        self.observe(&effects);
+    /// Divides a width among the runs.
+    fn resize(&mut self, width_px: u32) {
+        self.screen.size.0 = f64::from(width_px / self.runs().count() as u32);
     }
 
-    /// Records the current sentences, and whether playback continues.
-    fn observe(&mut self, effects: &[Effect]) {
-        let view = self.controller.figure_view().cloned().unwrap_or_default();
+    fn send(&mut self, intent: Intent) {
+        self.screen.page.send(intent);
+        self.listen();
+    }
+
+    /// Records the current sentences.
+    fn listen(&mut self) {
+        let view = self.screen.page.controller.figure_view().cloned().unwrap_or_default();
         for (said, sentence) in self.sentences.iter_mut().zip([Some(view.sentence), view.other_sentence]) {
             said.extend(sentence);
             said.dedup();
-        }
-        if let Some(latest) =
-            effects.iter().rfind(|it| matches!(it, Effect::RequestFrame | Effect::CancelFrame))
-        {
-            self.is_frame_requested = matches!(latest, Effect::RequestFrame);
         }
     }
 
     /// Delivers frames until `is_reached` holds or the figure rests, and returns whether it holds.
     fn play_until(&mut self, mut is_reached: impl FnMut(&Self) -> bool) -> Result<bool, String> {
-        let until_ms = self.now_ms + MAX_PLAYBACK_MS;
-        while self.now_ms < until_ms {
+        let until_ms = self.screen.page.now_ms + MAX_PLAYBACK_MS;
+        while self.screen.page.now_ms < until_ms {
             if is_reached(self) {
                 return Ok(true);
             }
-            if self.controller.waits_for_menu() || !std::mem::take(&mut self.is_frame_requested) {
+            if self.screen.page.controller.waits_for_menu() || !self.screen.page.frame() {
                 return Ok(false);
             }
-            self.now_ms += FRAME_MS;
-            self.send(Input::Frame(self.now_ms));
+            self.listen();
         }
         Err("the figure is still playing after a minute".to_owned())
     }
 
-    /// Presses *Play*, and pauses after this much virtual time.
-    fn play_for(&mut self, duration_us: u64) -> Result<(), String> {
-        self.wait_for_rest()?;
-        let now_us = |page: &Self| page.controller.session().read().now_us();
-        let until_us = now_us(self).saturating_add(duration_us);
-        self.send(Input::Intent(Intent::TogglePlay));
-        self.play_until(|page| now_us(page) >= until_us)?;
-        self.send(Input::Intent(Intent::Pause));
+    /// Like [`FigurePage::play_until`], but presses *Play* where the figure stands still, and pauses at the end.
+    fn keep_playing_until(&mut self, mut is_reached: impl FnMut(&Session) -> bool) -> Result<(), String> {
+        // A figure that still has something to tell stops once more when it has.
+        for _ in 0..2 {
+            if !self.screen.page.is_playing() {
+                self.send(Intent::TogglePlay);
+            }
+            if self.play_until(|page| is_reached(&page.screen.page.session()))? {
+                break;
+            }
+        }
+        self.send(Intent::Pause);
         Ok(())
     }
 
     fn runs(&self) -> impl Iterator<Item = &SessionHandle> {
-        [self.controller.session()].into_iter().chain(self.controller.comparison().map(|it| &it.handle))
-    }
-
-    fn options(&self, session: &Session) -> RenderOptions {
-        let (width, height) = (self.width_px, PICTURE_SIZE.1);
-        RenderOptions {
-            now_us: session.now_us(),
-            accepts_gestures: true,
-            figure: self.controller.figure_phase(),
-            selection: self.controller.selection().in_picture.clone(),
-            ..render_options(Some((width / self.runs().count() as u32, height)), Lang::En)
-        }
-    }
-
-    /// Brings the surface's frame to the cursor.
-    fn paint(&mut self) {
-        let session = self.controller.session().read();
-        self.surface.accepts_drags = self.controller.accepts_drags();
-        self.surface.render((&*session).into(), self.options(&session));
+        [self.screen.page.controller.session()]
+            .into_iter()
+            .chain(self.screen.page.controller.comparison().map(|it| &it.handle))
     }
 
     /// Returns the position of a hotspot, node or message, or of a point such as `50% 10%`.
     fn locate(&self, place: &str) -> Result<Point, String> {
-        let (scene, session) = (&self.surface.scene, self.controller.session().read());
+        let (scene, session) = (&self.screen.surface.scene, self.screen.page.session());
         let fraction = |text: &str| {
             Some(f64::from(text.strip_suffix('%')?.parse::<u8>().ok().filter(|it| *it <= 100)?) / 100.0)
         };
         if let Some((x, y)) = place.split_once(' ').and_then(|(x, y)| fraction(x).zip(fraction(y))) {
             return Ok(scene.viewport().at(x, y));
         }
-        let hotspots = self.surface.listed_hotspots().map(|it| (it.hotspot.label.clone(), it.target()));
+        let hotspots =
+            self.screen.surface.listed_hotspots().map(|it| (it.hotspot.label.clone(), it.target()));
         let nodes = node_centers(scene).into_iter().map(|(id, at)| (session.node_name(id, Lang::En), at));
         choose(place, hotspots.chain(nodes).chain(message_labels(scene)).collect())
     }
 
     /// Presses the mouse at one place, and releases it at another. A tap has the same two.
     fn drag(&mut self, from: &str, to: &str) -> Result<(), String> {
-        self.paint();
+        self.screen.paint();
         let (from, to) = (self.locate(from)?, self.locate(to)?);
-        self.send_pointer(from, Surface::on_press);
-        self.send_pointer(to, Surface::on_move);
-        self.send_pointer(to, |surface, pointer| Some(surface.on_release(pointer)));
+        self.screen.pull(from, to);
+        self.screen.release(to);
         Ok(())
-    }
-
-    fn send_pointer(&mut self, at: Point, handle: fn(&mut Surface, Pointer) -> Option<SurfaceEvent>) {
-        let pointer = Pointer { at, is_touch: false, now_ms: self.now_ms };
-        if let Some(SurfaceEvent::Input(input)) = handle(&mut self.surface, pointer) {
-            self.send(input);
-        }
-        self.paint();
     }
 
     /// Returns the entries of the open menu of a node or message, with their effects.
     fn menu(&self) -> Vec<(String, Intent)> {
-        let (selection, session) = (self.controller.selection(), self.controller.session().read());
+        let (selection, session) = (self.screen.page.controller.selection(), self.screen.page.session());
         let (mut entries, actions) = match selection.item {
             Selection::Node(id) if selection.shows_popover => {
                 let menu = NodeMenu::new(&session, id, None, Lang::En);
@@ -186,68 +154,145 @@ impl FigurePage {
         entries
     }
 
-    /// Returns the arguments of `verb` that the figure's controls offer, with their effects. A field accepts any text.
-    fn offers(&self, verb: &str, text: &str) -> Vec<(String, Intent)> {
-        let mut offers = if verb == "choose" { self.menu() } else { Vec::new() };
-        let set = |key, value: String| (format!("{key} {value}"), Intent::AdjustSetting(key, value));
-        for control in self.controller.figure_view().into_iter().flat_map(|view| view.controls.clone()) {
-            match (verb, control.kind) {
-                ("press", ControlKind::Button(_)) => {
-                    offers.push((control.label, Intent::PressInFigure(control.index)));
+    fn controls(&self) -> impl Iterator<Item = &ShownControl> {
+        self.screen.page.controller.figure_view().into_iter().flat_map(|view| &view.controls)
+    }
+
+    /// Returns the ids of the figure's buttons, and their indices among its controls.
+    fn buttons(&self) -> (Vec<String>, Vec<usize>) {
+        let buttons = self.controls().filter(|control| matches!(control.kind, ControlKind::Button(_)));
+        buttons.map(|button| (self.figure.button_id(button), button.index)).unzip()
+    }
+
+    /// Returns the options of the figure's switches, with their effects.
+    fn options(&self) -> impl Iterator<Item = (&SwitchOption, Intent)> {
+        let options = self.controls().flat_map(|control| match &control.kind {
+            ControlKind::Switch(options) => &options[..],
+            _ => &[],
+        });
+        options
+            .map(|it| (it, Intent::Interact { interaction: it.interaction.clone(), keeps_selection: true }))
+    }
+
+    /// Follows an instruction of the language of moves.
+    fn follow(&mut self, text: &str) -> Result<(), LessonError> {
+        let instruction = Instruction::parse(text, 0, Place::Play, &mut self.context.scope)?;
+        let (session, mut bindings) = (self.screen.page.session().fork(), self.context.bindings.clone());
+        instruction.validate(&session, &self.buttons().0)?;
+        instruction.execute(&mut Reader { page: self, session }, &mut bindings)?;
+        self.context.bindings = bindings;
+        Ok(())
+    }
+}
+
+/// A figure during one instruction.
+struct Reader<'a> {
+    page: &'a mut FigurePage,
+    /// A copy of the first run, which the controller lends only briefly.
+    session: Session,
+}
+
+impl Actor for Reader<'_> {
+    fn session(&self) -> &Session {
+        &self.session
+    }
+
+    fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
+        // The page would only show a notice.
+        self.session.apply_actions(actions).map_err(LessonErrorKind::Run)?;
+        self.page.send(Intent::ActAndPlay(actions.to_vec()));
+        Ok(())
+    }
+
+    fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
+        if let Some(at_us) = predicate.time_us() {
+            return self.page.keep_playing_until(|run| run.now_us() >= at_us).ok().map(|()| None);
+        }
+        let (mut from, mut found) = (self.session.step(), None);
+        let is_reached = |run: &Session| {
+            found = first_match(run, predicate, from, run.step());
+            from = run.step();
+            found.is_some()
+        };
+        self.page.keep_playing_until(is_reached).ok()?;
+        let (step, node) = found?;
+        // One frame may take several steps.
+        if step < from {
+            self.page.send(Intent::SeekStep(step));
+        }
+        self.session = self.page.screen.page.session().fork();
+        Some(node)
+    }
+
+    fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
+        let (ids, indices) = self.page.buttons();
+        self.page.send(Intent::PressInFigure(indices[find_button_id(id, &ids)?]));
+        Ok(())
+    }
+
+    fn set(&mut self, key: &'static str, value: &str) -> Result<(), LessonErrorKind> {
+        let adjust = |key, value: String| (format!("{key} {value}"), Intent::AdjustSetting(key, value));
+        let mut offers = Vec::new();
+        for control in self.page.controls() {
+            match &control.kind {
+                ControlKind::Slider { key, stops } => {
+                    offers.extend(stops.iter().map(|it| adjust(*key, it.to_string())))
                 }
-                ("choose", ControlKind::Switch(options)) => {
-                    offers.extend(options.into_iter().map(|option| {
-                        let intent =
-                            Intent::Interact { interaction: option.interaction, keeps_selection: true };
-                        (option.label.get(Lang::En).to_owned(), intent)
-                    }));
-                }
-                ("set", ControlKind::Slider { key, stops }) => {
-                    offers.extend(stops.iter().map(|stop| set(key, stop.to_string())));
-                }
-                ("set", ControlKind::TextField(key)) => {
-                    let session = self.controller.session().read();
-                    let setting = session.schema().iter().find(|setting| setting.key == key);
-                    let intent = setting.map(|setting| Intent::AdjustSetting(key, setting.encode_text(text)));
-                    offers.extend(intent.map(|intent| (format!("{key} {text}"), intent)));
-                }
-                _ => {}
+                ControlKind::TextField(key) => offers.push(adjust(*key, value.to_owned())),
+                ControlKind::Button(_) | ControlKind::Switch(_) => {}
             }
         }
-        offers
+        offers.extend(self.page.options().filter_map(|(option, intent)| match &option.interaction {
+            Interaction::Set(key, value) => Some((format!("{key} {value}"), intent)),
+            Interaction::Variant(id) => Some((format!("{VARIANT_KEY} {id}"), intent)),
+            _ => None,
+        }));
+        self.page.send(choose(&format!("{key} {value}"), offers).map_err(LessonErrorKind::Refused)?);
+        Ok(())
+    }
+
+    fn wait_for_rest(&mut self) -> Result<(), LessonErrorKind> {
+        // An `until` has paused playback.
+        if !self.page.screen.page.controller.narrator_view().is_finished {
+            self.page.send(Intent::Play);
+        }
+        self.page.wait_for_rest().map_err(LessonErrorKind::Refused)
     }
 }
 
 impl Subject for FigurePage {
-    fn act(&mut self, verb: &str, argument: &str) -> Result<(), String> {
-        self.sentences = Default::default();
-        let intent = match verb {
-            "press" | "choose" | "set" => {
-                choose(argument, self.offers(verb, argument.split_once(' ').unwrap_or_default().1))?
+    fn act(&mut self, verb: &str, argument: &str) -> Result<(), Failure> {
+        if !matches!((verb, argument), ("until", _) | ("wait", "")) {
+            self.sentences = Default::default();
+        }
+        let verbs = Place::Play.verbs();
+        match verb {
+            "choose" => {
+                let mut entries = self.menu();
+                entries
+                    .extend(self.options().map(|(it, intent)| (it.label.get(Lang::En).to_owned(), intent)));
+                self.send(choose(argument, entries)?);
             }
-            "tap" => return self.drag(argument, argument),
+            "tap" => self.drag(argument, argument)?,
             "drag" => {
-                let (from, to) = argument.split_once(" onto ").ok_or("expected “drag PLACE onto PLACE”")?;
-                return self.drag(from, to);
+                let (from, to) = argument
+                    .split_once(" onto ")
+                    .ok_or_else(|| Failure::invalid("expected “drag PLACE onto PLACE”"))?;
+                self.drag(from, to)?;
             }
-            "reset" => Intent::Restart,
-            "play" => {
-                return self.play_for(parse_duration_us(argument).ok_or("expected a duration, such as 5s")?);
-            }
+            "reset" => self.send(Intent::Restart),
             "width" => {
                 let width_px = argument.parse().ok().filter(|it| (200..=2_000).contains(it));
-                self.width_px = width_px.ok_or("expected a width from 200 to 2000 pixels")?;
-                self.observe(&[]);
-                return Ok(());
+                self.resize(
+                    width_px.ok_or_else(|| Failure::invalid("expected a width from 200 to 2000 pixels"))?,
+                );
             }
-            "do" => Intent::Act(
-                Action::parse(argument).map_err(|kind| describe_syntax_error_kind(&kind, Lang::En))?,
-            ),
-            _ => {
-                return Err(format!("expected {INSTRUCTIONS}"));
+            _ if verbs.contains(&verb) => {
+                self.follow(&format!("{verb} {argument}")).map_err(|error| error.kind)?
             }
-        };
-        self.send(Input::Intent(intent));
+            _ => return Err(Failure::Invalid(format!("expected {}, {OWN_VERBS}", verbs.join(", ")))),
+        }
+        self.listen();
         Ok(())
     }
 
@@ -277,13 +322,16 @@ impl Subject for FigurePage {
 
     fn views(&self) -> Vec<View> {
         let view = |(run, sentences): (&SessionHandle, &Vec<String>)| {
-            View::new(sentences.clone(), &diagram::render(&run.read(), &self.options(&run.read())))
+            let selection = self.screen.page.controller.selection().in_picture.clone();
+            let options = RenderOptions { selection, ..self.screen.options(&run.read()) };
+            View::new(sentences.clone(), &diagram::render(&run.read(), &options))
         };
         self.runs().zip(&self.sentences).map(view).collect()
     }
 
-    fn holds(&self, side: usize, predicate: &str) -> Result<bool, String> {
-        self.runs().nth(side).map_or(Ok(false), |run| holds_in(&run.read(), self.start, predicate))
+    fn holds(&mut self, side: usize, condition: &str) -> Result<bool, Failure> {
+        let run = self.runs().nth(side).cloned();
+        run.map_or(Ok(false), |run| self.context.holds(&run.read(), condition))
     }
 }
 

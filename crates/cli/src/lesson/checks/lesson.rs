@@ -1,19 +1,18 @@
 //! Reads the end of a lesson or of a part of it, or the task of an exercise.
 
 use faultscope_export::lesson_still;
-use faultscope_framework::run::session::CursorPosition;
 use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_markdown::{FencedBlock, play_to};
 
-use super::subject::{PICTURE_SIZE, Subject, View, holds_in};
+use super::subject::{Context, Failure, PICTURE_SIZE, Subject, View};
 use crate::prelude::*;
 use crate::run::render_options;
 
 /// A lesson after the last step that its block shows.
 pub(super) struct LessonPage {
     session: Session,
-    /// The position before the first step that it shows.
-    start: CursorPosition,
+    /// Starts before the first step that the block shows.
+    context: Context,
     player: Player,
     sentences: Vec<String>,
     is_clip: bool,
@@ -25,19 +24,21 @@ impl LessonPage {
         let lesson = Lesson::parse(source).map_err(describe)?;
         let steps = block.steps(&lesson)?;
         let (mut session, mut player) = play_to(&lesson, steps.start() - 1).map_err(describe)?;
-        let (start, mut sentences) = (session.cursor_position(), Vec::new());
+        let (context, mut sentences) = (Context::new(&session), Vec::new());
         for _ in steps {
             player.next(&mut session).map_err(describe)?;
             sentences.push(player.narration(Lang::En));
         }
-        Ok(Self { session, start, player, sentences, is_clip: block.attribute("clip").is_some() })
+        Ok(Self { session, context, player, sentences, is_clip: block.attribute("clip").is_some() })
     }
 }
 
 impl Subject for LessonPage {
-    fn act(&mut self, verb: &str, argument: &str) -> Result<(), String> {
+    fn act(&mut self, verb: &str, argument: &str) -> Result<(), Failure> {
         let goal = self.player.goal().filter(|_| (verb, argument) == ("solve", "") && !self.is_clip);
-        let goal = goal.ok_or("expected says, shows, draws, assert or, in an exercise, solve")?;
+        let goal = goal.ok_or_else(|| {
+            Failure::invalid("expected says, shows, draws, assert or, in an exercise, solve")
+        })?;
         self.session = self.player.solved_session(&self.session).map_err(|error| error.to_string())?;
         self.sentences = goal
             .explanation
@@ -52,7 +53,7 @@ impl Subject for LessonPage {
         vec![View::new(self.sentences.clone(), &scene)]
     }
 
-    fn holds(&self, _side: usize, predicate: &str) -> Result<bool, String> {
-        holds_in(&self.session, self.start, predicate)
+    fn holds(&mut self, _side: usize, condition: &str) -> Result<bool, Failure> {
+        self.context.holds(&self.session, condition)
     }
 }

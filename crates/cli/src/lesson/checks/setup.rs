@@ -3,7 +3,7 @@
 use faultscope_controller::setup::{SetupForm, block_fragment, lab_id};
 use faultscope_practice::setup::{Drawing, Edit, Field, FieldKind};
 
-use super::subject::{PICTURE_SIZE, Subject, View, choose};
+use super::subject::{Failure, PICTURE_SIZE, Subject, View, choose};
 use crate::prelude::*;
 
 pub(super) fn open(lab: &'static Lab, spec: &RunSpec, fields: &str) -> Result<SetupForm, String> {
@@ -27,7 +27,7 @@ fn options(field: &Field) -> Vec<(String, Edit)> {
 }
 
 impl Subject for SetupForm {
-    fn act(&mut self, verb: &str, argument: &str) -> Result<(), String> {
+    fn act(&mut self, verb: &str, argument: &str) -> Result<(), Failure> {
         match verb {
             "set" => {
                 let (key, text) = faultscope_markdown::split_attribute(argument);
@@ -41,17 +41,17 @@ impl Subject for SetupForm {
                 argument,
                 draw(self).targets.into_iter().map(|it| (it.label, it.edit)).collect(),
             )?),
-            _ => return Err("expected set, choose, tap, says or shows".to_owned()),
+            _ => return Err(Failure::invalid("expected set, choose, tap, says or shows")),
         }
         let error = self.refusal.as_ref().or_else(|| self.fields().find_map(|field| self.content(field).1));
-        error.map_or(Ok(()), |error| Err(error.get(Lang::En).to_owned()))
+        error.map_or(Ok(()), |error| Err(error.get(Lang::En).to_owned().into()))
     }
 
     fn views(&self) -> Vec<View> {
         vec![View::new(vec![self.panel.answer.get(Lang::En).to_owned()], &draw(self).scene)]
     }
 
-    fn holds(&self, _side: usize, _predicate: &str) -> Result<bool, String> {
-        Err("a setup plays no run; use “says” or “shows”".to_owned())
+    fn holds(&mut self, _side: usize, _predicate: &str) -> Result<bool, Failure> {
+        Err(Failure::invalid("a setup plays no run; use “says” or “shows”"))
     }
 }

@@ -1,6 +1,9 @@
 //! What a check needs of each kind of block.
 
 use faultscope_framework::run::session::CursorPosition;
+use faultscope_lesson::LessonErrorKind;
+use faultscope_lesson::condition::{Condition, Span, Topic};
+use faultscope_lesson::moves::{Bindings, Scope};
 use faultscope_scene::{Scene, Shape};
 
 use super::marks;
@@ -9,10 +12,48 @@ use crate::prelude::*;
 /// The size at which pictures are read, in pixels: that of an embed in a column of text.
 pub(super) const PICTURE_SIZE: (u32, u32) = (700, 400);
 
+/// The reason why a check did not pass.
+pub(super) enum Failure {
+    /// The check is malformed, or names something that the run does not have.
+    Invalid(String),
+    /// The embed does not do what the check says.
+    Unmet(String),
+}
+
+impl Failure {
+    pub(super) fn invalid(what: &str) -> Self {
+        Self::Invalid(what.to_owned())
+    }
+
+    /// Names the instruction that failed.
+    pub(super) fn at(mut self, instruction: &str) -> Self {
+        let (Self::Invalid(what) | Self::Unmet(what)) = &mut self;
+        *what = format!("“{instruction}”: {what}");
+        self
+    }
+}
+
+impl From<String> for Failure {
+    fn from(what: String) -> Self {
+        Self::Unmet(what)
+    }
+}
+
+impl From<LessonErrorKind> for Failure {
+    fn from(kind: LessonErrorKind) -> Self {
+        match kind {
+            LessonErrorKind::NotReached(..) | LessonErrorKind::Refused(_) => {
+                Self::Unmet(kind.message(Lang::En))
+            }
+            _ => Self::Invalid(kind.message(Lang::En)),
+        }
+    }
+}
+
 /// An embed that a simulated reader uses, in English.
 pub(super) trait Subject {
     /// Makes a move. The error lists the valid choices.
-    fn act(&mut self, verb: &str, argument: &str) -> Result<(), String>;
+    fn act(&mut self, verb: &str, argument: &str) -> Result<(), Failure>;
 
     /// Waits until the effects of the moves have been shown.
     fn wait_for_rest(&mut self) -> Result<(), String> {
@@ -28,7 +69,7 @@ pub(super) trait Subject {
     fn views(&self) -> Vec<View>;
 
     /// Tests the argument of `assert` in the run with this zero-based index.
-    fn holds(&self, side: usize, predicate: &str) -> Result<bool, String>;
+    fn holds(&mut self, side: usize, predicate: &str) -> Result<bool, Failure>;
 }
 
 /// What the reader sees of one run.
@@ -51,25 +92,40 @@ impl View {
     }
 }
 
-/// Tests a lesson's predicate at a session's cursor or, after `once` or `never`, at each step from `start` to there.
-pub(super) fn holds_in(session: &Session, start: CursorPosition, text: &str) -> Result<bool, String> {
-    let parse = |text| session.parse_predicate(text).map_err(|error| error.message(Lang::En));
-    let Some((quantifier @ ("once" | "never"), text)) = text.split_once(' ') else {
-        return Ok(parse(text)?.holds(session, session.state(), None).is_some());
-    };
-    let (predicate, run) = (parse(text)?, session.run());
-    // `never` would otherwise hold for any misspelling. The types of a user's program are not known in advance.
-    for name in predicate.message_types().filter(|_| !session.traits().is_untested) {
-        choose(name, session.lab().kinds.iter().map(|it| (it.name.to_owned(), ())).collect())?;
+/// Where a check started in a run, and the names that it has bound since.
+pub(super) struct Context {
+    start: CursorPosition,
+    /// The number of actions before the start.
+    start_actions: usize,
+    pub(super) scope: Scope,
+    pub(super) bindings: Bindings,
+}
+
+impl Context {
+    /// Starts a check at the session's cursor.
+    pub(super) fn new(session: &Session) -> Self {
+        Self {
+            start: session.cursor_position(),
+            start_actions: session.state().actions_applied(),
+            scope: Scope::default(),
+            bindings: Bindings::new(),
+        }
     }
-    // Another variant or setting takes a different number of steps to reach the start's time.
-    let earlier_steps = start.now_us.checked_sub(1).map_or(0, |at_us| run.steps_until(at_us));
-    let first = start.step.clamp(earlier_steps, run.steps_until(start.now_us));
-    let mut has_held = predicate.holds(session, &run.state_after(first), None).is_some();
-    run.replay(first + 1, session.step(), |state, step| {
-        has_held = has_held || predicate.holds(session, state, Some(step)).is_some();
-    });
-    Ok(has_held == (quantifier == "once"))
+
+    /// Tests a condition on the steps from the start to the session's cursor.
+    pub(super) fn holds(&mut self, session: &Session, text: &str) -> Result<bool, Failure> {
+        let condition = Condition::parse(text, Topic::Span, &mut self.scope)?;
+        condition.validate(session)?;
+        let (run, state) = (session.run(), session.state());
+        // Another variant or setting takes a different number of steps to reach the start's time.
+        let earlier_steps = self.start.now_us.checked_sub(1).map_or(0, |at_us| run.steps_until(at_us));
+        let start_step = self.start.step.clamp(earlier_steps, run.steps_until(self.start.now_us));
+        let moves = run.actions().get(self.start_actions..state.actions_applied()).unwrap_or_default();
+        let span = Span { session, run, state, start_step, moves, bindings: self.bindings.clone() };
+        let Some(bindings) = span.test(&[condition]) else { return Ok(false) };
+        self.bindings = bindings;
+        Ok(true)
+    }
 }
 
 /// Returns the option with a label, or else an error that lists the labels.

@@ -1,0 +1,163 @@
+//! The names that `as NAME` binds, and the predicates and actions that refer to them as `$NAME`.
+//!
+//! A name gets its node only while the run plays, so parsing yields templates.
+
+use std::fmt;
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::predicate::Predicate;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::Action;
+
+use crate::{LessonError, LessonErrorKind};
+
+/// The node that stands for every name before the run plays.
+pub(crate) const PLACEHOLDER: NodeId = NodeId::server(1);
+
+/// The names that have been bound in a run, with their nodes. A later entry replaces an earlier one.
+pub type Bindings = Vec<(String, NodeId)>;
+
+/// The names that a line may use, given the lines before it.
+#[derive(Clone, Debug, Default)]
+pub struct Scope {
+    /// Each name, bound to [`PLACEHOLDER`].
+    pub(crate) declared: Bindings,
+}
+
+/// A well-formed predicate that may contain `$NAME`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct PredicateTemplate(String);
+
+/// A well-formed action that may contain `$NAME`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ActionTemplate(String);
+
+impl Scope {
+    pub(crate) fn declare(&mut self, name: &str) {
+        self.declared.push((name.to_owned(), PLACEHOLDER));
+    }
+
+    /// Parses a predicate, and declares the name that it binds.
+    pub(crate) fn predicate(&mut self, text: &str) -> Result<PredicateTemplate, LessonErrorKind> {
+        let template = PredicateTemplate(text.to_owned());
+        if let Some(name) = template.resolve(&self.declared)?.binding() {
+            self.declare(name);
+        }
+        Ok(template)
+    }
+
+    /// Like [`Scope::predicate`], for one that is tested on a state, in which an event would never hold.
+    pub(crate) fn state_predicate(&mut self, text: &str) -> Result<PredicateTemplate, LessonErrorKind> {
+        let template = self.predicate(text)?;
+        if template.resolve(&self.declared)?.tests_any_step() {
+            return Err(LessonErrorKind::EventInState);
+        }
+        Ok(template)
+    }
+
+    /// Parses actions that spaces separate.
+    pub(crate) fn actions(&self, text: &str) -> Result<Vec<ActionTemplate>, LessonErrorKind> {
+        let templates = text.split_whitespace().map(|word| ActionTemplate(word.to_owned()));
+        templates.map(|template| template.resolve(&self.declared).map(|_| template)).collect()
+    }
+}
+
+impl PredicateTemplate {
+    /// Creates the predicate that holds from this virtual time on.
+    pub(crate) fn from_time(at_us: u64) -> Self {
+        Self(format!("time >= {at_us}us"))
+    }
+
+    pub(crate) fn as_str(&self) -> &str {
+        &self.0
+    }
+
+    pub(crate) fn resolve(&self, bindings: &[(String, NodeId)]) -> Result<Predicate, LessonErrorKind> {
+        parse_predicate(&self.0, bindings)
+    }
+
+    /// Checks that the run has everything that the predicate names.
+    pub(crate) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
+        let predicate = parse_predicate(&substitute_all(&self.0, PLACEHOLDER)?, &[])?;
+        session.check_predicate(&predicate).map_err(LessonErrorKind::Name)
+    }
+}
+
+impl ActionTemplate {
+    pub(crate) fn as_str(&self) -> &str {
+        &self.0
+    }
+
+    pub(crate) fn resolve(&self, bindings: &[(String, NodeId)]) -> Result<Action, LessonErrorKind> {
+        Action::parse(&substitute_bindings(&self.0, bindings)?).map_err(LessonErrorKind::Action)
+    }
+
+    /// Returns the action with every name bound to `node`.
+    pub(crate) fn with_node(&self, node: NodeId) -> Result<Action, LessonErrorKind> {
+        Action::parse(&substitute_all(&self.0, node)?).map_err(LessonErrorKind::Action)
+    }
+
+    /// Checks that the run has everything that the action names.
+    pub(crate) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
+        session.check_action(&self.with_node(PLACEHOLDER)?).map_err(LessonErrorKind::Name)
+    }
+}
+
+impl From<&Action> for ActionTemplate {
+    fn from(action: &Action) -> Self {
+        Self(action.to_string())
+    }
+}
+
+impl fmt::Display for PredicateTemplate {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.0)
+    }
+}
+
+/// Binds the name in a predicate's `as NAME`, if it has one, to the node that satisfied it.
+pub(crate) fn bind(bindings: &mut Bindings, predicate: &Predicate, node: Option<NodeId>) {
+    bindings.extend(predicate.binding().map(str::to_owned).zip(node));
+}
+
+pub(crate) fn resolve_node(
+    name: &str,
+    bindings: &[(String, NodeId)],
+    line: usize,
+) -> Result<NodeId, LessonError> {
+    let word = substitute_bindings(name, bindings).map_err(|kind| LessonError::new(line, kind))?;
+    word.parse().map_err(|_| LessonError::new(line, LessonErrorKind::Syntax("highlight n1")))
+}
+
+/// Replaces each `$NAME` with the id of the bound node.
+pub(crate) fn substitute_bindings(
+    source: &str,
+    bindings: &[(String, NodeId)],
+) -> Result<String, LessonErrorKind> {
+    substitute(source, &|name| bindings.iter().rfind(|(known, _)| known == name).map(|(_, node)| *node))
+}
+
+/// Replaces each `$NAME` with the id of `node`.
+pub(crate) fn substitute_all(source: &str, node: NodeId) -> Result<String, LessonErrorKind> {
+    substitute(source, &|_| Some(node))
+}
+
+fn substitute(source: &str, node_of: &dyn Fn(&str) -> Option<NodeId>) -> Result<String, LessonErrorKind> {
+    let mut parts = source.split('$');
+    let mut filled = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let end = part.bytes().take_while(u8::is_ascii_alphanumeric).count();
+        let (name, after) = part.split_at(end);
+        let node = node_of(name).ok_or_else(|| LessonErrorKind::UnknownName(name.to_owned()))?;
+        filled.push_str(&node.to_string());
+        filled.push_str(after);
+    }
+    Ok(filled)
+}
+
+pub(crate) fn parse_predicate(
+    source: &str,
+    bindings: &[(String, NodeId)],
+) -> Result<Predicate, LessonErrorKind> {
+    Predicate::parse(&substitute_bindings(source, bindings)?).map_err(LessonErrorKind::Predicate)
+}
