@@ -4,7 +4,6 @@ use std::ops::Range;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueEnum};
-use faultscope_core::NodeId;
 use faultscope_export::MAX_ANIMATION_FRAMES;
 use faultscope_framework::analysis::check::{FaultPlan, NemesisOptions};
 use faultscope_history::stored::model_named;
@@ -190,7 +189,7 @@ pub(crate) struct RunArgs {
     ///
     /// Unlisted nodes use the first time given. A description of the cut is printed to stderr.
     #[arg(long, value_name = "NODE=TIME", value_delimiter = ',', value_parser = parse_node_time)]
-    pub(crate) cut: Vec<(NodeId, u64)>,
+    pub(crate) cut: Vec<(String, u64)>,
     /// Output the summary as JSON.
     #[arg(long)]
     pub(crate) json: bool,
@@ -782,10 +781,9 @@ fn parse_seed_range(text: &str) -> Result<Range<u64>, String> {
     }
 }
 
-fn parse_node_time(text: &str) -> Result<(NodeId, u64), String> {
+fn parse_node_time(text: &str) -> Result<(String, u64), String> {
     let (node, time) = text.split_once('=').ok_or("expected NODE=TIME, such as n1=30ms")?;
-    let node = node.parse().map_err(|error| format!("“{node}”: {error}"))?;
-    Ok((node, parse_duration(time)?))
+    Ok((node.to_owned(), parse_duration(time)?))
 }
 
 fn parse_size(text: &str) -> Result<(u32, u32), String> {

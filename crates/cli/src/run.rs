@@ -145,7 +145,13 @@ fn render_spacetime(session: &Session, until_us: u64, args: &RunArgs) -> Result<
     let options = spacetime::SpacetimeOptions { width, lang, playhead_us: None, cone_step: None };
     if let Some(&(_, at_us)) = args.cut.first() {
         let mut frontier = spacetime::CutFrontier::at_time(session, at_us);
-        args.cut.iter().for_each(|&(node, at_us)| frontier.set_time(&[node], at_us));
+        for (word, at_us) in &args.cut {
+            let node =
+                session.node_names().node(word).filter(|&id| session.run().head().world.node(id).is_some());
+            let node = node
+                .ok_or_else(|| CliError::Input(format!("--cut: this run has no node {}", excerpt(word))))?;
+            frontier.set_time(&[node], *at_us);
+        }
         eprintln!("{}", frontier.evaluate(session).describe(session, lang));
         return faultscope_export::spacetime_with_cut(
             session,

@@ -11,6 +11,8 @@ mod block_checks;
 mod explore;
 #[path = "command/lab_details.rs"]
 mod lab_details;
+#[path = "command/names.rs"]
+mod names;
 #[path = "command/pictures.rs"]
 mod pictures;
 
@@ -258,6 +260,7 @@ fn time_window_limits_traces_and_diagrams() {
     let cut = invoke(&args);
     assert!(utf8(&cut.stderr).to_lowercase().contains("consistent") && utf8(&cut.stdout).starts_with("<svg"));
     assert_rejected(&["run", &lab, "--format", "spacetime", "--cut", "n1"], &["NODE=TIME"]);
+    assert_rejected(&["run", &lab, "--format", "spacetime", "--cut", "n99=1ms"], &["no node n99"]);
     let animation = run(&["--from", "300ms", "--until", "400ms", "--format", "animation", "--frames", "12"]);
     assert!(animation.contains("@keyframes") && animation.ends_with("</svg>\n"));
     assert_rejected(&["run", &lab, "--format", "animation", "--frames", "1000"], &["--frames", "240"]);

@@ -188,6 +188,14 @@ impl ComparisonRun {
     }
 }
 
+/// Checks the second run of the session's comparison, if it has one.
+///
+/// # Errors
+/// Returns what the page would report in its place.
+pub fn check_counterpart(main: &Session) -> Result<(), OpenError> {
+    main.comparison().map_or(Ok(()), |versus| open_counterpart(main, versus, None).map(drop))
+}
+
 /// Opens the second run of a comparison. With a `script`, both are runs of *Play*.
 pub(crate) fn open_counterpart(
     main: &Session,

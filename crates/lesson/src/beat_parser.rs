@@ -87,7 +87,7 @@ fn split_words(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<Word>, LessonErro
         if name.starts_with('$') {
             resolve_node(name, &scope.declared, entry.line)?;
         }
-        words.push((entry.line, name.to_owned()));
+        words.push((entry.line, scope.word(name)));
     }
     Ok(words)
 }

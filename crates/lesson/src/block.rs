@@ -57,7 +57,7 @@ impl Block<'_> {
     /// Returns the first line that the lab refuses.
     pub fn open(&self, lab: &'static Lab, script: Script) -> Result<Embed, BlockError> {
         let mut session = run::open(self, lab, &script)?;
-        let (mut scope, mut bindings) = (Scope::default(), Vec::new());
+        let (mut scope, mut bindings) = (Scope::of(&session), Vec::new());
         for line in self.scene_lines() {
             let text = format!("{} {}", line.keyword, line.value);
             let instruction = Instruction::parse(&text, line.number, Place::Lesson, &mut scope)?;

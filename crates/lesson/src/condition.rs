@@ -138,6 +138,23 @@ impl Condition {
         Ok(conditions)
     }
 
+    /// Like [`Condition::validate`], for a condition that is tested at once, with these `bindings`.
+    ///
+    /// # Errors
+    /// Also fails if it names a server that has not joined.
+    pub fn validate_now(
+        &self,
+        session: &Session,
+        bindings: &[(String, NodeId)],
+    ) -> Result<(), LessonErrorKind> {
+        match &self.test {
+            Test::Now(predicate) | Test::Once(predicate) | Test::Then(predicate) => {
+                session.check_assertion(&predicate.resolve(bindings)?).map_err(LessonErrorKind::Name)
+            }
+            _ => self.validate(session),
+        }
+    }
+
     /// Checks every name in the condition against a run.
     ///
     /// # Errors
@@ -211,7 +228,11 @@ impl Made {
                 return Err(LessonErrorKind::Action(kind));
             }
         }
-        Ok(Self { prefix: prefix.to_owned(), count, before: before.map(str::to_owned) })
+        Ok(Self {
+            prefix: scope.nodes.in_action(prefix),
+            count,
+            before: before.map(|it| scope.nodes.in_action(it)),
+        })
     }
 
     /// Tests the moves, which are in order. Returns `None` if the condition names an unbound node.

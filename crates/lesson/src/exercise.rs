@@ -410,7 +410,7 @@ impl Exercise {
         self.goal.condition.as_str().split(" and ").find_map(|source| {
             let (field, requirement) = source.split_once(' ')?;
             let (node, _) = field.split_once('.')?;
-            let is_unmet = targets(node).count() == 1
+            let is_unmet = (targets(node).count() == 1 || session.authors_names().node(node).is_some())
                 && !holds(source, self.player.bindings(), session, session.state());
             is_unmet.then(|| [field.trim_start_matches('$'), requirement].map(str::to_owned))
         })
@@ -437,7 +437,8 @@ fn routine_types(session: &Session) -> Vec<&'static str> {
 
 /// Returns whether the predicate with this source holds in `state`.
 fn holds(source: &str, bindings: &[(String, NodeId)], session: &Session, state: &SimState) -> bool {
-    parse_predicate(source, bindings).is_ok_and(|it| it.holds(session, state, None).is_some())
+    parse_predicate(source, bindings, &session.authors_names())
+        .is_ok_and(|it| it.holds(session, state, None).is_some())
 }
 
 impl Solution {

@@ -136,7 +136,6 @@ mod strings;
 mod syntax;
 
 pub use draft::{Caption, Draft};
-use faultscope_core::NodeId;
 use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::predicate::ParsePredicateError;
 use faultscope_lab::i18n::{self, Lang, LocalizedString, fill, unknown_name_message};
@@ -206,8 +205,6 @@ pub enum LessonErrorKind {
     UnknownVariant(String, Vec<&'static str>),
     /// A setting cannot have a value. Holds the message.
     InvalidValue(LocalizedString),
-    /// An unknown message type, and the lab's message types.
-    UnknownMessageType(String, Vec<&'static str>),
     /// An unknown part of the diagram, and the names that are valid there.
     UnknownPart(String, Vec<&'static str>),
     /// An unknown name under `focus`, and the lab's parts and message types.
@@ -228,8 +225,6 @@ pub enum LessonErrorKind {
     Refused(String),
     /// A step with a goal hands over a setting, which would change the run in which the goal is set.
     ControlInExercise,
-    /// A name is given to a node that the run does not have.
-    UnknownNode(NodeId),
     /// An action has a syntax error.
     Action(ParseErrorKind),
     /// An action would precede one that is already in the run spec.
@@ -301,9 +296,6 @@ impl LessonErrorKind {
                 unknown_name_message(strings::LESSON_UNKNOWN_VARIANT, word, known, lang)
             }
             Self::InvalidValue(message) => message.get(lang).to_owned(),
-            Self::UnknownMessageType(word, known) => {
-                unknown_name_message(strings::LESSON_UNKNOWN_MESSAGE_TYPE, word, known, lang)
-            }
             Self::UnknownPart(word, known) => {
                 unknown_name_message(strings::LESSON_UNKNOWN_PART, word, known, lang)
             }
@@ -317,9 +309,6 @@ impl LessonErrorKind {
             Self::NoValue(key) => fill!(strings::LESSON_NO_VALUE, lang, key),
             Self::UnknownControl(word, known) => {
                 unknown_name_message(strings::LESSON_UNKNOWN_CONTROL, word, known, lang)
-            }
-            Self::UnknownNode(node) => {
-                fill!(strings::LESSON_UNKNOWN_NODE, lang, node)
             }
             Self::Action(kind) => i18n::describe_syntax_error_kind(kind, lang),
             Self::UnknownButton(word, known) => {

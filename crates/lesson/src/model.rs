@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use faultscope_framework::run::playback::Pace;
+use faultscope_framework::run::predicate::Query;
 use faultscope_framework::run::session::{NodeName, Session};
 use faultscope_lab::i18n::LocalizedString;
 use faultscope_lab::open_error::OpenError;
@@ -27,6 +28,8 @@ pub struct Lesson {
     pub recap: Vec<LocalizedString>,
     /// The author's names for nodes.
     pub(super) node_names: Vec<NodeName>,
+    /// The file's text if any node has a name, for [`Lesson::for_lab`].
+    pub(super) source_with_names: String,
     /// The nodes and parts under `hide`.
     pub(super) hidden: Vec<Word>,
     /// The text between each pair of braces in the file, without repetitions.
@@ -96,9 +99,11 @@ pub struct LessonStep {
     pub(super) watched_types: Vec<Word>,
     /// The message types under `ignore`.
     pub(super) ignored_types: Vec<Word>,
-    pub(super) ignored_nodes: Vec<String>,
-    pub(super) highlighted_nodes: Vec<String>,
+    pub(super) ignored_nodes: Vec<Word>,
+    pub(super) highlighted_nodes: Vec<Word>,
     pub(super) masked: Vec<Word>,
+    /// The placeholders that name a node or a value, each with a line number. The last step also has the recap's.
+    pub(super) queries: Vec<(usize, Query)>,
 }
 
 /// The one-based number of a line, and a name on it.

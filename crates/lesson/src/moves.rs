@@ -91,8 +91,12 @@ impl Instruction {
     }
 
     /// Parses instructions that semicolons separate.
-    pub(crate) fn parse_all(text: &str, line: usize, place: Place) -> Result<Vec<Self>, LessonError> {
-        let mut scope = Scope::default();
+    pub(crate) fn parse_all(
+        text: &str,
+        line: usize,
+        place: Place,
+        mut scope: Scope,
+    ) -> Result<Vec<Self>, LessonError> {
         text.split(';').map(|text| Self::parse(text, line, place, &mut scope)).collect()
     }
 
@@ -216,6 +220,7 @@ impl InstructionKind {
             Self::WaitForRest => actor.wait_for_rest(),
             Self::Assert(template) => {
                 let (predicate, session) = (template.resolve(bindings)?, actor.session());
+                session.check_assertion(&predicate).map_err(LessonErrorKind::Name)?;
                 let held = predicate.holds(session, &session.run().state_after(session.step()), None);
                 let node =
                     held.ok_or_else(|| LessonErrorKind::ClaimFails(template.to_string(), session.step()))?;

@@ -1,16 +1,20 @@
 //! Parses and validates lesson files.
 
 use faultscope_framework::run::playback::Pace;
-use faultscope_framework::run::session::NodeName;
+use faultscope_framework::run::predicate::Query;
+use faultscope_framework::run::session::{NodeName, authors_names};
 use faultscope_i18n::Entry;
+use faultscope_lab::Lab;
 use faultscope_lab::open_error::OpenError;
 use faultscope_sim::RunSpec;
 
 use super::beat_parser::{parse_beat, parse_words};
+use super::condition::MOVED;
 use super::goal_parser::parse_goal;
-use super::model::{Beat, Choice, Lesson, LessonStep, Question, Spotlight};
+use super::model::{Beat, Choice, Lesson, LessonStep, Question, Spotlight, Word};
 use super::moves::{Instruction, Place};
-use super::scope::{Scope, resolve_node};
+use super::placeholders::named_node;
+use super::scope::{PLACEHOLDER, Scope, resolve_node};
 use super::sentence::append_sentence;
 use super::syntax::{EntryExt, Translations, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
@@ -24,12 +28,30 @@ fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, Le
     if known.iter().any(|other| other.node == node) {
         return Err(entry.error(LessonErrorKind::Repeated(format!("name {id}"))));
     }
-    Ok(NodeName { node, name: parse_translations(entry, inline.trim())?, line: entry.line })
+    let name = parse_translations(entry, inline.trim())?;
+    if known.iter().any(|other| other.name == name) {
+        return Err(entry.error(LessonErrorKind::Repeated(name.en)));
+    }
+    Ok(NodeName { node, name, line: entry.line })
 }
 
 fn parse_run(entry: &Entry<'_>) -> Result<RunSpec, LessonError> {
     let source = entry.expect_argument("run LAB:VARIANT;…")?.trim_start_matches('#');
     source.parse().map_err(|error| entry.error(LessonErrorKind::Run(OpenError::Syntax(error))))
+}
+
+/// Returns the names that a lesson may use from the start of a run.
+fn initial_scope(names: &[NodeName], run: &RunSpec, lab: Option<&Lab>) -> Scope {
+    let mut scope = Scope { nodes: authors_names(names, run), ..Scope::default() };
+    if let Some(lab) = lab.filter(|_| !scope.nodes.all().is_empty()) {
+        scope.lab_words.extend(lab.kinds.iter().map(|kind| kind.name));
+        for variant in lab.variants {
+            scope.nodes.keep_options(variant.commands());
+            scope.lab_words.extend(variant.parts());
+        }
+        scope.lab_words.retain(|word| scope.nodes.node(word).is_some());
+    }
+    scope
 }
 
 impl Lesson {
@@ -38,11 +60,23 @@ impl Lesson {
     /// # Errors
     /// Returns [`LessonError`] with the offending line.
     pub fn parse(text: &str) -> Result<Self, LessonError> {
+        Self::parse_for(text, None)
+    }
+
+    /// Returns the lesson in which the words of `lab` keep their meaning, although a node may have one as its name.
+    pub(super) fn for_lab(&self, lab: &Lab) -> Result<Self, LessonError> {
+        let [plain, own] = [None, Some(lab)].map(|lab| initial_scope(&self.node_names, &self.run, lab));
+        if own.lab_words.is_empty() && own.nodes == plain.nodes {
+            return Ok(self.clone());
+        }
+        Ok(Self::parse_for(&self.source_with_names, Some(lab))?.with_seed(self.run.seed))
+    }
+
+    fn parse_for(text: &str, lab: Option<&Lab>) -> Result<Self, LessonError> {
         if text.len() > MAX_LESSON_BYTES {
             return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
         }
         let (mut id, mut title, mut run, mut steps) = (None, None, None, Vec::new());
-        let mut scope = Scope::default();
         let (mut node_names, mut recap, mut hidden) = (Vec::new(), Vec::new(), Vec::new());
         let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
         let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
@@ -52,8 +86,8 @@ impl Lesson {
                 "title" => set_once(&mut title, parse_translations(entry, entry.rest)?, entry)?,
                 "name" => node_names.push(parse_node_name(entry, &node_names)?),
                 "run" => set_once(&mut run, (parse_run(entry)?, entry.line), entry)?,
-                "hide" => hidden.extend(parse_words(entry, "hide NODE… PART…", &Scope::default())?),
-                "step" => steps.push(parse_step(entry, &mut scope)?),
+                // These need the names, which may come later.
+                "hide" | "step" => {}
                 "recap" => recap.push(parse_translations(entry, entry.rest)?),
                 _ => {
                     return Err(
@@ -64,9 +98,23 @@ impl Lesson {
         }
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
         let (run, run_line) = run.ok_or_else(|| missing("run"))?;
-        if steps.is_empty() {
-            return Err(missing("step"));
+        let first_scope = initial_scope(&node_names, &run, lab);
+        let mut scope = first_scope.clone();
+        for entry in &entries {
+            match entry.keyword {
+                "hide" => hidden.extend(parse_words(entry, "hide NODE… PART…", &first_scope)?),
+                "step" => {
+                    if let Some(run) = entry.children.iter().find(|child| child.keyword == "run") {
+                        scope = initial_scope(&node_names, &parse_run(run)?, lab);
+                    }
+                    steps.push(parse_step(entry, &mut scope)?);
+                }
+                _ => {}
+            }
         }
+        let last = steps.last_mut().ok_or_else(|| missing("step"))?;
+        last.queries
+            .extend(entries.iter().filter(|it| it.keyword == "recap").flat_map(|it| queries(it, &scope)));
         let (id, title) = (id.unwrap_or_else(|| DEFAULT_ID.to_owned()), title.unwrap_or_default());
         let mut placeholders = Vec::new();
         for key in entries.iter().flat_map(placeholder_keys) {
@@ -74,13 +122,38 @@ impl Lesson {
                 placeholders.push(key);
             }
         }
-        Ok(Self { id, title, run, steps, recap, node_names, hidden, placeholders, run_line })
+        let source_with_names =
+            if first_scope.nodes.all().is_empty() { String::new() } else { text.to_owned() };
+        Ok(Self {
+            id,
+            title,
+            run,
+            steps,
+            recap,
+            node_names,
+            source_with_names,
+            hidden,
+            placeholders,
+            run_line,
+        })
     }
 }
 
 /// Returns the keys of the placeholders in a block. A key may span a line break, so this reads the joined lines.
 fn placeholder_keys(block: &Entry<'_>) -> Vec<String> {
     super::placeholders::keys(&block.text()).map(str::to_owned).collect()
+}
+
+/// Returns the placeholders of a block that name a node or a value, each with the block's line number.
+fn queries(block: &Entry<'_>, scope: &Scope) -> Vec<(usize, Query)> {
+    let resolve = |name: &str| named_node(name, &scope.declared).or((name == MOVED).then_some(PLACEHOLDER));
+    let parse = |key: &String| {
+        let name = key.split('|').next()?;
+        // Every node has a status.
+        let source = resolve(name).map_or_else(|| name.to_owned(), |node| format!("{node}.status"));
+        Some((block.line, Query::parse(&source, &scope.nodes, &resolve)?))
+    };
+    placeholder_keys(block).iter().filter_map(parse).collect()
 }
 
 /// The keywords of a step's lines.
@@ -164,6 +237,7 @@ fn parse_step(block: &Entry<'_>, scope: &mut Scope) -> Result<LessonStep, Lesson
         let result = result.unwrap_or_default();
         step.beats.push(Beat { line: block.line, text, result, instructions, ..Beat::default() });
     }
+    step.queries = block.children.iter().flat_map(|entry| queries(entry, scope)).collect();
     step.pace = pace.unwrap_or_default();
     Ok(step)
 }
@@ -196,7 +270,6 @@ fn parse_events<'block, 'text>(
             }
             set_once(&mut step.run, parse_run(entry)?, entry)?;
             step.run_line = entry.line;
-            scope.declared.clear();
         } else if entry.keyword == "beat" {
             step.beats.push(parse_beat(entry, &mut step.instructions, &mut step.narration, scope)?);
         } else if let Some(instruction) = Instruction::parse_entry(entry, scope)? {
@@ -210,8 +283,8 @@ fn parse_events<'block, 'text>(
 
 fn parse_ignored(entry: &Entry<'_>, scope: &Scope, step: &mut LessonStep) -> Result<(), LessonError> {
     for name in entry.expect_argument("ignore TYPE… | ignore NODE…")?.split_whitespace() {
-        match resolve_node(name, &scope.declared, entry.line) {
-            Ok(_) => step.ignored_nodes.push(name.to_owned()),
+        match resolve_node(&scope.word(name), &scope.declared, entry.line) {
+            Ok(_) => step.ignored_nodes.push((entry.line, scope.word(name))),
             Err(error) if name.starts_with('$') => return Err(error),
             Err(_) => step.ignored_types.push((entry.line, name.to_owned())),
         }
@@ -226,13 +299,12 @@ fn parse_pace(entry: &Entry<'_>) -> Result<Pace, LessonError> {
     known.map(|(_, pace)| *pace).ok_or_else(|| entry.error(LessonErrorKind::Syntax(SYNTAX)))
 }
 
-fn parse_node_list(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<String>, LessonError> {
-    let names: Vec<String> =
-        entry.expect_argument("highlight NODE…")?.split_whitespace().map(str::to_owned).collect();
-    for name in &names {
-        resolve_node(name, &scope.declared, entry.line)?;
-    }
-    Ok(names)
+fn parse_node_list(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<Word>, LessonError> {
+    let parse = |name: &str| {
+        let word = scope.nodes.node(name).map_or_else(|| name.to_owned(), |node| node.to_string());
+        resolve_node(&word, &scope.declared, entry.line).map(|_| (entry.line, word))
+    };
+    entry.expect_argument("highlight NODE…")?.split_whitespace().map(parse).collect()
 }
 
 fn parse_question(block: &Entry<'_>, has_beats: bool, scope: &Scope) -> Result<Question, LessonError> {

@@ -1,7 +1,6 @@
 //! Fills the placeholders of a lesson's text, such as `{L}` and `{L.term}`, from a run.
 
 use faultscope_core::NodeId;
-use faultscope_framework::run::names::NodeNames;
 use faultscope_framework::run::predicate::Query;
 use faultscope_framework::run::renaming::push_name;
 use faultscope_framework::run::session::Session;
@@ -28,7 +27,7 @@ impl Placeholder {
     /// Evaluates `key` at the session's cursor. The last binding of a name applies.
     pub(super) fn evaluate(key: &str, session: &Session, bindings: &[(String, NodeId)], lang: Lang) -> Self {
         let name = key.split('|').next().unwrap_or(key);
-        let value = match named_node(name, bindings) {
+        let value = match named_node(name, bindings).or_else(|| session.authors_names().node(name)) {
             Some(node) => Self::Filled(session.node_name(node, lang)),
             // The cursor's world keeps the time of its last step.
             None if name == "time" => Self::Filled(format_duration(session.now_us())),
@@ -54,7 +53,7 @@ impl Placeholder {
         with_names: &dyn Fn(&str) -> String,
         lang: Lang,
     ) -> Self {
-        let Some(query) = Query::parse(source, &NodeNames::default(), &|name| named_node(name, bindings))
+        let Some(query) = Query::parse(source, &session.authors_names(), &|name| named_node(name, bindings))
         else {
             return Self::Literal;
         };
@@ -205,10 +204,12 @@ mod tests {
 
     #[test]
     fn unknown_fields_and_controls_are_errors() {
-        for key in ["n1.colour", "n9.status", "run.total"] {
+        for key in ["n1.colour", "n9.status", "run.total", "n9", "count status = Up", "Ann.colour"] {
             let error = narrate(&format!("  until time >= 1ms\n  text: {{{key}}}")).unwrap_err();
-            assert_eq!(error, LessonErrorKind::NoValue(key.to_owned()));
+            assert!(matches!(error, LessonErrorKind::Name(_)), "{key}: {error:?}");
         }
+        let lost = narrate("  until time >= 1ms\n  do crash.Ann\n  text: {n2.caught}");
+        assert_eq!(lost, Err(LessonErrorKind::NoValue("n2.caught".to_owned())));
         assert!(matches!(narrate("  control players\n  text: x"), Err(LessonErrorKind::UnknownControl(..))));
     }
 

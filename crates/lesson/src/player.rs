@@ -10,6 +10,7 @@ use beats::StepRun;
 pub use clip::LessonClip;
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::playback::{CursorTransition, Pace};
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{CursorPosition, Session};
@@ -91,16 +92,16 @@ impl Player {
     /// Opens a lesson's run, positioned before the first step.
     ///
     /// # Errors
-    /// Returns [`LessonError`] if a run cannot be opened or a step names an unknown property, part or message
-    /// type.
+    /// Returns [`LessonError`] if a run cannot be opened or a step names something that it cannot have.
     pub fn new(lab: &'static Lab, lesson: &Lesson) -> Result<(Session, Self), LessonError> {
-        let mut runs = vec![open_run(lab, lesson, &lesson.run, lesson.run_line)?];
+        let mut lesson = lesson.for_lab(lab)?;
+        let mut runs = vec![open_run(lab, &lesson, &lesson.run, lesson.run_line)?];
         for step in &lesson.steps {
             if let Some(run) = &step.run {
                 if run.lab != lab.id {
                     return Err(LessonError::new(step.run_line, LessonErrorKind::StepRun));
                 }
-                runs.push(open_run(lab, lesson, run, step.run_line)?);
+                runs.push(open_run(lab, &lesson, run, step.run_line)?);
             }
             let session = &runs[runs.len() - 1];
             check_instructions(step, session)?;
@@ -122,10 +123,12 @@ impl Player {
             instructions.flat_map(Instruction::actions).any(|action| action.as_str() == format!("join.{id}"))
         };
         if let Some(unknown) = lesson.node_names.iter().find(|it| !exists(it.node) && !may_join(it.node)) {
-            return Err(LessonError::new(unknown.line, LessonErrorKind::UnknownNode(unknown.node)));
+            return Err(LessonError::new(
+                unknown.line,
+                LessonErrorKind::Name(NameError::no_node(&unknown.node)),
+            ));
         }
         let session = runs.swap_remove(0);
-        let mut lesson = lesson.clone();
         if lesson.title == LocalizedString::default() {
             let [en, zh] = [Lang::En, Lang::Zh].map(|lang| lab.title.get(lang).to_owned());
             lesson.title = LocalizedString { en, zh };

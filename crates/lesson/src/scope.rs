@@ -5,6 +5,7 @@
 use std::fmt;
 
 use faultscope_core::NodeId;
+use faultscope_framework::run::names::NodeNames;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::Action;
@@ -22,24 +23,39 @@ pub type Bindings = Vec<(String, NodeId)>;
 pub struct Scope {
     /// Each name, bound to [`PLACEHOLDER`].
     pub(crate) declared: Bindings,
+    /// The names that stand for nodes without a `$`.
+    pub(crate) nodes: NodeNames,
+    /// Those of them that are also parts or message types, which is what they mean on a line that takes either.
+    pub(crate) lab_words: Vec<&'static str>,
 }
 
 /// A well-formed predicate that may contain `$NAME`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct PredicateTemplate(String);
+pub(crate) struct PredicateTemplate(String, NodeNames);
 
 /// A well-formed action that may contain `$NAME`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ActionTemplate(String);
 
 impl Scope {
+    /// Creates the scope that has the names of a run's nodes.
+    pub fn of(session: &Session) -> Self {
+        Self { nodes: session.node_names(), ..Self::default() }
+    }
+
+    /// Returns the id of the node that a word of a line such as `focus` names, or else the word.
+    pub(crate) fn word(&self, word: &str) -> String {
+        let node = self.nodes.node(word).filter(|_| !self.lab_words.contains(&word));
+        node.map_or_else(|| word.to_owned(), |node| node.to_string())
+    }
+
     pub(crate) fn declare(&mut self, name: &str) {
         self.declared.push((name.to_owned(), PLACEHOLDER));
     }
 
     /// Parses a predicate, and declares the name that it binds.
     pub(crate) fn predicate(&mut self, text: &str) -> Result<PredicateTemplate, LessonErrorKind> {
-        let template = PredicateTemplate(text.to_owned());
+        let template = PredicateTemplate(text.to_owned(), self.nodes.clone());
         if let Some(name) = template.resolve(&self.declared)?.binding() {
             self.declare(name);
         }
@@ -57,15 +73,20 @@ impl Scope {
 
     /// Parses actions that spaces separate.
     pub(crate) fn actions(&self, text: &str) -> Result<Vec<ActionTemplate>, LessonErrorKind> {
-        let templates = text.split_whitespace().map(|word| ActionTemplate(word.to_owned()));
-        templates.map(|template| template.resolve(&self.declared).map(|_| template)).collect()
+        let parse = |word| {
+            self.nodes
+                .parse_action(&substitute_bindings(word, &self.declared)?)
+                .map_err(LessonErrorKind::Name)?;
+            Ok(ActionTemplate(self.nodes.in_action(word)))
+        };
+        text.split_whitespace().map(parse).collect()
     }
 }
 
 impl PredicateTemplate {
     /// Creates the predicate that holds from this virtual time on.
     pub(crate) fn from_time(at_us: u64) -> Self {
-        Self(format!("time >= {at_us}us"))
+        Self(format!("time >= {at_us}us"), NodeNames::default())
     }
 
     pub(crate) fn as_str(&self) -> &str {
@@ -73,12 +94,12 @@ impl PredicateTemplate {
     }
 
     pub(crate) fn resolve(&self, bindings: &[(String, NodeId)]) -> Result<Predicate, LessonErrorKind> {
-        parse_predicate(&self.0, bindings)
+        parse_predicate(&self.0, bindings, &self.1)
     }
 
     /// Checks that the run has everything that the predicate names.
     pub(crate) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
-        let predicate = parse_predicate(&substitute_all(&self.0, PLACEHOLDER)?, &[])?;
+        let predicate = parse_predicate(&substitute_all(&self.0, PLACEHOLDER)?, &[], &self.1)?;
         session.check_predicate(&predicate).map_err(LessonErrorKind::Name)
     }
 }
@@ -158,6 +179,8 @@ fn substitute(source: &str, node_of: &dyn Fn(&str) -> Option<NodeId>) -> Result<
 pub(crate) fn parse_predicate(
     source: &str,
     bindings: &[(String, NodeId)],
+    names: &NodeNames,
 ) -> Result<Predicate, LessonErrorKind> {
-    Predicate::parse(&substitute_bindings(source, bindings)?).map_err(LessonErrorKind::Predicate)
+    Predicate::parse_with_names(&substitute_bindings(source, bindings)?, names)
+        .map_err(LessonErrorKind::Predicate)
 }

@@ -3,6 +3,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::{Focus, FocusNote, spells_type};
+use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Variant;
 use faultscope_lab::diagram::parts;
@@ -85,8 +86,8 @@ impl LessonStep {
 
     /// Returns the focus that the step's own lines give to the time in which `instructions` play.
     pub(super) fn foreground(&self, instructions: &[Instruction], bindings: &[(String, NodeId)]) -> Focus {
-        let nodes = |names: &[String]| {
-            names.iter().filter_map(|name| resolve_node(name, bindings, self.line).ok()).collect()
+        let nodes = |names: &[Word]| {
+            names.iter().filter_map(|(line, name)| resolve_node(name, bindings, *line).ok()).collect()
         };
         let names = |types: &[Word]| types.iter().map(|(_, name)| name.clone()).collect();
         let mut watched_types: Vec<String> = names(&self.watched_types);
@@ -135,8 +136,22 @@ fn check(
     unknown.map_or(Ok(()), |(line, word)| Err(LessonError::new(*line, kind(word.clone(), known.to_vec()))))
 }
 
+fn at_line(line: usize, result: Result<(), NameError>) -> Result<(), LessonError> {
+    result.map_err(|error| LessonError::new(line, LessonErrorKind::Name(error)))
+}
+
+/// Rejects the first id of a node that none of the runs can have.
+fn check_nodes(words: &[Word], runs: &[Session]) -> Result<(), LessonError> {
+    for (line, word) in words {
+        if word.parse().is_ok_and(|node| runs.iter().all(|run| run.check_node(node).is_err())) {
+            return at_line(*line, Err(NameError::no_node(word)));
+        }
+    }
+    Ok(())
+}
+
 impl Lesson {
-    /// Rejects the first part under `hide` that none of the lesson's runs has.
+    /// Rejects the first node or part under `hide` that none of the lesson's runs has.
     pub(super) fn check_hidden(&self, runs: &[Session]) -> Result<(), LessonError> {
         let mut parts = Vec::new();
         for session in runs {
@@ -146,12 +161,13 @@ impl Lesson {
                 }
             }
         }
+        check_nodes(&self.hidden, runs)?;
         check(&self.hidden, &parts, LessonErrorKind::UnknownPart)
     }
 }
 
 impl LessonStep {
-    /// Rejects the first name of a part or message type that the variant of the step's run does not have.
+    /// Rejects the first node, part, message type or placeholder that the step's run does not have.
     pub(super) fn check_names(&self, session: &Session) -> Result<(), LessonError> {
         let parts = session.variant().parts();
         let types: Vec<&'static str> = session.lab().kinds.iter().map(|kind| kind.name).collect();
@@ -160,21 +176,24 @@ impl LessonStep {
         let maskable = [&parts[..], &[parts::VERDICTS, parts::COUNTS, ANSWERS, NO_MASK]].concat();
         let focusable = [&parts[..], &types].concat();
         check(&self.masked, &maskable, LessonErrorKind::UnknownPart)?;
-        if has_known_types {
-            let mut named = self.watched_types.iter().chain(&self.ignored_types);
-            if let Some((line, name)) = named.find(|(_, name)| !types.contains(&name.as_str())) {
-                return Err(LessonError::new(
-                    *line,
-                    LessonErrorKind::UnknownMessageType(name.clone(), types),
-                ));
-            }
+        for (line, name) in self.watched_types.iter().chain(&self.ignored_types) {
+            at_line(*line, session.check_message_type(name))?;
+        }
+        for (line, query) in &self.queries {
+            at_line(*line, session.check_query(query))?;
+        }
+        let runs = std::slice::from_ref(session);
+        for words in [&self.masked, &self.ignored_nodes, &self.highlighted_nodes] {
+            check_nodes(words, runs)?;
         }
         let of_question = self.question.iter().map(|question| &question.spotlight);
         for spotlight in self.beats.iter().map(|beat| &beat.spotlight).chain(of_question) {
             if has_known_types {
                 check(&spotlight.lit, &focusable, LessonErrorKind::UnknownFocus)?;
             }
+            check_nodes(&spotlight.lit, runs)?;
             let Some((anchor, _)) = &spotlight.note else { continue };
+            check_nodes(anchor, runs)?;
             check(anchor, &parts, LessonErrorKind::UnknownPart)?;
             let node_count = anchor.iter().filter(|(_, word)| is_node(word)).count();
             if node_count > 1 || anchor.len() - node_count > 1 {

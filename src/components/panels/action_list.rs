@@ -1,9 +1,10 @@
 //! An editor for the run's past and scheduled actions, which can be added, removed or moved in time. The
 //! opened run is kept as a separate branch.
 
+use faultscope_framework::run::names::NodeNames;
 use faultscope_lab::i18n;
 use faultscope_lab::units::{format_scaled, parse_scaled};
-use faultscope_sim::{Action, ActionTime, ScheduledAction};
+use faultscope_sim::{ActionTime, ScheduledAction};
 use web_sys::HtmlInputElement;
 
 use super::PanelProps;
@@ -62,7 +63,7 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
             if visible == 0 { <p class="note">{ strings::ACTION_LIST_EMPTY.get(lang) }</p> }
             <ol class="action-list">{ for (first..last).map(row) }</ol>
             if hidden > 0 { <p class="note">{ fill!(strings::MORE, lang, count = format_thousands(hidden as u64)) }</p> }
-            <AddForm {now_us} {boot_steps} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
+            <AddForm names={session.node_names()} {now_us} {boot_steps} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
         </>
     }
 }
@@ -75,6 +76,7 @@ fn action_time(at_us: u64, boot_steps: u64) -> ActionTime {
 
 #[derive(Clone, PartialEq, Properties)]
 struct AddFormProps {
+    names: NodeNames,
     now_us: u64,
     boot_steps: u64,
     actions: Vec<ScheduledAction>,
@@ -88,9 +90,9 @@ fn AddForm(props: &AddFormProps) -> Html {
     let lang = props.lang;
     let (time_text, action_text) = (use_state(|| None::<String>), use_state(String::new));
     let time = time_text.as_ref().map_or_else(|| format_scaled(props.now_us, 3), Clone::clone);
-    let action = Action::parse(action_text.trim());
+    let action = props.names.parse_action(action_text.trim());
     let parse_error = match &action {
-        Err(error) if !action_text.trim().is_empty() => Some(i18n::describe_syntax_error_kind(error, lang)),
+        Err(error) if !action_text.trim().is_empty() => Some(error.message(lang)),
         _ => None,
     };
     let scheduled = action.ok().zip(parse_scaled(&time, 3));

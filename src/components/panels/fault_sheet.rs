@@ -235,9 +235,9 @@ fn RawActionForm(props: &FormProps) -> Html {
     let lang = props.lang;
     let session = props.handle.read();
     let draft = use_state(String::new);
-    let parsed = Action::parse(draft.trim());
+    let parsed = session.node_names().parse_action(draft.trim());
     let parse_error = match &parsed {
-        Err(error) if !draft.trim().is_empty() => Some(i18n::describe_syntax_error_kind(error, lang)),
+        Err(error) if !draft.trim().is_empty() => Some(error.message(lang)),
         _ => None,
     };
     let oninput = callback!([draft], move |event: InputEvent| draft.set(field_value(&event)));

@@ -7,6 +7,7 @@ mod marks;
 mod setup;
 mod subject;
 
+use faultscope_controller::comparison::check_counterpart;
 use faultscope_lesson::block::CHECK_KEYWORD;
 use faultscope_markdown::{BlockContent, FencedBlock, split_attribute};
 
@@ -16,12 +17,20 @@ use self::lesson::LessonPage;
 use self::subject::{Failure, Subject, contains_words};
 use crate::prelude::*;
 
-/// Reports the mistakes that only the page's own form finds in a setup.
+/// Reports the mistakes that only the page's controller finds, in a setup or a comparison.
 pub(super) fn validate(block: &FencedBlock) -> Result<(), CliError> {
-    if matches!(block.content, BlockContent::Setup(..)) {
-        open(block).map_err(|what| CliError::Input(block.error_at("setup", &what)))?;
-    }
-    Ok(())
+    let result = match &block.content {
+        BlockContent::Setup(..) => {
+            return open(block).map(drop).map_err(|what| CliError::Input(block.error_at("setup", &what)));
+        }
+        BlockContent::Figure(figure) => check_counterpart(&figure.start),
+        // Only the id of a lab or a practice link does not open here.
+        BlockContent::Run(link) => {
+            faultscope_catalogue::open(link).map_or(Ok(()), |run| check_counterpart(&run))
+        }
+        BlockContent::Lesson { .. } | BlockContent::Experiment(_) => Ok(()),
+    };
+    result.map_err(|error| CliError::Input(block.error_at("run", &error)))
 }
 
 /// Runs the checks of a block, and prints what the reader sees.
@@ -103,7 +112,10 @@ fn follow(
             "draws" => {
                 transcript.push(format!("    draws {}", view.marks.join(" | ")));
                 transcript.dedup();
-                marks::matches(&view.marks, argument).map_err(Failure::Invalid)
+                subject
+                    .resolve_marks(side, argument)
+                    .and_then(|query| marks::matches(&view.marks, &query))
+                    .map_err(Failure::Invalid)
             }
             "assert" => subject.holds(side, argument),
             "watch" => subject.watch(side, argument).map(|()| true).map_err(Failure::Unmet),

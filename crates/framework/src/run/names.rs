@@ -7,6 +7,7 @@ use faultscope_lab::i18n::{
     Lang, LocalizedString, LocalizedText, describe_syntax_error_kind, excerpt, fill, unknown_name_message,
 };
 use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::{ArgumentKind, CommandSchema};
 use faultscope_sim::{Action, ParseErrorKind};
 
 use crate::strings;
@@ -56,7 +57,11 @@ impl From<ParseErrorKind> for NameError {
 
 /// The names that may stand for nodes' ids. A hyphen may stand for a space in a name. Clones are cheap.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct NodeNames(Arc<Vec<(String, NodeId)>>);
+pub struct NodeNames {
+    names: Arc<Vec<(String, NodeId)>>,
+    /// The names that are also options of a command, which is what they mean among its arguments.
+    options: Vec<&'static str>,
+}
 
 impl NodeNames {
     /// Leaves out a name that several nodes share, or that is itself an id.
@@ -69,12 +74,21 @@ impl NodeNames {
                 names.push(entry);
             }
         }
-        Self(Arc::new(names))
+        Self { names: Arc::new(names), options: Vec::new() }
+    }
+
+    /// Lets the options of these commands keep their meaning, such as the letter `a` where a node is called `a`.
+    pub fn keep_options(&mut self, commands: &[CommandSchema]) {
+        for argument in commands.iter().flat_map(|command| command.arguments) {
+            let ArgumentKind::Choice(options) = argument.kind else { continue };
+            self.options
+                .extend(options.iter().filter(|option| self.names.iter().any(|(name, _)| name == *option)));
+        }
     }
 
     /// Returns every name, with hyphens for spaces.
     pub fn all(&self) -> Vec<&str> {
-        self.0.iter().map(|(name, _)| name.as_str()).collect()
+        self.names.iter().map(|(name, _)| name.as_str()).collect()
     }
 
     /// Returns the node with this id or name.
@@ -84,7 +98,7 @@ impl NodeNames {
 
     /// Splits off the longest name that starts `text`, and ends with it or before one of the `separators`.
     pub(crate) fn strip_name<'a>(&self, text: &'a str, separators: &str) -> Option<(NodeId, &'a str)> {
-        let matches = self.0.iter().filter_map(|(name, node)| {
+        let matches = self.names.iter().filter_map(|(name, node)| {
             let (start, rest) = text.split_at_checked(name.len())?;
             let is_whole = rest.chars().next().is_none_or(|next| separators.contains(next));
             (is_whole && start.replace(' ', "-") == *name).then_some((*node, rest))
@@ -97,16 +111,20 @@ impl NodeNames {
         const SEPARATORS: &str = "._-";
         let is_command = text.starts_with("do.");
         // A name may also be a number or a keyword, which an action that is already valid means as such.
-        if self.0.is_empty() || (!is_command && Action::parse(text).is_ok()) {
+        if self.names.is_empty() || (!is_command && Action::parse(text).is_ok()) {
             return text.to_owned();
         }
         let (mut written, mut rest) = (String::new(), text);
         while let Some(end) = rest.find(|ch| SEPARATORS.contains(ch) && (ch == '.' || !is_command)) {
             written.push_str(&rest[..=end]);
             rest = &rest[end + 1..];
-            let is_command_name = is_command && written.matches('.').count() == 2;
+            let is_node = match written.matches('.').count() {
+                2 if is_command => false,
+                3.. if is_command => !self.options.contains(&rest.split('.').next().unwrap_or_default()),
+                _ => true,
+            };
             let named = self.strip_name(rest, if is_command { "." } else { SEPARATORS });
-            if let Some((node, after)) = named.filter(|_| !is_command_name) {
+            if let Some((node, after)) = named.filter(|_| is_node) {
                 written.push_str(&node.to_string());
                 rest = after;
             }
@@ -128,7 +146,7 @@ impl NodeNames {
                     && ['.', '_'].into_iter().any(|it| Action::parse(&with_id(it)).is_ok())
             };
             match text.split(['.', '_']).skip(1).find(is_misspelt_node) {
-                Some(word) if !self.0.is_empty() => {
+                Some(word) if !self.names.is_empty() => {
                     NameError::unknown(strings::UNKNOWN_NODE, word, &self.all())
                 }
                 _ => kind.into(),

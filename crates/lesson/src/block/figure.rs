@@ -13,7 +13,7 @@ use faultscope_sim::{Action, Status, World};
 use super::error::{BlockError, Line};
 use super::lines::{Block, read_variants};
 use super::plan::{PlannedMove, actions_of, plan, plan_sequence};
-use crate::moves::{Instruction, Place};
+use crate::moves::{Instruction, Place, Scope};
 use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, lab_controls, to_id};
 use crate::narrator::{Script, open_leniently};
 use crate::strings;
@@ -91,10 +91,11 @@ fn read_nodes(line: Line<'_>, session: &Session) -> Result<Vec<NodeId>, BlockErr
     let mut chosen = Vec::new();
     for word in line.items() {
         // A word names a node, or else the zone with whose name those of several nodes start.
-        let tests: [NodeTest<'_>; 3] =
-            [&|_, name| name == word, &|id, _| id.to_string() == word, &|_, name| {
-                name.strip_prefix(word).is_some_and(|rest| rest.starts_with([' ', '-', '_', '.']))
-            }];
+        let tests: [NodeTest<'_>; 3] = [
+            &|_, name| name.replace(' ', "-") == word.replace(' ', "-"),
+            &|id, _| id.to_string() == word,
+            &|_, name| name.strip_prefix(word).is_some_and(|rest| rest.starts_with([' ', '-', '_', '.'])),
+        ];
         let test = tests.into_iter().find(|test| nodes.iter().any(|(id, name)| test(*id, name))).ok_or_else(
             || line.unknown(strings::BLOCK_NODE, word, nodes.iter().map(|(_, name)| name.as_str()).collect()),
         )?;
@@ -114,8 +115,12 @@ impl Offer {
         let last = line.value.rfind(';').unwrap_or(0);
         let malformed = || line.refusal(strings::BLOCK_SEQUENCE, "");
         let (tail, label) = line.value[last..].split_once(" as ").ok_or_else(malformed)?;
-        let instructions =
-            Instruction::parse_all(&line.value[..last + tail.len()], line.number, Place::Button)?;
+        let instructions = Instruction::parse_all(
+            &line.value[..last + tail.len()],
+            line.number,
+            Place::Button,
+            Scope::of(session),
+        )?;
         if !instructions.last().is_some_and(Instruction::is_move) {
             return Err(malformed());
         }

@@ -20,7 +20,7 @@ fn open() -> Session {
 fn instructions_are_written_as_they_are_parsed() {
     let text = "until any.has_ball = true as H; do crash.$H cut.n2; drop Ball from $H to n2; press heal; \
                 set players 4; wait 0.5ms; wait";
-    let instructions = Instruction::parse_all(text, 1, Place::Play).unwrap();
+    let instructions = Instruction::parse_all(text, 1, Place::Play, Scope::default()).unwrap();
     assert_eq!(Vec::from_iter(instructions.iter().map(ToString::to_string)).join("; "), text);
 }
 
@@ -46,7 +46,8 @@ fn malformed_misplaced_and_misspelt_instructions_are_errors() {
         (Place::Play, "set variant twice", "twice"),
     ] {
         let validate = |all: Vec<Instruction>| all[0].validate(&open(), &["heal".to_owned()]);
-        let error = Instruction::parse_all(text, 7, place).and_then(validate).expect_err(text);
+        let error =
+            Instruction::parse_all(text, 7, place, Scope::default()).and_then(validate).expect_err(text);
         assert!(error.line == 7 && error.to_string().contains(expected), "{text}: {error}");
     }
 }
@@ -76,7 +77,7 @@ fn repair_depends_on_the_action_and_not_on_its_spelling() {
         ("do crash.z2", "restart.n1", false),
         ("until any.has_ball = true as H; do pause.$H", "resume.n3", true),
     ] {
-        let fault = Instruction::parse_all(text, 1, Place::Button).unwrap().pop().unwrap();
+        let fault = Instruction::parse_all(text, 1, Place::Button, Scope::default()).unwrap().pop().unwrap();
         assert_eq!(
             fault.is_repaired_by(&Action::parse(repair).unwrap(), open().world()),
             is_expected,

@@ -18,7 +18,7 @@ use super::start::{open_leniently, set};
 use super::words::Words;
 use super::{Challenge, Remark, RemarkKind, Script, Story, random_moves, working_copy};
 use crate::condition::{Condition, Test};
-use crate::moves::{Actor, Instruction, InstructionKind, Place, find_button_id};
+use crate::moves::{Actor, Instruction, InstructionKind, Place, Scope, find_button_id};
 use crate::scope::{Bindings, PredicateTemplate};
 use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
 
@@ -523,8 +523,8 @@ pub fn try_moves(
     moves: &str,
     lang: Lang,
 ) -> Result<Vec<Report>, String> {
-    let instructions =
-        Instruction::parse_all(moves, 0, Place::Play).map_err(|error| error.kind.message(Lang::En))?;
+    let instructions = Instruction::parse_all(moves, 0, Place::Play, Scope::default())
+        .map_err(|error| error.kind.message(Lang::En))?;
     Visitor::new(lab, script, variant, false, lang)?.follow_all(&instructions)
 }
 

@@ -181,7 +181,10 @@ impl StepRun<'_> {
         let (text, result) = (beat.text.get(lang), beat.result.get(lang));
         let value = |key: &str| self.value(key, lang);
         match MarkedText::parse(text).filter(|_| self.step.has_beats) {
-            Some(marked) => marked.fill(&value, &|key| placeholders::named_node(key, &self.bindings)),
+            Some(marked) => marked.fill(&value, &|key| {
+                placeholders::named_node(key, &self.bindings)
+                    .or_else(|| self.session.authors_names().node(key))
+            }),
             None if result.is_empty() => MarkedText::plain(&placeholders::fill(text, &value)),
             None => {
                 let mut text = placeholders::fill(text, &value);

@@ -301,11 +301,12 @@ impl Subject for FigurePage {
     }
 
     fn watch(&mut self, side: usize, words: &str) -> Result<(), String> {
+        let query = words.strip_prefix("draws ").map(|query| self.resolve_marks(side, query)).transpose()?;
         let (mut seen, mut is_shown) = (Vec::new(), Ok(false));
         self.play_until(|page| {
             let Some(View { labels, marks, .. }) = page.views().into_iter().nth(side) else { return true };
             let mut items;
-            (is_shown, items) = match words.strip_prefix("draws ") {
+            (is_shown, items) = match &query {
                 Some(query) => (marks::matches(&marks, query), marks),
                 None => (Ok(contains_words(&labels.join(" "), words)), labels),
             };
@@ -318,6 +319,10 @@ impl Subject for FigurePage {
         } else {
             Err(format!("the picture came to rest, and had shown only: {}", seen.join(" | ")))
         }
+    }
+
+    fn resolve_marks(&self, side: usize, query: &str) -> Result<String, String> {
+        marks::with_ids(query, &self.runs().nth(side).ok_or("the block shows only one run")?.read())
     }
 
     fn views(&self) -> Vec<View> {

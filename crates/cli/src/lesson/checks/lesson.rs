@@ -48,6 +48,10 @@ impl Subject for LessonPage {
         Ok(())
     }
 
+    fn resolve_marks(&self, _side: usize, query: &str) -> Result<String, String> {
+        super::marks::with_ids(query, &self.session)
+    }
+
     fn views(&self) -> Vec<View> {
         let scene = lesson_still(&self.session, &self.player, &render_options(Some(PICTURE_SIZE), Lang::En));
         vec![View::new(self.sentences.clone(), &scene)]

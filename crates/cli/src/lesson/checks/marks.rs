@@ -1,6 +1,7 @@
 //! Describes the shapes of a picture in words, for `draws`.
 
 use faultscope_core::NodeId;
+use faultscope_framework::run::session::Session;
 use faultscope_scene::{ColorToken, HitTarget, Icon, Mark, Scene, Shape};
 
 /// The words of a description, besides icons, node ids and numbered colours.
@@ -64,19 +65,33 @@ fn icon_name(icon: Icon) -> String {
     format!("{icon:?}").to_lowercase()
 }
 
+fn known_words() -> String {
+    format!("{WORDS} {}", Icon::ALL.map(icon_name).join(" "))
+}
+
+/// Puts ids in place of the names of nodes in a query, and rejects a node that the run cannot have.
+pub(super) fn with_ids(query: &str, session: &Session) -> Result<String, String> {
+    let (names, known) = (session.node_names(), known_words());
+    let resolve = |word: &str| match names.node(word).filter(|_| known.split(' ').all(|it| it != word)) {
+        Some(node) => session.check_node(node).map(|()| node.to_string()).map_err(|error| error.to_string()),
+        None => Ok(word.to_owned()),
+    };
+    Ok(query.split(' ').map(resolve).collect::<Result<Vec<_>, _>>()?.join(" "))
+}
+
 /// Returns whether one description has all the words of `query` or, after `no`, whether none has.
 ///
 /// An unknown word is an error, because `no` would otherwise hold for any misspelling.
 pub(super) fn matches(descriptions: &[String], query: &str) -> Result<bool, String> {
     let (is_wanted, words) = query.strip_prefix("no ").map_or((true, query), |rest| (false, rest));
     let has_word = |text: &str, word: &str| text.split(' ').any(|it| it == word);
-    let known = format!("{WORDS} {}", Icon::ALL.map(icon_name).join(" "));
+    let known = known_words();
     let is_numbered = |word: &str| matches!(word.split_once('-'), Some(("epoch" | "owner", number)) if number.parse::<u64>().is_ok());
     if words
         .split(' ')
         .any(|word| !has_word(&known, word) && !is_numbered(word) && word.parse::<NodeId>().is_err())
     {
-        return Err(format!("expected a node's id, epoch-N, owner-N, or any of: {known}"));
+        return Err(format!("expected a node, epoch-N, owner-N, or any of: {known}"));
     }
     Ok(descriptions.iter().any(|it| words.split(' ').all(|word| has_word(it, word))) == is_wanted)
 }

@@ -65,6 +65,11 @@ pub(super) trait Subject {
         Err("only a figure can be watched; use “shows”".to_owned())
     }
 
+    /// Returns the argument of `draws` with ids in place of the names of nodes, in the run with this zero-based index.
+    fn resolve_marks(&self, _side: usize, query: &str) -> Result<String, String> {
+        Ok(query.to_owned())
+    }
+
     /// Returns what the reader sees of each run.
     fn views(&self) -> Vec<View>;
 
@@ -107,7 +112,7 @@ impl Context {
         Self {
             start: session.cursor_position(),
             start_actions: session.state().actions_applied(),
-            scope: Scope::default(),
+            scope: Scope::of(session),
             bindings: Bindings::new(),
         }
     }
@@ -115,7 +120,7 @@ impl Context {
     /// Tests a condition on the steps from the start to the session's cursor.
     pub(super) fn holds(&mut self, session: &Session, text: &str) -> Result<bool, Failure> {
         let condition = Condition::parse(text, Topic::Span, &mut self.scope)?;
-        condition.validate(session)?;
+        condition.validate_now(session, &self.bindings)?;
         let (run, state) = (session.run(), session.state());
         // Another variant or setting takes a different number of steps to reach the start's time.
         let earlier_steps = self.start.now_us.checked_sub(1).map_or(0, |at_us| run.steps_until(at_us));

@@ -105,7 +105,14 @@ impl Session {
                 names.push((name, node.id));
             }
         }
-        NodeNames::new(&names)
+        let mut names = NodeNames::new(&names);
+        names.keep_options(self.variant.commands());
+        names
+    }
+
+    /// Returns only the author's [names](Self::node_names), for text, in which other words may be in braces too.
+    pub fn authors_names(&self) -> NodeNames {
+        NodeNames::new(&in_all_languages(&self.names.custom))
     }
 
     /// Replaces a lesson's names for nodes. Other nodes keep those of the run spec.

@@ -37,7 +37,7 @@ impl Session {
     /// Returns a syntax error, or the first name or value that the run cannot have.
     pub fn parse_predicate(&self, text: &str) -> Result<Predicate, NameError> {
         let predicate = Predicate::parse_with_names(text, &self.node_names())?;
-        self.current_vocabulary().check_predicate(&predicate)?;
+        self.check_assertion(&predicate)?;
         Ok(predicate)
     }
 
@@ -57,6 +57,14 @@ impl Session {
     /// Returns the first unknown node, message type, note, property, setting, field or value.
     pub fn check_predicate(&self, predicate: &Predicate) -> Result<(), NameError> {
         self.vocabulary().check_predicate(predicate)
+    }
+
+    /// Checks a predicate that is tested now, and so cannot be about a server that has yet to join.
+    ///
+    /// # Errors
+    /// Returns the first name or value that the run does not have.
+    pub fn check_assertion(&self, predicate: &Predicate) -> Result<(), NameError> {
+        self.current_vocabulary().check_predicate(predicate)
     }
 
     /// Checks a query, as for a [predicate](Self::check_predicate).

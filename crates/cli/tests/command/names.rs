@@ -1,0 +1,86 @@
+//! Misspelt names, and the names that authors give to nodes. In this file, `|` separates a block's lines.
+
+use super::{assert_rejected, stdout_of, temp_file};
+
+fn page(file: &str, block: &str) -> String {
+    temp_file(file, format!("```faultscope\n{}\n```\n", block.replace('|', "\n")).as_bytes())
+}
+
+#[test]
+fn misspelt_predicate_is_an_error_in_checks_buttons_and_lessons() {
+    for (predicate, error) in [
+        ("any.role = Leader", "unknown value “Leader”; did you mean “leader”?"),
+        ("count role = boss >= 1", "follower pre-candidate candidate leader"),
+        ("any.status = crashed", "up paused down absent"),
+        ("any.rol = leader", "did you mean “role”?"),
+        ("any.pending_write.trem = 1", "did you mean “term”?"),
+        ("any.log.length > 1", "len"),
+        ("any.log = 1", "log.len"),
+        ("any.attempts = 1", "unknown field"),
+        ("any.term = one", "cannot be “one”"),
+        ("any.leader = n9", "no node n9"),
+        ("any.next_index.n9 = 1", "no node n9"),
+        ("run.has_majority = yes", "true | false"),
+        ("setting.server = 3", "did you mean “servers”?"),
+        ("setting.latency_shape = haevy", "heavy"),
+        ("note \"becme leader\"", "did you mean “became leader”?"),
+        ("not arrives RequestVot", "did you mean “RequestVote”?"),
+        ("met election-safety", "with broken"),
+    ] {
+        for lines in [
+            format!("control write|check assert never {predicate}"),
+            format!("control until {predicate}; do heal as Go"),
+            format!("step|  until {predicate}|  text: Go"),
+        ] {
+            assert_rejected(
+                &["lesson", &page("misspelt.md", &format!("lab raft|{lines}"))],
+                &[error, ": line "],
+            );
+        }
+    }
+}
+
+#[test]
+fn broken_block_is_an_error() {
+    for (block, error) in [
+        ("lab raft|control write|check do crash.n9; assert any.role = leader", "no node n9"),
+        ("lab commit|control press transfer; drop Comit to n4 as Lose it", "did you mean “Commit”?"),
+        ("lab raft|start 2s|end 1s", "line 4: the clip’s end must be after its start"),
+        ("lab raft|theme pink", "light | dark"),
+        ("lab 2pc", "unknown lab “2pc”. Choose from: "),
+        ("run raft:basic&vs=prevot", "did you mean “prevote”?"),
+        ("lab ring|control add-server|check assert never n9.status = down", "no node n9"),
+        ("lab raft|control write|check draws no red n9", "no node n9"),
+        ("lab raft|names oslo, rome, bern|control do crash.olso as Go", "did you mean “oslo”?"),
+        ("lab raft|step|  highlight n9|  text: Go", "line 4: this run has no node n9"),
+        ("lab raft|step|  beat|    focus n9|    text: Go", "line 5: this run has no node n9"),
+        ("lab raft|step|  text: {count role = Leader}", "did you mean “leader”?"),
+        ("lab raft|step|  text: Go|recap {n1.trem}", "line 5: unknown field"),
+        ("lab raft|name n1 A|name n2 A|step|  text: Go", "“A” appears twice"),
+    ] {
+        assert_rejected(&["lesson", &page("broken-block.md", block)], &[error]);
+    }
+}
+
+#[test]
+fn value_that_does_not_occur_is_valid() {
+    let block = "lab raft|control write|check assert never any.role = pre-candidate; assert never any.lease_until_us > 0";
+    stdout_of(&["lesson", &page("absent-value.md", block)]);
+}
+
+#[test]
+fn names_work_wherever_ids_do() {
+    for block in [
+        "lab raft|names oslo, New York, db.eu|do crash.New-York|control do pause.db.eu as Go|check press go; \
+         assert n2.status = down; assert db.eu.status = paused; assert made pause.db.eu; draws circle oslo",
+        // A name that is also a value or a key has whichever meaning fits.
+        "lab raft|names leader, term, c|control write|check assert leader.role = leader; assert term.leader = leader; \
+         assert leader.next_index.term >= 1; assert connected term c",
+        "lab commit|names hub, a, b, c|control press transfer; drop Commit to c as Go|check press go; assert once lost Commit to n4",
+        "lab raft|names oslo, rome, logs|hide rome|step|  beat|    until oslo.term >= 1|    do cut.oslo_rome|    \
+         assert not connected rome logs|    focus oslo logs|    text: {oslo} is {oslo.status}|check says oslo is up",
+        "lab crdt|names milk, b, c|step|  wait 1ms|  do do.milk.add.milk|  highlight milk|  text: Go",
+    ] {
+        stdout_of(&["lesson", &page("named-nodes.md", block)]);
+    }
+}
