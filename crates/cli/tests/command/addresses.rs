@@ -5,7 +5,7 @@ use faultscope_framework::run::lesson_link::encode;
 use super::{assert_rejected, stdout_of, temp_file};
 
 fn link(args: &[&str]) -> String {
-    stdout_of(&[&["run", "--until", "1ms", "--format", "link"], args].concat())
+    stdout_of(&[&["run", "--format", "link"], args].concat())
 }
 
 #[test]
