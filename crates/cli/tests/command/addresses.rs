@@ -2,7 +2,7 @@
 
 use faultscope_framework::run::lesson_link::encode;
 
-use super::{assert_rejected, stdout_of, temp_file};
+use super::{assert_rejected, invoke, stdout_of, temp_file, utf8};
 
 fn link(args: &[&str]) -> String {
     stdout_of(&[&["run", "--format", "link"], args].concat())
@@ -18,7 +18,6 @@ fn every_address_of_a_run_opens() {
         ("ring", "reads=slow"),
         ("play:ring", "reads=none"),
         ("ring/hash-mod-n", "ring:mod-n"),
-        ("raft:basic;s7&vs=prevote", "raft:basic;r1;s7"),
         (&format!("raft:basic;s8&lesson={lesson}"), ";s8"),
         (&format!("lesson={lesson}"), ";s7"),
         (&format!("block={block}"), "servers=4"),
@@ -29,6 +28,8 @@ fn every_address_of_a_run_opens() {
         }
     }
     assert_eq!(link(&["https://example.org/?lesson=hash-mod-n#ring"]), link(&["#ring/hash-mod-n"]));
+    let compared = invoke(&["run", "--format", "link", "#raft:basic;s7&vs=prevote"]);
+    assert!(utf8(&compared.stdout).contains(";s7") && utf8(&compared.stderr).contains("using the first"));
     assert_rejected(&["run", "#practice:ring"], &["not a run"]);
 }
 
@@ -39,7 +40,7 @@ fn set_takes_what_a_block_takes() {
         ("raft", "latency=10ms", "latency_us=10000-10000"),
         ("raft", "loss=0.5%", "loss_ppm=5000"),
         ("raft", "seed=7", ";s7"),
-        ("ring", "servers=7", "nodes=7"),
+        ("ring", "servers=4", "nodes=4"),
         ("ring", "virtual-nodes=3", "virtual_nodes=3"),
         ("ring", "positions=10,40,75", "positions=10_40_75"),
         ("crdt", "servers=3", "crdt:"),

@@ -4,7 +4,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::Action;
 use lab_ball::LAB;
 
-use super::{Instruction, Place};
+use super::{Instruction, Place, Scope};
 use crate::exercise::Exercise;
 use crate::{Lesson, Player};
 
