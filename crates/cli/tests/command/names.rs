@@ -17,6 +17,7 @@ fn misspelt_predicate_is_an_error_in_checks_buttons_and_lessons() {
         ("any.log.length > 1", "len"),
         ("any.log = 1", "log.len"),
         ("any.attempts = 1", "unknown field"),
+        ("n2.attempts = 1", "unknown field"),
         ("any.term = one", "cannot be “one”"),
         ("any.leader = n9", "no node n9"),
         ("any.next_index.n9 = 1", "no node n9"),

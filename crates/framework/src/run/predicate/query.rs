@@ -57,7 +57,7 @@ impl Query {
             QueryKind::Time => Ok(()),
             QueryKind::Field(node, path) => {
                 vocabulary.check_node(*node)?;
-                vocabulary.field_schema(path, &[FieldOwner::Servers, FieldOwner::Clients]).map(drop)
+                vocabulary.field_schema(path, vocabulary.owners(*node)).map(drop)
             }
             QueryKind::Summary(path) => vocabulary.field_schema(path, &[FieldOwner::Run]).map(drop),
             QueryKind::Setting(path) => vocabulary.setting(&path.keys[0]).map(drop),

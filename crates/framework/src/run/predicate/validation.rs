@@ -20,17 +20,18 @@ pub(crate) struct Vocabulary<'a> {
     pub(crate) properties: &'a [Property],
     /// Every node that the run has or may get.
     pub(crate) nodes: Vec<NodeId>,
+    /// The node that also stands for any `$NAME` that is not bound yet, and so may turn out to be a client.
+    pub(crate) placeholder: Option<NodeId>,
 }
 
 impl Vocabulary<'_> {
     pub(crate) fn check_predicate(&self, predicate: &Predicate) -> Result<(), NameError> {
-        use FieldOwner::{Clients, Run, Servers};
+        use FieldOwner::{Run, Servers};
 
         predicate.nodes().try_for_each(|node| self.check_node(node))?;
         predicate.conditions.iter().try_for_each(|condition| match &condition.kind {
             ConditionKind::Field { selector: NodeSelector::Node(id), field } => {
-                // A server also stands in for a name that is not bound yet, which may become a client's.
-                self.check_field(field, if id.is_client() { &[Clients] } else { &[Servers, Clients] })
+                self.check_field(field, self.owners(*id))
             }
             ConditionKind::Field { field, .. } | ConditionKind::Count { field, .. } => {
                 self.check_field(field, &[Servers])
@@ -47,6 +48,17 @@ impl Vocabulary<'_> {
             | ConditionKind::Event { .. }
             | ConditionKind::Reply { .. } => Ok(()),
         })
+    }
+
+    /// Returns whose fields a node can have.
+    pub(super) fn owners(&self, node: NodeId) -> &'static [FieldOwner] {
+        if node.is_client() {
+            &[FieldOwner::Clients]
+        } else if self.placeholder == Some(node) {
+            &[FieldOwner::Servers, FieldOwner::Clients]
+        } else {
+            &[FieldOwner::Servers]
+        }
     }
 
     pub(crate) fn check_node(&self, node: NodeId) -> Result<(), NameError> {

@@ -21,12 +21,18 @@ impl Session {
                 nodes.push(node);
             }
         }
-        Vocabulary { lab: self.lab, variant: self.variant, properties: self.properties(), nodes }
+        Vocabulary {
+            lab: self.lab,
+            variant: self.variant,
+            properties: self.properties(),
+            nodes,
+            placeholder: None,
+        }
     }
 
     /// Returns what the run has, and every server that can join it.
     fn vocabulary(&self) -> Vocabulary<'_> {
-        let mut vocabulary = self.current_vocabulary();
+        let mut vocabulary = Vocabulary { placeholder: Some(NodeId::server(1)), ..self.current_vocabulary() };
         vocabulary.nodes.extend((1..=self.run().config().max_servers as u16).map(NodeId::server));
         vocabulary
     }
