@@ -29,7 +29,7 @@ fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, Le
         return Err(entry.error(LessonErrorKind::Repeated(format!("name {id}"))));
     }
     let name = parse_translations(entry, inline.trim())?;
-    if known.iter().any(|other| other.name == name) {
+    if known.iter().any(|other| other.name.en == name.en || other.name.zh == name.zh) {
         return Err(entry.error(LessonErrorKind::Repeated(name.en)));
     }
     Ok(NodeName { node, name, line: entry.line })

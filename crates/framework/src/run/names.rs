@@ -68,7 +68,9 @@ impl NodeNames {
     pub(crate) fn new(given: &[(String, NodeId)]) -> Self {
         let mut names = Vec::new();
         for (name, node) in given {
-            let is_shared = given.iter().any(|(other, id)| other == name && id != node);
+            let is_shared = given
+                .iter()
+                .any(|(other, id)| id != node && other.replace(' ', "-") == name.replace(' ', "-"));
             let entry = (name.replace(' ', "-"), *node);
             if !is_shared && !name.is_empty() && name.parse::<NodeId>().is_err() && !names.contains(&entry) {
                 names.push(entry);
