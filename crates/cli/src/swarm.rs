@@ -5,6 +5,7 @@ use faultscope_lab::{Correctness, Variant};
 use crate::arguments::{CheckArgs, parse_settings};
 use crate::check;
 use crate::prelude::*;
+use crate::settings::setting_of;
 
 /// The keys of a JSON report whose values add up over variants.
 const COUNTS: [&str; 8] = [
@@ -27,15 +28,15 @@ pub(crate) fn whole_lab(args: &CheckArgs) -> Option<&'static Lab> {
 
 /// Checks each correct variant that has the settings given with `--set`. Passes only if all of them do.
 pub(crate) fn execute(args: &CheckArgs, lab: &Lab, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let given = parse_settings(&args.selection.set)?;
-    let has_given = |variant: &&dyn Variant| {
-        given.iter().all(|(key, _)| crate::settings::setting_of(*variant, key).is_some())
-    };
+    let mut given = parse_settings(&args.selection.set)?;
+    // A key that is no variant's setting, such as the seed, selects none. Each run checks it.
+    given.retain(|(key, _)| lab.variants.iter().any(|variant| setting_of(*variant, key).is_some()));
+    let has_given = |variant: &&dyn Variant| given.iter().all(|(key, _)| setting_of(*variant, key).is_some());
     let correct =
         lab.variants.iter().copied().filter(|variant| variant.info().correctness == Correctness::Correct);
     let (variants, skipped): (Vec<_>, Vec<_>) = correct.partition(has_given);
     if variants.is_empty() {
-        // This reports the unknown setting.
+        // This reports the setting that no correct variant has.
         return check::execute(args, out);
     }
     let (mut reports, mut not_passed) = (Vec::new(), Vec::new());
