@@ -385,6 +385,12 @@ impl<'a> WidgetPainter<'a> {
         }
     }
 
+    /// Draws texts without inserting an author's node names. Use it for what the user has typed.
+    #[must_use]
+    pub fn verbatim(self) -> Self {
+        Self { fit_names: None, ..self }
+    }
+
     /// Draws below all nodes and messages instead of above the nodes.
     #[must_use]
     pub fn behind(self) -> Self {

@@ -37,6 +37,20 @@ fn key_name(key: u32, wording: Wording<'_>) -> String {
     wording.params::<Ring>().map_or_else(|| protocol::key_name(key), |params| params.key_name(key))
 }
 
+/// Returns a key for use among other words in the diagram. One that could be taken for a node is quoted, which also keeps
+/// an author's names out of it.
+pub(super) fn key_in_text(name: &str) -> String {
+    let is_node = |word: &str| {
+        word.parse::<faultscope_core::NodeId>().is_ok()
+            || faultscope_lab::i18n::Lang::ALL.iter().any(|&lang| CLIENT.get(lang) == word)
+    };
+    if name.split(|ch: char| !ch.is_alphanumeric()).any(is_node) {
+        format!("“{name}”")
+    } else {
+        name.to_owned()
+    }
+}
+
 /// Describes a batch by its only key or by its size.
 fn batch_label(items: &[(u32, Item)], wording: Wording<'_>) -> String {
     match items {

@@ -395,3 +395,14 @@ fn a_letter_before_a_placeholder_names_no_node() {
     let text = session.wording(Lang::En).fill("Branch C takes C{number}", &[("number", &2)]);
     assert_eq!(text, "Rome takes C2");
 }
+
+#[test]
+fn typed_text_that_spells_a_named_node_is_drawn_as_typed() {
+    for spec in [
+        "ring:ring;size=100;positions=10_40_75;key_words=n2;t8",
+        "saga:orchestrated;look=services;steps=n2;t8",
+    ] {
+        let texts = picture_texts(&open_named(spec, &["Oslo", "Lima"]), Lang::En);
+        assert!(texts.iter().any(|text| text == "n2"), "{spec}: {texts:?}");
+    }
+}

@@ -43,6 +43,8 @@ pub struct Chip {
     pub state: ChipState,
     /// The digest of the key given to [`Chip::with_datum`].
     pub datum: Option<u32>,
+    /// Whether the label is the user's text, in which no word stands for a node.
+    pub is_verbatim: bool,
 }
 
 impl Chip {
@@ -51,7 +53,12 @@ impl Chip {
 
     /// Creates a stored datum.
     pub fn new(label: impl Into<String>, tint: Tint) -> Self {
-        Self { label: label.into(), tint, state: ChipState::Stored, datum: None }
+        Self { label: label.into(), tint, state: ChipState::Stored, datum: None, is_verbatim: false }
+    }
+
+    /// Creates a stored datum that the user may have typed, such as a key. It never gets an author's node names.
+    pub fn verbatim(label: impl Into<String>, tint: Tint) -> Self {
+        Self { is_verbatim: true, ..Self::new(label, tint) }
     }
 
     /// Sets the state.
@@ -254,6 +261,9 @@ impl WidgetPainter<'_> {
             } else if is_loose && own.name == 0 {
                 // A label alone does not tell one counter or status from another.
                 part.identity.name = 0;
+            }
+            if chip.is_verbatim {
+                part = part.verbatim();
             }
             let label = part.renamed(&chip.label, font::CAPTION, rect.width);
             chip.draw_with_label(&mut part.pen(), rect, &label);

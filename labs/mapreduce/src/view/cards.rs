@@ -250,8 +250,9 @@ pub(super) fn draw_map(
         TaskProgress::Lost => ChipState::Lost,
         _ => ChipState::Pending,
     };
-    let chip =
-        |word: &Arc<str>| Chip::new(&**word, Tint::owner(job.partition_of(word).into())).with_state(state);
+    let chip = |word: &Arc<str>| {
+        Chip::verbatim(&**word, Tint::owner(job.partition_of(word).into())).with_state(state)
+    };
     draw_words(diagram, inside, ("map", split), &map.output.iter().map(chip).collect::<Vec<_>>());
     if map.output.is_empty() && shows_input {
         diagram.widgets(None).paragraph(
@@ -315,7 +316,7 @@ pub(super) fn draw_reduce(
         diagram,
         inside,
         ("reduce", part),
-        &words.into_iter().map(|word| Chip::new(word, tint)).collect::<Vec<_>>(),
+        &words.into_iter().map(|word| Chip::verbatim(word, tint)).collect::<Vec<_>>(),
     );
 }
 
@@ -333,7 +334,7 @@ fn output_chips(job: &Job<'_>, part: u16, reduce: &TaskView<'_>) -> Vec<Chip> {
     let chip = |line: &Arc<str>| {
         let word = line.rsplit_once(' ').map_or(&**line, |(word, _)| word);
         let is_wrong = state == ChipState::Stored && found.get(word) != expected.get(word);
-        Chip::new(&**line, Tint::owner(part.into())).with_state(if is_wrong {
+        Chip::verbatim(&**line, Tint::owner(part.into())).with_state(if is_wrong {
             ChipState::Lost
         } else {
             state

@@ -84,7 +84,7 @@ pub(crate) fn describe_keys(diagram: &mut Diagram<'_>, node: Node<'_>) {
 
 /// Lists keys by name. A list that starts with a number says that it names keys, so that it is not read as a count.
 pub(super) fn key_list(names: &[String], lang: Lang) -> String {
-    let keys = format_list(names, lang);
+    let keys = format_list(&Vec::from_iter(names.iter().map(|name| strings::key_in_text(name))), lang);
     if !keys.starts_with(|first: char| first.is_ascii_digit()) {
         return keys;
     }
@@ -125,9 +125,10 @@ pub(super) fn status_remark(
         (Status::Down, ..) => (status_label(node.status).get(lang).to_owned(), ColorToken::Danger),
         (Status::Paused, ..) => (status_label(node.status).get(lang).to_owned(), ColorToken::Warn),
         _ if rejected_last_command(node) => (strings::REJECTED.get(lang).to_owned(), ColorToken::Danger),
-        (_, MemberStatus::Coordinator | MemberStatus::Member, Some((key, item))) => {
-            (format!("{} = {}", key_name_in(world, key), format_thousands(item.value)), ColorToken::Ink)
-        }
+        (_, MemberStatus::Coordinator | MemberStatus::Member, Some((key, item))) => (
+            format!("{} = {}", strings::key_in_text(&key_name_in(world, key)), format_thousands(item.value)),
+            ColorToken::Ink,
+        ),
         (_, MemberStatus::Coordinator | MemberStatus::Member, None) => return None,
         _ => (strings::role(&status, lang), ColorToken::InkSoft),
     })
@@ -148,7 +149,7 @@ pub(super) fn client_appearance(world: World<'_>, client: &Client, lang: Lang) -
         role: strings::CLIENT.get(lang).to_owned(),
         remark: match client.scanning() {
             Some(orders) => fill!(strings::SCANS, lang, orders),
-            None => fill!(text, lang, key = key_name_in(world, key)),
+            None => fill!(text, lang, key = strings::key_in_text(&key_name_in(world, key))),
         },
         remark_is_input: true,
         severity,

@@ -106,7 +106,7 @@ fn draw_formula(
 ) -> Point {
     let count = cluster.members().len();
     let bucket = cluster.members().iter().position(|&server| server == lookup.owner).unwrap_or(0);
-    let (key, position) = (&lookup.name, lookup.position);
+    let (key, position) = (strings::key_in_text(&lookup.name), lookup.position);
     let formula = match cluster.params.algorithm {
         Algorithm::Slots => format!("CRC16({key}) mod 16384 = {position}"),
         Algorithm::Jump => format!("jump(hash({key}), {count}) = {bucket}"),

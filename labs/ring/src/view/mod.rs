@@ -105,7 +105,7 @@ impl LabView for RingModel {
         let (to, message) = (sent.to, sent.body);
         let has_few_keys = world.params().is_some_and(|params| params.key_count() <= MAX_NAMED_KEYS);
         let carrying = |label: &str, key: String, server: NodeId| {
-            MessageStyle::labeled(label).with_payload(Chip::new(key, tint(server)))
+            MessageStyle::labeled(label).with_payload(Chip::verbatim(key, tint(server)))
         };
         let is_rebalancing = || newest_view(world).is_some_and(|view| view.change().is_some());
         let has_workload = world.config().factory.workload_delay_us(0).is_some();

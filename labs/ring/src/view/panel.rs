@@ -221,7 +221,8 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
         let server = cluster.params.server_name(lookup.owner);
         let values = [("key", lookup.name.as_str()), ("server", &server)];
         if lookup.is_violation {
-            remarks.push((strings::TOO_FEW_REPLICAS.fill(diagram.lang(), &values[..1]), ColorToken::Danger));
+            let key = strings::key_in_text(&lookup.name);
+            remarks.push((fill!(strings::TOO_FEW_REPLICAS, diagram.lang(), key), ColorToken::Danger));
         } else if !diagram.settings().read(setting::LOOK_UP).is_empty() {
             remarks.push((strings::BELONGS_TO.fill(diagram.lang(), &values), ColorToken::Accent));
         }
@@ -313,7 +314,7 @@ fn request_remark(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Option<(Strin
                 fill!(
                     strings::KEY_REPLICAS,
                     diagram.lang(),
-                    key = cluster.params.key_name(key),
+                    key = strings::key_in_text(&cluster.params.key_name(key)),
                     replicas = replicas.join(" · ")
                 ),
                 ColorToken::Ink,
@@ -406,7 +407,7 @@ fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
         // A secondary replica keeps the colour of its owner.
         let is_owner = [key.before, key.after].contains(&server);
         let owner = if is_owner { server } else { cluster.serving(key.before, key.after) };
-        let chip = Chip::new(cluster.params.key_name(key.key), tint(owner)).with_state(state);
+        let chip = Chip::verbatim(cluster.params.key_name(key.key), tint(owner)).with_state(state);
         Some(if cluster.stores(server, key.key) { chip.with_datum(key.key) } else { chip })
     };
     cluster.table.keys.iter().filter_map(chip).collect()

@@ -114,7 +114,7 @@ pub(super) fn in_message(mut style: MessageStyle, fit: Option<NameFitter<'_>>) -
     let Some(fit) = fit else { return style };
     let rename = |text: &str| fit(text, font::BODY, font::BODY.width_of(text) + MAX_LABEL_GROWTH);
     style.label = rename(&style.label);
-    if let Some(chip) = &mut style.payload {
+    if let Some(chip) = style.payload.as_mut().filter(|chip| !chip.is_verbatim) {
         // The payload must remain the datum that its recipient stores.
         (chip.datum, chip.label) = (Some(chip.digest()), rename(&chip.label));
     }
