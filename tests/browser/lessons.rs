@@ -96,8 +96,10 @@ fn phone_keeps_its_stage_and_the_previous_sentence() {
 fn open_question_hides_revealing_verdicts() {
     // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
     let view = View { reduced_motion: true, ..View::DESKTOP };
-    let run = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life";
-    let mut page = Page::open(&format!("#{run};plesson_generation-numbers_2"), view);
+    let run = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life;plesson_lesson_1";
+    let lesson = include_str!("../../crates/controller/tests/controller/masked_verdict.lesson");
+    let link = faultscope_framework::run::lesson_link::join(run, lesson);
+    let mut page = Page::open(&format!("#{link}"), view);
     wait_for_lab(&mut page, "detector");
     wait_for_lesson_text(&mut page);
     page.click(".tools-btn");

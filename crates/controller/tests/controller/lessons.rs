@@ -143,8 +143,9 @@ fn open_question_hides_later_steps() {
 #[test]
 fn open_question_hides_revealing_verdicts() {
     // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
-    let link = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life;plesson_generation-numbers_2";
-    let mut page = Page::open_in(link, None, reduced_motion());
+    let run = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life;plesson_lesson_1";
+    let link = faultscope_framework::run::lesson_link::join(run, include_str!("masked_verdict.lesson"));
+    let mut page = Page::open_in(&link, None, reduced_motion());
     let shows_violation = |page: &Page| {
         let marks = marks::marks(&page.session(), &Scale::new(page.session().end_us(), 0.0, 900.0), Lang::En);
         marks.iter().any(|mark| mark.kind == MarkKind::Violation)
