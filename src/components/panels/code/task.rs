@@ -44,10 +44,6 @@ pub(super) fn view(session: &Session, task: &CodingTask, props: &PanelProps) -> 
     let (lab, current, lang) = (session.lab(), session.variant().info().id, props.lang);
     let onchange = callback!([on_intent = props.on_intent.clone()], move |event: Event| {
         if let Some(variant) = lab.variant(&field_value(&event)) {
-            // The download of a challenge may fail. If it succeeds, the field is replaced.
-            if let Some(field) = event.target_dyn_into::<web_sys::HtmlSelectElement>() {
-                field.set_value(current);
-            }
             on_intent.emit(Intent::Variant(variant.info().id));
         }
     });
