@@ -69,7 +69,7 @@ impl Coordinator {
                 self.take_over(transaction, participants, fx);
             }
             Message::Commit { transaction } => {
-                self.on_leader_outcome(from, transaction, Decision::Commit, fx)
+                self.on_leader_outcome(from, transaction, Decision::Commit, fx);
             }
             Message::Abort { transaction } => self.on_leader_outcome(from, transaction, Decision::Abort, fx),
             Message::Aborted { transaction } => self.on_ack(from, transaction, fx),
