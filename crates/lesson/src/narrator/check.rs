@@ -7,7 +7,7 @@ use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
-use faultscope_lab::schema::SettingKind;
+use faultscope_lab::schema::{SettingKind, SettingValue};
 use faultscope_sim::{Action, KeyedRandom, StepKind};
 
 use super::condition::{Line, Role};
@@ -20,6 +20,7 @@ use super::{Challenge, Remark, RemarkKind, Script, Story, random_moves, working_
 use crate::condition::{Condition, Test};
 use crate::moves::{Actor, Instruction, InstructionKind, Place, Scope, find_button_id};
 use crate::scope::{Bindings, PredicateTemplate};
+use crate::settings::size_setting;
 use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
 
 /// The number of challenges that every variant has at first, and the number of hard ones, if it has any.
@@ -329,7 +330,7 @@ fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
     // `variant_problems` reports a start that does not open.
     let starts =
         lab.variants.iter().filter_map(|variant| script.open_start(lab, variant.info().id, None).ok());
-    let runs = starts.flat_map(|start| start_variations(script, &start));
+    let runs = starts.flat_map(|start| start_variations(script, &start).into_iter().chain(enlarged(&start)));
     let runs = Vec::from_iter(runs.map(|run| (script.button_ids(&run), run)));
     let mut problems = Vec::new();
     for section in &script.sections {
@@ -378,14 +379,25 @@ pub fn start_variations(script: &Script, start: &Session) -> Vec<Session> {
             changes.extend(options.iter().map(|(id, _)| (setting.key, (*id).to_owned())));
         }
     }
-    let open = |(key, value)| {
-        let mut spec = start.spec_without_cursor();
-        set(&mut spec, key, Some(value));
-        let mut session = Session::at_start(start.lab(), &spec).ok()?;
-        session.play_ahead(0, session.boot_steps());
-        Some(session)
-    };
-    [start.fork()].into_iter().chain(changes.into_iter().filter_map(open)).collect()
+    let others = changes.into_iter().filter_map(|(key, value)| with_setting(start, key, value));
+    [start.fork()].into_iter().chain(others).collect()
+}
+
+/// Returns the run of a start with one more server, which a condition may name.
+fn enlarged(start: &Session) -> Option<Session> {
+    let key = size_setting(start.variant(), start.settings())?.key;
+    let SettingValue::Number(size) = start.settings().get(key)? else { return None };
+    with_setting(start, key, (size + 1).to_string())
+}
+
+/// Opens the run of a start with another value of a setting, and boots it.
+fn with_setting(start: &Session, key: &str, value: String) -> Option<Session> {
+    let mut spec = start.spec_without_cursor();
+    set(&mut spec, key, Some(value));
+    let mut session = Session::at_start(start.lab(), &spec).ok()?;
+    session.play_ahead(0, session.boot_steps());
+    session.seek_step(session.boot_steps());
+    Some(session)
 }
 
 /// Checks that the ids of a variant's controls differ, and that its `control` entries name only what it has.

@@ -90,7 +90,10 @@ impl Trigger {
     pub(super) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
         match self {
             Self::Becomes(predicate) => predicate.validate(session),
-            Self::Violates(id) => Scope::default().predicate(&format!("broken {id}"))?.validate(session),
+            // A variant may check a property only under some settings.
+            Self::Violates(id) if session.lab().property(id).is_none() => {
+                Scope::default().predicate(&format!("broken {id}"))?.validate(session)
+            }
             Self::Note(name) if name != "any" => session.check_note(name).map_err(LessonErrorKind::Name),
             Self::Sends(name) | Self::Receives(name) | Self::Loses(name) if name != "any" => {
                 session.check_message_type(name).map_err(LessonErrorKind::Name)
