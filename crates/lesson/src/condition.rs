@@ -11,9 +11,7 @@ use faultscope_lab::units::parse_duration_us;
 use faultscope_sim::{Action, ParseErrorKind, Run, ScheduledAction, SimState};
 
 use crate::LessonErrorKind;
-use crate::scope::{
-    Bindings, PLACEHOLDER, PredicateTemplate, Scope, bind, substitute_all, substitute_bindings,
-};
+use crate::scope::{Bindings, PredicateTemplate, Scope, bind, example_action, substitute_bindings};
 use crate::settings::unknown_setting;
 
 /// The name that is bound to the node of the user's last move.
@@ -251,7 +249,7 @@ impl Made {
 
     fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
         [&self.prefix].into_iter().chain(&self.before).try_for_each(|prefix| {
-            session.check_action_prefix(&substitute_all(prefix, PLACEHOLDER)?).map_err(LessonErrorKind::Name)
+            session.check_action_prefix(&example_action(prefix)?).map_err(LessonErrorKind::Name)
         })
     }
 }

@@ -15,7 +15,7 @@ use faultscope_lab::units::{format_scaled, parse_duration_us};
 use faultscope_sim::{Action, MessageId, World};
 
 pub use self::actor::{Actor, first_match};
-use crate::scope::{ActionTemplate, PLACEHOLDER, PredicateTemplate, bind};
+use crate::scope::{ActionTemplate, PredicateTemplate, bind};
 pub use crate::scope::{Bindings, Scope};
 use crate::settings::{SIZE_KEY, find_setting, read_value, size_setting, unknown_setting};
 use crate::syntax::EntryExt;
@@ -135,8 +135,10 @@ impl Instruction {
             (Action::Partition { .. }, Action::Heal) => true,
             _ => false,
         };
-        let node = repair.node().unwrap_or(PLACEHOLDER);
-        self.actions().iter().filter_map(|action| action.with_node(node).ok()).any(|fault| match fault {
+        let parse = |action: &ActionTemplate| {
+            repair.node().map_or_else(|| action.example(), |node| action.with_node(node))
+        };
+        self.actions().iter().filter_map(|action| parse(action).ok()).any(|fault| match fault {
             Action::Zone { zone, node_action } => {
                 world.nodes_in_zone(zone).any(|member| undoes(&node_action.for_node(member.id)))
             }

@@ -15,6 +15,9 @@ use crate::{LessonError, LessonErrorKind};
 /// The node that stands for every name before the run plays.
 pub(crate) const PLACEHOLDER: NodeId = NodeId::server(1);
 
+/// The number of servers that can stand for the names in one action.
+const MAX_EXAMPLE_SERVERS: u16 = 1_000;
+
 /// The names that have been bound in a run, with their nodes. A later entry replaces an earlier one.
 pub type Bindings = Vec<(String, NodeId)>;
 
@@ -74,10 +77,10 @@ impl Scope {
     /// Parses actions that spaces separate.
     pub(crate) fn actions(&self, text: &str) -> Result<Vec<ActionTemplate>, LessonErrorKind> {
         let parse = |word| {
-            self.nodes
-                .parse_action(&substitute_bindings(word, &self.declared)?)
-                .map_err(LessonErrorKind::Name)?;
-            Ok(ActionTemplate(self.nodes.in_action(word)))
+            let source = self.nodes.in_action(word);
+            substitute_bindings(&source, &self.declared)?;
+            self.nodes.parse_action(&example_action(&source)?).map_err(LessonErrorKind::Name)?;
+            Ok(ActionTemplate(source))
         };
         text.split_whitespace().map(parse).collect()
     }
@@ -113,6 +116,11 @@ impl ActionTemplate {
         Action::parse(&substitute_bindings(&self.0, bindings)?).map_err(LessonErrorKind::Action)
     }
 
+    /// Returns the action with some servers in place of its names.
+    pub(crate) fn example(&self) -> Result<Action, LessonErrorKind> {
+        Action::parse(&example_action(&self.0)?).map_err(LessonErrorKind::Action)
+    }
+
     /// Returns the action with every name bound to `node`.
     pub(crate) fn with_node(&self, node: NodeId) -> Result<Action, LessonErrorKind> {
         Action::parse(&substitute_all(&self.0, node)?).map_err(LessonErrorKind::Action)
@@ -120,7 +128,7 @@ impl ActionTemplate {
 
     /// Checks that the run has everything that the action names.
     pub(crate) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
-        session.check_action(&self.with_node(PLACEHOLDER)?).map_err(LessonErrorKind::Name)
+        session.check_action(&self.example()?).map_err(LessonErrorKind::Name)
     }
 }
 
@@ -155,15 +163,29 @@ pub(crate) fn substitute_bindings(
     source: &str,
     bindings: &[(String, NodeId)],
 ) -> Result<String, LessonErrorKind> {
-    substitute(source, &|name| bindings.iter().rfind(|(known, _)| known == name).map(|(_, node)| *node))
+    substitute(source, &mut |name| bindings.iter().rfind(|(known, _)| known == name).map(|(_, node)| *node))
 }
 
 /// Replaces each `$NAME` with the id of `node`.
-pub(crate) fn substitute_all(source: &str, node: NodeId) -> Result<String, LessonErrorKind> {
-    substitute(source, &|_| Some(node))
+fn substitute_all(source: &str, node: NodeId) -> Result<String, LessonErrorKind> {
+    substitute(source, &mut |_| Some(node))
 }
 
-fn substitute(source: &str, node_of: &dyn Fn(&str) -> Option<NodeId>) -> Result<String, LessonErrorKind> {
+/// Replaces each `$NAME` in an action, or in its first words, with a server. The nodes of a fault must differ, as in
+/// `cut.$L.n1`, so each gets the first that the action does not name yet.
+pub(crate) fn example_action(source: &str) -> Result<String, LessonErrorKind> {
+    if source.starts_with("do.") {
+        return substitute_all(source, PLACEHOLDER);
+    }
+    let named: Vec<NodeId> = source.split(['.', '_', '-']).filter_map(|word| word.parse().ok()).collect();
+    let mut others = (1..=MAX_EXAMPLE_SERVERS).map(NodeId::server).filter(|node| !named.contains(node));
+    substitute(source, &mut |_| others.next())
+}
+
+fn substitute(
+    source: &str,
+    node_of: &mut dyn FnMut(&str) -> Option<NodeId>,
+) -> Result<String, LessonErrorKind> {
     let mut parts = source.split('$');
     let mut filled = parts.next().unwrap_or_default().to_owned();
     for part in parts {

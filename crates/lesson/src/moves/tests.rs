@@ -74,6 +74,7 @@ fn repair_depends_on_the_action_and_not_on_its_spelling() {
         ("do crash.n2.0", "restart.n3", false),
         ("do crash.n2", "resume.n2", false),
         ("do crash.n1 oneway.n2", "heal", true),
+        ("until any.has_ball = true as H; do cut.$H.n1", "heal", true),
         ("do crash.z2", "restart.n1", false),
         ("until any.has_ball = true as H; do pause.$H", "resume.n3", true),
     ] {
