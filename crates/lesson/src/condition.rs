@@ -122,11 +122,10 @@ impl Condition {
     }
 
     /// Parses any number of conditions that `and` joins. Each may use the names that earlier ones bind.
-    pub(crate) fn parse_all(
-        mut text: &str,
-        topic: Topic,
-        scope: &mut Scope,
-    ) -> Result<Vec<Self>, LessonErrorKind> {
+    ///
+    /// # Errors
+    /// Fails like [`Condition::parse`].
+    pub fn parse_all(mut text: &str, topic: Topic, scope: &mut Scope) -> Result<Vec<Self>, LessonErrorKind> {
         let mut conditions = Vec::new();
         while !text.is_empty() {
             let (first, rest) = split_first(text);
@@ -215,7 +214,9 @@ impl Made {
         let words: Vec<&str> = source.split_whitespace().collect();
         let (prefix, count, before) = match words[..] {
             [prefix] => (prefix, 1, None),
-            [prefix, ">=", count] => (prefix, count.parse().map_err(|_| SYNTAX)?, None),
+            [prefix, ">=", count] => {
+                (prefix, count.parse().ok().filter(|&count| count > 0).ok_or(SYNTAX)?, None)
+            }
             [prefix, "before", other] => (prefix, 1, Some(other)),
             _ => return Err(SYNTAX),
         };
@@ -288,7 +289,8 @@ impl Span<'_> {
         };
         let mut matcher = PredicateMatcher::new(&predicate, self.session);
         let mut found = matcher.holds(self.state, None);
-        if found.is_none() && matches!(test, Test::Once(_)) {
+        // The latest state saves a replay, unless the first match must bind its node.
+        if matches!(test, Test::Once(_)) && (found.is_none() || predicate.binding().is_some()) {
             found = matcher.holds(&self.run.state_after(self.start_step), None);
             self.run.replay(self.start_step + 1, self.state.world.steps(), |state, step| {
                 found = found.or_else(|| matcher.holds(state, Some(step)));

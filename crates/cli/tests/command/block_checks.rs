@@ -66,7 +66,10 @@ fn checks_watch_and_touch_the_moving_picture() {
 #[test]
 fn checks_have_the_moves_and_conditions_of_buttons_and_lessons() {
     for (check, error) in [
-        ("press transfer; drop Commit to n4; says sends COMMIT again; assert made drop", ""),
+        (
+            "press transfer; drop Commit to n4; says sends COMMIT again; assert made drop and once lost Commit",
+            "",
+        ),
         ("press transfer; until arrives Yes; assert run.committed = 0; wait; assert run.committed = 3", ""),
         ("press transfer; until any.state = prepared as P; do crash.$P; assert $P.status = down", ""),
         ("do crash.n2 crash.n3; assert count status = down = 2", ""),
@@ -76,6 +79,7 @@ fn checks_have_the_moves_and_conditions_of_buttons_and_lessons() {
         ("press transfer; assert not message Prepare", "once EVENT"),
         ("press Transfer; shows Bank A", "did you mean “transfer”"),
         ("press transfer; drop Comit; shows Bank A", "“Comit”"),
+        ("assert made crash >= 0", "COUNT"),
         ("do crash.n9; shows Bank A", "n9"),
     ] {
         let block = format!("lab commit|control transfer|control variant 2pc, 3pc|check {check}");

@@ -206,7 +206,10 @@ impl Actor for Reader<'_> {
 
     fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
         if let Some(at_us) = predicate.time_us() {
-            return self.page.keep_playing_until(|run| run.now_us() >= at_us).ok().map(|()| None);
+            self.page.keep_playing_until(|run| run.now_us() >= at_us).ok()?;
+            // Playback ends with the run's last event, after which time changes nothing.
+            let run = self.page.screen.page.session();
+            return (run.now_us() >= at_us || run.world().is_quiescent()).then_some(None);
         }
         let (mut from, mut found) = (self.session.step(), None);
         let is_reached = |run: &Session| {
@@ -234,11 +237,11 @@ impl Actor for Reader<'_> {
         let adjust = |key, value: String| (format!("{key} {value}"), Intent::AdjustSetting(key, value));
         let mut offers = Vec::new();
         for control in self.page.controls() {
-            match &control.kind {
-                ControlKind::Slider { key, stops } => {
-                    offers.extend(stops.iter().map(|it| adjust(*key, it.to_string())))
+            match control.kind {
+                ControlKind::Slider { key, ref stops } => {
+                    offers.extend(stops.iter().map(|it| adjust(key, it.to_string())));
                 }
-                ControlKind::TextField(key) => offers.push(adjust(*key, value.to_owned())),
+                ControlKind::TextField(key) => offers.push(adjust(key, value.to_owned())),
                 ControlKind::Button(_) | ControlKind::Switch(_) => {}
             }
         }
@@ -280,7 +283,7 @@ impl Subject for FigurePage {
                     .ok_or_else(|| Failure::invalid("expected “drag PLACE onto PLACE”"))?;
                 self.drag(from, to)?;
             }
-            "reset" => self.send(Intent::Restart),
+            "reset" if argument.is_empty() => self.send(Intent::Restart),
             "width" => {
                 let width_px = argument.parse().ok().filter(|it| (200..=2_000).contains(it));
                 self.resize(
@@ -288,7 +291,7 @@ impl Subject for FigurePage {
                 );
             }
             _ if verbs.contains(&verb) => {
-                self.follow(&format!("{verb} {argument}")).map_err(|error| error.kind)?
+                self.follow(&format!("{verb} {argument}")).map_err(|error| error.kind)?;
             }
             _ => return Err(Failure::Invalid(format!("expected {}, {OWN_VERBS}", verbs.join(", ")))),
         }

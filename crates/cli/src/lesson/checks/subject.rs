@@ -117,17 +117,22 @@ impl Context {
         }
     }
 
-    /// Tests a condition on the steps from the start to the session's cursor.
+    /// Tests conditions on the steps from the start to the session's cursor.
     pub(super) fn holds(&mut self, session: &Session, text: &str) -> Result<bool, Failure> {
-        let condition = Condition::parse(text, Topic::Span, &mut self.scope)?;
-        condition.validate_now(session, &self.bindings)?;
+        // A check has no other way to ask about several things at one step.
+        let conditions = if matches!(text.split(' ').next(), Some("once" | "never" | "")) {
+            vec![Condition::parse(text, Topic::Span, &mut self.scope)?]
+        } else {
+            Condition::parse_all(text, Topic::Span, &mut self.scope)?
+        };
+        conditions.iter().try_for_each(|condition| condition.validate(session))?;
         let (run, state) = (session.run(), session.state());
         // Another variant or setting takes a different number of steps to reach the start's time.
         let earlier_steps = self.start.now_us.checked_sub(1).map_or(0, |at_us| run.steps_until(at_us));
         let start_step = self.start.step.clamp(earlier_steps, run.steps_until(self.start.now_us));
         let moves = run.actions().get(self.start_actions..state.actions_applied()).unwrap_or_default();
         let span = Span { session, run, state, start_step, moves, bindings: self.bindings.clone() };
-        let Some(bindings) = span.test(&[condition]) else { return Ok(false) };
+        let Some(bindings) = span.test(&conditions) else { return Ok(false) };
         self.bindings = bindings;
         Ok(true)
     }
