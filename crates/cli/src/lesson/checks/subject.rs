@@ -125,15 +125,17 @@ impl Context {
         } else {
             Condition::parse_all(text, Topic::Span, &mut self.scope)?
         };
-        conditions.iter().try_for_each(|condition| condition.validate(session))?;
         let (run, state) = (session.run(), session.state());
         // Another variant or setting takes a different number of steps to reach the start's time.
         let earlier_steps = self.start.now_us.checked_sub(1).map_or(0, |at_us| run.steps_until(at_us));
         let start_step = self.start.step.clamp(earlier_steps, run.steps_until(self.start.now_us));
         let moves = run.actions().get(self.start_actions..state.actions_applied()).unwrap_or_default();
-        let span = Span { session, run, state, start_step, moves, bindings: self.bindings.clone() };
-        let Some(bindings) = span.test(&conditions) else { return Ok(false) };
-        self.bindings = bindings;
+        for condition in conditions {
+            condition.validate_now(session, &self.bindings)?;
+            let span = Span { session, run, state, start_step, moves, bindings: self.bindings.clone() };
+            let Some(bindings) = span.test(&[condition]) else { return Ok(false) };
+            self.bindings = bindings;
+        }
         Ok(true)
     }
 }
