@@ -57,6 +57,10 @@ fn broken_block_is_an_error() {
         ("lab raft|step|  beat|    focus n9|    text: Go", "line 5: this run has no node n9"),
         ("lab raft|step|  text: {count role = Leader}", "did you mean “leader”?"),
         ("lab raft|step|  text: Go|recap {n1.trem}", "line 5: unknown field"),
+        (
+            "lab raft|name n1 oslo|step|  text: {olso.term}",
+            "line 5: this run has no node olso; did you mean “oslo”?",
+        ),
         ("lab raft|name n1 A|name n2 A|step|  text: Go", "“A” appears twice"),
     ] {
         assert_rejected(&["lesson", &page("broken-block.md", block)], &[error]);

@@ -32,6 +32,11 @@ impl NameError {
         if known.contains(&word) { Ok(()) } else { Err(Self::unknown(text, word, known)) }
     }
 
+    /// Creates the error for a word that is none of the `names`, with the closest of them.
+    pub fn unknown_node(word: &str, names: &NodeNames) -> Self {
+        Self::unknown(strings::UNKNOWN_NODE, word, &names.all())
+    }
+
     /// Creates the error for a node that the run does not have.
     pub fn no_node(node: &dyn std::fmt::Display) -> Self {
         Self::new(&|lang| fill!(strings::UNKNOWN_NODE, lang, word = excerpt(&node.to_string())))
@@ -148,9 +153,7 @@ impl NodeNames {
                     && ['.', '_'].into_iter().any(|it| Action::parse(&with_id(it)).is_ok())
             };
             match text.split(['.', '_']).skip(1).find(is_misspelt_node) {
-                Some(word) if !self.names.is_empty() => {
-                    NameError::unknown(strings::UNKNOWN_NODE, word, &self.all())
-                }
+                Some(word) if !self.names.is_empty() => NameError::unknown_node(word, self),
                 _ => kind.into(),
             }
         })
