@@ -68,6 +68,11 @@ fn repeated_name_in_a_run_spec_is_refused() {
 }
 
 #[test]
+fn run_spec_takes_the_names_of_nodes_in_actions() {
+    assert!(link(&["raft:basic;n2=oslo;@500crash.oslo"]).contains("@500crash.n2"));
+}
+
+#[test]
 fn script_takes_the_names_of_nodes() {
     let script = temp_file("named.script", b"@500 crash oslo");
     assert!(link(&["raft:basic;n2=oslo", "--script", &script]).contains("@500crash.n2"));

@@ -535,9 +535,10 @@ pub fn try_moves(
     moves: &str,
     lang: Lang,
 ) -> Result<Vec<Report>, String> {
-    let instructions = Instruction::parse_all(moves, 0, Place::Play, Scope::default())
+    let mut visitor = Visitor::new(lab, script, variant, false, lang)?;
+    let instructions = Instruction::parse_all(moves, 0, Place::Play, Scope::of(&visitor.session))
         .map_err(|error| error.kind.message(Lang::En))?;
-    Visitor::new(lab, script, variant, false, lang)?.follow_all(&instructions)
+    visitor.follow_all(&instructions)
 }
 
 /// Returns the numbers of the script's lines that none of the reports has used, in order.
