@@ -6,11 +6,12 @@ use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
+use faultscope_lab::cli_tool::unknown_name_message;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::{SettingKind, SettingValue};
 use faultscope_sim::{Action, KeyedRandom, StepKind};
 
-use super::condition::{Line, Role};
+use super::condition::{Line, Role, Trigger};
 use super::control::{CRASH_ID, ISOLATE_ID, initial_controls, lab_controls, reachable_controls};
 use super::forecast::Forecast;
 use super::retarget::retargeted_spec;
@@ -313,8 +314,14 @@ pub fn text_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
             }
         }
     }
+    let timers = Vec::from_iter(lab.timers.iter().map(|(name, _)| *name).chain(["any"]));
     for line in all_lines(script) {
         let mut report = |what: &str| problems.push(format!("line {}: {what}", line.number));
+        if let Some(Trigger::Timer(name)) = &line.trigger
+            && !timers.contains(&name.as_str())
+        {
+            report(&unknown_name_message("timer", name, &timers));
+        }
         if Lang::ALL.iter().any(|&lang| line.text.get(lang).ends_with(['.', ';', '!', '。', '；', '！'])) {
             report("remove the final punctuation, which the narrator adds");
         }

@@ -254,3 +254,9 @@ fn only_marked_words_follow_a_setting() {
         assert_eq!(problems, ["line 3: there is no setting “players” with the option “3”"]);
     }
 }
+
+#[test]
+fn misspelt_timer_is_reported() {
+    let script = Script::parse("lab ball\nstart s1;players=3\nevent timer thorw\n  en: Now\n").unwrap();
+    assert_eq!(check::text_problems(&LAB, &script), ["line 3: unknown timer “thorw”; did you mean “throw”?"]);
+}
