@@ -82,11 +82,14 @@ impl Coordinator {
 
     // Phase 1: voting.
 
-    /// Sends PREPARE and starts the vote timeout. [`Self::on_begin`] calls this once for each new transaction.
+    /// Sends PREPARE and starts the vote timeout. [`Self::on_begin`], in `coordinator/clients.rs`, calls this once for each
+    /// new transaction.
     fn request_votes(&mut self, transaction: TransactionId, changes: Changes, fx: &mut NodeEffects<'_>) {
         hooks::before_voting(self, transaction, fx);
+        // The client's oldest open transaction. Participants may discard earlier ones.
         let open_from = self.open_from(transaction.client);
         for (participant, changes) in changes {
+            // Participants of plain 2PC never contact each other, so the list is empty.
             let prepare = Message::Prepare { transaction, open_from, changes, participants: VecSet::new() };
             hooks::send(self, participant, prepare, fx);
         }

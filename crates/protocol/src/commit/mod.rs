@@ -116,7 +116,7 @@ rules! {
         VoteTimeout = "vote-timeout",
         ObeyCommit = "obey-commit",
         ObeyAbort = "obey-abort",
-        KeepLocks = "release-locks",
+        KeepLocks = "release-locks", // Locks are released only on the decision.
         UncertainAsks = "uncertain-asks",
         PresumedAbort = "presumed-abort",
         ResendCommit = "resend-commit",

@@ -73,6 +73,7 @@ impl Participant {
     fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Prepare { transaction, open_from, changes, participants } => {
+                // The client has closed its transactions below `open_from`: it no longer waits for them.
                 self.forget_closed(transaction.client, open_from, fx.params());
                 let txn = ParticipantTransaction::working(from, participants, changes);
                 self.on_prepare(transaction, txn, fx);
@@ -93,6 +94,7 @@ impl Participant {
         fx: &mut NodeEffects<'_>,
     ) {
         match self.state(transaction) {
+            // A delayed PREPARE must not revive a transaction that was closed and discarded.
             None if self.is_closed(transaction) && fx.params().is_enabled(Rule::StalePrepare) => {
                 fx.note(Note::StalePrepare { transaction });
             }
@@ -151,6 +153,7 @@ impl Participant {
         let (coordinator, changes) = (txn.coordinator, txn.changes.clone());
         let participants = txn.participants.clone();
         self.disk.log.append(ParticipantRecord::Prepared { transaction, coordinator, participants, changes });
+        // With this rule disabled, the vote is sent without waiting for the disk.
         let is_forced = fx.params().is_enabled(Rule::VoteYes);
         fx.persist(Stable::Participant(self.disk.clone()), is_forced);
         self.send_yes(transaction, fx);
@@ -167,6 +170,7 @@ impl Participant {
     fn vote_no(&mut self, transaction: TransactionId, refusal: NoVoteReason, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get(&transaction) else { return };
         let coordinator = txn.coordinator;
+        // With this rule disabled, the vote is sent without waiting for the disk.
         let is_forced = fx.params().is_enabled(Rule::VoteNo);
         let released = self.abort(transaction, DecisionReason::OwnNo, is_forced, fx);
         fx.note(Note::VotedNo { transaction, refusal });
@@ -196,7 +200,7 @@ impl Participant {
         self.apply_changes(&changes, fx.params());
         let released = self.unlock(transaction);
         fx.cancel_timer(Timer::Inquire(transaction));
-        fx.cancel_timer(Timer::Collect(transaction));
+        fx.cancel_timer(Timer::Collect(transaction)); // Only 3PC sets this timer.
         self.disk.log.append(ParticipantRecord::Committed { transaction });
         self.persist_forced(fx);
         note_decision(transaction, Decision::Commit, cause, released, fx);
@@ -219,6 +223,7 @@ impl Participant {
         }
         let cause = hooks::decision_cause(from, fx);
         let released = self.abort(transaction, cause, hooks::forces_abort(fx.params()), fx);
+        // Only 3PC sets `Collect`.
         for timer in [Timer::Inquire(transaction), Timer::Work(transaction), Timer::Collect(transaction)] {
             fx.cancel_timer(timer);
         }
@@ -233,12 +238,14 @@ impl Participant {
         forced: bool,
         fx: &mut NodeEffects<'_>,
     ) -> Vec<u32> {
+        // Plain 2PC never aborts heuristically, that is, on its own after voting YES.
         let heuristic = cause == DecisionReason::Heuristic;
         if let Some(txn) = self.transactions.get_mut(&transaction) {
             txn.state = State::Aborted;
             txn.heuristic = heuristic;
             txn.changes.clear();
         }
+        // The record says whether this node decided, or was told by the coordinator or, in an extension, by a peer.
         let own = !matches!(cause, DecisionReason::Told | DecisionReason::Peer(_));
         self.disk.log.append(ParticipantRecord::Aborted { transaction, forced, heuristic, own });
         fx.persist(Stable::Participant(self.disk.clone()), forced);
@@ -248,7 +255,7 @@ impl Participant {
     // Blocking and recovery.
 
     /// Asks the coordinator for the decision, and keeps the locks. Either decision is possible, so an uncertain
-    /// participant is blocked until the coordinator answers ([`Rule::UncertainAsks`]).
+    /// participant is blocked until the coordinator answers. `participant/heuristic.rs` has the flawed alternative.
     fn on_decision_timeout(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if txn.state.is_uncertain() {

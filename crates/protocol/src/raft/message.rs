@@ -85,7 +85,8 @@ pub enum Message {
         /// Whether the candidate would receive the vote.
         vote_granted: bool,
     },
-    /// Asks followers to confirm the sender's leadership (§8; dissertation §6.4).
+    /// Asks followers to confirm the sender's leadership, for ReadIndex and leases (§8; dissertation §6.4). The
+    /// ordinary heartbeat is an empty [`Message::AppendEntries`].
     Heartbeat {
         term: u64,
         leader_id: NodeId,

@@ -153,9 +153,12 @@ impl Server {
     }
 
     pub(super) fn handle(&mut self, input: Input<Raft>, fx: &mut NodeEffects<'_>) {
+        // Extension: snapshots.
         self.compact_if_needed(fx);
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
+            // Extension: CheckQuorum. Otherwise a leader has no election timer.
+            Input::Timer(Timer::Election) if self.role == Role::Leader => self.on_quorum_timeout(fx),
             Input::Timer(Timer::Election) => self.on_election_timeout(fx),
             Input::Timer(Timer::Heartbeat) => self.send_heartbeats(fx),
             Input::Timer(Timer::LeaderMemory) => self.heard_leader = false,
@@ -209,6 +212,7 @@ impl Server {
             self.voted_for = None;
             self.is_dirty = true;
             self.leader_id = None;
+            // Extension: etcd's timer reset.
             if fx.params().restarts_by_term && self.role != Role::Leader && self.can_campaign(fx.id()) {
                 self.reset_election_timer(fx);
             }

@@ -166,7 +166,8 @@ impl Placement {
         let placement = Self::with_points(scheme, nodes, positions);
         match scheme.algorithm {
             Algorithm::Slots => placement.with_even_slots(),
-            _ => placement.shift_to_midpoints(),
+            _ if scheme.proxy != Proxy::None => placement.shift_to_midpoints(),
+            _ => placement,
         }
     }
 

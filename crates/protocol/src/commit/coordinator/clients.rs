@@ -39,11 +39,11 @@ impl Coordinator {
                 self.send_outcome(transaction, decision, fx);
             }
         } else if self.disk.forgotten.contains(transaction) {
-            // All participants have the outcome and the acceptors have discarded it.
+            // Paxos Commit only: all participants have the outcome and the acceptors have discarded it.
         } else if incarnation == self.disk.incarnation || !fx.params().is_enabled(Rule::BeginOnce) {
             self.begin(from, transaction, parts, fx);
         } else if fx.params().variant == Variant::PaxosCommit {
-            // An earlier incarnation may have begun it; only the acceptors can tell.
+            // Paxos Commit only: an earlier incarnation may have begun it, which the acceptors can tell.
             fx.note(Note::StaleBegin { transaction });
             self.take_over(transaction, changes_by_participant(parts).into_keys().collect(), fx);
         } else {

@@ -142,6 +142,7 @@ pub(super) fn replay_log(
                     txn.acks = txn.participants();
                 }
             }
+            // Only 3PC logs starts and aborts.
             CoordinatorRecord::Start { transaction, participants } => {
                 transactions
                     .insert(*transaction, CoordinatorTransaction::in_phase(Phase::Recovering, participants));
@@ -151,6 +152,7 @@ pub(super) fn replay_log(
                     txn.phase = Phase::Aborted;
                 }
             }
+            // Only Paxos Commit writes the remaining records.
             CoordinatorRecord::Learned { transaction, participants, decision } => {
                 let txn = match decision {
                     Decision::Commit => CoordinatorTransaction::committing(participants),
@@ -161,6 +163,7 @@ pub(super) fn replay_log(
             CoordinatorRecord::Promised { .. } | CoordinatorRecord::Accepted { .. } => {}
         }
     }
+    // Only 3PC recovers undecided transactions.
     if !params.is_enabled(Rule::RecoverUndecided) {
         transactions.retain(|_, txn| txn.phase != Phase::Recovering);
     }

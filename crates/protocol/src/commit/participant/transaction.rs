@@ -95,6 +95,7 @@ pub(super) fn replay_log(disk: &ParticipantDisk) -> VecMap<TransactionId, Partic
                 let prepared = ParticipantTransaction { state: State::Prepared, termination, ..working };
                 transactions.insert(*transaction, prepared);
             }
+            // 3PC only.
             ParticipantRecord::PreCommitted { transaction } => {
                 if let Some(txn) = transactions.get_mut(transaction) {
                     txn.state = State::PreCommitted;

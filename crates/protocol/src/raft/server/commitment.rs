@@ -7,13 +7,18 @@
 //! | A follower adopts the leader's commit index | [`Server::learn_commit`] |
 //! | Every server applies committed entries in order | [`Server::apply_committed`] |
 //! | A retried command takes effect once (§8) | [`Server::execute`] |
+//!
+//! `fx` collects the server's effects. `is_enabled` is true unless the user has disabled that rule.
+//!
+//! Rules are numbered as in Figure 2: `Leaders4` is the fourth under "Leaders". Code marked "Extension" has no effect
+//! unless that extension is enabled, and can be skipped.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
 
 use super::{Role, Server};
 use crate::raft::log::{LogOperation, Value};
-use crate::raft::membership_config::{MemberSet, MembershipConfig};
+use crate::raft::membership_config::MemberSet;
 use crate::raft::message::Reply;
 use crate::raft::note::Note;
 use crate::raft::{NodeEffects, Rule};
@@ -21,18 +26,15 @@ use crate::raft::{NodeEffects, Rule};
 impl Server {
     /// Commits the highest index replicated on a majority, if its entry is from the current term.
     pub(super) fn advance_commit(&mut self, fx: &mut NodeEffects<'_>) {
-        // A joining server's response says nothing about a sole voter's newest entries, which may not be durable yet.
-        if self.is_sole_voter(fx.id()) {
-            return;
+        let mut index = self.majority_match_index(self.config.members, fx.id());
+        // Extension: joint consensus also needs a majority of the previous (outgoing) configuration.
+        if !self.config.outgoing.is_empty() {
+            index = index.min(self.majority_match_index(self.config.outgoing, fx.id()));
         }
-        let MembershipConfig { members, outgoing, .. } = self.config;
-        let replicated = self.majority_match_index(members, fx.id());
-        let quorum_index = if outgoing.is_empty() {
-            replicated
-        } else {
-            replicated.min(self.majority_match_index(outgoing, fx.id()))
-        };
-        self.commit_to(quorum_index, fx);
+        // A cluster of one commits in `on_own_write_durable`, since its newest entries may not be durable yet.
+        if !self.is_sole_voter(fx.id()) {
+            self.commit_to(index, fx);
+        }
     }
 
     /// Returns the highest index replicated on a majority of `members`.
@@ -65,8 +67,9 @@ impl Server {
         }
         self.commit_index = index;
         self.note(Note::Committed { index }, fx);
-        self.adopt_committed_config(fx);
+        self.adopt_committed_config(fx); // Extension: membership changes.
         self.apply_committed(fx);
+        // Extension: membership changes, and reads that bypass the log.
         self.complete_join(fx);
         self.serve_ready_reads(fx);
         self.advance_config(fx);
@@ -92,9 +95,9 @@ impl Server {
         if index > self.commit_index && fx.params().is_enabled(Rule::AppendEntries5) {
             self.commit_index = index;
             self.note(Note::LearnedCommit { index }, fx);
-            self.adopt_committed_config(fx);
+            self.adopt_committed_config(fx); // Extension: membership changes.
             self.apply_committed(fx);
-            self.complete_join(fx);
+            self.complete_join(fx); // Extension: membership changes.
         }
     }
 

@@ -14,6 +14,9 @@
 //!
 //! `fx` collects the server's effects. `is_enabled` is true unless the user has disabled that rule. Setting `is_dirty`
 //! makes [`Server::send`] write the persistent state first.
+//!
+//! Rules are numbered as in Figure 2: `Followers2` is the second under "Followers". Code marked "Extension" has no effect
+//! unless that extension is enabled, and can be skipped.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
@@ -37,17 +40,16 @@ impl Server {
         fx.set_timer(Timer::Election, after_us);
     }
 
-    /// Starts a PreVote round or an election. On a leader, the timer is the CheckQuorum deadline.
+    /// Starts an election, because no leader has been heard from or the last election had no winner.
     pub(super) fn on_election_timeout(&mut self, fx: &mut NodeEffects<'_>) {
-        if self.role == Role::Leader {
-            return self.on_quorum_timeout(fx);
-        }
+        // Extension: membership changes.
         if !self.can_campaign(fx.id()) {
             return;
         }
         if !fx.params().is_enabled(Rule::Followers2) {
             return self.reset_election_timer(fx);
         }
+        // Extension: PreVote asks a majority first. Basic Raft becomes a candidate at once.
         self.heard_leader = false;
         if fx.params().uses_pre_vote() {
             self.start_pre_vote(fx);
@@ -75,6 +77,7 @@ impl Server {
             };
             self.send(peer, request, fx);
         }
+        // A cluster of one gets no other reply. This one arrives once the vote is durable.
         if self.is_sole_voter(fx.id()) {
             self.send_vote_reply(fx.id(), true, fx);
         }
@@ -91,11 +94,9 @@ impl Server {
         last_log: (u64, u64),
         fx: &mut NodeEffects<'_>,
     ) {
-        if fx.params().has_sticky_leader() && self.has_recent_leader() {
-            // The leader's lease depends on neither granting the vote nor adopting the term (dissertation
-            // §4.2.3).
-            self.note(Note::Refused { term, candidate, refusal: VoteDenialReason::HearsLeader }, fx);
-            return self.send_vote_reply(from, false, fx);
+        // Extension: leases and CheckQuorum.
+        if self.refuse_vote_for_recent_leader(from, term, candidate, fx) {
+            return;
         }
         self.observe_term(term, fx);
         match self.vote_refusal(term, candidate, last_log, fx) {
@@ -148,7 +149,7 @@ impl Server {
         matches!(self.role, Role::Candidate | Role::Leader)
     }
 
-    fn send_vote_reply(&mut self, to: NodeId, vote_granted: bool, fx: &mut NodeEffects<'_>) {
+    pub(super) fn send_vote_reply(&mut self, to: NodeId, vote_granted: bool, fx: &mut NodeEffects<'_>) {
         self.send(to, Message::RequestVoteReply { term: self.current_term, vote_granted }, fx);
     }
 
@@ -180,8 +181,10 @@ impl Server {
         let next = self.log.last_index() + 1;
         self.next_index = self.peers(fx.id()).map(|peer| (peer, next)).collect();
         self.match_index = self.peers(fx.id()).map(|peer| (peer, 0)).collect();
+        // Extension: reads that bypass the log.
         self.reads = ReadState { first_own_index: next, ..ReadState::default() };
         self.held_index = 0;
+        // Extension: CheckQuorum. Otherwise a leader has no election timer.
         if fx.params().checks_quorum() {
             self.restart_quorum_check(fx);
         } else {
@@ -189,6 +192,7 @@ impl Server {
         }
         let votes = u32::try_from(self.votes_granted.len()).unwrap_or(u32::MAX);
         self.note(Note::BecameLeader { term: self.current_term, votes }, fx);
+        // Extension: a no-op that lets earlier entries commit (§8).
         if fx.params().needs_leader_noop() {
             self.append(LogOperation::Noop, fx);
         }
@@ -200,6 +204,7 @@ impl Server {
         self.become_follower(fx);
         self.leader_id = Some(leader);
         self.reset_election_timer(fx);
+        // Extension: PreVote, leases and CheckQuorum.
         self.remember_leader(fx);
     }
 }

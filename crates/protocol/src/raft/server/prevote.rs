@@ -90,6 +90,23 @@ impl Server {
         self.role == Role::Leader || self.heard_leader
     }
 
+    /// Refuses a RequestVote if the variant protects a recent leader, and returns whether it did. The leader's lease
+    /// depends on neither granting the vote nor adopting the term (dissertation §4.2.3).
+    pub(super) fn refuse_vote_for_recent_leader(
+        &mut self,
+        from: NodeId,
+        term: u64,
+        candidate: NodeId,
+        fx: &mut NodeEffects<'_>,
+    ) -> bool {
+        let is_refused = fx.params().has_sticky_leader() && self.has_recent_leader();
+        if is_refused {
+            self.note(Note::Refused { term, candidate, refusal: VoteDenialReason::HearsLeader }, fx);
+            self.send_vote_reply(from, false, fx);
+        }
+        is_refused
+    }
+
     /// Records leader contact for the minimum election timeout, if the variant needs it.
     pub(super) fn remember_leader(&mut self, fx: &mut NodeEffects<'_>) {
         if fx.params().remembers_leader() {

@@ -13,6 +13,9 @@
 //!
 //! `fx` collects the server's effects. `is_enabled` is true unless the user has disabled that rule. Setting `is_dirty`
 //! makes [`Server::send`] write the persistent state first.
+//!
+//! Rules are numbered as in Figure 2: `AppendEntries2` is that RPC's second. Code marked "Extension" has no effect
+//! unless that extension is enabled, and can be skipped.
 
 use faultscope_core::NodeId;
 
@@ -30,7 +33,7 @@ impl Server {
         let term = self.current_term;
         self.log.push(Entry { term, op });
         self.is_dirty = true;
-        self.adopt_config(&op, fx);
+        self.adopt_config(&op, fx); // Extension: membership changes.
         let index = self.log.last_index();
         self.note(Note::Appended { index, term }, fx);
         index
@@ -42,10 +45,12 @@ impl Server {
             return;
         }
         fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
+        // Extension: leases.
         if fx.params().has_leases() {
             return self.send_lease_heartbeats(fx);
         }
         self.replicate(fx);
+        // Extension: ReadIndex.
         self.retry_waiting_reads(fx);
     }
 
@@ -54,6 +59,7 @@ impl Server {
         for peer in self.peers(fx.id()) {
             self.replicate_to(peer, fx);
         }
+        // Extension: membership changes.
         let new_server = self.change.and_then(|change| change.add);
         if let Some(new_server) = new_server.filter(|&server| !self.config.voters().contains(server)) {
             self.replicate_to(new_server, fx);
@@ -67,6 +73,7 @@ impl Server {
     /// consistency check, and the response gives the index to retry from.
     pub(super) fn replicate_to(&mut self, peer: NodeId, fx: &mut NodeEffects<'_>) {
         let next = self.next_index.get(&peer).copied().unwrap_or(1);
+        // Extension: snapshots.
         if next <= self.log.snapshot_index() {
             return self.send_snapshot(peer, fx);
         }
@@ -111,7 +118,7 @@ impl Server {
             return self.send_append_reply(from, false, 0, self.log.last_index() + 1, fx);
         }
         self.on_leader_contact(leader, fx);
-        let is_in_snapshot = prev_index < self.log.snapshot_index();
+        let is_in_snapshot = prev_index < self.log.snapshot_index(); // Extension: snapshots.
         let is_match = is_in_snapshot || self.log.term_at(prev_index) == Some(prev_term);
         if !is_match && fx.params().is_enabled(Rule::AppendEntries2) {
             self.note(Note::LogMismatch { index: prev_index }, fx);
@@ -152,13 +159,14 @@ impl Server {
             }
             self.log.push(entry);
             self.is_dirty = true;
-            self.adopt_config(&entry.op, fx);
+            self.adopt_config(&entry.op, fx); // Extension: membership changes.
         }
     }
 
     fn truncate_log(&mut self, index: u64, fx: &mut NodeEffects<'_>) {
         self.log.truncate_from(index);
         self.is_dirty = true;
+        // Extension: membership changes.
         if self.config.index >= index {
             self.config = self.config_at(self.log.last_index(), fx);
         }
@@ -192,7 +200,7 @@ impl Server {
         if self.role != Role::Leader || term != self.current_term {
             return;
         }
-        self.record_follower_contact(from, fx);
+        self.record_follower_contact(from, fx); // Extension: CheckQuorum.
         if success && from == fx.id() {
             self.on_own_write_durable(match_index, fx);
         } else if success {
@@ -210,6 +218,7 @@ impl Server {
             let next = self.next_index.entry(from).or_insert(1);
             *next = (*next).max(match_index + 1);
             self.advance_commit(fx);
+            // Extension: membership changes.
             if self.change.is_some() {
                 self.advance_change(fx);
             }

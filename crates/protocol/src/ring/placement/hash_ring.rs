@@ -9,6 +9,9 @@
 //! | That point is found by binary search, wrapping around after the last | [`Placement::search`] |
 //! | A key's replicas are the next distinct nodes clockwise | [`Placement::ring_replicas`] |
 //!
+//! The owner of a key is thus `ring_owner(position(key))`. Callers reach these through [`PlacementScheme::position`] and
+//! [`Placement::owner`] in `placement.rs`, which select the algorithm.
+//!
 //! A node's points depend only on its name. When it joins or leaves, all other points stay where they are, so only the
 //! keys on its own arcs change owner. `ring/mod.rs` describes how the store then moves them.
 //!
