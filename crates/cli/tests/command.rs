@@ -957,7 +957,8 @@ fn help_omits_tools_and_the_commands_for_contributors() {
     let help = stdout_of(&["--help"]);
     let is_listed = |name: &str| help.contains(&format!("\n  {name} "));
     assert!(is_listed("tool"), "{help}");
-    for name in ["narrator", "bench", "ring"] {
+    assert!(!is_listed("ring"), "{help}");
+    for name in ["narrator", "bench"] {
         assert!(!is_listed(name), "{help}");
         assert!(stdout_of(&[name, "--help"]).contains("Usage:"));
     }

@@ -91,7 +91,7 @@ mod tests {
         for (lines, expected) in [
             ("", [false, false, true]),
             ("  lessons a one\n", [true, false, false]),
-            ("  lessons a old\n  omits\n    en: B\n    zh: 乙\n", [true, true, true]),
+            ("  lessons a two\n  omits\n    en: B\n    zh: 乙\n", [true, true, true]),
         ] {
             let html = render(lines).unwrap();
             assert_eq!(
