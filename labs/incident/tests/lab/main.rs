@@ -107,15 +107,27 @@ fn availability_matches_formula_unless_failures_correlate() {
 const SCENARIO_US: u64 = 12_000_000;
 const POLL_US: u64 = 200_000;
 
-/// Returns each day's on-call lesson at its last step, where the alert has arrived and the diagram is hidden. A day
-/// without a lesson uses Monday's, with its own fault and seed.
+/// Returns a day's on-call lesson. A day without one uses Monday's, with its own fault, seed and solution.
+fn on_call_lesson(day: &str) -> Lesson {
+    let text_of = |day: &str| LAB.lesson(&format!("oncall-{day}")).expect("the lesson should exist").text;
+    let like_monday = |seed: u64, remedy: &str| {
+        text_of("monday")
+            .replace("monday", day)
+            .replace(";s1;", &format!(";s{seed};"))
+            .replace("solve do do.c2.restart.n7", &format!("solve do do.c2.{remedy}"))
+    };
+    let text = match day {
+        "tuesday" => like_monday(2, "drain.n4"),
+        "wednesday" => like_monday(3, "rollback"),
+        _ => text_of(day).to_owned(),
+    };
+    Lesson::parse(&text).expect("the lesson should parse")
+}
+
+/// Returns each on-call lesson at its last step, where the alert has arrived and the diagram is hidden.
 fn on_call_scenarios() -> impl Iterator<Item = (&'static str, Session)> {
-    let text_of = |day: &str| LAB.lesson(&format!("oncall-{day}")).map(|source| source.text.to_owned());
-    let monday = text_of("monday").expect("Monday should have a lesson");
-    ["monday", "tuesday", "wednesday", "thursday", "friday"].into_iter().zip(1..).map(move |(day, seed)| {
-        let text = text_of(day)
-            .unwrap_or_else(|| monday.replace("monday", day).replace(";s1;", &format!(";s{seed};")));
-        let lesson = Lesson::parse(&text).expect("the lesson should parse");
+    ["monday", "tuesday", "wednesday", "thursday", "friday"].into_iter().map(|day| {
+        let lesson = on_call_lesson(day);
         let (mut session, mut player) = Player::new(&LAB, &lesson).expect("the lesson's run should open");
         while player.next(&mut session).expect("the lesson step should play") {}
         assert!(lesson.steps.last().is_some_and(|step| step.hides_diagram), "{day}");

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use faultscope_conformance::testing::{LAPTOP_SCREEN, Page, body_of, observe, render_options, step_notes};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::units::format_duration;
-use faultscope_lesson::{Lesson, Player};
+use faultscope_lesson::Player;
 use faultscope_protocol::incident::{Note, Reply};
 use faultscope_scene::out_of_view;
 use faultscope_sim::StepKind;
@@ -110,8 +110,7 @@ fn on_call_fault_is_named_only_after_the_dashboard() {
         ("thursday", "n6 blocks Balancer"),
         ("friday", "n4 blocks Monitor"),
     ] {
-        let source = LAB.lesson(&format!("oncall-{day}")).expect("the lesson should exist");
-        let lesson = Lesson::parse(source.text).expect("the lesson should parse");
+        let lesson = super::on_call_lesson(day);
         let (mut session, mut player) = Player::new(&LAB, &lesson).expect("the lesson's run should open");
         while player.next(&mut session).expect("the lesson step should play") {}
         let solved = player.solved_session(&session).expect("the solution should play");
