@@ -144,7 +144,9 @@ fn violated_after_last_action(session: &mut Session) -> Vec<&'static str> {
 pub fn shrinking_preserves_violation(lab: &'static Lab) {
     let naive = lab.variants.iter().filter(|variant| variant.info().correctness != Correctness::Correct);
     let trials = naive.flat_map(|variant| (0..5).map(|seed| trial(lab, *variant, seed, 10_000_000)));
-    let found = trials.into_iter().find_map(|trial| {
+    // Some flaws show only under long faults or the lab's own, which the mixed plan includes.
+    let mixed = trials.clone().map(|trial| Trial { faults: FaultPlan::Mixed(trial.seed), ..trial });
+    let found = trials.chain(mixed).find_map(|trial| {
         let result = trial.evaluate();
         let outcome = result.violations().next()?.clone();
         Some((trial, result, outcome))
