@@ -32,6 +32,6 @@ fn a_hidden_variant_is_offered_only_in_its_own_run() {
 #[test]
 fn a_hidden_setting_is_offered_only_in_a_run_that_changes_it() {
     let offers = |spec: &str, key: &str| open(spec).menu_settings().any(|setting| setting.key == key);
-    assert!(offers("raft:basic", "servers") && !offers("raft:basic", "newer_term"));
-    assert!(offers("raft:basic;newer_term=restarts", "newer_term"));
+    assert!(offers("raft:check-quorum", "servers") && !offers("raft:check-quorum", "newer_term"));
+    assert!(offers("raft:check-quorum;newer_term=restarts", "newer_term"));
 }

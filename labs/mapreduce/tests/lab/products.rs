@@ -29,6 +29,8 @@ fn run_job(spec: &str, kills: u32) -> JobOutcome {
             return JobOutcome::Failed;
         }
         if master.outcome.job > 0 {
+            // The monitor checks the counts once the master has written the outcome to disk.
+            run.play_until(now_us + 100_000, u64::MAX);
             let is_wrong = violations_of(&run).contains("sequential");
             return if is_wrong { JobOutcome::Wrong } else { JobOutcome::Correct };
         }
