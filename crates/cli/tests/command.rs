@@ -580,8 +580,9 @@ fn beats_are_listed_drawn_and_reviewed() {
     for (format, caption) in [("film-strip", ">1.1 n1 times out.<"), ("animation", ">n1 times out.<")] {
         assert!(stdout_of(&["lesson", &file, "--format", format]).contains(caption), "{format}");
     }
-    let output =
-        invoke(&["lesson", &temp_file("unseen.lesson", source.replace("focus $C", "focus n9").as_bytes())]);
+    // This server could still join, so it is no error.
+    let unseen = b"run ring:ring;keys=12\nstep\n  beat\n    en: Who?\n    focus n9";
+    let output = invoke(&["lesson", &temp_file("unseen.lesson", unseen)]);
     assert!(output.status.success() && utf8(&output.stderr).contains("line 3: “n9” is drawn in none"));
 }
 

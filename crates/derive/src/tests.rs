@@ -46,7 +46,7 @@ fn misuse_is_an_error() {
             "unknown option `repl`: expected one of `name`, `reply`",
         ),
         (Trait::Timer, "#[timer(decision)] struct A;", "unknown option `decision`"),
-        (Trait::Note, "#[note(name = f())] struct A;", "add `names = […]`"),
+        (Trait::Note, "#[note(name = f())] struct A;", "list what `name` can be"),
         (Trait::Timer, "#[timer(name)] struct A;", "expected a value: `name = …`"),
         (Trait::Timer, "#[timer(name =)] struct A;", "expected an expression after `=`"),
         (Trait::Timer, "#[timer(name = \"a\")] enum A { B }", "move `#[timer]` to a variant"),

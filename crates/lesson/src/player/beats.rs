@@ -234,9 +234,12 @@ mod tests {
 
     #[test]
     fn events_take_between_one_and_two_and_a_half_seconds() {
-        for event in
-            ["do crash.n3", "until time >= 1ms", "until arrives Ball", "until time >= 3s\n    focus n9"]
-        {
+        for event in [
+            "do crash.n3",
+            "until time >= 1ms",
+            "until arrives Ball",
+            "do crash.n3\n    until time >= 3s\n    focus n3",
+        ] {
             let [timing] = timings(&format!("step\n  beat\n    text: Three short words.\n    {event}"))[..]
             else {
                 panic!("{event} should be one beat")
@@ -271,7 +274,9 @@ mod tests {
             ("step\n  text: T\n  mask verdict", 4, "did you mean “verdicts”?"),
             ("step\n  beat\n    text: T\n    focus n1 Bal", 5, "did you mean “Ball”?"),
             ("step\n  beat\n    text: T\n    note n1 n2\n      text: N", 5, "expected note NODE"),
-            ("step\n  beat\n    text: {n1.colour}", 3, "n1.colour"),
+            ("step\n  beat\n    text: {n1.colour}", 3, "unknown field “colour”"),
+            ("step\n  beat\n    text: T\n    focus n9", 5, "no node n9"),
+            ("step\n  beat\n    text: T\n    note n9\n      text: N", 5, "no node n9"),
         ] {
             let error = play(lines).err().unwrap_or_else(|| panic!("{lines} should be rejected"));
             assert!(error.line == line && error.to_string().contains(part), "{lines}: {error}");
