@@ -236,9 +236,11 @@ impl Session {
             true => before.matches('“').count() > before.matches('”').count(),
             false => is_quoted_word(before, after) && value.chars().all(is_identifier_part),
         };
-        let is_in_identifier = before.ends_with(is_identifier_part)
-            || after.starts_with(".{")
-            || after.trim_start_matches('.').starts_with(is_identifier_part);
+        let is_continued =
+            after.starts_with(".{") || after.trim_start_matches('.').starts_with(is_identifier_part);
+        let is_in_identifier = (before.ends_with(is_identifier_part)
+            && value.starts_with(is_identifier_part))
+            || (value.ends_with(is_identifier_part) && is_continued);
         if is_data {
             value.to_owned()
         } else if is_in_identifier {
