@@ -103,12 +103,7 @@ impl Player {
                 }
                 runs.push(open_run(lab, &lesson, run, step.run_line)?);
             }
-            let session = &runs[runs.len() - 1];
-            check_instructions(step, session)?;
-            check_controls(step, session)?;
-            step.check_names(session)?;
         }
-        lesson.check_hidden(&runs)?;
         let exists = |id: NodeId| {
             runs.iter().any(|session| {
                 let config = session.run().config();
@@ -128,6 +123,15 @@ impl Player {
                 LessonErrorKind::Name(NameError::no_node(&unknown.node)),
             ));
         }
+        let mut run_index = 0;
+        for step in &lesson.steps {
+            run_index += usize::from(step.run.is_some());
+            let session = &runs[run_index];
+            check_instructions(step, session)?;
+            check_controls(step, session)?;
+            step.check_names(session)?;
+        }
+        lesson.check_hidden(&runs)?;
         let session = runs.swap_remove(0);
         if lesson.title == LocalizedString::default() {
             let [en, zh] = [Lang::En, Lang::Zh].map(|lang| lab.title.get(lang).to_owned());
