@@ -95,7 +95,9 @@ impl FigurePage {
             if !self.screen.page.is_playing() {
                 self.send(Intent::TogglePlay);
             }
-            if self.play_until(|page| is_reached(&page.screen.page.session()))? {
+            if self.play_until(|page| is_reached(&page.screen.page.session()))?
+                || self.screen.page.session().world().is_quiescent()
+            {
                 break;
             }
         }
