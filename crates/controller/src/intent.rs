@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomFaults};
+use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, ScheduledAction};
@@ -63,8 +63,8 @@ pub enum Intent {
     RewindTo(Breakpoint),
     /// Runs until a condition given as text.
     RunUntil(String),
-    /// Injects random faults from the cursor onwards.
-    RandomFaults(RandomFaults),
+    /// Injects random faults from the cursor onwards. The sheet generates them, so that only it downloads that code.
+    RandomFaults(Vec<ScheduledAction>),
     /// Switches to, renames or deletes a branch.
     Branch(BranchIntent),
     /// Sets the speed to 10^(n/100) times real time: -300 is 1/1000 and 100 is 10x.

@@ -207,11 +207,15 @@ fn RandomFaultsForm(props: &FormProps) -> Html {
         html! { <label class="check"><input type="checkbox" checked={current} {onchange} />{ label.get(lang) }</label> }
     };
     let disabled = config.is_none();
-    let onclick = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
-        if let Some(config) = &config {
-            on_intent.emit(Intent::RandomFaults(config.clone()));
+    let onclick = callback!(
+        [on_intent = props.on_intent.clone(), handle = props.handle.clone()],
+        move |_: MouseEvent| {
+            if let Some(config) = &config {
+                let actions = handle.read().random_fault_actions(config);
+                on_intent.emit(Intent::RandomFaults(actions));
+            }
         }
-    });
+    );
     html! {
         <fieldset class="form">
             <legend class="label">{ strings::RANDOM_FAULTS.get(lang) }</legend>

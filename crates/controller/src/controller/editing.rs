@@ -3,7 +3,7 @@
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
-use faultscope_framework::run::session::{RandomFaults, Session};
+use faultscope_framework::run::session::Session;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::open_error::OpenError;
@@ -71,8 +71,8 @@ impl Controller {
         self.after_edit(kind);
     }
 
-    pub(super) fn inject_random_faults(&mut self, faults: &RandomFaults) {
-        let count = self.run.edit(|session| session.inject_random_faults(faults));
+    pub(super) fn inject_random_faults(&mut self, actions: Vec<ScheduledAction>) {
+        let count = self.run.edit(|session| session.inject_random_faults(actions));
         self.notice =
             (count == 0).then(|| strings::NO_FAULTS_GENERATED.get(self.environment.lang).to_owned().into());
         self.after_edit((count > 0).then_some(MoveKind::Reschedule));

@@ -85,7 +85,7 @@ impl Controller {
                 self.refuse_gesture(strings::DRAG_MISSED.get(lang).to_owned());
             }
             Intent::ReplaceActions(actions) => self.replace_actions(actions),
-            Intent::RandomFaults(faults) => self.inject_random_faults(&faults),
+            Intent::RandomFaults(actions) => self.inject_random_faults(actions),
             Intent::Branch(intent) => self.on_branch_intent(&intent),
             Intent::Undo => self.undo(),
             Intent::Redo => self.redo(),

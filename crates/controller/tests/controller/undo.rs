@@ -24,14 +24,15 @@ fn undo_and_redo_restore_diagram_and_url() {
 #[test]
 fn random_faults_are_one_undo_step() {
     let mut page = Page::open(&link_at(raft(), 60));
-    page.send(Intent::RandomFaults(RandomFaults {
+    let actions = page.session().random_fault_actions(&RandomFaults {
         seed: 1,
         per_thousand_s: 2_000,
         budget: 10,
         duration_us: 5_000_000,
         heals: true,
         ignores_assumptions: false,
-    }));
+    });
+    page.send(Intent::RandomFaults(actions));
     assert!(page.url().matches('@').count() > 3, "{}", page.url());
     let now_us = page.session().now_us();
     assert!(page.session().run().actions().iter().all(|scheduled| scheduled.time.at_us >= now_us));

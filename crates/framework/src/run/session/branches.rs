@@ -266,10 +266,14 @@ impl Session {
         result
     }
 
-    /// Schedules random faults from the cursor onwards and returns the number of actions added. They are
+    /// Generates the actions of random faults from the cursor onwards, in time order.
+    pub fn random_fault_actions(&self, faults: &RandomFaults) -> Vec<ScheduledAction> {
+        faults.actions(self.variant, &self.settings, self.run().config(), self.now_us())
+    }
+
+    /// Schedules the result of [`Self::random_fault_actions`] and returns the number of actions added. They are
     /// ordinary actions in the run spec and form one undo entry.
-    pub fn inject_random_faults(&mut self, faults: &RandomFaults) -> usize {
-        let actions = faults.actions(self.variant, &self.settings, self.run().config(), self.now_us());
+    pub fn inject_random_faults(&mut self, actions: Vec<ScheduledAction>) -> usize {
         let count = actions.len();
         if count > 0 {
             let until_us = actions.last().map_or(0, |last| last.time.at_us);
