@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use data_encoding::BASE64URL_NOPAD;
+use base64ct::{Base64UrlUnpadded, Encoding};
 use faultscope_lesson::import::percent_decode;
 use faultscope_program_check::FaultLevel;
 use faultscope_sim::hash_text;
@@ -82,7 +82,7 @@ impl Assignment {
             fields.rsplit_once(';').filter(|(body, sum)| checksum(body) == *sum).ok_or(Error::Link)?;
         let [id, title, items @ ..] = &Vec::from_iter(body.split(';'))[..] else { return Err(Error::Link) };
         let id = u32::from_str_radix(id, 16).map_err(|_| Error::Link)?;
-        let title = BASE64URL_NOPAD.decode(title.as_bytes()).map_err(|_| Error::Link)?;
+        let title = Base64UrlUnpadded::decode_vec(title).map_err(|_| Error::Link)?;
         let items =
             items.iter().map(|&item| Item::parse(item).ok_or_else(|| Error::UnknownItem(item.into())));
         Self::new(id, &String::from_utf8_lossy(&title), items.collect::<Result<_, _>>()?)
@@ -120,7 +120,8 @@ fn checksum(body: &str) -> String {
 impl fmt::Display for Assignment {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let items = Vec::from_iter(self.items.iter().map(Item::to_string)).join(";");
-        let body = format!("{:08x};{};{items}", self.id, BASE64URL_NOPAD.encode(self.title.as_bytes()));
+        let body =
+            format!("{:08x};{};{items}", self.id, Base64UrlUnpadded::encode_string(self.title.as_bytes()));
         write!(f, "{}{body};{}", Self::PREFIX, checksum(&body))
     }
 }

@@ -1,6 +1,6 @@
 //! The stored forms of a student's work: the hand-in file, and a compact text for learning platforms.
 
-use data_encoding::BASE64URL_NOPAD;
+use base64ct::{Base64UrlUnpadded, Encoding};
 use faultscope_sim::hash_text;
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
@@ -97,7 +97,8 @@ impl Work {
         loop {
             let attempts = Vec::from_iter(kept.iter().map(|it| json!([it.task, it.fingerprint, it.answer])));
             let json = json!([link_hash(&self.assignment), self.name.to_string(), attempts]).to_string();
-            let text = BASE64URL_NOPAD.encode(&compress_to_vec_zlib(json.as_bytes(), BEST_COMPRESSION));
+            let text =
+                Base64UrlUnpadded::encode_string(&compress_to_vec_zlib(json.as_bytes(), BEST_COMPRESSION));
             match kept.iter().enumerate().filter_map(length).max() {
                 Some((_, index)) if text.len() > max_chars => _ = kept.remove(index),
                 _ => return CompactWork { text, omitted: self.attempts.len() - kept.len() },
@@ -110,7 +111,7 @@ impl Work {
     /// # Errors
     /// Returns [`Error::Damaged`] if it is incomplete, edited or from another assignment.
     pub fn from_compact(assignment: &Assignment, text: &str) -> Result<Self, Error> {
-        let bytes = BASE64URL_NOPAD.decode(text.trim().as_bytes()).map_err(|_| Error::Damaged)?;
+        let bytes = Base64UrlUnpadded::decode_vec(text.trim()).map_err(|_| Error::Damaged)?;
         let bytes = decompress_to_vec_zlib_with_limit(&bytes, MAX_FILE_BYTES).map_err(|_| Error::Damaged)?;
         let json = read_json(&bytes).map_err(|_| Error::Damaged)?;
         let name = json[1].as_str().filter(|_| json[0] == link_hash(assignment));

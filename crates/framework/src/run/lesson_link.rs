@@ -8,7 +8,7 @@
 //! The lesson is encoded as its length in bytes, a dot, and its UTF-8 text in unpadded base64url. The length makes
 //! truncation detectable.
 
-use data_encoding::BASE64URL_NOPAD;
+use base64ct::{Base64UrlUnpadded, Encoding};
 
 /// The start of a link that consists of an [encoded](encode) fenced block.
 pub const BLOCK_PREFIX: &str = "block=";
@@ -22,7 +22,7 @@ pub fn join(run: &str, lesson: &str) -> String {
 
 /// Encodes the text of a lesson or a block.
 pub fn encode(text: &str) -> String {
-    format!("{}.{}", text.len(), BASE64URL_NOPAD.encode(text.as_bytes()))
+    format!("{}.{}", text.len(), Base64UrlUnpadded::encode_string(text.as_bytes()))
 }
 
 /// Splits a link into its run, which may be empty, and its encoded lesson.
@@ -36,6 +36,6 @@ pub fn decode(encoded: &str) -> Option<String> {
     let (length, symbols) = encoded.split_once('.')?;
     // The length also separates the lesson from punctuation that was copied along with the link.
     let length = length.parse::<usize>().ok().filter(|length| *length <= symbols.len())?;
-    let symbols = symbols.as_bytes().get(..BASE64URL_NOPAD.encode_len(length))?;
-    String::from_utf8(BASE64URL_NOPAD.decode(symbols).ok()?).ok()
+    let symbols = symbols.get(..length + length.div_ceil(3))?;
+    String::from_utf8(Base64UrlUnpadded::decode_vec(symbols).ok()?).ok()
 }

@@ -25,7 +25,7 @@
 
 use std::sync::OnceLock;
 
-use data_encoding::BASE64URL_NOPAD;
+use base64ct::{Base64UrlUnpadded, Encoding};
 use faultscope_lab::open_error::{LinkError, OpenError};
 use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
 use miniz_oxide::deflate::{CompressionLevel, compress_to_vec_zlib};
@@ -130,7 +130,7 @@ fn is_other_version(word: &str) -> bool {
 }
 
 fn compress(codec: &Codec, text: &str) -> String {
-    format!("{COMPRESSED_PREFIX}{}", BASE64URL_NOPAD.encode(&(codec.deflate)(text.as_bytes())))
+    format!("{COMPRESSED_PREFIX}{}", Base64UrlUnpadded::encode_string(&(codec.deflate)(text.as_bytes())))
 }
 
 /// Recovers the complete leading fields of a truncated compressed link, if there are any.
@@ -169,9 +169,10 @@ fn inflate(encoded: &str) -> Result<Payload, LinkError> {
 /// Decodes base64url that may be truncated anywhere, or returns the index of the first invalid character.
 fn base64url_decode(encoded: &str) -> Result<Vec<u8>, usize> {
     // The decoder rejects a partial group, so complete it with zero bits and discard the extra bytes.
-    let mut symbols = encoded.as_bytes().to_vec();
-    symbols.resize(encoded.len().next_multiple_of(4), b'A');
-    let mut bytes = BASE64URL_NOPAD.decode(&symbols).map_err(|error| error.position)?;
+    let symbols = encoded.to_owned() + &"A".repeat(encoded.len().next_multiple_of(4) - encoded.len());
+    let is_symbol = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
+    let mut bytes =
+        Base64UrlUnpadded::decode_vec(&symbols).map_err(|_| encoded.bytes().take_while(is_symbol).count())?;
     bytes.truncate(encoded.len() * 3 / 4);
     Ok(bytes)
 }

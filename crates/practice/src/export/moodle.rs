@@ -1,7 +1,7 @@
 //! A question bank in Moodle XML, as Moodle's `question/format/xml/format.php` reads it.
 
 use askama::Template;
-use data_encoding::BASE64;
+use base64ct::{Base64, Encoding};
 use faultscope_lab::i18n::Lang;
 use faultscope_scene::{SvgOptions, Theme, svg};
 
@@ -97,7 +97,7 @@ fn question(entry: &Entry, lang: Lang) -> Option<BankQuestion> {
     Some(BankQuestion {
         name: entry.name().get(lang).to_owned(),
         html: question_html(entry, lang),
-        svg_base64: BASE64.encode(svg(&scene, Theme::Light, &options).as_bytes()),
+        svg_base64: Base64::encode_string(svg(&scene, Theme::Light, &options).as_bytes()),
         feedback_html: list(&entry.explanations(), lang),
         is_single,
         answers,
