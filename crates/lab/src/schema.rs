@@ -21,6 +21,7 @@ use crate::code_setting;
 use crate::i18n::{Lang, LocalizedText, fill};
 use crate::strings;
 use crate::text_setting;
+use crate::text_setting::TextForm;
 use crate::units::parse_duration_us;
 
 /// The unit of a numeric setting.
@@ -72,7 +73,7 @@ pub enum SettingKind {
         /// The default text.
         default: &'static str,
         /// Whether the text keeps its case and punctuation.
-        is_verbatim: bool,
+        form: TextForm,
     },
     /// The program of a coding task, encoded by [`code_setting`]. The default is the starter.
     Code,
@@ -211,11 +212,10 @@ impl Setting {
                 let bits = bits.collect::<Option<Vec<u64>>>()?;
                 Some(SettingValue::Rules(bits.into_iter().fold(0, |all, bit| all | bit), ids))
             }
-            SettingKind::FreeText { max_words, is_verbatim, .. } => {
-                let normalized = text_setting::parse(text, is_verbatim);
+            SettingKind::FreeText { max_words, form, .. } => {
+                let normalized = text_setting::parse(text, form);
                 let is_valid = text_setting::word_count(&normalized) as u64 <= max_words
-                    && text_setting::longest_word_len(&normalized)
-                        <= text_setting::max_word_len(max_words, is_verbatim);
+                    && text_setting::longest_word_len(&normalized) <= form.max_word_len(max_words);
                 is_valid.then(|| SettingValue::FreeText(text_setting::intern(normalized)))
             }
             SettingKind::Lists => {
@@ -261,26 +261,19 @@ impl Setting {
 
     /// Encodes typed text as this setting's value in a run spec.
     pub fn encode_text(&self, typed: &str) -> String {
-        let is_verbatim = matches!(self.kind, SettingKind::FreeText { is_verbatim: true, .. });
-        text_setting::encode(&text_setting::normalize_as(typed, is_verbatim))
+        let form = if let SettingKind::FreeText { form, .. } = self.kind { form } else { TextForm::VERBATIM };
+        text_setting::encode(&form.normalize(typed))
     }
 
     /// Describes the input expected instead of the invalid `text`, with a suggestion if possible.
     pub fn expected_for(&self, text: &str, lang: Lang) -> String {
         let expected = self.expected(lang);
-        if let SettingKind::FreeText { max_words, is_verbatim, .. } = self.kind {
-            let normalized = text_setting::parse(text, is_verbatim);
+        if let SettingKind::FreeText { max_words, form, .. } = self.kind {
+            let normalized = text_setting::parse(text, form);
             let (words, longest) =
                 (text_setting::word_count(&normalized), text_setting::longest_word_len(&normalized));
             let (expected, actual) = if words as u64 <= max_words {
-                (
-                    fill!(
-                        strings::EXPECTED_WORD_LENGTH,
-                        lang,
-                        max = text_setting::max_word_len(max_words, is_verbatim)
-                    ),
-                    longest,
-                )
+                (fill!(strings::EXPECTED_WORD_LENGTH, lang, max = form.max_word_len(max_words)), longest)
             } else {
                 (expected, words)
             };
@@ -718,7 +711,7 @@ mod tests {
 
     #[test]
     fn text_error_names_the_exceeded_limit() {
-        let text = SettingKey::text(STRINGS, 2, false, "").schema();
+        let text = SettingKey::text(STRINGS, 2, TextForm::WORDS, "").schema();
         let long = "a".repeat(text_setting::MAX_WORD_LEN + 1);
         assert!(text.parse(&long[1..]).is_some());
         for (invalid, expected) in

@@ -16,16 +16,40 @@ pub const COMMAS: [char; 3] = [',', '，', '、'];
 /// The maximum length of a word, in UTF-16 code units.
 pub(super) const MAX_WORD_LEN: usize = 60;
 
-/// Returns the maximum length of a word in a text of up to `max_words`, in UTF-16 code units. Verbatim text may
-/// separate its items by punctuation alone, so one word may be as long as that many short ones.
-pub fn max_word_len(max_words: u64, is_verbatim: bool) -> usize {
-    if is_verbatim { MAX_WORD_LEN.max(5 * max_words as usize) } else { MAX_WORD_LEN }
+/// The normal form of a text.
+#[derive(Clone, Copy, Debug)]
+pub struct TextForm {
+    is_verbatim: bool,
+    /// A pointer, so that only the labs that use [`Self::WORDS`] download Unicode's case tables.
+    normalize: fn(&str) -> String,
 }
 
-/// Normalises `text` into words or, if it is verbatim, only its white space.
-pub fn normalize_as(text: &str, is_verbatim: bool) -> String {
-    if is_verbatim { text.split_whitespace().collect::<Vec<_>>().join(" ") } else { normalize(text) }
+impl TextForm {
+    /// Lowercase words, as [`normalize`] returns them.
+    pub const WORDS: Self = Self { is_verbatim: false, normalize };
+    /// Text that keeps its case and punctuation, with single spaces.
+    pub const VERBATIM: Self =
+        Self { is_verbatim: true, normalize: |text| text.split_whitespace().collect::<Vec<_>>().join(" ") };
+
+    /// Converts `text` to this form.
+    pub fn normalize(self, text: &str) -> String {
+        (self.normalize)(text)
+    }
+
+    /// Returns the maximum length of a word in a text of up to `max_words`, in UTF-16 code units. Verbatim text may
+    /// separate its items by punctuation alone, so one word may be as long as that many short ones.
+    pub fn max_word_len(self, max_words: u64) -> usize {
+        if self.is_verbatim { MAX_WORD_LEN.max(5 * max_words as usize) } else { MAX_WORD_LEN }
+    }
 }
+
+impl PartialEq for TextForm {
+    fn eq(&self, other: &Self) -> bool {
+        self.is_verbatim == other.is_verbatim
+    }
+}
+
+impl Eq for TextForm {}
 
 /// Normalises `text`. Chinese and Japanese do not mark word boundaries, so each of their characters becomes a
 /// word.
@@ -150,10 +174,10 @@ fn encode_word(word: &str) -> String {
 
 /// Parses encoded or plain text into normalised text. Input counts as encoded only if it round-trips, so
 /// `user_name_field` is plain.
-pub fn parse(text: &str, is_verbatim: bool) -> String {
+pub fn parse(text: &str, form: TextForm) -> String {
     let words = text.split('+').map(|word| if word == "-" { "\n".to_owned() } else { decode_word(word) });
-    let normalized = normalize_as(&words.collect::<Vec<_>>().join(" "), is_verbatim);
-    if encode(&normalized) == text { normalized } else { normalize_as(text, is_verbatim) }
+    let normalized = form.normalize(&words.collect::<Vec<_>>().join(" "));
+    if encode(&normalized) == text { normalized } else { form.normalize(text) }
 }
 
 fn decode_word(word: &str) -> String {
@@ -189,7 +213,7 @@ mod tests {
             (" …\n!", ""),
         ] {
             assert_eq!(normalize(text), normalized);
-            assert_eq!(parse(&encode(normalized), false), normalized, "{}", encode(normalized));
+            assert_eq!(parse(&encode(normalized), TextForm::WORDS), normalized, "{}", encode(normalized));
         }
         assert_eq!(encode("she sells\ncafé"), "she+sells+-+caf_00e9_");
         for (text, normalized) in [
@@ -198,7 +222,7 @@ mod tests {
             ("user_name_field", "user name field"),
             ("user_face_field", "user face field"),
         ] {
-            assert_eq!(parse(text, false), normalized);
+            assert_eq!(parse(text, TextForm::WORDS), normalized);
         }
     }
 
@@ -210,9 +234,9 @@ mod tests {
     #[test]
     fn verbatim_text_keeps_case_and_punctuation() {
         for text in ["User:42", "a+b -", "-", "{a}.b_0041_", "用户 1", ""] {
-            assert_eq!(parse(&encode(text), true), text);
+            assert_eq!(parse(&encode(text), TextForm::VERBATIM), text);
         }
-        assert_eq!(parse(" User:42\n a ", true), "User:42 a");
+        assert_eq!(parse(" User:42\n a ", TextForm::VERBATIM), "User:42 a");
     }
 
     #[test]
@@ -220,7 +244,7 @@ mod tests {
         for ch in (0..=char::MAX as u32).step_by(7).filter_map(char::from_u32) {
             let normalized = normalize(&format!("a{ch}b {ch}"));
             assert_eq!(normalize(&normalized), normalized, "{ch:?}");
-            assert_eq!(parse(&encode(&normalized), false), normalized, "{ch:?}");
+            assert_eq!(parse(&encode(&normalized), TextForm::WORDS), normalized, "{ch:?}");
         }
     }
 }

@@ -43,7 +43,9 @@ pub(super) fn items(
             number(integer, "Ppm", bounds)?
         }
         (kind @ ("text" | "verbatim-text"), max_words) if !max_words.is_empty() => {
-            ("&str".to_owned(), "text", format!("{max_words}, {}, {}", kind != "text", default()?))
+            let form = if kind == "text" { "WORDS" } else { "VERBATIM" };
+            let form = format!("faultscope_lab::text_setting::TextForm::{form}");
+            ("&str".to_owned(), "text", format!("{max_words}, {form}, {}", default()?))
         }
         (kind @ ("code" | "lists"), "") => ("&str".to_owned(), kind, String::new()),
         (integer, bounds) => number(integer, "Count", bounds)?,

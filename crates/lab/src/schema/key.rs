@@ -6,6 +6,7 @@ use super::preset::{Preset, PresetValue};
 use super::{Setting, SettingKind, SettingValue, Settings, Unit};
 use crate::code_setting;
 use crate::i18n::LocalizedText;
+use crate::text_setting::TextForm;
 
 /// The key and strings of a setting.
 #[derive(Clone, Copy, Debug)]
@@ -224,14 +225,14 @@ impl SettingKey<(u64, u64)> {
 }
 
 impl SettingKey<&'static str> {
-    /// Declares free text. Verbatim text keeps its case and punctuation.
+    /// Declares free text.
     pub const fn text(
         strings: SettingStrings,
         max_words: u64,
-        is_verbatim: bool,
+        form: TextForm,
         default: &'static str,
     ) -> Self {
-        let kind = SettingKind::FreeText { max_words, default, is_verbatim };
+        let kind = SettingKind::FreeText { max_words, default, form };
         Self::new(strings, Unit::Count, kind, default, Settings::text_or)
     }
 

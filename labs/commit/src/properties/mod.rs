@@ -171,7 +171,7 @@ fn check_events(
 }
 
 fn decision_label(decision: Decision) -> String {
-    decision_name(decision).to_uppercase()
+    decision_name(decision).to_ascii_uppercase()
 }
 
 // ---------------------------------------------------------------------------------------------------------------

@@ -2,7 +2,6 @@
 
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::{Setting, SettingKind, Unit};
-use faultscope_lab::text_setting::max_word_len;
 use faultscope_lab::units::{format_scaled, parse_scaled};
 
 use crate::strings;
@@ -77,8 +76,8 @@ pub fn describe_valid_values(setting: &Setting, lang: Lang) -> String {
         SettingKind::Choice { .. } | SettingKind::Rules { .. } | SettingKind::Code | SettingKind::Lists => {
             setting.expected(lang)
         }
-        SettingKind::FreeText { max_words, is_verbatim, .. } => {
-            let letters = max_word_len(max_words, is_verbatim);
+        SettingKind::FreeText { max_words, form, .. } => {
+            let letters = form.max_word_len(max_words);
             let args = [("max", &*max_words.to_string()), ("letters", &*letters.to_string())];
             strings::EXPECTED_PASSAGE.fill(lang, &args)
         }
@@ -127,7 +126,11 @@ mod tests {
         };
         assert_eq!(describe_valid_values(&count, Lang::En), "Expected a number from 1 to 9.");
         let text = Setting {
-            kind: SettingKind::FreeText { max_words: 200, default: "", is_verbatim: false },
+            kind: SettingKind::FreeText {
+                max_words: 200,
+                default: "",
+                form: faultscope_lab::text_setting::TextForm::WORDS,
+            },
             ..LATENCY
         };
         for lang in Lang::ALL {

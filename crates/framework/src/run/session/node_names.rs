@@ -8,6 +8,7 @@ use std::fmt::Display;
 
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::{Lang, LocalizedString, Naming, Wording};
+use faultscope_lab::text_setting::TextForm;
 use faultscope_lab::{Lab, node_name, text_setting};
 use faultscope_sim::{MonitorStatus, Property, RunSpec};
 
@@ -22,10 +23,8 @@ pub const MAX_NODE_NAME_CHARS: usize = 30;
 pub fn set_node_names(spec: &mut RunSpec, names: &[(NodeId, String)]) {
     spec.names.clear();
     for (node, name) in names.iter().filter(|(_, name)| !name.trim().is_empty()) {
-        let name = text_setting::normalize_as(
-            &String::from_iter(name.trim().chars().take(MAX_NODE_NAME_CHARS)),
-            true,
-        );
+        let name =
+            TextForm::VERBATIM.normalize(&String::from_iter(name.trim().chars().take(MAX_NODE_NAME_CHARS)));
         // A host name needs no escapes, and so stays readable in the link.
         let is_plain =
             name != "-" && name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'));
@@ -37,7 +36,9 @@ pub fn set_node_names(spec: &mut RunSpec, names: &[(NodeId, String)]) {
 /// Adds the names of a run spec to `names`, for the nodes that have none yet.
 fn with_spec_names(mut names: Vec<NodeName>, encoded: &[(NodeId, String)]) -> Vec<NodeName> {
     for (node, name) in encoded {
-        let name = String::from_iter(text_setting::parse(name, true).chars().filter(|ch| !ch.is_control()));
+        let name = String::from_iter(
+            text_setting::parse(name, TextForm::VERBATIM).chars().filter(|ch| !ch.is_control()),
+        );
         if !name.is_empty() && names.iter().all(|known| known.node != *node) {
             names.push(NodeName {
                 node: *node,
