@@ -645,7 +645,7 @@ fn moves_fails_an_exercise_that_most_buttons_solve() {
 
 #[test]
 fn moves_fails_a_miss_without_a_reason_from_the_run() {
-    for (miss, is_flawed) in [("miss", true), ("miss made pause.n3", true), ("miss made pause.n2", false)] {
+    for (miss, is_flawed) in [("miss", true), ("miss made pause.n1", true), ("miss made pause.n2", false)] {
         let lesson = format!(
             "run raft:basic;r1;s1;servers=2;clients=0\nstep\n  text: Go\n  goal\n    reach n1.status = paused\n    \
              within 100ms\n    allow pause 1\n    {miss}\n      text: No\n    solve do pause.n1\n"

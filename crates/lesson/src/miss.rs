@@ -66,7 +66,7 @@ mod tests {
             ("made crash", true),
             ("made crash.n2.0", true),
             ("made crash.n1", false),
-            ("made crash.n", false),
+            ("made step.n1.5", false),
             ("made crash >= 2", false),
             ("not made pause and made cut.$MOVED", true),
             ("made crash before cut", true),
@@ -91,7 +91,7 @@ mod tests {
             let (mut session, mut player) = Player::new(&LAB, &Lesson::parse(&source).unwrap()).unwrap();
             player.next(&mut session).unwrap();
             let exercise = Exercise::new(&player, &session).unwrap();
-            for action in ["crash.n2", "restart.n2", "cut.n3"] {
+            for action in ["step.n1.50", "crash.n2", "restart.n2", "cut.n3"] {
                 session.apply_action(Action::parse(action).unwrap()).unwrap();
             }
             assert_eq!(exercise.applicable_miss(&session, true).is_some(), is_expected, "{condition}");

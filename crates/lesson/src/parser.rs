@@ -449,7 +449,7 @@ step
             ("within 5s", "within long", 36, "expected within 10s"),
             ("allow cut 1", "allow cut", 37, "expected allow VERB TIMES"),
             ("allow cut 1", "allow cot 1", 37, "did you mean “cut”?"),
-            ("solve do cut.$L", "solve cut.$L", 38, "expected solve until"),
+            ("solve do cut.$L", "solve cut.$L", 38, "known: do drop until"),
             ("    solve do cut.$L\n", "", 34, "“solve” is missing"),
             ("  en: End\n", "  en: End\n  en: End\n", 33, "“en:” appears twice"),
             ("  zh: 结束\n", " zh: 结束\n", 33, "indentation"),

@@ -425,7 +425,9 @@ fn the_narrator_check_rejects_what_a_lab_lacks() {
     ] {
         let script =
             Script::parse(&format!("{}{}", narrator_text(raft()), entry.replace('|', "\n  "))).unwrap();
-        let problems = check::variant_problems(raft(), &script, "basic");
+        let mut problems = check::variant_problems(raft(), &script, "basic");
+        // A challenge presses the button that the last entry renames.
+        problems.retain(|problem| !problem.contains("no button has the id “partition”"));
         assert!(matches!(&problems[..], [only] if only.contains(expected)), "{entry}: {problems:?}");
     }
 }
