@@ -34,12 +34,16 @@ pub(crate) fn run(is_single_file: bool, generator: Profile, base_url: Option<Bas
 /// Builds the release site, replacing `dist/` only once the build is complete.
 pub(crate) fn build(generator: Profile, base_url: Option<BaseUrl>) -> Result<()> {
     let options = Options { generator, has_cards: true, base_url };
-    let (app, generated) = console::with_progress("compiling the page and its content", "6 min", || {
-        let (app, content) = site::build(BuildMode::Release, &options, &|_| ());
-        let generated = content.wait();
-        Ok((app?, generated?))
-    })?;
-    console::with_progress("writing dist/", "10 s", || {
+    let (app, generated) = console::with_progress(
+        "compiling the page and its content",
+        "15 min at first, on two cores",
+        || {
+            let (app, content) = site::build(BuildMode::Release, &options, &|_| ());
+            let generated = content.wait();
+            Ok((app?, generated?))
+        },
+    )?;
+    console::with_progress("writing dist/", "15 s", || {
         build_and_replace(&workspace::dist(), |site| {
             app.write_site(site, Some(&generated))?;
             if options.base_url.is_some() {
