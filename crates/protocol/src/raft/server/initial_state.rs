@@ -15,8 +15,8 @@ impl Server {
             self.log = stable.log;
             self.is_dirty = true;
         }
-        if !fx.is_restart()
-            && let Some(state) = given_state(fx)
+        if let Some(state) = given_state(fx)
+            && !fx.is_restart()
         {
             self.commit_index = state.commit_index.into();
             // Initial entries are no-ops, so there is nothing to apply.
