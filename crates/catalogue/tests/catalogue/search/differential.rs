@@ -47,6 +47,15 @@ fn violations_in_runs_never_hold_in_a_search() {
         println!("{}: {} violations", lab.id, tally.violations - earlier);
         assert!(tally.violations > earlier || naive.count() == 0, "{}: nothing was compared", lab.id);
     }
+    // Few naive variants miss a deadline, so these runs add a flapping member and a dead one.
+    for spec in [
+        "detector:ping;r1;s1;latency_us=2000-2000;without=count-all;@1000000crash.n3;@1450000restart.n3;\
+         @1600000crash.n3;@2050000restart.n3;@2200000crash.n3;@2650000restart.n3;@2800000crash.n3;@3250000restart.n3",
+        "detector:send-only;members=2;misses=1;@10000crash.n2",
+    ] {
+        let spec = spec.parse().expect("the run should parse");
+        compare_run(&spec, 5_000_000, by_tier(1_000, 10_000), &mut tally);
+    }
     println!("{tally:#?}");
     assert!(tally.wrong_passes.is_empty());
     assert!(tally.violations >= 200 && tally.found >= 800 && tally.time_dependent >= 5);
