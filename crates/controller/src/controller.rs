@@ -46,9 +46,9 @@ use crate::layout::Layout;
 use crate::lesson::{LessonOrigin, LessonState, RECORDER_PARAM};
 use crate::live_region::LiveRegion;
 use crate::notice::Notice;
+use crate::panel_params;
 use crate::session_handle::SessionHandle;
 use crate::url::HistoryEntry;
-use crate::panel_params;
 
 /// The state of the lab page.
 pub struct Controller {
