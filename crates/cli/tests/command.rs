@@ -761,7 +761,7 @@ fn invalid_input_gives_one_line_error() {
     let bad_run = format!("{lab}:{variant};r1;@5crush.n1");
     let unknown_node = format!("{lab}:{variant};@5crash.n99");
     assert_rejected(&[], &["subcommand"]);
-    assert_rejected(&["rnu"], &["unrecognized subcommand 'rnu'; ", "'run'"]);
+    assert_rejected(&["chek"], &["unrecognized subcommand 'chek'; ", "'check'"]);
     assert_rejected(&["run"], &["<LAB>"]);
     assert_rejected(&["run", &misspelled], &[&format!("did you mean “{lab}”?")]);
     assert_rejected(&["run", &lab, "--variant", "nonesuch"], &["nonesuch"]);
