@@ -241,6 +241,17 @@ fn substitute<T: Display>(template: &str, values: &[(&str, T)], more_values: &[(
     filled
 }
 
+/// Appends a node's name to `text` and returns `rest`, the text that follows. Chinese has spaces around an id, but
+/// not between two Chinese words, so those are removed.
+pub fn push_name<'a>(text: &mut String, name: &str, rest: &'a str) -> &'a str {
+    let is_han = |ch: char| ch >= '\u{2E80}';
+    if name.starts_with(is_han) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_han)) {
+        text.pop();
+    }
+    text.push_str(name);
+    rest.strip_prefix(' ').filter(|rest| name.ends_with(is_han) && rest.starts_with(is_han)).unwrap_or(rest)
+}
+
 /// Joins items into a list in prose: `a, b and c`.
 pub fn format_list(items: &[String], lang: Lang) -> String {
     match items {

@@ -2,9 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::predicate::Query;
-use faultscope_framework::run::renaming::push_name;
 use faultscope_framework::run::session::Session;
-use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, format_list};
+use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, format_list, push_name};
 use faultscope_lab::units::{format_duration, format_thousands};
 use faultscope_sim::SimState;
 use serde_json::Value;

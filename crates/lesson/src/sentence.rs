@@ -1,7 +1,7 @@
 //! The sentence of a beat: its markup, the things that it names, and the time that it takes to read.
 
 use faultscope_core::NodeId;
-use faultscope_framework::run::renaming::push_name;
+use faultscope_lab::i18n::push_name;
 use faultscope_scene::Style;
 
 use super::placeholders;

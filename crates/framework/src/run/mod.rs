@@ -15,7 +15,7 @@ pub mod opening;
 pub mod pacing;
 pub mod playback;
 pub mod predicate;
-pub mod renaming;
+pub(crate) mod renaming;
 pub mod session;
 pub mod step_range;
 pub mod vector_clock;

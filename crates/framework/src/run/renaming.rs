@@ -6,7 +6,7 @@
 //! A word or a name that stands alone in quotation marks is data, such as a key that the user has typed, and names no node.
 
 use faultscope_core::NodeId;
-use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::i18n::{Lang, LocalizedText, push_name};
 use faultscope_lab::{Variant, node_name};
 use faultscope_sim::World;
 
@@ -154,15 +154,4 @@ pub(crate) fn separate_scripts(text: &mut String, next: &str) {
     {
         text.push(' ');
     }
-}
-
-/// Appends a node's name to `text` and returns `rest`, the text that follows. Chinese has spaces around an id, but
-/// not between two Chinese words, so those are removed.
-pub fn push_name<'a>(text: &mut String, name: &str, rest: &'a str) -> &'a str {
-    let is_han = |ch: char| ch >= '\u{2E80}';
-    if name.starts_with(is_han) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_han)) {
-        text.pop();
-    }
-    text.push_str(name);
-    rest.strip_prefix(' ').filter(|rest| name.ends_with(is_han) && rest.starts_with(is_han)).unwrap_or(rest)
 }

@@ -7,7 +7,7 @@ use faultscope_scene::{ColorToken, Point, Rect, Style};
 use faultscope_sim::Status;
 
 use super::{Diagram, font};
-use crate::i18n::{LocalizedText, fill};
+use crate::i18n::{LocalizedText, fill, push_name};
 use crate::interaction::{Hotspot, HotspotKind, Interaction, PlacedHotspot};
 use crate::strings;
 
@@ -93,7 +93,13 @@ impl<'a> Diagram<'a> {
 
     /// Returns `text` with a node's name in place of `{node}`.
     pub fn about(&self, text: LocalizedText, id: NodeId) -> String {
-        fill!(text, self.lang(), node = self.unique_name(id).unwrap_or_else(|| id.to_string()))
+        let name = self.unique_name(id).unwrap_or_else(|| id.to_string());
+        let (mut sentence, mut rest) = (String::new(), text.get(self.lang()));
+        while let Some((before, after)) = rest.split_once("{node}") {
+            sentence.push_str(before);
+            rest = push_name(&mut sentence, &name, after);
+        }
+        sentence + rest
     }
 
     /// Checks that a node which a button needs is running.

@@ -7,14 +7,14 @@
 use std::fmt::Display;
 
 use faultscope_core::NodeId;
-use faultscope_lab::i18n::{Lang, LocalizedString, Naming, Wording};
+use faultscope_lab::i18n::{Lang, LocalizedString, Naming, Wording, push_name};
 use faultscope_lab::text_setting::TextForm;
 use faultscope_lab::{Lab, node_name, text_setting};
 use faultscope_sim::{MonitorStatus, Property, RunSpec};
 
 use super::Session;
 use crate::run::names::NodeNames;
-use crate::run::renaming::{Renamer, is_quoted_word, push_name, separate_scripts};
+use crate::run::renaming::{Renamer, is_quoted_word, separate_scripts};
 
 /// The maximum length of a node's name in a run spec, in characters.
 pub const MAX_NODE_NAME_CHARS: usize = 30;
