@@ -9,6 +9,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
 use faultscope_sim::Action;
 
+use crate::MAX_UNTIL_STEPS;
 use crate::attempt::{Attempt, AttemptState, Report};
 use crate::exercise::Exercise;
 use crate::progress::LessonProgress;
@@ -239,14 +240,23 @@ impl Trials {
         mistake.map(Doubt::Mistake).or_else(|| is_shorter.then_some(Doubt::Shortcut))
     }
 
+    /// Returns whether a move reaches the goal without another. A trial would also search for further moves.
+    fn is_solved_by(&self, action: &Action) -> bool {
+        let mut session = self.session.fork();
+        if session.apply_action(action.clone()).is_err() {
+            return false;
+        }
+        session.advance(self.exercise.deadline_us(), MAX_UNTIL_STEPS);
+        self.lesson.player().evaluate_goal(&session).is_some_and(|status| status.is_achieved())
+    }
+
     /// Returns the flaws of the exercise.
     pub fn flaws(&self) -> Vec<ExerciseFlaw> {
-        let solves = |trial: &Trial| self.play(trial, Lang::En).state == AttemptState::Solved;
         let is_derived =
             |action: &Action| self.exercise.button(action).is_some_and(|(group, _)| group.is_derived);
         let mut flaws: Vec<ExerciseFlaw> =
             self.solution_moves().into_iter().filter(is_derived).map(ExerciseFlaw::NotOffered).collect();
-        if !solves(&self.solution()) {
+        if self.play(&self.solution(), Lang::En).state != AttemptState::Solved {
             flaws.push(ExerciseFlaw::Unplayable);
         }
         let moves = self.first_moves();
@@ -254,13 +264,12 @@ impl Trials {
         let is_button = |action: &&Action| self.exercise.button(action).is_some() || **action == Action::Heal;
         let buttons: Vec<&Action> = moves.iter().filter(is_button).collect();
         if let (&[only], _) | (_, [only]) = (&buttons[..], &moves[..])
-            && solves(&Trial(vec![Input::Move(only.clone())]))
+            && self.is_solved_by(only)
         {
             flaws.push(ExerciseFlaw::OnlyButton(only.clone()));
         }
         // Each trial is a simulation, so stop once half of the buttons have failed.
-        let mut failing =
-            buttons.iter().filter(|&&button| !solves(&Trial(vec![Input::Move(button.clone())])));
+        let mut failing = buttons.iter().filter(|button| !self.is_solved_by(button));
         if buttons.len() > 1 && failing.nth((buttons.len() - 1) / 2).is_none() {
             flaws.push(ExerciseFlaw::MostButtons);
         }
