@@ -5,6 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_controller::highlight::{Highlight, ResolvedHighlight};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::url::HistoryEntry;
 use faultscope_controller::view::diagram::geometry::{center_of, target_at};
 use faultscope_controller::view::panels::settings::{RawInput, format_value};
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
@@ -62,8 +64,15 @@ fn nearby_inputs(setting: &Setting, value: SettingValue) -> Vec<(RawInput, Setti
 }
 
 /// Changes a setting through its control, and checks that the link keeps the new value.
-fn check_setting(link: &str, setting: &Setting) {
-    let (mut page, key) = (Page::open(link), setting.key);
+fn check_setting(start: &Session, setting: &Setting) {
+    let (link, key) = (start.spec_without_cursor(), setting.key);
+    let mut page = Page::new(
+        SessionHandle::new(start.fork()),
+        HistoryEntry::new(start),
+        None,
+        Environment::default(),
+        faultscope_catalogue::narrator_text,
+    );
     let initial = page.session().settings().get(key).unwrap();
     if !matches!(setting.kind, SettingKind::FreeText { .. }) {
         let url = page.url();
@@ -98,6 +107,7 @@ fn every_setting_is_validated_and_stored_in_the_url() {
         let mut checked = Vec::new();
         for variant in lab.variants {
             let link = format!("{}:{};r1;s7", lab.id, variant.info().id);
+            let mut starts: BTreeMap<String, Page> = BTreeMap::new();
             for setting in variant.settings() {
                 if !checked.contains(&setting) {
                     // A setting that another one limits needs room to grow.
@@ -107,7 +117,9 @@ fn every_setting_is_validated_and_stored_in_the_url() {
                         .find(|first| first.kind == SettingKind::Lists)
                         .filter(|first| first.kind == setting.kind && first.key != setting.key)
                         .map(|first| format!(";{}={LISTS}", first.key));
-                    check_setting(&format!("{link}{}", room.or(servers).unwrap_or_default()), &setting);
+                    let link = format!("{link}{}", room.or(servers).unwrap_or_default());
+                    let start = starts.entry(link).or_insert_with_key(|link| Page::open(link));
+                    check_setting(&start.session(), &setting);
                     checked.push(setting);
                 }
             }
