@@ -4,7 +4,7 @@ use std::{env, iter};
 
 use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory, FromArgMatches};
-use faultscope_lab::cli_tool::one_line;
+use faultscope_lab::cli_tool::{one_line, with_suggestion};
 
 use crate::arguments::{Command, CommandLine};
 use crate::prelude::*;
@@ -43,12 +43,13 @@ pub(crate) fn parse() -> Result<Invocation, CliError> {
         Err(error) if !error.use_stderr() => Ok(Invocation::Print(error.render().to_string())),
         Err(error) => {
             let subcommand = args.first().and_then(|name| program.find_subcommand(name));
+            let error = with_suggestion(error, subcommand.unwrap_or(&program));
             Err(CliError::Input(describe_error(&error, subcommand)))
         }
     }
 }
 
-/// Describes a parse error in one line, with clap's suggestion if it has one.
+/// Describes a parse error in one line, with its suggestion if it has one.
 fn describe_error(error: &clap::Error, subcommand: Option<&clap::Command>) -> String {
     let message = one_line(error);
     let arg = error.get(ContextKind::InvalidArg).map(ToString::to_string).unwrap_or_default();

@@ -761,6 +761,9 @@ fn invalid_input_gives_one_line_error() {
     let bad_run = format!("{lab}:{variant};r1;@5crush.n1");
     let unknown_node = format!("{lab}:{variant};@5crash.n99");
     assert_rejected(&[], &["subcommand"]);
+    assert_rejected(&["rnu"], &["unrecognized subcommand 'rnu'; ", "'run'"]);
+    assert_rejected(&["run", &lab, "--ctu", "1"], &["a similar argument exists: '--cut'"]);
+    assert_rejected(&["run", &lab, "--format", "sgv"], &["a similar value exists: 'svg'"]);
     assert_rejected(&["chek"], &["unrecognized subcommand 'chek'; ", "'check'"]);
     assert_rejected(&["run"], &["<LAB>"]);
     assert_rejected(&["run", &misspelled], &[&format!("did you mean “{lab}”?")]);

@@ -9,7 +9,7 @@ mod command_line;
 use std::io;
 
 #[cfg(not(target_family = "wasm"))]
-pub use self::command_line::{ToolArguments, one_line, one_of};
+pub use self::command_line::{ToolArguments, one_line, one_of, with_suggestion};
 use crate::i18n::{LocalizedText, closest_match, excerpt};
 
 /// The I/O that the command line does for a tool. Each error is a [`ToolError::Input`] that says what is wrong.

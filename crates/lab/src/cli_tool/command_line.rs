@@ -3,11 +3,11 @@
 use std::io::Write;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use clap::error::ErrorKind;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgMatches, Command};
 
 use super::{Host, Tool, ToolError};
-use crate::i18n::{Lang, LocalizedText};
+use crate::i18n::{Lang, LocalizedText, closest_match};
 
 /// The parsed arguments of a tool. Derive [`clap::Args`] to declare them.
 pub trait ToolArguments: clap::Args {
@@ -43,13 +43,14 @@ impl Tool {
     /// # Errors
     /// See [`ToolArguments::run`].
     pub fn run(&self, words: &[String], host: &mut dyn Host, out: &mut dyn Write) -> Result<(), ToolError> {
-        match self.command().try_get_matches_from(words) {
+        let mut command = self.command();
+        match command.try_get_matches_from_mut(words) {
             Ok(matches) => (self.entry_points.run)(&matches, host, out),
             Err(error) if error.kind() == ErrorKind::DisplayHelp => Ok(write!(out, "{}", error.render())?),
             Err(error) if error.kind() == ErrorKind::MissingRequiredArgument => Err(ToolError::Input(
                 format!("{}; see `faultscope tool {} --help`", one_line(&error), self.name),
             )),
-            Err(error) => Err(ToolError::Input(one_line(&error))),
+            Err(error) => Err(ToolError::Input(one_line(&with_suggestion(error, &command)))),
         }
     }
 
@@ -86,6 +87,34 @@ pub fn one_of<T: Copy + Send + Sync + 'static>(
     let choices: Vec<T> = choices.into_iter().collect();
     PossibleValuesParser::new(choices.iter().copied().map(name_of))
         .try_map(move |name| choices.iter().copied().find(|&it| name_of(it) == name).ok_or("unknown name"))
+}
+
+/// Adds the closest subcommand, option or value of `command` to an error that suggests none. clap's own measure of
+/// similarity misses swapped letters in a short word.
+pub fn with_suggestion(mut error: clap::Error, command: &Command) -> clap::Error {
+    let (invalid, suggested, known) = match (error.kind(), error.get(ContextKind::ValidValue)) {
+        (ErrorKind::InvalidSubcommand, _) => {
+            let names = command.get_subcommands().map(ToString::to_string);
+            (ContextKind::InvalidSubcommand, ContextKind::SuggestedSubcommand, names.collect())
+        }
+        (ErrorKind::UnknownArgument, _) => {
+            let options = command.get_arguments().filter_map(Arg::get_long).map(|name| format!("--{name}"));
+            (ContextKind::InvalidArg, ContextKind::SuggestedArg, options.collect())
+        }
+        (ErrorKind::InvalidValue, Some(ContextValue::Strings(values))) => {
+            (ContextKind::InvalidValue, ContextKind::SuggestedValue, values.clone())
+        }
+        _ => return error,
+    };
+    let word = error.get(invalid).map(ToString::to_string).unwrap_or_default();
+    // A word of two letters is within two edits of every short name.
+    if word.trim_start_matches('-').len() > 2
+        && error.get(suggested).is_none()
+        && let Some(closest) = closest_match(&word, known.iter().map(String::as_str))
+    {
+        error.insert(suggested, ContextValue::String(closest.to_owned()));
+    }
+    error
 }
 
 /// Reduces a clap error to one line, without the usage text.
