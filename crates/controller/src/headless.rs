@@ -7,6 +7,7 @@ use std::cell::Ref;
 use std::rc::Rc;
 
 use faultscope_framework::run::session::Session;
+use faultscope_lab::Lab;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lesson::block::Figure;
 use faultscope_scene::Point;
@@ -24,6 +25,9 @@ const FRAME_MS: f64 = 20.0;
 /// The duration of a press, in milliseconds: enough to draw a line in any direction, but not a long press.
 const PRESS_MS: f64 = 400.0;
 
+/// A function that returns a lab's narrator file, which a browser would fetch.
+pub type NarratorSource = fn(&Lab) -> &'static str;
+
 /// A lab page in a simulated browser tab.
 pub struct Page {
     /// The page's state.
@@ -35,6 +39,7 @@ pub struct Page {
     /// The history entries before the current one.
     pub history: Vec<HistoryEntry>,
     entry: HistoryEntry,
+    narrator_text: NarratorSource,
     is_url_update_pending: bool,
     is_frame_requested: bool,
 }
@@ -52,6 +57,7 @@ impl Page {
         entry: HistoryEntry,
         requested_lesson: Option<&str>,
         environment: Environment,
+        narrator_text: NarratorSource,
     ) -> Self {
         let (controller, effects) = Controller::new(run, requested_lesson, at_entry(&entry, environment));
         let mut page = Self {
@@ -60,6 +66,7 @@ impl Page {
             frame_ms: FRAME_MS,
             history: Vec::new(),
             entry,
+            narrator_text,
             is_url_update_pending: false,
             is_frame_requested: false,
         };
@@ -68,10 +75,10 @@ impl Page {
     }
 
     /// Opens an embed that shows a figure.
-    pub fn with_figure(figure: Rc<Figure>) -> Self {
+    pub fn with_figure(figure: Rc<Figure>, narrator_text: NarratorSource) -> Self {
         let environment = Environment { is_embedded: true, ..Environment::default() };
         let run = SessionHandle::new(figure.start.fork());
-        let mut page = Self::new(run, HistoryEntry::new(&figure.start), None, environment);
+        let mut page = Self::new(run, HistoryEntry::new(&figure.start), None, environment, narrator_text);
         let effects = page.controller.show_figure(figure);
         page.perform(effects);
         page
@@ -112,7 +119,7 @@ impl Page {
             }
         }
         if let Some(id) = narrated_lab {
-            let text = faultscope_catalogue::lab(id).map(faultscope_catalogue::narrator_text);
+            let text = faultscope_catalogue::lab(id).map(self.narrator_text);
             self.input(Input::NarratorLoaded(id, text.map(str::to_owned)));
         }
         if let Some(run) = next_run {

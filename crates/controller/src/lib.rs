@@ -9,7 +9,6 @@ pub mod actions;
 pub mod comparison;
 mod controller;
 mod effect;
-#[cfg(not(target_family = "wasm"))]
 pub mod headless;
 pub mod highlight;
 mod input;

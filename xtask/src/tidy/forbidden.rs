@@ -25,11 +25,9 @@ const TARGET_CFGS: [&str; 4] = [
 ];
 
 /// The directories that may use target-specific attributes. The web build omits the list of all labs, which would
-/// load every lab, the headless page that uses it, and the labs' command-line tools. It runs the sandbox on the browser's
-/// WebAssembly engine.
-const TARGET_SPECIFIC_DIRS: [&str; 7] = [
+/// load every lab, and the labs' command-line tools. It runs the sandbox on the browser's WebAssembly engine.
+const TARGET_SPECIFIC_DIRS: [&str; 6] = [
     "crates/catalogue/src/",
-    "crates/controller/src/lib.rs",
     "crates/lab/src/",
     "crates/sandbox/src/",
     "crates/wasi/src/",

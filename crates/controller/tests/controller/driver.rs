@@ -95,7 +95,7 @@ impl PageExt for Page {
 
     fn open_in(link: &str, requested_lesson: Option<&str>, environment: Environment) -> Self {
         let entry = entry_for(link);
-        Self::new(load(&entry), entry, requested_lesson, environment)
+        Self::new(load(&entry), entry, requested_lesson, environment, catalogue::narrator_text)
     }
 
     #[track_caller]
@@ -103,12 +103,18 @@ impl PageExt for Page {
         let Embed::Figure(figure) = catalogue::open_block(block).unwrap() else {
             panic!("the block should have controls")
         };
-        Self::with_figure(figure.into())
+        Self::with_figure(figure.into(), catalogue::narrator_text)
     }
 
     fn reload(&mut self) {
         let (entry, history) = (self.flush_url().clone(), std::mem::take(&mut self.history));
-        *self = Self::new(load(&entry), entry, None, self.controller.environment.clone());
+        *self = Self::new(
+            load(&entry),
+            entry,
+            None,
+            self.controller.environment.clone(),
+            catalogue::narrator_text,
+        );
         self.history = history;
     }
 

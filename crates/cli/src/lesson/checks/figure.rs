@@ -43,7 +43,7 @@ pub(super) struct FigurePage {
 
 impl FigurePage {
     pub(super) fn new(figure: Rc<Figure>) -> Result<Self, String> {
-        let mut page = Page::with_figure(figure.clone());
+        let mut page = Page::with_figure(figure.clone(), faultscope_catalogue::narrator_text);
         page.frame_ms = FRAME_MS;
         let context = Context::new(&page.session());
         let screen = Screen::new(page, (PICTURE_SIZE.0.into(), PICTURE_SIZE.1.into()));
