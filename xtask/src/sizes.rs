@@ -25,7 +25,7 @@ const PLAYGROUND: &str = "playground";
 
 /// For each entry point: its name, its page, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for the chunk of any lab but the playground.
-const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 7] = [
+const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 8] = [
     ("home", HOME_PAGE, &["home"], 200_000),
     ("lab, first render", HOME_PAGE, &["runs", "LAB"], 740_000),
     ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 890_000),
@@ -33,6 +33,7 @@ const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 7] = [
     ("playground with panels", HOME_PAGE, &["runs", "panels", PLAYGROUND], 990_000),
     ("playground with a binary", HOME_PAGE, &["runs", "editor", chunks::BINARY_CHUNK, PLAYGROUND], 1_110_000),
     ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 680_000),
+    ("playground figure", EMBED_PAGE, &["figure", "embed", PLAYGROUND], 780_000),
 ];
 
 /// Budget for the `<fault-scope>` script plus one poster or first frame, after Brotli compression.
