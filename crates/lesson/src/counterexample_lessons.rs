@@ -130,7 +130,7 @@ fn write_replay(violation: &Violation, run: &RunSpec, text: &mut String) -> std:
             finding = evidence.trim_end_matches(['.', '。'])
         )
     };
-    // The run may be idle before its last action, so wait for the deadline itviolation.
+    // The run may be idle before its last action, so wait for the deadline itself.
     let predicate = match violation.is_liveness {
         true => format!("time >= {}us\n  assert due {}", violation.at_us, violation.strings.id),
         false => predicate(violation),

@@ -26,8 +26,8 @@ pub fn stored_counterexample(variant: &dyn Variant) -> Option<RunSpec> {
 /// Returns the stored counterexample with its cursor a few steps before the safety violation, from where a
 /// search finds it quickly. Returns `None` if there is no such run.
 pub fn run_before_violation(lab: &'static Lab, variant: &dyn Variant) -> Option<RunSpec> {
-    let run = stored_counterexample(variant)?;
-    let violation = Violation::find(lab, &run, 0).filter(|violation| !violation.is_liveness)?;
+    let violation = known_violation(lab, variant).filter(|violation| !violation.is_liveness)?;
+    let run = violation.run;
     // The search ignores scheduled actions, so start after the last one.
     let last_action = run.actions.iter().rfind(|scheduled| scheduled.time.at_us < violation.at_us);
     let session = Session::open(lab, &run).ok()?;
@@ -37,28 +37,16 @@ pub fn run_before_violation(lab: &'static Lab, variant: &dyn Variant) -> Option<
     Some(RunSpec { cursor: Some(cursor), ..run })
 }
 
-/// The violation in a naive variant's stored counterexample.
-#[derive(Clone, Debug)]
-pub struct KnownViolation {
-    /// The id of the violated property.
-    pub property: &'static str,
-    /// Whether that is an *eventually* property.
-    pub is_liveness: bool,
-    /// The stored counterexample.
-    pub run: RunSpec,
-    /// The time by which the run has violated the property, in microseconds.
-    pub at_us: u64,
-}
-
 /// Returns the first violation in the variant's stored counterexample, or `None` if the variant is correct.
-pub fn known_violation(lab: &'static Lab, variant: &dyn Variant) -> Option<KnownViolation> {
-    let run = stored_counterexample(variant)?;
-    let Violation { strings, is_liveness, at_us, .. } = Violation::find(lab, &run, 0)?;
-    Some(KnownViolation { property: strings.id, is_liveness, run, at_us })
+pub fn known_violation(lab: &'static Lab, variant: &dyn Variant) -> Option<Violation> {
+    Violation::find(lab, &stored_counterexample(variant)?, 0)
 }
 
 /// A property violation in a stored counterexample.
+#[derive(Clone, Debug)]
 pub struct Violation {
+    /// The counterexample.
+    pub run: RunSpec,
     /// The violated property.
     pub strings: &'static PropertyStrings,
     /// Whether an *eventually* property went unmet.
@@ -81,6 +69,7 @@ impl Violation {
             (PropertyKind::Always, &MonitorStatus::Triggered { step, at_us, ref evidence }) => {
                 let descriptions = Lang::ALL.map(|lang| lab.describe_evidence(property.id, evidence, lang));
                 Some(Self {
+                    run: run.clone(),
                     strings: lab.property(property.id)?,
                     is_liveness: false,
                     step,
@@ -97,6 +86,13 @@ impl Violation {
         let id = claimed().find(|property| evaluate_property(&session, property).is_violated())?.id;
         let strings = lab.property(id)?;
         let descriptions = Lang::ALL.map(|lang| strings.description.get(lang).into());
-        Some(Self { strings, is_liveness: true, step: session.step(), at_us: session.now_us(), descriptions })
+        Some(Self {
+            run: run.clone(),
+            strings,
+            is_liveness: true,
+            step: session.step(),
+            at_us: session.now_us(),
+            descriptions,
+        })
     }
 }

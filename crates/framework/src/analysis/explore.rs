@@ -10,7 +10,7 @@ use faultscope_sim::{
     Symmetry, SymmetryOffReason,
 };
 
-use crate::analysis::counterexample::{KnownViolation, known_violation};
+use crate::analysis::counterexample::{Violation, known_violation};
 use crate::run::session::{Session, with_export_wording};
 use crate::strings;
 
@@ -45,7 +45,7 @@ pub enum Conclusion {
 #[derive(Clone, Debug)]
 pub enum Gap {
     /// The variant is naive, but the search did not find its violation.
-    MissedFlaw(Box<KnownViolation>),
+    MissedFlaw(Box<Violation>),
     /// The search omitted states that are within the bounds.
     Limit(IncompleteReason),
     /// These properties depend on time.
@@ -218,7 +218,7 @@ impl Explorer {
             return Conclusion::Violated { may_need_timing };
         }
         let flaw = known_violation(self.lab, self.variant).filter(|flaw| {
-            self.bounds().properties.is_empty() || self.bounds().properties.contains(&flaw.property)
+            self.bounds().properties.is_empty() || self.bounds().properties.contains(&flaw.strings.id)
         });
         // The depth and the messages in flight are unlimited by default, so a limit on them is one of the user's bounds.
         let limit = self.limits().iter().copied().rfind(|limit| {
@@ -317,7 +317,7 @@ impl Gap {
             Self::MissedFlaw(flaw) => {
                 let text =
                     if flaw.is_liveness { strings::GAP_LIVENESS_FLAW } else { strings::GAP_SAFETY_FLAW };
-                (text, std::slice::from_ref(&flaw.property))
+                (text, std::slice::from_ref(&flaw.strings.id))
             }
             Self::NotChecked(ids) => (strings::GAP_NOT_CHECKED, ids),
             Self::Vacuous(ids) => (strings::GAP_VACUOUS, ids),
