@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultscope_conformance::testing::{
-    counterexample, observe, session_at, violated_properties, violations_of,
+    counterexample, observe, rule_counterexample, session_at, violated_properties, violations_of,
 };
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::assumptions::{is_excused, violations};
@@ -121,6 +121,12 @@ fn pbft_withstands_the_counterexample_of_each_flawed_variant() {
         let flawed = counterexample(&LAB, variant);
         assert_eq!(violated_properties(&LAB, flawed, 10), [property], "{flawed}");
         let correct = flawed.replace(&format!("{variant};r1;s1"), &format!("pbft;r1;s1{presets}"));
+        assert!(violated_properties(&LAB, &correct, 10).is_empty(), "{correct}");
+    }
+    for (rule, property) in [("distinct-senders", "valid-result"), ("verify-new-view", "same-order")] {
+        let flawed = rule_counterexample(&LAB, rule);
+        assert_eq!(violated_properties(&LAB, flawed, 10), [property], "{flawed}");
+        let correct = flawed.replace(&format!(";without={rule}"), "");
         assert!(violated_properties(&LAB, &correct, 10).is_empty(), "{correct}");
     }
 }

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{
-    counterexample, observe, oracle_seeds, oracle_trials, play, property_of, step_notes, violated_in,
-    violated_invariants, violated_properties, violations_of,
+    counterexample, observe, oracle_seeds, oracle_trials, play, property_of, rule_counterexample, step_notes,
+    violated_in, violated_invariants, violated_properties, violations_of,
 };
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::Lang;
@@ -159,6 +159,10 @@ fn convergence_and_intent_are_judged_separately() {
         assert_eq!(violations_of(&audit(spec).0), [property].into(), "{variant}");
         assert_eq!(violations_of(&audit(&spec.replace(variant, correct)).0), [].into(), "{variant}");
     }
+    let tie = rule_counterexample(&LAB, "tie-break");
+    // Each replica keeps its own write, so one of them also lacks the winner.
+    assert_eq!(violations_of(&audit(tie).0), ["last-writer-wins", "strong-convergence"].into());
+    assert_eq!(violations_of(&audit(&tie.replace(";without=tie-break", "")).0), [].into());
 }
 
 #[test]

@@ -9,7 +9,8 @@ mod skills;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{
-    counterexample, observe, oracle_trials, play, sent_messages, triggered_properties, verdict_on,
+    counterexample, observe, oracle_seeds, oracle_trials, play, random_trial, sent_messages,
+    triggered_properties, verdict_on,
 };
 use faultscope_core::{NodeId, Outcome, Reply as _};
 use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Stable};
@@ -140,7 +141,9 @@ impl Oracle {
 #[test]
 fn verdicts_match_history_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, &[], 8, 8_000_000) {
+    let unversioned = oracle_seeds(8)
+        .map(|seed| random_trial(&LAB, "strict", &[("without", "newest-version")], seed, 8_000_000));
+    for trial in oracle_trials(&LAB, &[], 8, 8_000_000).into_iter().chain(unversioned) {
         let spec = trial.spec().to_string();
         let mut history = Oracle::default();
         let run = observe(&LAB, &spec, 8_000_000, |state, step| history.observe(state, step));
@@ -153,7 +156,8 @@ fn verdicts_match_history_oracle() {
             seen.extend(expected.then_some((id, trial.variant.info().id)));
         }
     }
-    for violated in [("fresh", "weak"), ("no-update-lost", "lww")] {
+    // A strict quorum returns a stale value only if it does not compare versions.
+    for violated in [("fresh", "weak"), ("fresh", "strict"), ("no-update-lost", "lww")] {
         assert!(seen.contains(&violated), "{violated:?}: {seen:?}");
     }
 }
