@@ -979,7 +979,7 @@ fn tools_are_listed_and_have_help() {
         assert_rejected(&["tool", name, "--no-such-flag"], &["--no-such-flag"]);
         assert_rejected(&[name], &["unrecognized subcommand"]);
     }
-    assert_rejected(&["tool"], &["see `faultscope tool --help`"]);
+    assert_rejected(&["tool"], &["requires a subcommand", "see `faultscope tool --help`"]);
     assert_rejected(&["tool", "rng"], &["unknown tool “rng”; did you mean “ring”?"]);
 }
 

@@ -336,6 +336,7 @@ mod tests {
             (beat("One. Two.", ""), WarningKind::TooManySentences(Lang::En)),
             (beat("One.", "zh: 一。二。"), WarningKind::TooManySentences(Lang::Zh)),
             (beat("Faults.", &faults.repeat(3)), WarningKind::LongEvent),
+            (beat("Where?", "note n2\n      text: here") + "hide n2\n", not_drawn("here")),
             (beat("Where?", "focus n1 logs"), not_drawn("logs")),
             (beat("Where?", "note logs\n      text: here"), not_drawn("here")),
             (beat("See {n2}.", "") + "hide n2\n", not_drawn("n2")),

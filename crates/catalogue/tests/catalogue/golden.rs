@@ -59,6 +59,7 @@ fn packed_links_are_unchanged() {
         assert_eq!(link::decompress(packed), Ok(Some(spec.to_owned())));
         let own = link::encode_link(&spec.parse().expect("the run spec should parse"));
         assert_eq!(link::decompress(&own), Ok(Some(spec.to_owned())));
+        assert!(own.len() <= packed.len() * 102 / 100, "{own} should be about as short as {packed}");
         // The checksum is in the last four bytes.
         let (mut corrupt, at) = (packed.to_owned(), packed.len() - 3);
         corrupt.replace_range(at..=at, if &packed[at..=at] == "A" { "B" } else { "A" });

@@ -426,8 +426,10 @@ fn the_narrator_check_rejects_what_a_lab_lacks() {
         let script =
             Script::parse(&format!("{}{}", narrator_text(raft()), entry.replace('|', "\n  "))).unwrap();
         let mut problems = check::variant_problems(raft(), &script, "basic");
-        // A challenge presses the button that the last entry renames.
-        problems.retain(|problem| !problem.contains("no button has the id “partition”"));
+        if entry.ends_with("label Partition") {
+            // A challenge presses the button that this entry renames.
+            problems.retain(|problem| !problem.contains("no button has the id “partition”"));
+        }
         assert!(matches!(&problems[..], [only] if only.contains(expected)), "{entry}: {problems:?}");
     }
 }

@@ -234,13 +234,16 @@ mod tests {
 
     #[test]
     fn events_take_between_one_and_two_and_a_half_seconds() {
-        for event in [
-            "do crash.n3",
-            "until time >= 1ms",
-            "until arrives Ball",
-            "do crash.n3\n    until time >= 3s\n    focus n3",
+        for (before, event) in [
+            ("", "do crash.n3"),
+            ("", "until time >= 1ms"),
+            ("", "until arrives Ball"),
+            ("", "do crash.n3\n    until time >= 3s\n    focus n3"),
+            // Nothing happens within this focus.
+            ("  do crash.n3\n  until time >= 1ms\n", "until time >= 3s\n    focus n3"),
         ] {
-            let [timing] = timings(&format!("step\n  beat\n    text: Three short words.\n    {event}"))[..]
+            let [timing] =
+                timings(&format!("step\n{before}  beat\n    text: Three short words.\n    {event}"))[..]
             else {
                 panic!("{event} should be one beat")
             };
