@@ -125,6 +125,7 @@ pub enum Timer {
 /// A command for a client, a server or a balancer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Command {
     /// Makes a client send one request.
     Get {
@@ -132,28 +133,16 @@ pub enum Command {
         is_slow: bool,
     },
     /// Sets a client's closed-loop load: each user sends a request as soon as the previous one completes.
-    Users {
-        /// The number of users.
-        count: u32,
-    },
+    Users { count: u32 },
     /// Sets a client's open-loop load, which is independent of responses.
-    Rate {
-        /// The number of requests per second.
-        per_second: u32,
-    },
+    Rate { per_second: u32 },
     /// Makes a server fail every request immediately, or restores normal service.
-    Answer {
-        /// Whether to respond with errors.
-        errors: bool,
-    },
+    Answer { errors: bool },
     /// Makes a server hang: its host accepts connections, but the process does not respond.
     #[command(name = "answer")]
     Hang,
     /// Makes a client send several requests at once.
-    Burst {
-        /// The number of requests.
-        count: u32,
-    },
+    Burst { count: u32 },
     /// Replaces a balancer's rate limiter, if it has one, by a new one until the balancer restarts.
     Limit {
         /// The algorithm of the new limiter.

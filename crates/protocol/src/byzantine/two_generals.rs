@@ -76,12 +76,10 @@ pub enum Timer {
 
 /// A request from the user.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Command {
     /// Starts a round now. Both generals need it at the same time, in place of their schedule.
-    Start {
-        /// The round's number.
-        round: u32,
-    },
+    Start { round: u32 },
 }
 
 /// A trace event.
@@ -90,11 +88,7 @@ pub enum Command {
 pub enum Note {
     /// A general reached the time of the attack.
     #[note(decision, cites(AwaitAll))]
-    Decided {
-        round: i64,
-        /// Whether he attacks.
-        attacks: bool,
-    },
+    Decided { round: i64, attacks: bool },
 }
 
 /// The state of a general.

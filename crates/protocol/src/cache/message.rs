@@ -9,11 +9,7 @@ use super::params::{Key, Remedy, Version};
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Asks the cache for an entry.
-    Get {
-        /// The id of the request.
-        id: u64,
-        key: Key,
-    },
+    Get { id: u64, key: Key },
     /// Returns an entry.
     #[message(reply)]
     Hit {
@@ -31,11 +27,7 @@ pub enum Message {
         token: Option<u64>,
     },
     /// Reads a row.
-    Select {
-        /// The id of the request.
-        id: u64,
-        key: Key,
-    },
+    Select { id: u64, key: Key },
     /// Returns a row.
     #[message(reply)]
     Row {
@@ -55,26 +47,13 @@ pub enum Message {
         token: Option<u64>,
     },
     /// Locks the price's row until the writer commits.
-    Update {
-        /// The id of the request.
-        id: u64,
-    },
+    Update { id: u64 },
     /// Creates the next version of the price, once for each `id`.
-    Commit {
-        /// The id of the request.
-        id: u64,
-    },
+    Commit { id: u64 },
     /// Stores the price that a writer has committed.
-    Set {
-        /// The id of the request.
-        id: u64,
-        version: Version,
-    },
+    Set { id: u64, version: Version },
     /// Empties the price's entry.
-    Delete {
-        /// The id of the request.
-        id: u64,
-    },
+    Delete { id: u64 },
     /// Acknowledges an update, commit, set or delete.
     #[message(reply)]
     Done {
@@ -85,16 +64,10 @@ pub enum Message {
     },
     /// Reports that another client holds the key's lease or the row's lock.
     #[message(reply)]
-    Wait {
-        /// The id of the request.
-        id: u64,
-    },
+    Wait { id: u64 },
     /// Reports that the database's queue is full.
     #[message(reply)]
-    Rejected {
-        /// The id of the request.
-        id: u64,
-    },
+    Rejected { id: u64 },
     /// Sends a database's log to the replica or the follower.
     Log {
         /// The last version in it.
@@ -131,6 +104,7 @@ pub enum Timer {
 /// A command from the user. An open-loop workload ignores the first five.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Command {
     /// Runs the node's next operation, which may begin a request. It waits for the reply to the previous one.
     Next,
@@ -150,10 +124,7 @@ pub enum Command {
     /// For the cache: loads every product at once.
     Preload,
     /// For the cache: replaces its remedy, until it restarts.
-    Remedy {
-        /// The new remedy.
-        remedy: Remedy,
-    },
+    Remedy { remedy: Remedy },
     /// For a database: limits its queue until it restarts, and rejects the oldest queries beyond the limit.
     Limit {
         /// The number of queries that may wait.

@@ -93,10 +93,7 @@ pub enum Note {
     /// A reader or writer began a request, except in an open-loop workload.
     Began,
     /// A reader answered its user.
-    Answered {
-        /// The version in the answer.
-        version: Option<Version>,
-    },
+    Answered { version: Option<Version> },
     /// A reader's request timed out or was rejected.
     Failed,
     /// A writer told its user that the write succeeded.

@@ -384,25 +384,17 @@ pub enum TransferRejectReason {
 
 /// The result of a [`Command`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Reply {
     /// The transfer committed, though some participants may not have applied it yet.
     #[reply(ok)]
-    Committed {
-        /// The ID assigned to the transfer.
-        transaction: TransactionId,
-    },
+    Committed { transaction: TransactionId },
     /// The transfer aborted and will never take effect.
     #[reply(fail)]
-    Aborted {
-        /// The ID assigned to the transfer.
-        transaction: TransactionId,
-    },
+    Aborted { transaction: TransactionId },
     /// The client ran out of attempts. The transfer may have committed or may still commit.
     #[reply(info)]
-    Unknown {
-        /// The ID assigned to the transfer.
-        transaction: TransactionId,
-    },
+    Unknown { transaction: TransactionId },
     /// The transfer was invalid and was not started.
     #[reply(fail)]
     Malformed(TransferRejectReason),

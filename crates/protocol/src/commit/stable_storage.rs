@@ -136,19 +136,12 @@ pub trait Record: Clone {
 
 /// A record in a coordinator's or acceptor's log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum CoordinatorRecord {
     /// The decision is COMMIT; forced before the first COMMIT is sent.
-    Commit {
-        /// The committed transaction.
-        transaction: TransactionId,
-        /// The participants to notify.
-        participants: VecSet<NodeId>,
-    },
+    Commit { transaction: TransactionId, participants: VecSet<NodeId> },
     /// All participants have acknowledged the decision; not forced.
-    End {
-        /// The finished transaction.
-        transaction: TransactionId,
-    },
+    End { transaction: TransactionId },
     /// 3PC: voting is about to start; forced before CanCommit is sent.
     Start {
         /// The transaction being started.
@@ -157,10 +150,7 @@ pub enum CoordinatorRecord {
         participants: VecSet<NodeId>,
     },
     /// Three-phase commit: the decision is ABORT; forced before ABORT is sent.
-    Abort {
-        /// The aborted transaction.
-        transaction: TransactionId,
-    },
+    Abort { transaction: TransactionId },
     /// Paxos Commit: an acceptor's promise to reject lower ballots; forced before Phase1b is sent.
     Promised {
         /// The transaction being decided.
@@ -223,6 +213,7 @@ impl Record for CoordinatorRecord {
 
 /// A record in a participant's log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum ParticipantRecord {
     /// The participant can commit even after a crash; forced before YES is sent.
     Prepared {
@@ -236,15 +227,9 @@ pub enum ParticipantRecord {
         changes: Vec<AccountChange>,
     },
     /// 3PC: all participants voted YES; forced before ACK is sent.
-    PreCommitted {
-        /// The pre-committed transaction.
-        transaction: TransactionId,
-    },
+    PreCommitted { transaction: TransactionId },
     /// The changes were applied; forced before ACK is sent.
-    Committed {
-        /// The committed transaction.
-        transaction: TransactionId,
-    },
+    Committed { transaction: TransactionId },
     /// The changes were discarded.
     Aborted {
         /// The aborted transaction.

@@ -15,23 +15,13 @@ pub enum Note {
     Stood { epoch: u32 },
     /// A server voted.
     #[note(cites(Vote))]
-    Voted {
-        epoch: u32,
-        /// The recipient of the vote.
-        candidate: NodeId,
-    },
+    Voted { epoch: u32, candidate: NodeId },
     /// A candidate received a majority of votes.
     #[note(cites(Won))]
-    Won {
-        /// The new leader's epoch.
-        epoch: u32,
-    },
+    Won { epoch: u32 },
     /// A majority persisted the leader's snapshot, and the leader began serving clients.
     #[note(decision, cites(Established))]
-    Established {
-        /// The leader's epoch.
-        epoch: u32,
-    },
+    Established { epoch: u32 },
     /// A leader saw a higher epoch or lost contact with a majority.
     #[note(cites(StepDown))]
     SteppedDown { epoch: u32 },
@@ -43,18 +33,10 @@ pub enum Note {
     },
     /// A session was opened.
     #[note(cites(SessionOpened))]
-    SessionOpened {
-        session: SessionId,
-        /// The session's owner.
-        client: NodeId,
-    },
+    SessionOpened { session: SessionId, client: NodeId },
     /// The leader timed out an idle session.
     #[note(cites(SessionExpired))]
-    SessionExpired {
-        session: SessionId,
-        /// The session's owner.
-        client: NodeId,
-    },
+    SessionExpired { session: SessionId, client: NodeId },
     /// A client's session lease ran out.
     #[note(cites(SessionDoubt))]
     InDoubt { session: SessionId },

@@ -42,6 +42,7 @@ pub type SessionId = Zxid;
 /// An operation that a client requests on the znode tree or its session.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum ClientOperation {
     /// Creates a znode.
     Create {
@@ -55,21 +56,9 @@ pub enum ClientOperation {
         sequential: bool,
     },
     /// Deletes a znode that has no children.
-    Delete {
-        /// The znode to delete.
-        path: String,
-        /// The precondition for the deletion.
-        guard: Precondition,
-    },
+    Delete { path: String, guard: Precondition },
     /// Replaces a znode's contents.
-    SetData {
-        /// The znode to update.
-        path: String,
-        /// The new contents.
-        data: String,
-        /// The precondition for the update.
-        guard: Precondition,
-    },
+    SetData { path: String, data: String, guard: Precondition },
     /// Checks whether a znode exists. A watch fires when it is created, updated or deleted.
     Exists {
         /// The znode to check.
@@ -182,6 +171,7 @@ pub struct Stat {
 /// The result of a [`ClientOperation`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum OpResult {
     /// The znode was created.
     Created {
@@ -193,10 +183,7 @@ pub enum OpResult {
     /// The znode was deleted or the session closed.
     Done,
     /// The contents were replaced.
-    Set {
-        /// The new version.
-        version: u32,
-    },
+    Set { version: u32 },
     /// The znode's metadata, or `None` if it does not exist.
     Exists(Option<Stat>),
     /// The result of reading a znode.
@@ -263,6 +250,7 @@ pub struct FiredWatch {
 /// An entry in the replicated log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Entry {
     /// Opens a session, unless one with the same client and nonce is open.
     Open {
@@ -272,10 +260,7 @@ pub enum Entry {
         nonce: u64,
     },
     /// Expires an idle session.
-    Expire {
-        /// The session that timed out.
-        session: SessionId,
-    },
+    Expire { session: SessionId },
     /// A client's write.
     Write {
         /// The requesting session.

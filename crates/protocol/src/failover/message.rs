@@ -119,13 +119,11 @@ pub enum Command {
 /// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Reply {
     /// The write was acknowledged.
     #[reply(ok)]
-    Written {
-        /// The acknowledged write.
-        write: Write,
-    },
+    Written { write: Write },
     /// The activation was initiated.
     #[reply(ok)]
     Begun,

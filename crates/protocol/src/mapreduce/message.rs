@@ -36,11 +36,7 @@ pub enum Message {
         blocks: Vec<BlockId>,
     },
     /// Instructs a worker to send a block to another worker.
-    Copy {
-        block: BlockId,
-        /// The destination worker.
-        to: NodeId,
-    },
+    Copy { block: BlockId, to: NodeId },
     /// Transfers a block to a worker.
     Block {
         block: BlockId,

@@ -35,11 +35,7 @@ pub enum Note {
     },
     /// An under-replicated block is being copied.
     #[note(cites(CopyAgain))]
-    Copying {
-        block: BlockId,
-        /// The destination worker.
-        to: NodeId,
-    },
+    Copying { block: BlockId, to: NodeId },
     /// No live worker holds an input block.
     #[note(cites(Missing))]
     Missing {
@@ -48,18 +44,10 @@ pub enum Note {
     },
     /// A backup attempt started.
     #[note(cites(Backup))]
-    Backup {
-        task: Task,
-        /// The worker running the backup.
-        worker: NodeId,
-    },
+    Backup { task: Task, worker: NodeId },
     /// A backup attempt finished before the original.
     #[note(cites(FirstWins))]
-    BackupWon {
-        task: Task,
-        /// The worker that ran the backup.
-        worker: NodeId,
-    },
+    BackupWon { task: Task, worker: NodeId },
     /// A duplicate completion was ignored.
     #[note(cites(FirstWins))]
     Late { task: Task, worker: NodeId },

@@ -86,28 +86,20 @@ pub enum Timer {
 /// A command submitted to a client, or directly to a proposer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Command {
     /// Proposes a value for an instance.
-    Propose {
-        /// The consensus instance.
-        instance: u64,
-        /// The value to propose.
-        value: u32,
-    },
+    Propose { instance: u64, value: u32 },
 }
 
 /// The response to a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Reply {
     /// A value was chosen, though not necessarily the proposed one.
     #[reply(ok)]
-    Chosen {
-        /// The consensus instance.
-        instance: u64,
-        /// The chosen value.
-        value: u32,
-    },
+    Chosen { instance: u64, value: u32 },
     /// The node is an acceptor or learner and cannot propose.
     #[reply(fail)]
     WrongRole,

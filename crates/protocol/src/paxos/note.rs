@@ -69,9 +69,5 @@ pub enum Note {
     Asked { instance: u64 },
     /// A client timed out and retried with another proposer.
     #[note(cites(ClientRetry))]
-    ClientRetried {
-        instance: u64,
-        /// The recipient of the retry.
-        proposer: NodeId,
-    },
+    ClientRetried { instance: u64, proposer: NodeId },
 }

@@ -213,6 +213,7 @@ pub enum Command {
 /// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Reply {
     /// The records are stored to the extent that `acks` requires.
     #[reply(ok)]
@@ -225,10 +226,7 @@ pub enum Reply {
     Aborted,
     /// The poll completed.
     #[reply(ok)]
-    Processed {
-        /// The number of records processed.
-        count: u32,
-    },
+    Processed { count: u32 },
     /// The seek completed.
     #[reply(ok)]
     Sought,

@@ -160,6 +160,7 @@ pub enum Timer {
 /// command*, which has no session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Command {
     /// Sets a key.
     Write {
@@ -176,22 +177,11 @@ pub enum Command {
         key: u8,
     },
     /// Adds a server to the cluster.
-    Add {
-        /// The server to add.
-        server: NodeId,
-    },
+    Add { server: NodeId },
     /// Removes a server from the cluster.
-    Remove {
-        /// The server to remove.
-        server: NodeId,
-    },
+    Remove { server: NodeId },
     /// Replaces one server with another.
-    Replace {
-        /// The server to remove.
-        old: NodeId,
-        /// The server to add.
-        new: NodeId,
-    },
+    Replace { old: NodeId, new: NodeId },
     /// Makes a newly started server request its own addition.
     Enter,
 }

@@ -28,11 +28,7 @@ pub enum Note {
     BecameCandidate { term: u64 },
     /// The server granted its vote.
     #[note(cites(RequestVote2, PersistentVote))]
-    Voted {
-        term: u64,
-        /// The recipient of the vote.
-        candidate: NodeId,
-    },
+    Voted { term: u64, candidate: NodeId },
     /// The server denied its vote.
     #[note(name = "refused vote", cites = refusal_rules(*refusal))]
     Refused {
@@ -43,11 +39,7 @@ pub enum Note {
     },
     /// The server won an election.
     #[note(decision, cites(Candidates2))]
-    BecameLeader {
-        term: u64,
-        /// The number of votes received.
-        votes: u32,
-    },
+    BecameLeader { term: u64, votes: u32 },
     /// The server reverted to follower, for example on seeing a higher term or the current leader.
     #[note(cites(Servers2))]
     SteppedDown {
@@ -83,11 +75,7 @@ pub enum Note {
     },
     /// A client timed out and retried.
     #[note(cites(ClientRetry))]
-    ClientRetried {
-        serial: u64,
-        /// The recipient of the retry.
-        server: NodeId,
-    },
+    ClientRetried { serial: u64, server: NodeId },
     /// The server timed out and started a PreVote round.
     #[note(cites(PreVote, Followers2, RandomTimeout))]
     AskedFirst {

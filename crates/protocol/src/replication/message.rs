@@ -10,10 +10,7 @@ use super::log::{Position, Record, Write};
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// Submits a client's write.
-    Write {
-        /// The write's ID.
-        write: Write,
-    },
+    Write { write: Write },
     /// The primary acknowledges a write.
     #[message(reply)]
     Written {
@@ -132,14 +129,12 @@ pub enum Timer {
 /// A user command to a client or the manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Command {
     /// Issues the client's next write.
     Write,
     /// Reads the client's latest write from a given server.
-    Read {
-        /// The server to read from.
-        at: NodeId,
-    },
+    Read { at: NodeId },
     /// Stops waiting for standbys to confirm the client's pending write.
     Cancel,
     /// Makes the manager switch from a healthy primary to a standby.
@@ -151,19 +146,14 @@ pub enum Command {
 /// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Reply {
     /// The write was acknowledged.
     #[reply(ok)]
-    Written {
-        /// The write's ID.
-        write: Write,
-    },
+    Written { write: Write },
     /// The write is on the primary, but may not be replicated.
     #[reply(info)]
-    DoneHere {
-        /// The write's ID.
-        write: Write,
-    },
+    DoneHere { write: Write },
     /// The read completed.
     #[reply(ok)]
     Found {

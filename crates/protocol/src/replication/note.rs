@@ -29,17 +29,10 @@ pub enum Note {
     Recovered,
     /// A client cancelled its wait. The write remains in the primary's log.
     #[note(name = "done here only", cites(Cancel))]
-    DoneHere {
-        /// The write's ID.
-        write: Write,
-    },
+    DoneHere { write: Write },
     /// A standby truncated records that the primary lacks.
     #[note(cites(Rewind))]
-    Rewound {
-        /// The number of records removed.
-        records: u64,
-        primary: NodeId,
-    },
+    Rewound { records: u64, primary: NodeId },
     /// A standby rejected records that do not extend its log.
     #[note(cites(InOrder))]
     Refused {
@@ -83,8 +76,5 @@ pub enum Note {
     },
     /// A primary acknowledged a retried write because it already had it, without consulting any standby.
     #[note(decision, cites(RetryWaits))]
-    AlreadyStored {
-        /// The write's ID.
-        write: Write,
-    },
+    AlreadyStored { write: Write },
 }

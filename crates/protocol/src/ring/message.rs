@@ -174,19 +174,12 @@ pub enum Timer {
 
 /// A client operation or an operator's membership command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Command {
     /// Makes a client read a key.
-    Get {
-        /// The key to read.
-        key: u32,
-    },
+    Get { key: u32 },
     /// Makes a client write a key.
-    Put {
-        /// The key to write.
-        key: u32,
-        /// The value to write.
-        value: u64,
-    },
+    Put { key: u32, value: u64 },
     /// Makes a non-member join the ring.
     Join,
     /// Makes a member other than the coordinator hand off its keys and leave.
@@ -199,15 +192,9 @@ pub enum Command {
     },
     /// Makes a client write the keys of some orders, one after another. The reply is that of the last write, or of the
     /// first that fails.
-    Insert {
-        /// The orders to write.
-        orders: Orders,
-    },
+    Insert { orders: Orders },
     /// Makes a client list the stored keys of some orders.
-    Scan {
-        /// The orders to read.
-        orders: Orders,
-    },
+    Scan { orders: Orders },
     /// Makes the coordinator split a range and move its upper part.
     Split {
         /// The first key of the upper part.
@@ -266,21 +253,14 @@ pub enum RejectReason {
 
 /// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Reply {
     /// The read found a value.
     #[reply(ok)]
-    Value {
-        /// The key read.
-        key: u32,
-        /// The stored item.
-        item: Item,
-    },
+    Value { key: u32, item: Item },
     /// Every replica in one view reported the key missing.
     #[reply(ok)]
-    NotFound {
-        /// The key read.
-        key: u32,
-    },
+    NotFound { key: u32 },
     /// The write is durable on every replica.
     #[reply(ok)]
     Stored {
@@ -306,10 +286,7 @@ pub enum Reply {
     },
     /// The command was rejected.
     #[reply(fail)]
-    Refused {
-        /// The reason for the rejection.
-        why: RejectReason,
-    },
+    Refused { why: RejectReason },
     /// Every server that a scan needs answered in the same view.
     #[reply(ok)]
     Scanned {
@@ -366,11 +343,7 @@ pub enum Note {
     #[note(decision)]
     JoinAborted { node: NodeId },
     /// All keys for one receiver were sent and acknowledged.
-    ArcHandedOver {
-        to: NodeId,
-        /// The number of keys transferred.
-        keys: u32,
-    },
+    ArcHandedOver { to: NodeId, keys: u32 },
     /// A batch of keys arrived.
     KeysReceived {
         from: NodeId,
@@ -379,19 +352,13 @@ pub enum Note {
     },
     /// Keys that this node no longer replicates were dropped.
     #[note(cites(DropLast))]
-    KeysDropped {
-        /// The number of keys dropped.
-        keys: u32,
-    },
+    KeysDropped { keys: u32 },
     /// A client found a key on no replica.
     #[note(cites(AllMiss))]
     ReadMissed { key: u32 },
     /// A server answered a scan.
     #[note(cites(ScanOwned))]
-    ScanAnswered {
-        /// The number of keys returned.
-        keys: u32,
-    },
+    ScanAnswered { keys: u32 },
 }
 
 /// Returns the name of the note for the start of a change.

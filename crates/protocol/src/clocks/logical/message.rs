@@ -24,26 +24,22 @@ pub struct Timer;
 /// A request for an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Command {
     /// Performs a local event.
     Event,
     /// Sends a message.
-    Send {
-        /// The recipient.
-        to: NodeId,
-    },
+    Send { to: NodeId },
 }
 
 /// The response to a [`Command`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Reply {
     /// The event happened.
     #[reply(ok)]
-    Done {
-        /// The event's timestamp.
-        timestamp: Timestamp,
-    },
+    Done { timestamp: Timestamp },
     /// The clock reported an error, so the event did not happen.
     #[reply(fail)]
     Refused,
@@ -52,14 +48,12 @@ pub enum Reply {
 /// What a process does in an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum EventKind {
     /// It involves no other process.
     Local,
     /// It sends a message.
-    Send {
-        /// The recipient.
-        to: NodeId,
-    },
+    Send { to: NodeId },
     /// It receives a message.
     Receive {
         /// The sender.

@@ -16,12 +16,10 @@ pub struct Lock {
 
 /// What a row knows of a transaction that does not hold its lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum TransactionStatus {
     /// The row has its write record.
-    Committed {
-        /// The transaction's commit timestamp.
-        commit_ts: u64,
-    },
+    Committed { commit_ts: u64 },
     /// The row has never had its write record.
     RolledBack,
     /// Its write record, if there was one, has been garbage-collected.
@@ -177,11 +175,7 @@ pub enum Note {
     RollingForward { start_ts: u64 },
     /// A client finished a transaction.
     #[note(cites = ending_rules(*ending))]
-    Ended {
-        start_ts: u64,
-        /// How it ended.
-        ending: Ending,
-    },
+    Ended { start_ts: u64, ending: Ending },
 }
 
 /// Returns the rules behind the end of a transaction.

@@ -117,11 +117,7 @@ pub enum Message {
     /// Announces a chosen entry.
     Chosen { slot: u64, entry: Entry },
     /// Submits a client command to a proposer.
-    Request {
-        op: u64,
-        /// The requested operation.
-        body: Command,
-    },
+    Request { op: u64, body: Command },
     /// Returns the result of an applied command to the client.
     #[message(reply)]
     Answer {

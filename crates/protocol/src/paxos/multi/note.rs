@@ -67,10 +67,7 @@ pub enum Note {
     Learned { slot: u64, entry: Entry },
     /// Another proposer's heartbeats timed out.
     #[note(cites(LeaderDetector))]
-    Suspected {
-        /// The suspected proposer.
-        node: NodeId,
-    },
+    Suspected { node: NodeId },
     /// A proposer stepped down because a lower-numbered one is alive.
     #[note(cites(StepDown))]
     SteppedDown { leader: NodeId },
@@ -82,8 +79,5 @@ pub enum Note {
     },
     /// A client timed out and retried with another proposer.
     #[note(cites(ClientRetry))]
-    ClientRetried {
-        /// The recipient of the retry.
-        proposer: NodeId,
-    },
+    ClientRetried { proposer: NodeId },
 }
