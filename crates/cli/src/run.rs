@@ -7,6 +7,7 @@ use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
 use faultscope_framework::run::end_time;
+use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
@@ -146,10 +147,11 @@ fn render_spacetime(session: &Session, until_us: u64, args: &RunArgs) -> Result<
     if let Some(&(_, at_us)) = args.cut.first() {
         let mut frontier = spacetime::CutFrontier::at_time(session, at_us);
         for (word, at_us) in &args.cut {
-            let node =
-                session.node_names().node(word).filter(|&id| session.run().head().world.node(id).is_some());
-            let node = node
-                .ok_or_else(|| CliError::Input(format!("--cut: this run has no node {}", excerpt(word))))?;
+            let names = session.node_names();
+            let node = names.node(word).filter(|&id| session.run().head().world.node(id).is_some());
+            let node = node.ok_or_else(|| {
+                CliError::Input(format!("--cut: {}", NameError::unknown_node(word, &names)))
+            })?;
             frontier.set_time(&[node], *at_us);
         }
         eprintln!("{}", frontier.evaluate(session).describe(session, lang));

@@ -576,6 +576,10 @@ pub fn describe_syntax_error_kind(kind: &ParseErrorKind, lang: Lang) -> String {
         }
         ParseErrorKind::UnknownField(word) => fill!(strings::SYNTAX_UNKNOWN_FIELD, lang, word),
         ParseErrorKind::DuplicateField(word) => fill!(strings::SYNTAX_DUPLICATE, lang, word),
+        ParseErrorKind::UnknownNode(word, names) => {
+            let names = Vec::from_iter(names.iter().map(String::as_str));
+            unknown_name_message(strings::UNKNOWN_NODE, word, &names, lang)
+        }
         ParseErrorKind::BadNumber(word) => fill!(strings::SYNTAX_BAD_NUMBER, lang, word),
         ParseErrorKind::TimeOutOfRange(limit) => {
             fill!(strings::SYNTAX_TIME_RANGE, lang, limit)

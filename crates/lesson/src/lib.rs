@@ -206,10 +206,6 @@ pub enum LessonErrorKind {
     UnknownVariant(String, Vec<&'static str>),
     /// A setting cannot have a value. Holds the message.
     InvalidValue(LocalizedString),
-    /// An unknown part of the diagram, and the names that are valid there.
-    UnknownPart(String, Vec<&'static str>),
-    /// An unknown name under `focus`, and the lab's parts and message types.
-    UnknownFocus(String, Vec<&'static str>),
     /// A line with this keyword belongs in a beat, or cannot be combined with beats.
     OutsideBeat(String),
     /// An emphasis or a datum in a beat's sentence is not closed.
@@ -297,12 +293,6 @@ impl LessonErrorKind {
                 unknown_name_message(strings::LESSON_UNKNOWN_VARIANT, word, known, lang)
             }
             Self::InvalidValue(message) => message.get(lang).to_owned(),
-            Self::UnknownPart(word, known) => {
-                unknown_name_message(strings::LESSON_UNKNOWN_PART, word, known, lang)
-            }
-            Self::UnknownFocus(word, known) => {
-                unknown_name_message(strings::LESSON_UNKNOWN_FOCUS, word, known, lang)
-            }
             Self::OutsideBeat(word) => fill!(strings::LESSON_OUTSIDE_BEAT, lang, word),
             Self::NoteTooLong(limit) => fill!(strings::LESSON_NOTE_TOO_LONG, lang, limit),
             Self::Markup => strings::LESSON_MARKUP.get(lang).to_owned(),

@@ -1,5 +1,6 @@
 //! Parses and validates lesson files.
 
+use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::playback::Pace;
 use faultscope_framework::run::predicate::Query;
 use faultscope_framework::run::session::{NodeName, authors_names};
@@ -300,9 +301,12 @@ fn parse_pace(entry: &Entry<'_>) -> Result<Pace, LessonError> {
 }
 
 fn parse_node_list(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<Word>, LessonError> {
-    let parse = |name: &str| {
-        let word = scope.nodes.node(name).map_or_else(|| name.to_owned(), |node| node.to_string());
-        resolve_node(&word, &scope.declared, entry.line).map(|_| (entry.line, word))
+    let parse = |word: &str| match scope.nodes.node(word) {
+        Some(node) => Ok((entry.line, node.to_string())),
+        None if word.starts_with('$') || scope.nodes.all().is_empty() => {
+            resolve_node(word, &scope.declared, entry.line).map(|_| (entry.line, word.to_owned()))
+        }
+        None => Err(entry.error(LessonErrorKind::Name(NameError::unknown_node(word, &scope.nodes)))),
     };
     entry.expect_argument("highlight NODE…")?.split_whitespace().map(parse).collect()
 }

@@ -7,13 +7,13 @@ use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Variant;
 use faultscope_lab::diagram::parts;
-use faultscope_lab::i18n::LocalizedString;
+use faultscope_lab::i18n::{LocalizedString, LocalizedText};
 
 use super::beat_parser::NOTE_SYNTAX;
 use super::model::{Lesson, LessonStep, Spotlight, Word};
 use super::moves::{Instruction, InstructionKind};
 use super::scope::resolve_node;
-use super::{LessonError, LessonErrorKind};
+use super::{LessonError, LessonErrorKind, strings};
 
 /// The word for a `mask` that hides nothing.
 const NO_MASK: &str = "none";
@@ -126,14 +126,14 @@ impl LessonStep {
     }
 }
 
-/// Rejects the first word that is neither a node nor `known`.
-fn check(
-    words: &[Word],
-    known: &[&'static str],
-    kind: fn(String, Vec<&'static str>) -> LessonErrorKind,
-) -> Result<(), LessonError> {
-    let unknown = words.iter().find(|(_, word)| !is_node(word) && !known.contains(&word.as_str()));
-    unknown.map_or(Ok(()), |(line, word)| Err(LessonError::new(*line, kind(word.clone(), known.to_vec()))))
+/// Rejects the first word that is neither a node nor `known`, with an error that says `text`.
+fn check(words: &[Word], known: &[&str], text: LocalizedText, session: &Session) -> Result<(), LessonError> {
+    let Some((line, word)) = words.iter().find(|(_, word)| !is_node(word) && !known.contains(&word.as_str()))
+    else {
+        return Ok(());
+    };
+    let names = session.authors_names();
+    at_line(*line, Err(NameError::unknown(text, word, &[&names.all()[..], known].concat())))
 }
 
 fn at_line(line: usize, result: Result<(), NameError>) -> Result<(), LessonError> {
@@ -162,7 +162,7 @@ impl Lesson {
             }
         }
         check_nodes(&self.hidden, runs)?;
-        check(&self.hidden, &parts, LessonErrorKind::UnknownPart)
+        check(&self.hidden, &parts, strings::LESSON_UNKNOWN_PART, &runs[0])
     }
 }
 
@@ -175,7 +175,14 @@ impl LessonStep {
         let has_known_types = !session.traits().is_untested;
         let maskable = [&parts[..], &[parts::VERDICTS, parts::COUNTS, ANSWERS, NO_MASK]].concat();
         let focusable = [&parts[..], &types].concat();
-        check(&self.masked, &maskable, LessonErrorKind::UnknownPart)?;
+        check(&self.masked, &maskable, strings::LESSON_UNKNOWN_PART, session)?;
+        let names = session.authors_names();
+        for (line, word) in self.ignored_types.iter().filter(|(_, word)| names.resembles(word)) {
+            at_line(
+                *line,
+                session.check_message_type(word).map_err(|_| NameError::unknown_node(word, &names)),
+            )?;
+        }
         for (line, name) in self.watched_types.iter().chain(&self.ignored_types) {
             at_line(*line, session.check_message_type(name))?;
         }
@@ -189,12 +196,12 @@ impl LessonStep {
         let of_question = self.question.iter().map(|question| &question.spotlight);
         for spotlight in self.beats.iter().map(|beat| &beat.spotlight).chain(of_question) {
             if has_known_types {
-                check(&spotlight.lit, &focusable, LessonErrorKind::UnknownFocus)?;
+                check(&spotlight.lit, &focusable, strings::LESSON_UNKNOWN_FOCUS, session)?;
             }
             check_nodes(&spotlight.lit, runs)?;
             let Some((anchor, _)) = &spotlight.note else { continue };
             check_nodes(anchor, runs)?;
-            check(anchor, &parts, LessonErrorKind::UnknownPart)?;
+            check(anchor, &parts, strings::LESSON_UNKNOWN_PART, session)?;
             let node_count = anchor.iter().filter(|(_, word)| is_node(word)).count();
             if node_count > 1 || anchor.len() - node_count > 1 {
                 return Err(LessonError::new(anchor[0].0, LessonErrorKind::Syntax(NOTE_SYNTAX)));

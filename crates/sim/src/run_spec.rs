@@ -130,6 +130,9 @@ pub enum ParseErrorKind {
     /// A verb is not recognised. Includes the valid verbs.
     #[error("unknown action “{0}”")]
     UnknownVerb(String, &'static [&'static str]),
+    /// A word stands where a node should. Includes the names of nodes.
+    #[error("unknown node “{0}”")]
+    UnknownNode(String, Vec<String>),
     /// An action or field has invalid arguments. Includes the expected syntax.
     #[error("invalid arguments: expected {0}")]
     BadArguments(&'static str),

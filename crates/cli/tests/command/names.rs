@@ -89,3 +89,23 @@ fn names_work_wherever_ids_do() {
         stdout_of(&["lesson", &page("named-nodes.md", block)]);
     }
 }
+
+/// The first lines of a block with every kind of name.
+const NAMED: &str = "lab raft|names oslo, New York, db.eu, 北京, us-east";
+
+#[test]
+fn misspelt_name_gets_a_suggestion() {
+    for (lines, name) in [
+        ("step|  highlight olso|  text: Go", "oslo"),
+        ("step|  ignore olso|  text: Go", "oslo"),
+        ("hide db.ue|step|  text: Go", "db.eu"),
+        ("step|  beat|    focus new-york|    text: Go", "New-York"),
+        ("until any.leader = olso", "oslo"),
+        ("do crash.db.ue", "db.eu"),
+        ("do loss.us-eats-oslo.5", "us-east"),
+        ("control write|check assert not made crash.olso", "oslo"),
+    ] {
+        let page = page("misspelt-name.md", &format!("{NAMED}|{lines}"));
+        assert_rejected(&["lesson", &page], &[&format!("did you mean “{name}”?")]);
+    }
+}

@@ -4,13 +4,16 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::{
-    Lang, LocalizedString, LocalizedText, describe_syntax_error_kind, excerpt, fill, unknown_name_message,
+    Lang, LocalizedString, LocalizedText, closest_match, describe_syntax_error_kind, unknown_name_message,
 };
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::{ArgumentKind, CommandSchema};
 use faultscope_sim::{Action, ParseErrorKind};
 
-use crate::strings;
+/// The characters between the words of an action.
+const SEPARATORS: &str = "._-";
+/// The number of an action's first words among which a misspelt name is sought.
+const MAX_SEARCHED_WORDS: usize = 16;
 
 /// A mistake in an action or a predicate, such as a misspelt node, message type, field or value.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -23,7 +26,7 @@ impl NameError {
     }
 
     /// Creates the error that says `text` of a `{word}`, with the closest of the `known` ones, or else all of them.
-    pub(crate) fn unknown(text: LocalizedText, word: &str, known: &[&str]) -> Self {
+    pub fn unknown(text: LocalizedText, word: &str, known: &[&str]) -> Self {
         Self::new(&|lang| unknown_name_message(text, word, known, lang))
     }
 
@@ -34,12 +37,12 @@ impl NameError {
 
     /// Creates the error for a word that is none of the `names`, with the closest of them.
     pub fn unknown_node(word: &str, names: &NodeNames) -> Self {
-        Self::unknown(strings::UNKNOWN_NODE, word, &names.all())
+        names.unknown(word).into()
     }
 
     /// Creates the error for a node that the run does not have.
     pub fn no_node(node: &dyn std::fmt::Display) -> Self {
-        Self::new(&|lang| fill!(strings::UNKNOWN_NODE, lang, word = excerpt(&node.to_string())))
+        Self::unknown_node(&node.to_string(), &NodeNames::default())
     }
 
     /// Returns a localised message.
@@ -98,6 +101,18 @@ impl NodeNames {
         self.names.iter().map(|(name, _)| name.as_str()).collect()
     }
 
+    /// Returns whether `word` may be a misspelling of a name.
+    pub fn resembles(&self, word: &str) -> bool {
+        closest_match(&word.replace(' ', "-"), self.all()).is_some()
+    }
+
+    fn unknown(&self, word: &str) -> ParseErrorKind {
+        ParseErrorKind::UnknownNode(
+            word.to_owned(),
+            self.names.iter().map(|(name, _)| name.clone()).collect(),
+        )
+    }
+
     /// Returns the node with this id or name.
     pub fn node(&self, word: &str) -> Option<NodeId> {
         word.parse().ok().or_else(|| Some(self.strip_name(word, "")?.0))
@@ -115,7 +130,6 @@ impl NodeNames {
 
     /// Puts ids in place of the names in an action, or in its first words: `cut.oslo_bergen` becomes `cut.n1_n2`.
     pub fn in_action(&self, text: &str) -> String {
-        const SEPARATORS: &str = "._-";
         let is_command = text.starts_with("do.");
         // A name may also be a number or a keyword, which an action that is already valid means as such.
         if self.names.is_empty() || (!is_command && Action::parse(text).is_ok()) {
@@ -144,19 +158,31 @@ impl NodeNames {
     /// # Errors
     /// Returns the action's syntax or, if only a node is wrong, the names.
     pub fn parse_action(&self, text: &str) -> Result<Action, NameError> {
-        let text = self.in_action(text);
-        Action::parse(&text).map_err(|kind| {
-            let is_misspelt_node = |word: &&str| {
-                let with_id =
-                    |separator| text.replacen(&format!("{separator}{word}"), &format!("{separator}n99"), 1);
-                word.parse::<NodeId>().is_err()
-                    && ['.', '_'].into_iter().any(|it| Action::parse(&with_id(it)).is_ok())
-            };
-            match text.split(['.', '_']).skip(1).find(is_misspelt_node) {
-                Some(word) if !self.names.is_empty() => NameError::unknown_node(word, self),
-                _ => kind.into(),
+        Ok(self.parse_with_ids(&self.in_action(text))?)
+    }
+
+    /// Parses an action whose names have been replaced. If an id in place of some words would make it valid, they are
+    /// reported as a misspelt name.
+    pub(crate) fn parse_with_ids(&self, text: &str) -> Result<Action, ParseErrorKind> {
+        let result = Action::parse(text);
+        if result.is_ok() || self.names.is_empty() {
+            return result;
+        }
+        let is_separator = |ch| SEPARATORS.contains(ch);
+        let mut ends =
+            Vec::from_iter(text.match_indices(is_separator).map(|(at, _)| at).take(MAX_SEARCHED_WORDS));
+        ends.push(text.len());
+        for (index, &before) in ends.iter().enumerate().rev() {
+            for &end in &ends[index + 1..] {
+                let name = &text[before + 1..end];
+                if name.split(is_separator).all(|word| !word.is_empty() && word.parse::<NodeId>().is_err())
+                    && Action::parse(&[&text[..=before], "c99", &text[end..]].concat()).is_ok()
+                {
+                    return Err(self.unknown(name));
+                }
             }
-        })
+        }
+        result
     }
 }
 

@@ -10,7 +10,7 @@ use faultscope_sim::{Property, PropertyKind};
 use serde_json::Value;
 
 use super::{ConditionKind, FieldPath, FieldTest, NodeSelector, Predicate, PropertyTest};
-use crate::run::names::NameError;
+use crate::run::names::{NameError, NodeNames};
 use crate::strings;
 
 /// What a predicate on one run may name.
@@ -20,6 +20,8 @@ pub(crate) struct Vocabulary<'a> {
     pub(crate) properties: &'a [Property],
     /// Every node that the run has or may get.
     pub(crate) nodes: Vec<NodeId>,
+    /// The author's names for them, which errors suggest.
+    pub(crate) names: NodeNames,
     /// The node that also stands for any `$NAME` that is not bound yet, and so may turn out to be a client.
     pub(crate) placeholder: Option<NodeId>,
 }
@@ -149,6 +151,9 @@ impl Vocabulary<'_> {
             }
             Some(FieldType::Boolean) => "true | false".to_owned(),
             Some(FieldType::Number) => "0, 1, 2 …".to_owned(),
+            Some(FieldType::Node) if !self.names.all().is_empty() => {
+                return Err(NameError::unknown_node(&word, &self.names));
+            }
             Some(FieldType::Node) => "n1, c1, null".to_owned(),
             Some(FieldType::Text | FieldType::Any) => format!("{path} = \"{word}\""),
             None => format!("{path}.len | {path}.{}", schema.keys().join(&format!(" | {path}."))),

@@ -26,6 +26,7 @@ impl Session {
             variant: self.variant,
             properties: self.properties(),
             nodes,
+            names: self.authors_names(),
             placeholder: None,
         }
     }
@@ -100,7 +101,11 @@ impl Session {
     /// # Errors
     /// Returns an error if no action of the run starts with them.
     pub fn check_action_prefix(&self, prefix: &str) -> Result<(), NameError> {
-        let kind = match Action::parse(prefix).map(|action| self.validate_later_action(&action)) {
+        let kind = match self
+            .authors_names()
+            .parse_with_ids(prefix)
+            .map(|action| self.validate_later_action(&action))
+        {
             // Only further arguments are missing.
             Ok(Err(OpenError::Command(_, ParseCommandError::Argument { word, .. }))) if word.is_empty() => {
                 return Ok(());
