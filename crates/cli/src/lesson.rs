@@ -113,7 +113,6 @@ fn print_lesson(name: &str, source: &str, lang: Lang, out: &mut dyn Write) -> Re
     let lesson = Lesson::parse(source).map_err(|error| input_error(name, &error))?;
     let (mut session, mut player) =
         catalogue::start_lesson(&lesson).map_err(|error| input_error(name, &error))?;
-    lesson.check_placeholder_nodes(source, &session).map_err(|error| input_error(name, &error))?;
     writeln!(out, "{}\n#{}", player.lesson().title.get(lang), lesson.run)?;
     loop {
         if let Some(run) =

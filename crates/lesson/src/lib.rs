@@ -134,7 +134,6 @@ pub mod settings;
 mod step_focus;
 mod strings;
 mod syntax;
-mod unknown_nodes;
 
 pub use draft::{Caption, Draft};
 use faultscope_framework::run::names::NameError;

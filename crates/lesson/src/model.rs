@@ -102,8 +102,9 @@ pub struct LessonStep {
     pub(super) ignored_nodes: Vec<Word>,
     pub(super) highlighted_nodes: Vec<Word>,
     pub(super) masked: Vec<Word>,
-    /// The placeholders that name a node or a value, each with a line number. The last step also has the recap's.
-    pub(super) queries: Vec<(usize, Query)>,
+    /// Each placeholder's line number, and its query or else its text. The first step also has the title's, and the last
+    /// the recap's.
+    pub(super) queries: Vec<(usize, Result<Query, String>)>,
 }
 
 /// The one-based number of a line, and a name on it.

@@ -113,9 +113,14 @@ impl Lesson {
                 _ => {}
             }
         }
-        let last = steps.last_mut().ok_or_else(|| missing("step"))?;
-        last.queries
-            .extend(entries.iter().filter(|it| it.keyword == "recap").flat_map(|it| queries(it, &scope)));
+        let last = steps.len().checked_sub(1).ok_or_else(|| missing("step"))?;
+        for entry in &entries {
+            match entry.keyword {
+                "title" => steps[0].queries.extend(queries(entry, &first_scope)),
+                "recap" => steps[last].queries.extend(queries(entry, &scope)),
+                _ => {}
+            }
+        }
         let (id, title) = (id.unwrap_or_else(|| DEFAULT_ID.to_owned()), title.unwrap_or_default());
         let mut placeholders = Vec::new();
         for key in entries.iter().flat_map(placeholder_keys) {
@@ -145,16 +150,24 @@ fn placeholder_keys(block: &Entry<'_>) -> Vec<String> {
     super::placeholders::keys(&block.text()).map(str::to_owned).collect()
 }
 
-/// Returns the placeholders of a block that name a node or a value, each with the block's line number.
-fn queries(block: &Entry<'_>, scope: &Scope) -> Vec<(usize, Query)> {
-    let resolve = |name: &str| named_node(name, &scope.declared).or((name == MOVED).then_some(PLACEHOLDER));
+/// Returns the placeholders of a block as [`LessonStep::queries`] has them.
+fn queries(block: &Entry<'_>, scope: &Scope) -> Vec<(usize, Result<Query, String>)> {
+    // The names that a goal's lines bind are not in the step's scope.
+    let is_local = |name: &str| {
+        let mut bound = block.children.iter().flat_map(|line| line.rest.split(" as ").skip(1));
+        name == MOVED || (block.keyword == "goal" && bound.any(|rest| rest.split(' ').next() == Some(name)))
+    };
+    let resolve = |name: &str| {
+        let node = named_node(name, &scope.declared).or_else(|| scope.nodes.node(name));
+        node.or_else(|| is_local(name).then_some(PLACEHOLDER))
+    };
     let parse = |key: &String| {
-        let name = key.split('|').next()?;
+        let name = key.split('|').next().unwrap_or(key);
         // Every node has a status.
         let source = resolve(name).map_or_else(|| name.to_owned(), |node| format!("{node}.status"));
-        Some((block.line, Query::parse(&source, &scope.nodes, &resolve)?))
+        (block.line, Query::parse(&source, &scope.nodes, &resolve).ok_or(source))
     };
-    placeholder_keys(block).iter().filter_map(parse).collect()
+    placeholder_keys(block).iter().map(parse).collect()
 }
 
 /// The keywords of a step's lines.

@@ -1,13 +1,15 @@
 //! Fills the placeholders of a lesson's text, such as `{L}` and `{L.term}`, from a run.
 
 use faultscope_core::NodeId;
+use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::predicate::Query;
-use faultscope_framework::run::session::Session;
+use faultscope_framework::run::session::{MAX_NODE_NAME_CHARS, Session};
 use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, format_list, push_name};
 use faultscope_lab::units::{format_duration, format_thousands};
 use faultscope_sim::SimState;
 use serde_json::Value;
 
+use crate::scope::PLACEHOLDER;
 use crate::strings;
 
 /// The meaning of the text between a pair of braces.
@@ -69,6 +71,27 @@ impl Placeholder {
             Self::Lost(_) => Some(strings::VALUE_UNKNOWN.get(lang).to_owned()),
             Self::Unknown | Self::Literal => None,
         }
+    }
+}
+
+/// Checks text in braces that is no placeholder, such as a set. It must not look like one with a misspelt node: a real
+/// field of anything or, once nodes have names, a single word or nearly a name.
+pub(super) fn check_literal(text: &str, session: &Session) -> Result<(), NameError> {
+    if !text.starts_with(char::is_alphanumeric) || text.contains([',', '，', '、', ':', '=']) {
+        return Ok(());
+    }
+    let names = session.authors_names();
+    for (at, _) in text.match_indices('.').take(MAX_NODE_NAME_CHARS) {
+        let query = Query::parse(&format!("{PLACEHOLDER}{}", &text[at..]), &names, &|_| None);
+        if query.is_some_and(|query| session.check_query(&query).is_ok()) {
+            return Err(NameError::unknown_node(&text[..at], &names));
+        }
+    }
+    let is_word = !text.contains([' ', '.']) && !names.all().is_empty();
+    let candidates = [text, text.split('.').next().unwrap_or(text)];
+    match candidates.into_iter().find(|it| it.parse::<u64>().is_err() && (is_word || names.resembles(it))) {
+        Some(word) => Err(NameError::unknown_node(word, &names)),
+        None => Ok(()),
     }
 }
 
@@ -210,6 +233,19 @@ mod tests {
         let lost = narrate("  until time >= 1ms\n  do crash.Ann\n  text: {n2.caught}");
         assert_eq!(lost, Err(LessonErrorKind::NoValue("n2.caught".to_owned())));
         assert!(matches!(narrate("  control players\n  text: x"), Err(LessonErrorKind::UnknownControl(..))));
+    }
+
+    #[test]
+    fn misspelt_names_are_errors() {
+        for key in ["Anne", "ANN", "Anne.status", "Anne.colour", "A nn", "Bernard", "x.y.status", "Anne|a|b"]
+        {
+            let error = narrate(&format!("  text: {{{key}}}")).unwrap_err().message(Lang::En);
+            assert!(error.starts_with("this run has no node"), "{key}: {error}");
+        }
+        assert_eq!(
+            narrate("  text: {Ann} has { milk }, {1} and {}").unwrap(),
+            "Ann has { milk }, {1} and {}"
+        );
     }
 
     #[test]

@@ -13,7 +13,7 @@ use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::playback::{CursorTransition, Pace};
 use faultscope_framework::run::predicate::Predicate;
-use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_framework::run::session::{CursorPosition, Session, authors_names};
 use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::{Lab, Variant};
@@ -336,7 +336,10 @@ impl Player {
     /// Returns the text of the current question. With `marks_nodes`, the names of nodes are marked.
     pub(crate) fn marked_question(&self, marks_nodes: bool, lang: Lang) -> Option<MarkedText> {
         let text = self.question()?.text.get(lang);
-        let node = |key: &str| placeholders::named_node(key, self.bindings()).filter(|_| marks_nodes);
+        let names = authors_names(&self.lesson.node_names, &self.checkpoints.last()?.run);
+        let node = |key: &str| {
+            placeholders::named_node(key, self.bindings()).or_else(|| names.node(key)).filter(|_| marks_nodes)
+        };
         Some(MarkedText::plain(text).fill(&|key| self.value(key, lang), &node))
     }
 

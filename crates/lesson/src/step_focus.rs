@@ -12,6 +12,7 @@ use faultscope_lab::i18n::{LocalizedString, LocalizedText};
 use super::beat_parser::NOTE_SYNTAX;
 use super::model::{Lesson, LessonStep, Spotlight, Word};
 use super::moves::{Instruction, InstructionKind};
+use super::placeholders::check_literal;
 use super::scope::resolve_node;
 use super::{LessonError, LessonErrorKind, strings};
 
@@ -187,7 +188,10 @@ impl LessonStep {
             at_line(*line, session.check_message_type(name))?;
         }
         for (line, query) in &self.queries {
-            at_line(*line, session.check_query(query))?;
+            match query {
+                Ok(query) => at_line(*line, session.check_query(query))?,
+                Err(text) => at_line(*line, check_literal(text, session))?,
+            }
         }
         let runs = std::slice::from_ref(session);
         for words in [&self.masked, &self.ignored_nodes, &self.highlighted_nodes] {
