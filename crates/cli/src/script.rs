@@ -54,6 +54,7 @@ fn parse_line(line: &str, nodes: &NodeNames) -> Result<ScheduledAction, String> 
             (count, rest)
         }
     };
+    let rest = nodes.hyphenate(rest);
     let tokens: Vec<&str> = rest.split_whitespace().collect();
     let action = nodes.parse_action(&tokens.join(".")).map_err(|error| error.to_string())?;
     Ok(ScheduledAction { time: ActionTime { at_us, after_steps }, action })

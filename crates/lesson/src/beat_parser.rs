@@ -83,7 +83,7 @@ pub(super) fn parse_words(
 
 fn split_words(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<Word>, LessonError> {
     let mut words = Vec::new();
-    for name in entry.rest.split_whitespace() {
+    for name in scope.nodes.hyphenate(entry.rest).split_whitespace() {
         if name.starts_with('$') {
             resolve_node(name, &scope.declared, entry.line)?;
         }

@@ -189,7 +189,7 @@ impl Test {
             ("was", rest) => Self::Was(scope.state_predicate(rest)?),
             ("once", rest) => Self::Once(scope.predicate(rest)?),
             ("then", rest) => Self::Then(scope.predicate(rest)?),
-            ("made", rest) => Self::Made(Made::parse(rest, scope)?),
+            ("made", rest) => Self::Made(Made::parse(&scope.nodes.hyphenate(rest), scope)?),
             ("answered", "") => Self::Answered(None),
             ("answered", outcome @ ("ok" | "fail" | "info")) => Self::Answered(Some(outcome.to_owned())),
             ("answered", _) => return Err(Syntax("answered [ok | fail | info]")),

@@ -410,7 +410,8 @@ impl Exercise {
         self.goal.condition.as_str().split(" and ").find_map(|source| {
             let (field, requirement) = source.split_once(' ')?;
             let (node, _) = field.split_once('.')?;
-            let is_unmet = (targets(node).count() == 1 || session.authors_names().node(node).is_some())
+            let is_unmet = (targets(node).count() == 1
+                || session.authors_names().strip_name(field, ".").is_some())
                 && !holds(source, self.player.bindings(), session, session.state());
             is_unmet.then(|| [field.trim_start_matches('$'), requirement].map(str::to_owned))
         })

@@ -296,7 +296,9 @@ fn parse_events<'block, 'text>(
 }
 
 fn parse_ignored(entry: &Entry<'_>, scope: &Scope, step: &mut LessonStep) -> Result<(), LessonError> {
-    for name in entry.expect_argument("ignore TYPE… | ignore NODE…")?.split_whitespace() {
+    for name in
+        scope.nodes.hyphenate(entry.expect_argument("ignore TYPE… | ignore NODE…")?).split_whitespace()
+    {
         match resolve_node(&scope.word(name), &scope.declared, entry.line) {
             Ok(_) => step.ignored_nodes.push((entry.line, scope.word(name))),
             Err(error) if name.starts_with('$') => return Err(error),
@@ -321,7 +323,7 @@ fn parse_node_list(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<Word>, Lesson
         }
         None => Err(entry.error(LessonErrorKind::Name(NameError::unknown_node(word, &scope.nodes)))),
     };
-    entry.expect_argument("highlight NODE…")?.split_whitespace().map(parse).collect()
+    scope.nodes.hyphenate(entry.expect_argument("highlight NODE…")?).split_whitespace().map(parse).collect()
 }
 
 fn parse_question(block: &Entry<'_>, has_beats: bool, scope: &Scope) -> Result<Question, LessonError> {

@@ -58,7 +58,7 @@ impl Scope {
 
     /// Parses a predicate, and declares the name that it binds.
     pub(crate) fn predicate(&mut self, text: &str) -> Result<PredicateTemplate, LessonErrorKind> {
-        let template = PredicateTemplate(text.to_owned(), self.nodes.clone());
+        let template = PredicateTemplate(self.nodes.hyphenate(text), self.nodes.clone());
         if let Some(name) = template.resolve(&self.declared)?.binding() {
             self.declare(name);
         }
@@ -76,13 +76,13 @@ impl Scope {
 
     /// Parses actions that spaces separate.
     pub(crate) fn actions(&self, text: &str) -> Result<Vec<ActionTemplate>, LessonErrorKind> {
-        let parse = |word| {
+        let parse = |word: &str| {
             let source = self.nodes.in_action(word);
             substitute_bindings(&source, &self.declared)?;
             self.nodes.parse_action(&example_action(&source)?).map_err(LessonErrorKind::Name)?;
             Ok(ActionTemplate(source))
         };
-        text.split_whitespace().map(parse).collect()
+        self.nodes.hyphenate(text).split_whitespace().map(parse).collect()
     }
 }
 

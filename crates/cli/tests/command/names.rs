@@ -109,3 +109,25 @@ fn misspelt_name_gets_a_suggestion() {
         assert_rejected(&["lesson", &page], &[&format!("did you mean “{name}”?")]);
     }
 }
+
+#[test]
+fn every_spelling_of_a_node_works_on_every_line() {
+    for (node, id) in [
+        ("n2", "n2"),
+        ("New York", "n2"),
+        ("New-York", "n2"),
+        ("db.eu", "n3"),
+        ("北京", "n4"),
+        ("us-east", "n5"),
+    ] {
+        for lines in [
+            "control crash NODE|check draws circle NODE; tap NODE; choose Crash; assert ID.status = down; \
+             assert made crash.NODE and NODE.status = down and once event crash at NODE",
+            "hide NODE|step|  wait 1ms|  do cut.NODE_oslo loss.NODE-oslo.5|  highlight NODE oslo|  ignore NODE|  \
+             text: {NODE} is {NODE.status}|check says is up; assert connected ID n1 and not connected NODE all",
+        ] {
+            let lines = lines.replace("NODE", node).replace("ID", id);
+            stdout_of(&["lesson", &page("spellings.md", &format!("{NAMED}|{lines}"))]);
+        }
+    }
+}

@@ -67,6 +67,8 @@ impl From<ParseErrorKind> for NameError {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeNames {
     names: Arc<Vec<(String, NodeId)>>,
+    /// The names that have spaces, as they were given.
+    spaced: Arc<Vec<String>>,
     /// The names that are also options of a command, which is what they mean among its arguments.
     options: Vec<&'static str>,
 }
@@ -84,7 +86,8 @@ impl NodeNames {
                 names.push(entry);
             }
         }
-        Self { names: Arc::new(names), options: Vec::new() }
+        let spaced = given.iter().map(|(name, _)| name).filter(|name| name.contains(' ')).cloned().collect();
+        Self { names: Arc::new(names), spaced: Arc::new(spaced), options: Vec::new() }
     }
 
     /// Lets the options of these commands keep their meaning, such as the letter `a` where a node is called `a`.
@@ -118,8 +121,22 @@ impl NodeNames {
         word.parse().ok().or_else(|| Some(self.strip_name(word, "")?.0))
     }
 
+    /// Makes each name outside quotation marks one word: `crash.New York` becomes `crash.New-York`.
+    pub fn hyphenate(&self, text: &str) -> String {
+        let mut joined = text.to_owned();
+        for (at, name) in self.spaced.iter().flat_map(|name| text.match_indices(name.as_str())) {
+            let (before, end) = (&text[..at], at + name.len());
+            let is_whole =
+                !before.ends_with(char::is_alphanumeric) && !text[end..].starts_with(char::is_alphanumeric);
+            if is_whole && before.matches('"').count().is_multiple_of(2) {
+                joined = [&joined[..at], &name.replace(' ', "-"), &joined[end..]].concat();
+            }
+        }
+        joined
+    }
+
     /// Splits off the longest name that starts `text`, and ends with it or before one of the `separators`.
-    pub(crate) fn strip_name<'a>(&self, text: &'a str, separators: &str) -> Option<(NodeId, &'a str)> {
+    pub fn strip_name<'a>(&self, text: &'a str, separators: &str) -> Option<(NodeId, &'a str)> {
         let matches = self.names.iter().filter_map(|(name, node)| {
             let (start, rest) = text.split_at_checked(name.len())?;
             let is_whole = rest.chars().next().is_none_or(|next| separators.contains(next));
@@ -139,13 +156,16 @@ impl NodeNames {
         while let Some(end) = rest.find(|ch| SEPARATORS.contains(ch) && (ch == '.' || !is_command)) {
             written.push_str(&rest[..=end]);
             rest = &rest[end + 1..];
-            let is_node = match written.matches('.').count() {
-                2 if is_command => false,
-                3.. if is_command => !self.options.contains(&rest.split('.').next().unwrap_or_default()),
-                _ => true,
+            let Some((node, after)) = self.strip_name(rest, if is_command { "." } else { SEPARATORS }) else {
+                continue;
             };
-            let named = self.strip_name(rest, if is_command { "." } else { SEPARATORS });
-            if let Some((node, after)) = named.filter(|_| is_node) {
+            let name = &rest[..rest.len() - after.len()];
+            let is_node = match written.matches('.').count() {
+                1 => true,
+                2 => text.starts_with("cut.") || text.starts_with("oneway."),
+                _ => is_command && !self.options.contains(&name) && name.parse::<u64>().is_err(),
+            };
+            if is_node {
                 written.push_str(&node.to_string());
                 rest = after;
             }
@@ -202,6 +222,8 @@ mod tests {
             ("do.add.add.db", "do.n5.add.n1"),
             ("crash.n1.7", "crash.n1.7"),
             ("cut.$db_db", "cut.$db_n1"),
+            ("drop.7-db.7", "drop.n7-n1.7"),
+            ("do.7.write.x.7", "do.n7.write.x.7"),
             ("crash.twin", "crash.twin"),
         ] {
             assert_eq!(names.in_action(text), expected);

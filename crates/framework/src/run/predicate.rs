@@ -269,7 +269,7 @@ impl Predicate {
     /// # Errors
     /// Returns [`ParsePredicateError`] with the offending token.
     pub fn parse_with_names(text: &str, names: &NodeNames) -> Result<Self, ParsePredicateError> {
-        let tokens = tokenize(text)?;
+        let tokens = tokenize(&names.hyphenate(text))?;
         let mut tokens = &tokens[..];
         let mut binding = None;
         if let [before @ .., Token { text: keyword, is_quoted: false }, binding_token] = tokens

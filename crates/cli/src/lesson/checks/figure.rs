@@ -123,7 +123,10 @@ impl FigurePage {
         let hotspots =
             self.screen.surface.listed_hotspots().map(|it| (it.hotspot.label.clone(), it.target()));
         let nodes = node_centers(scene).into_iter().map(|(id, at)| (session.node_name(id, Lang::En), at));
-        choose(place, hotspots.chain(nodes).chain(message_labels(scene)).collect())
+        let places = Vec::from_iter(hotspots.chain(nodes).chain(message_labels(scene)));
+        let node =
+            session.node_names().node(place).filter(|_| places.iter().all(|(label, _)| label != place));
+        choose(&node.map_or_else(|| place.to_owned(), |id| session.node_name(id, Lang::En)), places)
     }
 
     /// Presses the mouse at one place, and releases it at another. A tap has the same two.

@@ -1,6 +1,7 @@
 //! Describes the shapes of a picture in words, for `draws`.
 
 use faultscope_core::NodeId;
+use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{ColorToken, HitTarget, Icon, Mark, Scene, Shape};
 
@@ -71,12 +72,15 @@ fn known_words() -> String {
 
 /// Puts ids in place of the names of nodes in a query, and rejects a node that the run cannot have.
 pub(super) fn with_ids(query: &str, session: &Session) -> Result<String, String> {
-    let (names, known) = (session.node_names(), known_words());
+    let (names, known) = (session.node_names(), known_words() + " no");
     let resolve = |word: &str| match names.node(word).filter(|_| known.split(' ').all(|it| it != word)) {
         Some(node) => session.check_node(node).map(|()| node.to_string()).map_err(|error| error.to_string()),
+        None if word != "no" && matches(&[], word).is_err() && names.resembles(word) => {
+            Err(NameError::unknown_node(word, &names).to_string())
+        }
         None => Ok(word.to_owned()),
     };
-    Ok(query.split(' ').map(resolve).collect::<Result<Vec<_>, _>>()?.join(" "))
+    Ok(names.hyphenate(query).split(' ').map(resolve).collect::<Result<Vec<_>, _>>()?.join(" "))
 }
 
 /// Returns whether one description has all the words of `query` or, after `no`, whether none has.

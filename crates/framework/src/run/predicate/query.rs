@@ -32,7 +32,7 @@ enum QueryKind {
 impl Query {
     /// Parses a query. `resolve` returns the node that a bound name stands for. Returns `None` for any other text.
     pub fn parse(text: &str, names: &NodeNames, resolve: &dyn Fn(&str) -> Option<NodeId>) -> Option<Self> {
-        Some(Self(match &tokenize(text).ok()?[..] {
+        Some(Self(match &tokenize(&names.hyphenate(text)).ok()?[..] {
             [time] if time.is("time") => QueryKind::Time,
             [count, path, op, value] if count.is("count") => {
                 QueryKind::Count(field_test(&path.text, op, value, names).ok()?)
