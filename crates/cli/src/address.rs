@@ -4,6 +4,7 @@ use faultscope_catalogue as catalogue;
 use faultscope_controller::setup::{self, SetupForm};
 use faultscope_controller::url::{Route, expand_lab_id};
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
+use faultscope_framework::run::names::resolve_arguments;
 use faultscope_framework::run::{comparison, link};
 use faultscope_lesson::Lesson;
 use faultscope_lesson::block::Embed;
@@ -50,23 +51,8 @@ pub(crate) fn run_at(address: &str) -> Result<Option<RunSpec>, CliError> {
     if second.is_some() {
         eprintln!("faultscope: the address compares two runs; using the first");
     }
-    Ok(Some(match link::decode_link(first) {
-        Ok(spec) if spec.names.is_empty() => spec,
-        // A name among a command's arguments is no syntax error.
-        result => with_ids(first).map_or(result, Ok)?,
-    }))
-}
-
-/// Reads a plain run spec whose actions call nodes by their names, as in `n2=oslo;@500crash.oslo`.
-fn with_ids(spec: &str) -> Option<RunSpec> {
-    let (actions, others): (Vec<&str>, Vec<&str>) = spec.split(';').partition(|field| field.starts_with('@'));
-    let mut text = others.join(";");
-    let names = catalogue::open_at_start(&text).ok()?.node_names();
-    for field in actions {
-        let (time, action) = field.split_at(field.find(char::is_alphabetic)?);
-        text.extend([";", time, names.in_action(action).as_str()]);
-    }
-    text.parse().ok()
+    let spec = link::decode_link(first)?;
+    Ok(Some(resolve_arguments(catalogue::lab_of(&spec)?, &spec, &[])))
 }
 
 /// Returns the run in which a lab's lesson, *Play* or opening scenario starts.

@@ -1,5 +1,6 @@
 //! The state of *Set up your own*: the last good setup, and the text that the user is typing.
 
+use faultscope_framework::run::names::{parse_spec, resolve_arguments};
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::unknown_name_message;
 use faultscope_lab::open_error::OpenError;
@@ -69,8 +70,8 @@ impl SetupForm {
         })?;
         let spec = match link == lab.id {
             true => RunSpec::new(lab.id, lab.variants[0].info().id),
-            false => link
-                .parse()
+            false => parse_spec(link, &[])
+                .map(|spec| resolve_arguments(lab, &spec, &[]))
                 .map_err(OpenError::Syntax)
                 .map_err(|it| Text::from_fn(&|lang| it.message(lang)))?,
         };

@@ -1,9 +1,9 @@
 //! Parses and validates lesson files.
 
-use faultscope_framework::run::names::NameError;
+use faultscope_framework::run::names::{NameError, parse_spec};
 use faultscope_framework::run::playback::Pace;
 use faultscope_framework::run::predicate::Query;
-use faultscope_framework::run::session::{NodeName, authors_names};
+use faultscope_framework::run::session::{NodeName, authors_names, in_all_languages};
 use faultscope_i18n::Entry;
 use faultscope_lab::Lab;
 use faultscope_lab::open_error::OpenError;
@@ -36,9 +36,10 @@ fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, Le
     Ok(NodeName { node, name, line: entry.line })
 }
 
-fn parse_run(entry: &Entry<'_>) -> Result<RunSpec, LessonError> {
+fn parse_run(entry: &Entry<'_>, names: &[NodeName]) -> Result<RunSpec, LessonError> {
     let source = entry.expect_argument("run LAB:VARIANT;…")?.trim_start_matches('#');
-    source.parse().map_err(|error| entry.error(LessonErrorKind::Run(OpenError::Syntax(error))))
+    parse_spec(source, &in_all_languages(names))
+        .map_err(|error| entry.error(LessonErrorKind::Run(OpenError::Syntax(error))))
 }
 
 /// Returns the names that a lesson may use from the start of a run.
@@ -86,7 +87,7 @@ impl Lesson {
                 "lesson" => set_once(&mut id, entry.expect_argument("lesson ID")?.to_owned(), entry)?,
                 "title" => set_once(&mut title, parse_translations(entry, entry.rest)?, entry)?,
                 "name" => node_names.push(parse_node_name(entry, &node_names)?),
-                "run" => set_once(&mut run, (parse_run(entry)?, entry.line), entry)?,
+                "run" => set_once(&mut run, entry, entry)?,
                 // These need the names, which may come later.
                 "hide" | "step" => {}
                 "recap" => recap.push(parse_translations(entry, entry.rest)?),
@@ -98,17 +99,20 @@ impl Lesson {
             }
         }
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
-        let (run, run_line) = run.ok_or_else(|| missing("run"))?;
+        let run = run.ok_or_else(|| missing("run"))?;
+        let (run, run_line) = (parse_run(run, &node_names)?, run.line);
         let first_scope = initial_scope(&node_names, &run, lab);
         let mut scope = first_scope.clone();
         for entry in &entries {
             match entry.keyword {
                 "hide" => hidden.extend(parse_words(entry, "hide NODE… PART…", &first_scope)?),
                 "step" => {
-                    if let Some(run) = entry.children.iter().find(|child| child.keyword == "run") {
-                        scope = initial_scope(&node_names, &parse_run(run)?, lab);
+                    let run = entry.children.iter().find(|child| child.keyword == "run");
+                    let run = run.map(|run| parse_run(run, &node_names)).transpose()?;
+                    if let Some(run) = &run {
+                        scope = initial_scope(&node_names, run, lab);
                     }
-                    steps.push(parse_step(entry, &mut scope)?);
+                    steps.push(LessonStep { run, ..parse_step(entry, &mut scope)? });
                 }
                 _ => {}
             }
@@ -256,14 +260,14 @@ fn parse_step(block: &Entry<'_>, scope: &mut Scope) -> Result<LessonStep, Lesson
     Ok(step)
 }
 
-/// Parses a step's run, beats and instructions, and returns its other lines, which may use the names that those bind.
+/// Parses a step's beats and instructions, and returns its other lines, which may use the names that those bind.
 fn parse_events<'block, 'text>(
     block: &'block Entry<'text>,
     step: &mut LessonStep,
     scope: &mut Scope,
 ) -> Result<Vec<&'block Entry<'text>>, LessonError> {
     step.has_beats = block.children.iter().any(|entry| entry.keyword == "beat");
-    let mut others = Vec::new();
+    let (mut others, mut run) = (Vec::new(), None);
     for entry in &block.children {
         let is_misplaced = match entry.keyword {
             verb if Place::Lesson.verbs().contains(&verb) => !step.beats.is_empty(),
@@ -282,7 +286,7 @@ fn parse_events<'block, 'text>(
             if !step.beats.is_empty() || !step.instructions.is_empty() {
                 return Err(entry.error(LessonErrorKind::StepRun));
             }
-            set_once(&mut step.run, parse_run(entry)?, entry)?;
+            set_once(&mut run, (), entry)?;
             step.run_line = entry.line;
         } else if entry.keyword == "beat" {
             step.beats.push(parse_beat(entry, &mut step.instructions, &mut step.narration, scope)?);

@@ -10,10 +10,10 @@ use beats::StepRun;
 pub use clip::LessonClip;
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
-use faultscope_framework::run::names::NameError;
+use faultscope_framework::run::names::{NameError, resolve_arguments};
 use faultscope_framework::run::playback::{CursorTransition, Pace};
 use faultscope_framework::run::predicate::Predicate;
-use faultscope_framework::run::session::{CursorPosition, Session, authors_names};
+use faultscope_framework::run::session::{CursorPosition, Session, authors_names, in_all_languages};
 use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::{Lab, Variant};
@@ -564,8 +564,9 @@ impl Player {
 
 /// Opens one of a lesson's runs, with the author's names for nodes. An error is reported at `line`.
 fn open_run(lab: &'static Lab, lesson: &Lesson, run: &RunSpec, line: usize) -> Result<Session, LessonError> {
+    let run = resolve_arguments(lab, run, &in_all_languages(&lesson.node_names));
     let mut session =
-        Session::open(lab, run).map_err(|error| LessonError::new(line, LessonErrorKind::Run(error)))?;
+        Session::open(lab, &run).map_err(|error| LessonError::new(line, LessonErrorKind::Run(error)))?;
     session.set_custom_names(lesson.node_names.clone());
     Ok(session)
 }

@@ -142,6 +142,19 @@ impl FromStr for RunSpec {
     type Err = ParseError;
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
+        Self::parse_with(text, &Action::parse)
+    }
+}
+
+/// A function that parses an action without its time.
+type ActionParser<'a> = &'a dyn Fn(&str) -> Result<Action, ParseErrorKind>;
+
+impl RunSpec {
+    /// Parses a spec with `parse_action` in place of [`Action::parse`].
+    ///
+    /// # Errors
+    /// Returns the first invalid field.
+    pub fn parse_with(text: &str, parse_action: ActionParser<'_>) -> Result<Self, ParseError> {
         if text.len() > MAX_SPEC_BYTES {
             return Err(ParseError { offset: 0, kind: ParseErrorKind::TooLong(MAX_SPEC_BYTES) });
         }
@@ -152,14 +165,13 @@ impl FromStr for RunSpec {
             .and_then(parse_header)?;
         let mut seen = SeenFields::default();
         for (offset, field) in fields {
-            parse_field(&mut spec, &mut seen, field).map_err(|kind| ParseError { offset, kind })?;
+            parse_field(&mut spec, &mut seen, field, parse_action)
+                .map_err(|kind| ParseError { offset, kind })?;
         }
         sort_by_time(&mut spec.actions);
         Ok(spec)
     }
-}
 
-impl RunSpec {
     /// Creates a spec with seed 1, default settings and no actions.
     pub fn new(lab: &str, variant: &str) -> Self {
         Self {
@@ -231,13 +243,18 @@ fn is_word_within(word: &str, max_len: usize) -> bool {
             .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-_".contains(&byte))
 }
 
-fn parse_field(spec: &mut RunSpec, seen: &mut SeenFields, field: &str) -> Result<(), ParseErrorKind> {
+fn parse_field(
+    spec: &mut RunSpec,
+    seen: &mut SeenFields,
+    field: &str,
+    parse_action: ActionParser<'_>,
+) -> Result<(), ParseErrorKind> {
     let unknown = || ParseErrorKind::UnknownField(abbreviate(field));
     if let Some(rest) = field.strip_prefix('@') {
         if spec.actions.len() == MAX_ACTIONS {
             return Err(ParseErrorKind::TooManyActions(MAX_ACTIONS));
         }
-        spec.actions.push(parse_scheduled_action(rest)?);
+        spec.actions.push(parse_scheduled_action(rest, parse_action)?);
         return Ok(());
     }
     if let Some((key, value)) = field.split_once('=') {
@@ -357,7 +374,10 @@ pub(crate) fn abbreviate(word: &str) -> String {
     }
 }
 
-fn parse_scheduled_action(text: &str) -> Result<ScheduledAction, ParseErrorKind> {
+fn parse_scheduled_action(
+    text: &str,
+    parse_action: ActionParser<'_>,
+) -> Result<ScheduledAction, ParseErrorKind> {
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
     let (time, rest) = text.split_at(digits);
     let at_us = parse_time_us(time)?;
@@ -368,7 +388,7 @@ fn parse_scheduled_action(text: &str) -> Result<ScheduledAction, ParseErrorKind>
             (parse_number(count)?, rest)
         }
     };
-    let action = Action::parse(rest)?;
+    let action = parse_action(rest)?;
     Ok(ScheduledAction { time: ActionTime { at_us, after_steps }, action })
 }
 

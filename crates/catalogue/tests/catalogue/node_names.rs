@@ -406,3 +406,17 @@ fn typed_text_that_spells_a_named_node_is_drawn_as_typed() {
         assert!(texts.iter().any(|text| text == "n2"), "{spec}: {texts:?}");
     }
 }
+
+#[test]
+fn page_opens_links_whose_actions_use_names() {
+    for (link, action) in [
+        ("raft:basic;@500crash.oslo;n2=oslo", "crash.n2"),
+        ("raft:basic;n1=_53174eac_;n2=new+york;@500cut.北京_new-york", "cut.n1_n2"),
+        ("raft:basic;n2=oslo;@400crash.olso;@500crash.oslo;q", "crash.n2"),
+        ("ring:ring;positions=10_40;names=a+b+c;@500do.a.add.c.35", "do.n1.add.n3.35"),
+        ("crdt:or-set;n1=milk;@500do.milk.add.milk", "do.n1.add.milk"),
+    ] {
+        let actions = faultscope_catalogue::open_lenient(link).expect(link).spec().actions;
+        assert_eq!(Vec::from_iter(actions.iter().map(|it| it.action.to_string())), [action], "{link}");
+    }
+}

@@ -84,6 +84,8 @@ fn names_work_wherever_ids_do() {
         "lab commit|names hub, a, b, c|control press transfer; drop Commit to c as Go|check press go; assert once lost Commit to n4",
         "lab raft|names oslo, rome, logs|hide rome|step|  beat|    until oslo.term >= 1|    do cut.oslo_rome|    \
          assert not connected rome logs|    focus oslo logs|    text: {oslo} is {oslo.status}|check says oslo is up",
+        "run raft:basic;@500crash.oslo|name n2 oslo|step|  wait 1ms|  assert n2.status = down|  text: Go",
+        "lab ring|set positions 10, 40|set names a, b|step|  wait 1ms|  do crash.b|  text: {b.status}|check says down",
         "lab crdt|names milk, b, c|step|  wait 1ms|  do do.milk.add.milk|  highlight milk|  text: Go",
     ] {
         stdout_of(&["lesson", &page("named-nodes.md", block)]);

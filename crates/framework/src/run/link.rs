@@ -26,12 +26,14 @@
 use std::sync::OnceLock;
 
 use base64ct::{Base64UrlUnpadded, Encoding};
+use faultscope_core::NodeId;
 use faultscope_lab::open_error::{LinkError, OpenError};
 use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
 use miniz_oxide::deflate::{CompressionLevel, compress_to_vec_zlib};
 use miniz_oxide::inflate::{DecompressError, TINFLStatus, decompress_to_vec_zlib_with_limit};
 
 use crate::run::lesson_link;
+use crate::run::names::parse_spec;
 
 /// The maximum length of an uncompressed link, in characters.
 pub const MAX_PLAIN_LEN: usize = 1_500;
@@ -97,12 +99,18 @@ const TRAILING_PUNCTUATION: [char; 14] =
 /// # Errors
 /// Returns [`OpenError`] if decompression or parsing fails.
 pub fn decode_link(link: &str) -> Result<RunSpec, OpenError> {
+    decode_with_names(link, &[])
+}
+
+/// Decodes a link whose actions may also use the `given` names of nodes.
+///
+/// # Errors
+/// Fails like [`decode_link`].
+pub fn decode_with_names(link: &str, given: &[(String, NodeId)]) -> Result<RunSpec, OpenError> {
     let (link, _) = lesson_link::split(link);
     let link = link.trim_end_matches(|ch: char| ch.is_whitespace() || TRAILING_PUNCTUATION.contains(&ch));
-    match decompress(link).map_err(OpenError::Link)? {
-        Some(text) => text.parse().map_err(OpenError::Syntax),
-        None => link.parse().map_err(OpenError::Syntax),
-    }
+    let text = decompress(link).map_err(OpenError::Link)?;
+    parse_spec(text.as_deref().unwrap_or(link), given).map_err(OpenError::Syntax)
 }
 
 /// Decompresses a link, or returns `None` if it is plain.

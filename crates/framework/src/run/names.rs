@@ -3,13 +3,17 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
+use faultscope_lab::Lab;
 use faultscope_lab::i18n::{
     Lang, LocalizedString, LocalizedText, closest_match, describe_syntax_error_kind, unknown_name_message,
 };
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::{ArgumentKind, CommandSchema};
-use faultscope_sim::{Action, ParseErrorKind};
+use faultscope_lab::text_setting::{self, COMMAS, TextForm};
+use faultscope_sim::{Action, ParseError, ParseErrorKind, RunSpec};
 
+/// The key of the setting in which a lab's setup may list the servers' names, from `n1` on. `-` skips a server.
+pub(crate) const NAMES_KEY: &str = "names";
 /// The characters between the words of an action.
 const SEPARATORS: &str = "._-";
 /// The number of an action's first words among which a misspelt name is sought.
@@ -88,6 +92,18 @@ impl NodeNames {
         }
         let spaced = given.iter().map(|(name, _)| name).filter(|name| name.contains(' ')).cloned().collect();
         Self { names: Arc::new(names), spaced: Arc::new(spaced), options: Vec::new() }
+    }
+
+    /// Collects the `given` names, and those of a run spec for the other nodes.
+    pub(crate) fn of_spec(spec: &RunSpec, given: &[(String, NodeId)]) -> Self {
+        let mut names = given.to_vec();
+        for (node, name) in &spec.names {
+            add_default(&mut names, &decode_name(name), *node);
+        }
+        if let Some((_, list)) = spec.settings.iter().find(|(key, _)| key == NAMES_KEY) {
+            add_listed(&mut names, &decode_name(list));
+        }
+        Self::new(&names)
     }
 
     /// Lets the options of these commands keep their meaning, such as the letter `a` where a node is called `a`.
@@ -204,6 +220,56 @@ impl NodeNames {
         }
         result
     }
+}
+
+/// Decodes a name as a run spec has it.
+pub fn decode_name(encoded: &str) -> String {
+    text_setting::parse(encoded, TextForm::VERBATIM).chars().filter(|ch| !ch.is_control()).collect()
+}
+
+/// Adds a name, unless its node has one or it is taken.
+pub fn add_default(names: &mut Vec<(String, NodeId)>, name: &str, node: NodeId) {
+    if names.iter().all(|(other, id)| *id != node && other != name) {
+        names.push((name.to_owned(), node));
+    }
+}
+
+/// Adds the names in the value of [`NAMES_KEY`].
+pub(crate) fn add_listed(names: &mut Vec<(String, NodeId)>, list: &str) {
+    let listed = list.split(COMMAS).flat_map(str::split_whitespace).zip(1..=u8::MAX);
+    for (name, number) in listed.filter(|(name, _)| *name != "-") {
+        add_default(names, name, NodeId::server(number.into()));
+    }
+}
+
+/// Parses a run spec whose actions may use its own names and the `given` ones, as in `n2=oslo;@500crash.oslo`. A name that
+/// could be an option of a command is left for [`resolve_arguments`].
+///
+/// # Errors
+/// Returns an invalid field.
+pub fn parse_spec(text: &str, given: &[(String, NodeId)]) -> Result<RunSpec, ParseError> {
+    // A name may follow the action that uses it, so the first pass reads no actions.
+    let spec = RunSpec::parse_with(text, &|_| Ok(Action::Heal))?;
+    let names = NodeNames::of_spec(&spec, given);
+    RunSpec::parse_with(text, &|action| {
+        let command = action.strip_prefix("do.").and_then(|rest| names.strip_name(rest, "."));
+        let action = command.map_or_else(|| action.to_owned(), |(node, rest)| format!("do.{node}{rest}"));
+        Action::parse(&action).or_else(|_| names.parse_with_ids(&names.in_action(&action)))
+    })
+}
+
+/// Returns a run spec with ids in place of its own names and the `given` ones among the arguments of its commands.
+pub fn resolve_arguments(lab: &Lab, spec: &RunSpec, given: &[(String, NodeId)]) -> RunSpec {
+    let (mut names, mut spec) = (NodeNames::of_spec(spec, given), spec.clone());
+    if let Some(variant) = lab.variant(&spec.variant).filter(|_| !names.names.is_empty()) {
+        names.keep_options(variant.commands());
+        for scheduled in &mut spec.actions {
+            if let Ok(action) = Action::parse(&names.in_action(&scheduled.action.to_string())) {
+                scheduled.action = action;
+            }
+        }
+    }
+    spec
 }
 
 #[cfg(test)]

@@ -35,7 +35,9 @@ use faultscope_sim::{
     MAX_PANELS, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
 pub use moves::join_moves;
-pub use node_names::{MAX_NODE_NAME_CHARS, NodeName, authors_names, set_node_names, with_export_wording};
+pub use node_names::{
+    MAX_NODE_NAME_CHARS, NodeName, authors_names, in_all_languages, set_node_names, with_export_wording,
+};
 pub use node_roles::NodeRoles;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, StopAt};
@@ -44,6 +46,7 @@ pub use violations::DescribedViolation;
 
 use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::focus::Focus;
+use crate::run::names::resolve_arguments;
 use crate::run::{lesson_link, link};
 use crate::strings;
 
@@ -221,6 +224,7 @@ impl Session {
 
     /// Like [`Session::at_start`], but does not need the [run's file](Settings::needs_file). No step may then be simulated.
     fn create(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
+        let spec = &resolve_arguments(lab, spec, &[]);
         let ResolvedSpec { variant, schema, settings, given_keys, inapplicable_keys, config } =
             resolve(lab, spec)?;
         let cursor = spec.cursor.unwrap_or(0);

@@ -1,8 +1,10 @@
 //! Splits a block into lines, and checks whatever needs no lab.
 
-use faultscope_framework::run::comparison;
+use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::{comparison, link};
 use faultscope_lab::i18n::SYNTAX_DUPLICATE;
+use faultscope_lab::open_error::OpenError;
 use faultscope_lab::{Lab, VariantInfo};
 use faultscope_sim::RunSpec;
 use percent_encoding::percent_decode_str;
@@ -28,7 +30,7 @@ pub const CHECK_KEYWORD: &str = "check";
 
 /// The lines of a fenced block, apart from those of its lesson.
 pub struct Block<'a> {
-    text: &'a str,
+    pub(super) text: &'a str,
     lines: Vec<Line<'a>>,
     /// The `lab` or `run` line.
     pub(super) source: Line<'a>,
@@ -53,6 +55,25 @@ fn read_lines(text: &str) -> Vec<Line<'_>> {
         (first.keyword, first.value) = ("run", first.keyword);
     }
     lines
+}
+
+/// Returns the names that a block gives to nodes, for the actions of its run spec. They are checked when the run is opened.
+pub(super) fn given_names(text: &str) -> Vec<(String, NodeId)> {
+    let mut names = Vec::new();
+    for line in text.lines().map(|text| Line::new(0, text.trim())) {
+        if line.keyword == "names" {
+            let servers = (1..=u8::MAX).map(|number| NodeId::server(number.into()));
+            names.extend(line.items().map(str::to_owned).zip(servers));
+        } else if let ("name", Ok(node)) = (line.keyword, line.inner().keyword.parse()) {
+            names.push((line.inner().value.to_owned(), node));
+        }
+    }
+    names
+}
+
+fn parse_link(link: &str, block: &str) -> Result<(RunSpec, Option<ComparisonSpec>), OpenError> {
+    let (first, second) = comparison::split(link);
+    Ok((link::decode_with_names(first, &given_names(block))?, second.map(ComparisonSpec::parse).transpose()?))
 }
 
 fn keywords() -> Vec<&'static str> {
@@ -108,9 +129,8 @@ impl<'a> Block<'a> {
             *lines.iter().find(is_source).ok_or_else(|| first.refusal(strings::BLOCK_ONE_SOURCE, ""))?;
         let fragment =
             percent_decode_str(source.value.rsplit('#').next().unwrap_or_default()).decode_utf8_lossy();
-        let link = fragment
-            .contains([':', '.'])
-            .then(|| comparison::parse_link(fragment.trim_start_matches("setup:")));
+        let link =
+            fragment.contains([':', '.']).then(|| parse_link(fragment.trim_start_matches("setup:"), text));
         let link = link.transpose().map_err(|error| source.open_error(&error))?;
         let block = Self { text, lines, source, link };
         if !labs.contains(&block.lab_id()) {

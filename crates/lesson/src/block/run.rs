@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::phrases;
+use faultscope_framework::run::names::resolve_arguments;
 use faultscope_framework::run::opening;
 use faultscope_framework::run::session::{MAX_NODE_NAME_CHARS, Session, set_node_names};
 use faultscope_lab::config_builder::{ResolvedSpec, overridden_settings, resolve};
@@ -13,7 +14,7 @@ use faultscope_lab::{Lab, Variant};
 use faultscope_sim::{Action, RunSpec};
 
 use super::error::{BlockError, COMMAS, Line};
-use super::lines::{Block, read_variants};
+use super::lines::{Block, given_names, read_variants};
 use crate::narrator::Script;
 use crate::settings::{SIZE_KEY, find_setting, short_key, size_setting};
 use crate::strings;
@@ -69,7 +70,8 @@ fn base_spec(block: &Block<'_>, lab: &'static Lab, script: &Script) -> Result<Ru
     let variant = variants.first().map(|info| info.id);
     if let Some((spec, _)) = &block.link {
         let variant = variant.unwrap_or(&spec.variant).to_owned();
-        return Ok(RunSpec { variant, fingerprint: None, panels: Vec::new(), ..spec.clone() });
+        let spec = resolve_arguments(lab, spec, &given_names(block.text));
+        return Ok(RunSpec { variant, fingerprint: None, panels: Vec::new(), ..spec });
     }
     if block.setup_fields().is_some() {
         return Ok(RunSpec::new(lab.id, variant.unwrap_or(lab.variants[0].info().id)));

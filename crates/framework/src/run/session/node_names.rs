@@ -8,12 +8,13 @@ use std::fmt::Display;
 
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::{Lang, LocalizedString, Naming, Wording, push_name};
+use faultscope_lab::schema::SettingValue;
 use faultscope_lab::text_setting::TextForm;
 use faultscope_lab::{Lab, node_name, text_setting};
 use faultscope_sim::{MonitorStatus, Property, RunSpec};
 
 use super::Session;
-use crate::run::names::NodeNames;
+use crate::run::names::{NAMES_KEY, NodeNames, add_listed, decode_name};
 use crate::run::renaming::{Renamer, is_quoted_word, separate_scripts};
 
 /// The maximum length of a node's name in a run spec, in characters.
@@ -36,9 +37,7 @@ pub fn set_node_names(spec: &mut RunSpec, names: &[(NodeId, String)]) {
 /// Adds the names of a run spec to `names`, for the nodes that have none yet.
 fn with_spec_names(mut names: Vec<NodeName>, encoded: &[(NodeId, String)]) -> Vec<NodeName> {
     for (node, name) in encoded {
-        let name = String::from_iter(
-            text_setting::parse(name, TextForm::VERBATIM).chars().filter(|ch| !ch.is_control()),
-        );
+        let name = decode_name(name);
         if !name.is_empty() && names.iter().all(|known| known.node != *node) {
             names.push(NodeName {
                 node: *node,
@@ -52,10 +51,11 @@ fn with_spec_names(mut names: Vec<NodeName>, encoded: &[(NodeId, String)]) -> Ve
 
 /// Returns the names that a lesson and its run spec give to nodes, in every language, before the run is open.
 pub fn authors_names(of_lesson: &[NodeName], spec: &RunSpec) -> NodeNames {
-    NodeNames::new(&in_all_languages(&with_spec_names(of_lesson.to_vec(), &spec.names)))
+    NodeNames::of_spec(spec, &in_all_languages(of_lesson))
 }
 
-fn in_all_languages(names: &[NodeName]) -> Vec<(String, NodeId)> {
+/// Returns each translation of each name, with its node.
+pub fn in_all_languages(names: &[NodeName]) -> Vec<(String, NodeId)> {
     names.iter().flat_map(|it| Lang::ALL.map(|lang| (it.name.get(lang).to_owned(), it.node))).collect()
 }
 
@@ -98,11 +98,13 @@ impl Session {
 
     /// Returns the names that may stand for ids: the author's, and the lab's English ones for the other nodes.
     pub fn node_names(&self) -> NodeNames {
-        let (mut names, world) = (in_all_languages(&self.names.custom), &self.run().head().world);
+        let (given, world) = (self.given_names(), &self.run().head().world);
+        let mut names = given.clone();
         // A display id may be the id of another node.
         for node in world.nodes().filter(|_| !self.traits().has_display_ids) {
             let name = self.variant.node_name(world, node, Lang::En);
-            if self.names.custom.iter().all(|it| it.node != node.id && it.name.en != name) {
+            if self.custom_name(node.id, Lang::En).is_none() && given.iter().all(|(other, _)| *other != name)
+            {
                 names.push((name, node.id));
             }
         }
@@ -113,7 +115,15 @@ impl Session {
 
     /// Returns only the author's [names](Self::node_names), for text, in which other words may be in braces too.
     pub fn authors_names(&self) -> NodeNames {
-        NodeNames::new(&in_all_languages(&self.names.custom))
+        NodeNames::new(&self.given_names())
+    }
+
+    fn given_names(&self) -> Vec<(String, NodeId)> {
+        let mut names = in_all_languages(&self.names.custom);
+        if let Some(SettingValue::FreeText(list)) = self.settings.get(NAMES_KEY) {
+            add_listed(&mut names, list);
+        }
+        names
     }
 
     /// Replaces a lesson's names for nodes. Other nodes keep those of the run spec.
