@@ -576,6 +576,7 @@ pub fn describe_syntax_error_kind(kind: &ParseErrorKind, lang: Lang) -> String {
         }
         ParseErrorKind::UnknownField(word) => fill!(strings::SYNTAX_UNKNOWN_FIELD, lang, word),
         ParseErrorKind::DuplicateField(word) => fill!(strings::SYNTAX_DUPLICATE, lang, word),
+        ParseErrorKind::ReservedName(word) => fill!(strings::RESERVED_NAME, lang, word),
         ParseErrorKind::UnknownNode(word, names) => {
             let names = Vec::from_iter(names.iter().map(String::as_str));
             unknown_name_message(strings::UNKNOWN_NODE, word, &names, lang)

@@ -1,6 +1,6 @@
 //! Parses and validates lesson files.
 
-use faultscope_framework::run::names::{NameError, parse_spec};
+use faultscope_framework::run::names::{NameError, add_name, decode_name, parse_spec};
 use faultscope_framework::run::playback::Pace;
 use faultscope_framework::run::predicate::Query;
 use faultscope_framework::run::session::{NodeName, authors_names, in_all_languages};
@@ -30,8 +30,9 @@ fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, Le
         return Err(entry.error(LessonErrorKind::Repeated(format!("name {id}"))));
     }
     let name = parse_translations(entry, inline.trim())?;
-    if known.iter().any(|other| other.name.en == name.en || other.name.zh == name.zh) {
-        return Err(entry.error(LessonErrorKind::Repeated(name.en)));
+    for text in [&name.en, &name.zh] {
+        add_name(&mut in_all_languages(known), text, node)
+            .map_err(|kind| entry.error(LessonErrorKind::Name(kind.into())))?;
     }
     Ok(NodeName { node, name, line: entry.line })
 }
@@ -101,6 +102,12 @@ impl Lesson {
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
         let run = run.ok_or_else(|| missing("run"))?;
         let (run, run_line) = (parse_run(run, &node_names)?, run.line);
+        for (_, name) in run.names.iter().filter(|(node, _)| node_names.iter().all(|it| it.node != *node)) {
+            let name = decode_name(name);
+            if let Some(other) = node_names.iter().find(|it| it.name.en == name || it.name.zh == name) {
+                return Err(LessonError::new(other.line, LessonErrorKind::Repeated(name)));
+            }
+        }
         let first_scope = initial_scope(&node_names, &run, lab);
         let mut scope = first_scope.clone();
         for entry in &entries {

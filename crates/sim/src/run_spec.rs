@@ -130,6 +130,9 @@ pub enum ParseErrorKind {
     /// A verb is not recognised. Includes the valid verbs.
     #[error("unknown action “{0}”")]
     UnknownVerb(String, &'static [&'static str]),
+    /// A node's name already has another meaning.
+    #[error("reserved name “{0}”")]
+    ReservedName(String),
     /// A word stands where a node should. Includes the names of nodes.
     #[error("unknown node “{0}”")]
     UnknownNode(String, Vec<String>),

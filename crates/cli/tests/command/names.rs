@@ -133,3 +133,26 @@ fn every_spelling_of_a_node_works_on_every_line() {
         }
     }
 }
+
+#[test]
+fn ambiguous_name_is_an_error() {
+    for name in ["n2", "c1", "z1", "any", "run", "time"] {
+        let error = format!("“{name}” cannot be this node’s name");
+        for lines in [format!("names {name}, b, c"), format!("name n1 {name}|step|  text: Go")] {
+            assert_rejected(&["lesson", &page("ambiguous.md", &format!("lab raft|{lines}"))], &[&error]);
+        }
+        // A link keeps opening, and an id keeps its meaning.
+        let link = stdout_of(&["run", "--format", "link", &format!("raft:basic;n1={name};@500crash.n2")]);
+        assert!(link.contains("@500crash.n2"), "{link}");
+    }
+    for block in ["lab raft|names a b, a-b, c", "lab raft|names a, b, c|name c1 a|step|  text: Go"] {
+        assert_rejected(&["lesson", &page("ambiguous.md", block)], &["appears twice"]);
+    }
+    for block in [
+        "lab raft|names n1, N1, Any",
+        "lab ring|set positions 10, 40, 75|set names n2, n1, any|setup",
+        "run raft:basic;n2=oslo|name n1 rome|do crash.oslo crash.rome",
+    ] {
+        stdout_of(&["lesson", &page("ambiguous.md", block)]);
+    }
+}

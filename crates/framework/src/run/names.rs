@@ -14,6 +14,8 @@ use faultscope_sim::{Action, ParseError, ParseErrorKind, RunSpec};
 
 /// The key of the setting in which a lab's setup may list the servers' names, from `n1` on. `-` skips a server.
 pub(crate) const NAMES_KEY: &str = "names";
+/// The words that predicates and placeholders read where a node could stand.
+const KEYWORDS: [&str; 8] = ["any", "all", "run", "setting", "time", "null", "and", "as"];
 /// The characters between the words of an action.
 const SEPARATORS: &str = "._-";
 /// The number of an action's first words among which a misspelt name is sought.
@@ -78,15 +80,16 @@ pub struct NodeNames {
 }
 
 impl NodeNames {
-    /// Leaves out a name that several nodes share, or that is itself an id.
+    /// Leaves out a name that several nodes share, or that is reserved.
     pub(crate) fn new(given: &[(String, NodeId)]) -> Self {
         let mut names = Vec::new();
         for (name, node) in given {
-            let is_shared = given
-                .iter()
-                .any(|(other, id)| id != node && other.replace(' ', "-") == name.replace(' ', "-"));
             let entry = (name.replace(' ', "-"), *node);
-            if !is_shared && !name.is_empty() && name.parse::<NodeId>().is_err() && !names.contains(&entry) {
+            if !name.is_empty()
+                && !is_taken(given, name, *node)
+                && !is_reserved(name)
+                && !names.contains(&entry)
+            {
                 names.push(entry);
             }
         }
@@ -227,9 +230,35 @@ pub fn decode_name(encoded: &str) -> String {
     text_setting::parse(encoded, TextForm::VERBATIM).chars().filter(|ch| !ch.is_control()).collect()
 }
 
+/// Returns whether a name is a keyword, or the id of a node or a zone.
+fn is_reserved(name: &str) -> bool {
+    KEYWORDS.contains(&name) || name.replace('z', "n").parse::<NodeId>().is_ok()
+}
+
+/// Adds a name that an author gives to a node.
+///
+/// # Errors
+/// Fails if it is ambiguous: a keyword, another id than the node's, or another node's name.
+pub fn add_name(names: &mut Vec<(String, NodeId)>, name: &str, node: NodeId) -> Result<(), ParseErrorKind> {
+    if is_reserved(name) && name != node.to_string() {
+        return Err(ParseErrorKind::ReservedName(name.to_owned()));
+    }
+    if is_taken(names, name, node) {
+        return Err(ParseErrorKind::DuplicateField(name.to_owned()));
+    }
+    names.push((name.to_owned(), node));
+    Ok(())
+}
+
+/// Returns whether another node has this name, with or without hyphens for its spaces.
+fn is_taken(names: &[(String, NodeId)], name: &str, node: NodeId) -> bool {
+    let name = name.replace(' ', "-");
+    names.iter().any(|(other, id)| *id != node && other.replace(' ', "-") == name)
+}
+
 /// Adds a name, unless its node has one or it is taken.
-pub fn add_default(names: &mut Vec<(String, NodeId)>, name: &str, node: NodeId) {
-    if names.iter().all(|(other, id)| *id != node && other != name) {
+fn add_default(names: &mut Vec<(String, NodeId)>, name: &str, node: NodeId) {
+    if names.iter().all(|(_, id)| *id != node) && !is_taken(names, name, node) {
         names.push((name.to_owned(), node));
     }
 }

@@ -2,12 +2,12 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::phrases;
-use faultscope_framework::run::names::resolve_arguments;
+use faultscope_framework::run::names::{add_name, decode_name, resolve_arguments};
 use faultscope_framework::run::opening;
 use faultscope_framework::run::session::{MAX_NODE_NAME_CHARS, Session, set_node_names};
 use faultscope_lab::config_builder::{ResolvedSpec, overridden_settings, resolve};
 use faultscope_lab::control::ControlKind;
-use faultscope_lab::i18n::{SYNTAX_DUPLICATE, fill};
+use faultscope_lab::i18n::{SYNTAX_DUPLICATE, describe_syntax_error_kind, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings};
 use faultscope_lab::{Lab, Variant};
@@ -240,19 +240,16 @@ impl<'a> Builder<'a> {
             given.retain(|(other, ..)| *other != node);
             given.push((node, line.value, line));
         }
-        let mut names: Vec<(NodeId, String)> = Vec::new();
+        let kept = self.spec.names.iter().filter(|(node, _)| given.iter().all(|(other, ..)| other != node));
+        let mut names = Vec::from_iter(kept.map(|(node, name)| (decode_name(name), *node)));
         for (node, name, line) in given {
             if !(1..=MAX_NODE_NAME_CHARS).contains(&name.chars().count()) {
                 return Err(line.refusal(strings::BLOCK_NAME_LENGTH, &MAX_NODE_NAME_CHARS.to_string()));
             }
-            if names.iter().any(|(_, other)| other == name) {
-                return Err(line.refusal(SYNTAX_DUPLICATE, name));
-            }
-            names.push((node, name.to_owned()));
+            add_name(&mut names, name, node)
+                .map_err(|kind| line.error(&|lang| describe_syntax_error_kind(&kind, lang)))?;
         }
-        if !names.is_empty() {
-            set_node_names(&mut self.spec, &names);
-        }
+        set_node_names(&mut self.spec, &Vec::from_iter(names.into_iter().map(|(name, node)| (node, name))));
         Ok(())
     }
 
