@@ -156,3 +156,13 @@ fn ambiguous_name_is_an_error() {
         stdout_of(&["lesson", &page("ambiguous.md", block)]);
     }
 }
+
+#[test]
+fn setup_takes_the_ids_of_named_servers() {
+    for block in [
+        "lab ring|set positions 10, 40, 75|set names oslo, rome, bern|setup change|check set change n2 leaves; says rome",
+        "lab raft|setup logs, terms|check set logs a: 1, b: 1, c: 1; set terms 2:n2 2:b 2; shows b",
+    ] {
+        stdout_of(&["lesson", &page("setup-ids.md", block)]);
+    }
+}

@@ -6,7 +6,7 @@ use faultscope_practice::setup::{Edit, numbers, words};
 use faultscope_practice::{Text, text};
 
 use super::strings;
-use crate::model::initial_logs::{InitialLogs, bare_name, last_term, log_from};
+use crate::model::initial_logs::{InitialLogs, bare_name, last_term, log_from, server_at};
 
 /// The keys of edits. A tap's text is its 0-based row, followed for an entry by its 0-based column.
 pub(super) mod key {
@@ -71,6 +71,11 @@ impl Case {
             let (term, vote) = match word.split_once([':', '：']) {
                 Some((term, name)) if !term.is_empty() => {
                     let row = names.iter().position(|known| *known == bare_name(name));
+                    // Where the typed names are themselves like ids, an unknown one is a mistake.
+                    let has_id = |&row: &usize| {
+                        server_at(row).to_string() == name && names[row].parse::<NodeId>().is_err()
+                    };
+                    let row = row.or_else(|| (0..count).find(has_id));
                     (term, 1 + row.ok_or_else(|| text!(strings::UNKNOWN_NAME, word = excerpt(word), names))?)
                 }
                 _ => (word, 0),

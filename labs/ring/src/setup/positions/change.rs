@@ -25,12 +25,16 @@ fn tokens(layout: &Layout) -> impl Iterator<Item = (NodeId, u32, u32)> {
     servers.flat_map(|(node, own)| (0..).zip(own).map(move |(token, &position)| (node, token, position)))
 }
 
-/// Returns the token at a position, or the first one of the server with a name.
+/// Returns the token at a position, or the first one of the server with a name or an ID.
 fn find(layout: &Layout, word: &str) -> Result<(NodeId, u32, u32), Text> {
     let named = |name: &str| tokens(layout).find(|it| server_name(layout, it.0).eq_ignore_ascii_case(name));
+    // Among names such as N8, n2 would be the server at position 2.
+    let has_id =
+        |node: NodeId| node.to_string() == word && position_in(&server_name(layout, node), 'N').is_none();
     named(word)
         .or_else(|| tokens(layout).find(|it| word.parse() == Ok(it.2)))
         .or_else(|| named(&notation::numbered_name(word)))
+        .or_else(|| tokens(layout).find(|it| has_id(it.0)))
         .ok_or_else(|| text!(strings::NO_SERVER_THERE, word = excerpt(word)))
 }
 
