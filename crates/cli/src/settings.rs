@@ -2,6 +2,7 @@
 
 use faultscope_lab::Variant;
 use faultscope_lab::schema::{Setting, SettingKind, Settings};
+use faultscope_lab::text_setting::COMMAS;
 use faultscope_lesson::block::SEED_KEY;
 use faultscope_lesson::settings::{SIZE_KEY, find_setting, read_value, size_setting};
 
@@ -21,16 +22,18 @@ pub(crate) fn push_pair(
     setting: Option<&Setting>,
     (key, value): (&str, &str),
 ) -> Result<(), CliError> {
-    let (key, value) = match setting
-        .map(|setting| (setting, read_value(setting, key, value).map_err(|what| what.en)))
-    {
-        Some((setting, _)) if setting.key == key && setting.parse(value).is_some() => (key, value.to_owned()),
-        Some((setting, Ok(value))) => (setting.key, value.to_string()),
-        Some((setting, Err(what))) if setting.key != key || setting.kind == SettingKind::Lists => {
-            return Err(CliError::Input(format!("--set: {what}")));
-        }
-        _ => (key, value.to_owned()),
-    };
+    let is_encoded = !value.contains(COMMAS) && !value.contains(' ');
+    let (key, value) =
+        match setting.map(|setting| (setting, read_value(setting, key, value).map_err(|what| what.en))) {
+            Some((setting, _)) if setting.key == key && is_encoded && setting.parse(value).is_some() => {
+                (key, value.to_owned())
+            }
+            Some((setting, Ok(value))) => (setting.key, value.to_string()),
+            Some((setting, Err(what))) if setting.key != key || setting.kind == SettingKind::Lists => {
+                return Err(CliError::Input(format!("--set: {what}")));
+            }
+            _ => (key, value.to_owned()),
+        };
     if pairs.iter().any(|(given, _)| given == key) {
         return Err(CliError::Input(format!("--set {key} was given more than once; keep only one value")));
     }

@@ -1,5 +1,6 @@
 //! The keys and values of `set` lines, which have units, commas and spaces where a run spec has none.
 
+use faultscope_framework::run::names::NAMES_KEY;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Variant;
 use faultscope_lab::i18n::{Lang, LocalizedString, excerpt, fill};
@@ -60,6 +61,7 @@ pub fn read_value(setting: &Setting, key: &str, value: &str) -> Result<SettingVa
         Vec::from_iter(value.split_terminator(COMMAS).map(|item| words(item, inner))).join(outer)
     };
     let text = match setting.kind {
+        SettingKind::FreeText { .. } if setting.key == NAMES_KEY => setting.encode_text(&lists(" ", " ")),
         SettingKind::FreeText { .. } => setting.encode_text(value),
         SettingKind::Lists => lists(".", "_"),
         SettingKind::Rules { .. } => lists("+", "+"),

@@ -54,6 +54,15 @@ fn set_takes_what_a_block_takes() {
 }
 
 #[test]
+fn list_of_names_has_one_link() {
+    let expected = link(&["ring:ring;positions=10_50;names=a+b"]);
+    for names in ["names=a, b", "names=a,b", "names=a，b", "names=a b", "names=a+b"] {
+        assert_eq!(link(&["ring:ring;positions=10_50", "--set", names]), expected, "{names}");
+    }
+    assert_eq!(link(&[expected.trim()]), expected);
+}
+
+#[test]
 fn bad_value_in_a_run_spec_gets_the_syntax_of_its_setting() {
     assert_rejected(&["run", "ring:ring;positions=10,40,75"], &["positions=10,40,75: expected", "_"]);
     assert_rejected(&["run", "raft:basic;servers=Five"], &["servers=Five: expected 1.."]);

@@ -13,7 +13,7 @@ use faultscope_lab::text_setting::{self, COMMAS, TextForm};
 use faultscope_sim::{Action, ParseError, ParseErrorKind, RunSpec};
 
 /// The key of the setting in which a lab's setup may list the servers' names, from `n1` on. `-` skips a server.
-pub(crate) const NAMES_KEY: &str = "names";
+pub const NAMES_KEY: &str = "names";
 /// The words that predicates and placeholders read where a node could stand.
 const KEYWORDS: [&str; 8] = ["any", "all", "run", "setting", "time", "null", "and", "as"];
 /// The characters between the words of an action.
