@@ -3,6 +3,7 @@
 //! A [`Setup`] is an immutable, valid case with its answers. Every change, typed or tapped, is an [`Edit`] that gives
 //! another setup or an error, so the page can always show the last good one. The page knows no protocol.
 
+use faultscope_core::NodeId;
 use faultscope_lab::Lab;
 use faultscope_lab::config_builder::{self, ResolvedSpec};
 use faultscope_lab::i18n::{Lang, LocalizedText};
@@ -115,6 +116,8 @@ pub struct Target {
     pub label: String,
     /// The effect.
     pub edit: Edit,
+    /// The name and the id of the server that the area shows, if any. Of several such areas, the last is the server itself.
+    pub server: Option<(String, NodeId)>,
 }
 
 /// Checks a run spec as every link is checked.

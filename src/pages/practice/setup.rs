@@ -264,7 +264,7 @@ struct PictureProps {
 fn SetupPicture(PictureProps { draw, lang, on_tap, shrinks }: &PictureProps) -> Html {
     let area = use_node_ref();
     let size = use_available_size(&area);
-    let button = |Target { bounds, label, edit }, zoom: f64| {
+    let button = |Target { bounds, label, edit, .. }, zoom: f64| {
         html! {
             <Positioned class="setup-target" area={bounds} {zoom}>
                 <button type="button" title={label.clone()} aria-label={label} onclick={on_tap.reform(move |_| edit.clone())} />

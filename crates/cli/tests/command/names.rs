@@ -166,3 +166,15 @@ fn setup_takes_the_ids_of_named_servers() {
         stdout_of(&["lesson", &page("setup-ids.md", block)]);
     }
 }
+
+#[test]
+fn setup_is_checked_by_names_and_ids() {
+    let ring = "lab ring|set positions 10, 40, 75|set names a, b, 北京|setup|check";
+    for block in [
+        &format!("{ring} draws a; draws no dashed n3; tap 北京; draws dashed n3; tap n2; draws dashed b"),
+        "lab raft|setup|check set logs a: 1, b: 1, c: 1; draws no hatched b; tap b; draws hatched n2; draws no hatched a",
+    ] {
+        stdout_of(&["lesson", &page("setup-marks.md", block)]);
+    }
+    assert_rejected(&["lesson", &page("setup-marks.md", &format!("{ring} draws no n9"))], &["no node n9"]);
+}

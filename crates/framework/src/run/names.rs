@@ -81,7 +81,7 @@ pub struct NodeNames {
 
 impl NodeNames {
     /// Leaves out a name that several nodes share, or that is reserved.
-    pub(crate) fn new(given: &[(String, NodeId)]) -> Self {
+    pub fn new(given: &[(String, NodeId)]) -> Self {
         let mut names = Vec::new();
         for (name, node) in given {
             let entry = (name.replace(' ', "-"), *node);

@@ -133,6 +133,7 @@ impl Setup for CrashSetup {
             bounds: picture.band(index),
             label: answer(round, crash).localize(lang),
             edit: Edit { key: MOMENT, text: index.to_string() },
+            server: None,
         }));
         let banks = self.crash().meanwhile.iter().map(|&(bank, status)| {
             text!(strings::MEANWHILE, node = round.name(bank), status = picture::appearance(status).0)

@@ -89,7 +89,7 @@ impl<'a> LogPicture<'a> {
         } else if !self.is_wide {
             self.grid.pen().line(area.at(0.0, 1.0), area.at(1.0, 1.0), Style::stroke(ColorToken::Hair, 1.0));
         }
-        self.target(area, fill!(strings::CHOOSE, lang, node), key::CANDIDATE, row.to_string());
+        self.server_target(area, fill!(strings::CHOOSE, lang, node), key::CANDIDATE, row);
         let (log, is_down) = (&case.initial.logs[row], case.down.contains(&row));
         let label = (node != id.to_string())
             .then(|| node.to_text())
@@ -100,7 +100,7 @@ impl<'a> LogPicture<'a> {
         notes.extend(case.initial.vote(row).map(|vote| text!(strings::VOTED, node = server_at(vote))));
         let circle = self.grid.server(row, &id, is_down, &notes);
         let action = if is_down { strings::MARK_UP } else { strings::MARK_DOWN };
-        self.target(circle, fill!(action, lang, node), key::DOWN, row.to_string());
+        self.server_target(circle, fill!(action, lang, node), key::DOWN, row);
         let notes = Vec::from_iter(notes.iter().map(|note| note.get(lang))).join(", ");
         self.description.push(fill!(strings::SERVER, lang, node = id, notes, log = format!("{log:?}")));
         self.grid.log(row, log);
@@ -214,6 +214,11 @@ impl<'a> LogPicture<'a> {
     }
 
     fn target(&mut self, bounds: Rect, label: String, key: &'static str, text: String) {
-        self.targets.push(Target { bounds, label, edit: Edit { key, text } });
+        self.targets.push(Target { bounds, label, edit: Edit { key, text }, server: None });
+    }
+
+    fn server_target(&mut self, bounds: Rect, label: String, key: &'static str, row: usize) {
+        let server = Some((self.case.initial.name(row), server_at(row)));
+        self.targets.push(Target { bounds, label, edit: Edit { key, text: row.to_string() }, server });
     }
 }

@@ -1,7 +1,7 @@
 //! Describes the shapes of a picture in words, for `draws`.
 
 use faultscope_core::NodeId;
-use faultscope_framework::run::names::NameError;
+use faultscope_framework::run::names::{NameError, NodeNames};
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{ColorToken, HitTarget, Icon, Mark, Scene, Shape};
 
@@ -72,11 +72,22 @@ fn known_words() -> String {
 
 /// Puts ids in place of the names of nodes in a query, and rejects a node that the run cannot have.
 pub(super) fn with_ids(query: &str, session: &Session) -> Result<String, String> {
-    let (names, known) = (session.node_names(), known_words() + " no");
+    resolve_nodes(query, &session.node_names(), &|node| {
+        session.check_node(node).map_err(|error| error.to_string())
+    })
+}
+
+/// Puts ids in place of the `names` in a query, and rejects a node that fails the `check`.
+pub(super) fn resolve_nodes(
+    query: &str,
+    names: &NodeNames,
+    check: &dyn Fn(NodeId) -> Result<(), String>,
+) -> Result<String, String> {
+    let known = known_words() + " no";
     let resolve = |word: &str| match names.node(word).filter(|_| known.split(' ').all(|it| it != word)) {
-        Some(node) => session.check_node(node).map(|()| node.to_string()).map_err(|error| error.to_string()),
+        Some(node) => check(node).map(|()| node.to_string()),
         None if word != "no" && matches(&[], word).is_err() && names.resembles(word) => {
-            Err(NameError::unknown_node(word, &names).to_string())
+            Err(NameError::unknown_node(word, names).to_string())
         }
         None => Ok(word.to_owned()),
     };

@@ -1,10 +1,17 @@
 //! Uses a setup through the page's own form.
 
 use faultscope_controller::setup::{SetupForm, block_fragment, lab_id};
+use faultscope_core::NodeId;
+use faultscope_framework::run::names::NodeNames;
 use faultscope_practice::setup::{Drawing, Edit, Field, FieldKind};
+use faultscope_scene::HitTarget;
 
+use super::marks;
 use super::subject::{Failure, PICTURE_SIZE, Subject, View, choose};
 use crate::prelude::*;
+
+/// The distance by which a mark's outline may exceed its area, in pixels.
+const OUTLINE_PX: f64 = 2.0;
 
 pub(super) fn open(lab: &'static Lab, spec: &RunSpec, fields: &str) -> Result<SetupForm, String> {
     let fragment = block_fragment(spec, fields);
@@ -13,8 +20,30 @@ pub(super) fn open(lab: &'static Lab, spec: &RunSpec, fields: &str) -> Result<Se
         .map_err(|what| what.get(Lang::En).to_owned())
 }
 
+/// Draws the picture, in which the marks within a server's area belong to that server.
 fn draw(form: &SetupForm) -> Drawing {
-    form.setup.draw(Lang::En, f64::from(PICTURE_SIZE.0))
+    let mut drawing = form.setup.draw(Lang::En, f64::from(PICTURE_SIZE.0));
+    for target in &drawing.targets {
+        let Some((_, id)) = target.server else { continue };
+        let area = target.bounds.inflated(OUTLINE_PX);
+        for mark in drawing.scene.marks_mut().filter(|mark| area.contains_rect(mark.bounds())) {
+            mark.hit_target = HitTarget::Node(id.code());
+        }
+    }
+    drawing
+}
+
+fn servers(drawing: &Drawing) -> Vec<(String, NodeId)> {
+    drawing.targets.iter().filter_map(|target| target.server.clone()).collect()
+}
+
+/// Returns the effect of each place that can be tapped, by its label. `place` also labels the server that it names.
+fn taps(drawing: Drawing, place: &str) -> Vec<(String, Edit)> {
+    let node = NodeNames::new(&servers(&drawing)).node(place);
+    let server =
+        drawing.targets.iter().rfind(|it| it.server.as_ref().is_some_and(|(_, id)| Some(*id) == node));
+    let server = server.map(|it| (place.to_owned(), it.edit.clone()));
+    drawing.targets.into_iter().map(|it| (it.label, it.edit)).chain(server).collect()
 }
 
 /// Returns the label and the effect of each option of a menu.
@@ -37,14 +66,23 @@ impl Subject for SetupForm {
                 self.enter(Edit { key: field.key, text });
             }
             "choose" => self.enter(choose(argument, self.fields().flat_map(options).collect())?),
-            "tap" => self.tap(&choose(
-                argument,
-                draw(self).targets.into_iter().map(|it| (it.label, it.edit)).collect(),
-            )?),
+            "tap" => self.tap(&choose(argument, taps(draw(self), argument))?),
             _ => return Err(Failure::invalid("expected set, choose, tap, says or shows")),
         }
         let error = self.refusal.as_ref().or_else(|| self.fields().find_map(|field| self.content(field).1));
         error.map_or(Ok(()), |error| Err(error.get(Lang::En).to_owned().into()))
+    }
+
+    fn resolve_marks(&self, _side: usize, query: &str) -> Result<String, String> {
+        let servers = servers(&draw(self));
+        marks::resolve_nodes(query, &NodeNames::new(&servers), &|node| {
+            let is_drawn = servers.iter().any(|(_, id)| *id == node);
+            if is_drawn {
+                Ok(())
+            } else {
+                Err(format!("this picture has no node {node} with marks of its own"))
+            }
+        })
     }
 
     fn views(&self) -> Vec<View> {

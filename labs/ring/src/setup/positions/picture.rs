@@ -34,7 +34,8 @@ pub(super) fn draw(setup: &Positions, lang: Lang, width: f64) -> Drawing {
                 Change::Leave { node }.phrase(&setup.params.layout),
             ),
         };
-        Target { bounds, label: label.localize(lang), edit: Edit { key: CHANGE, text } }
+        let server = Some((setup.name(node), node));
+        Target { bounds, label: label.localize(lang), edit: Edit { key: CHANGE, text }, server }
     };
     let description = Figure(vec![Part::Table(table)])
         .describe()

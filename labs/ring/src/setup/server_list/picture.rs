@@ -83,7 +83,8 @@ impl Chart<'_> {
                 bottom = bottom.max(row.draw_keys(&mut pen, bounds));
                 description.extend(row.describe(lang));
                 if let Some((label, edit)) = &row.tap {
-                    targets.push(Target { bounds, label: label.get(lang).to_owned(), edit: edit.clone() });
+                    let label = label.get(lang).to_owned();
+                    targets.push(Target { bounds, label, edit: edit.clone(), server: None });
                 }
             }
             area.y = bottom;
