@@ -33,8 +33,6 @@ pub use lab_playground::raft_builder_source;
 pub struct LabSummary {
     /// The id used in URLs, such as `raft`.
     pub id: &'static str,
-    /// The id of the default variant.
-    pub default_variant: &'static str,
     /// The family under which the lab is listed.
     pub family: LabFamily,
     /// The display name.
@@ -47,27 +45,20 @@ pub struct LabSummary {
     pub variant_count: usize,
     /// The number of lessons.
     pub lesson_count: usize,
-    /// The title of the first lesson, if any.
-    pub first_lesson: Option<LocalizedText>,
     /// The run spec of the home page preview.
     pub preview: &'static str,
 }
 
 impl LabSummary {
-    const fn from_lab(lab: &Lab, default_variant: &'static str) -> Self {
+    const fn from_lab(lab: &Lab) -> Self {
         Self {
             id: lab.id,
-            default_variant,
             family: lab.family,
             title: lab.title,
             summary: lab.description,
             broken_by: lab.broken_by,
             variant_count: lab.variants.len() - lab.hidden_variants.len(),
             lesson_count: lab.lessons.len(),
-            first_lesson: match lab.lessons {
-                [first, ..] => Some(first.title),
-                [] => None,
-            },
             preview: lab.preview_spec,
         }
     }
@@ -91,7 +82,7 @@ static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 static LOADED_EXPERIMENTS: Mutex<Vec<(&str, &[&Experiment])>> = Mutex::new(Vec::new());
 
 /// The lab whose servers run the user's program. It is not part of the course, and has no card on the home page.
-pub static CODING_LAB: LabSummary = LabSummary::from_lab(&lab_playground::LAB, "echo");
+pub static CODING_LAB: LabSummary = LabSummary::from_lab(&lab_playground::LAB);
 
 const CODING_LAB_ID: &str = lab_playground::LAB.id;
 
@@ -117,7 +108,7 @@ pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
 }
 
 macro_rules! catalogue {
-    ($($name:ident => $package:ident: $first:literal $(+ $experiments:ident)?,)*) => {
+    ($($name:ident => $package:ident $(+ $experiments:ident)?,)*) => {
         /// The labs with built-in protocols, in home page order. Not available on the web, where it would
         /// defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
@@ -125,7 +116,7 @@ macro_rules! catalogue {
 
         /// The summaries of the labs with built-in protocols, in home page order.
         pub static LAB_SUMMARIES: &[LabSummary] =
-            &[$(LabSummary::from_lab(&$package::LAB, $first)),*];
+            &[$(LabSummary::from_lab(&$package::LAB)),*];
 
         /// The id and the opening scenario of every lab, including the coding lab. Opening a link needs no more, so
         /// it does not download the summaries.
@@ -233,30 +224,30 @@ macro_rules! catalogue {
     };
 }
 
-// Each line has a lab's id, its crate, its default variant and, if it has experiments, the name of their chunk.
+// Each line has a lab's id, its crate and, if it has experiments, the name of their chunk.
 catalogue! {
-    raft => lab_raft: "basic" + raft_experiments,
-    paxos => lab_paxos: "single",
-    election => lab_election: "bully" + election_experiments,
-    lock => lab_lock: "ttl-fenced",
-    commit => lab_commit: "2pc" + commit_experiments,
-    saga => lab_saga: "orchestrated",
-    ring => lab_ring: "ring" + ring_experiments,
-    replication => lab_replication: "quorum-ack" + replication_experiments,
-    queue => lab_queue: "eligible-leader-replicas",
-    detector => lab_detector: "heartbeat" + detector_experiments,
-    balance => lab_balance: "round-robin" + balance_experiments,
-    quorum => lab_quorum: "strict" + quorum_experiments,
-    recovery => lab_recovery: "coordinated" + recovery_experiments,
-    mapreduce => lab_mapreduce: "mapreduce" + mapreduce_experiments,
-    failover => lab_failover: "witness" + failover_experiments,
-    incident => lab_incident: "whole" + incident_experiments,
-    clocks => lab_clocks: "vector",
-    broadcast => lab_broadcast: "causal",
-    isolation => lab_isolation: "repeatable-read",
-    crdt => lab_crdt: "or-set",
-    byzantine => lab_byzantine: "oral",
-    cache => lab_cache: "lease",
+    raft => lab_raft + raft_experiments,
+    paxos => lab_paxos,
+    election => lab_election + election_experiments,
+    lock => lab_lock,
+    commit => lab_commit + commit_experiments,
+    saga => lab_saga,
+    ring => lab_ring + ring_experiments,
+    replication => lab_replication + replication_experiments,
+    queue => lab_queue,
+    detector => lab_detector + detector_experiments,
+    balance => lab_balance + balance_experiments,
+    quorum => lab_quorum + quorum_experiments,
+    recovery => lab_recovery + recovery_experiments,
+    mapreduce => lab_mapreduce + mapreduce_experiments,
+    failover => lab_failover + failover_experiments,
+    incident => lab_incident + incident_experiments,
+    clocks => lab_clocks,
+    broadcast => lab_broadcast,
+    isolation => lab_isolation,
+    crdt => lab_crdt,
+    byzantine => lab_byzantine,
+    cache => lab_cache,
 }
 
 /// The ids of the labs that have [`editors`]. Unlike that function, this does not make a page download them.

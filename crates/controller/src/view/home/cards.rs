@@ -33,7 +33,7 @@ mod tests {
     #[test]
     fn card_and_preview_specs_open() {
         for (lab, card) in LABS.iter().zip(LAB_SUMMARIES) {
-            assert_eq!((card.id, card.default_variant), (lab.id, lab.variants[0].info().id));
+            assert_eq!(card.id, lab.id);
             for text in [lab.opening, card.preview] {
                 assert!(faultscope_catalogue::open(text).is_ok(), "{text}");
             }
