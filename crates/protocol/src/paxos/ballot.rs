@@ -55,11 +55,6 @@ impl Tally {
         self.votes.get(&vote).into_iter().flatten().copied()
     }
 
-    /// Iterates over the recorded votes and their acceptors, in ballot order.
-    pub fn votes(&self) -> impl Iterator<Item = (Vote, &VecSet<NodeId>)> {
-        self.votes.iter().map(|(&vote, acceptors)| (vote, acceptors))
-    }
-
     /// Counts the acceptors of `value` across all ballots. This is unsound and only used by the flawed
     /// variant.
     fn count_across_ballots(&self, value: u32) -> usize {

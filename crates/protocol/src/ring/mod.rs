@@ -373,31 +373,3 @@ pub fn coordinator_id(node_config: &NodeConfig<Params>) -> NodeId {
 pub fn newest_view<'a>(nodes: impl IntoIterator<Item = &'a Ring>) -> Option<&'a Arc<View>> {
     nodes.into_iter().map(Ring::view).max_by_key(|view| view.version())
 }
-
-/// The progress of the current key migration.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct MigrationProgress {
-    /// The number of key copies required.
-    pub total: u32,
-    /// The number of copies that have arrived.
-    pub arrived: u32,
-}
-
-impl MigrationProgress {
-    /// Counts the transfers of `view` that match `include`, looking up each recipient's keys with `store`.
-    ///
-    /// A crashed recipient counts as empty unless `store` returns its disk contents.
-    pub fn measure<'a>(
-        view: &View,
-        include: impl Fn(&KeyTransfer) -> bool,
-        store: impl Fn(NodeId) -> Option<&'a Items>,
-    ) -> Self {
-        let mut progress = Self::default();
-        for transfer in view.all_transfers().iter().filter(|transfer| include(transfer)) {
-            progress.total += 1;
-            let has_arrived = store(transfer.to).is_some_and(|items| items.contains_key(&transfer.key));
-            progress.arrived += u32::from(has_arrived);
-        }
-        progress
-    }
-}

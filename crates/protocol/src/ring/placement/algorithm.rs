@@ -105,11 +105,6 @@ impl Algorithm {
         }
     }
 
-    /// Returns the algorithm called `name`, if any.
-    pub fn from_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|algorithm| algorithm.name() == name)
-    }
-
     /// Returns whether keys are copied before reads switch to the new placement. Algorithms that move nearly
     /// all keys switch immediately.
     pub const fn copies_first(self) -> bool {

@@ -37,12 +37,6 @@ impl ViewCoordinator {
         &self.queue
     }
 
-    /// Returns the nodes that acknowledged the current view, and whether each has finished its transfers.
-    /// This is volatile and is collected again after a restart.
-    pub fn acks(&self) -> &VecMap<NodeId, bool> {
-        &self.acks
-    }
-
     /// Returns whether a change other than a move is queued for `node`.
     fn is_queued(&self, node: NodeId) -> bool {
         self.queue.iter().any(|&(kind, queued)| queued == node && !matches!(kind, ChangeKind::Move { .. }))

@@ -589,16 +589,16 @@ fn views_report_migration_progress() {
         assert!(cluster.next_event());
     }
     let view = newest_view(cluster.nodes.values().filter_map(|slot| slot.machine.as_ref())).unwrap().clone();
-    let items = |node| cluster.nodes[&node].machine.as_ref().and_then(Ring::as_store).map(Store::items);
-    let progress = MigrationProgress::measure(&view, |transfer| transfer.to == n(9), items);
-    assert!(progress.arrived > 0 && progress.arrived < progress.total, "{progress:?}");
-    assert_eq!(progress.total as usize, view.all_transfers().len());
+    let transfers = view.all_transfers();
+    assert!(transfers.iter().all(|transfer| transfer.to == n(9)));
+    let missing = transfers.iter().filter(|it| !cluster.store(n(9)).items().contains_key(&it.key)).count();
+    assert!((1..transfers.len()).contains(&missing), "{missing} of {}", transfers.len());
     assert_eq!(view.placement_next().points().len(), 90);
     let to_send: u32 =
         cluster.nodes.values().filter_map(|slot| slot.machine.as_ref()?.as_store()).fold(0, |sum, store| {
             sum + store.outgoing().values().map(|outgoing| outgoing.waiting().len() as u32).sum::<u32>()
         });
-    assert!(to_send >= progress.total - progress.arrived);
+    assert!(to_send as usize >= missing);
     cluster.run_until_stable();
     let changed = before.owners_changed(cluster.coordinator().view());
     assert!(!changed.is_empty() && changed.iter().all(|moved| moved.to == n(9)));

@@ -332,9 +332,7 @@ fn handles_empty_and_duplicate_node_lists() {
         let mut both = duplicates.replicas(u64::MAX, 9);
         both.sort_unstable();
         assert_eq!(both, [0, 1], "{}", algorithm.name());
-        assert_eq!(Algorithm::from_name(algorithm.name()), Some(algorithm));
     }
-    assert_eq!(Algorithm::from_name("mod_n"), None);
     // A key that is not a 64-bit decimal number is hashed.
     for key in ["18446744073709551616", "+1", ""] {
         assert_eq!(PlacementScheme::new(Algorithm::ModN).position(key, 0), sha1_position(key), "{key:?}");
