@@ -39,6 +39,10 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 /// Time for which the page polls a condition before the harness handles DevTools events.
 const POLL_SLICE_MS: u32 = 200;
 
+/// The width and height of a window that nothing looks at, in pixels. The page is still laid out, painted and hit-tested
+/// at the size of its [`View`], but Chromium rasterises and composites only this corner.
+const SMALL_WINDOW_SIZE: (u32, u32) = (16, 16);
+
 const INIT_JS: &str = concat!(include_str!("clock.js"), include_str!("init.js"));
 
 /// The error with which a script declines to run while the page has work in progress.
@@ -56,6 +60,9 @@ pub(crate) struct Page {
     child_sessions: Vec<String>,
     /// Whether the tab may return to the pool.
     is_reusable: bool,
+    /// Whether the window shows the whole viewport. Screenshots need that, and so does input that the compositor
+    /// routes: scrolling, and events for out-of-process frames.
+    has_full_window: bool,
     guard: FinishGuard,
 }
 
@@ -129,6 +136,7 @@ impl Page {
     pub(crate) fn open_url(origin: &str, url: &str, view: View) -> Self {
         let mut page = Self::new(Tab::acquire(view, false), origin.to_owned());
         page.is_reusable &= origin.starts_with("http:");
+        page.has_full_window = true;
         page.load(url, view, DISABLE_SERVICE_WORKER_JS);
         page
     }
@@ -136,7 +144,8 @@ impl Page {
     fn new(tab: Tab, origin: String) -> Self {
         let guard = FinishGuard { is_finished: false };
         let console = Console::new(origin, !tab.has_app);
-        Self { tab, console, child_sessions: Vec::new(), is_reusable: !is_exhaustive(), guard }
+        let (is_reusable, has_full_window) = (!is_exhaustive(), is_exhaustive());
+        Self { tab, console, child_sessions: Vec::new(), is_reusable, has_full_window, guard }
     }
 
     fn load_app(&mut self, url_suffix: &str, view: View, script: &str) {
@@ -169,12 +178,16 @@ impl Page {
 
     /// Changes the emulated device and user preferences, without reloading.
     pub(crate) fn set_view(&mut self, view: View) {
+        let (width, height) =
+            if self.has_full_window { (view.width, view.height) } else { SMALL_WINDOW_SIZE };
+        self.send("Emulation.setVisibleSize", json!({ "width": width, "height": height }));
         if self.tab.view.replace(view) == Some(view) {
             return;
         }
         let View { width, height, scale, theme, language, touch, reduced_motion } = view;
-        let metrics =
-            json!({ "width": width, "height": height, "deviceScaleFactor": scale, "mobile": touch });
+        let metrics = json!({
+            "width": width, "height": height, "deviceScaleFactor": scale, "mobile": touch, "dontSetVisibleSize": true,
+        });
         self.send("Emulation.setDeviceMetricsOverride", metrics);
         let touch_params =
             if touch { json!({ "enabled": true, "maxTouchPoints": 5 }) } else { json!({ "enabled": false }) };
@@ -188,6 +201,13 @@ impl Page {
         let agent = self.eval("navigator.userAgent");
         let params = json!({ "userAgent": agent, "acceptLanguage": language.accept_language() });
         self.send("Emulation.setUserAgentOverride", params);
+    }
+
+    /// Makes the window show the whole viewport from now on, and waits like [`Page::settle`].
+    fn enlarge_window(&mut self) {
+        self.has_full_window = true;
+        self.set_view(self.tab.view.unwrap());
+        self.settle();
     }
 
     /// Evaluates a JavaScript expression, awaiting it if it is a promise. The promise must not depend on the
@@ -330,6 +350,7 @@ impl Page {
 
     /// Scrolls the mouse wheel down by `delta_y` CSS pixels.
     pub(crate) fn wheel(&mut self, at: (f64, f64), delta_y: f64) {
+        self.enlarge_window();
         self.input(
             MOUSE,
             [json!({ "type": "mouseWheel", "x": at.0, "y": at.1, "deltaX": 0, "deltaY": delta_y })],
@@ -352,6 +373,7 @@ impl Page {
 
     /// Performs a one-finger drag that comes to rest before the finger lifts.
     pub(crate) fn swipe(&mut self, from: (f64, f64), to: (f64, f64)) {
+        self.enlarge_window();
         let mut moves = interpolate(from, to).map(|point| touch_event("touchMove", Some(point)));
         // A finger that rests would make a long press.
         self.input(TOUCH, [touch_event("touchStart", Some(from))].into_iter().chain(moves.by_ref().take(2)));
@@ -388,13 +410,13 @@ impl Page {
 
     /// Captures the viewport as a PNG at device resolution.
     pub(crate) fn viewport_png(&mut self) -> Vec<u8> {
-        self.settle();
+        self.enlarge_window();
         self.capture(json!({ "format": "png" }))
     }
 
     /// Captures the full scrollable page as a PNG.
     pub(crate) fn full_page_png(&mut self) -> Vec<u8> {
-        self.settle();
+        self.enlarge_window();
         let size = self.send("Page.getLayoutMetrics", json!({}))["cssContentSize"].take();
         let clip = json!({ "x": 0, "y": 0, "width": size["width"], "height": size["height"], "scale": 1 });
         self.capture(json!({ "format": "png", "captureBeyondViewport": true, "clip": clip }))
