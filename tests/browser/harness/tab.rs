@@ -30,9 +30,11 @@ impl Tab {
     /// Opens a tab in a new context, with the DevTools events that report errors enabled.
     pub(super) fn new() -> Self {
         let (mut connection, context) = Browser::shared().new_context();
-        for domain in ["Page", "Runtime", "Log", "Network", "Inspector"] {
+        for domain in ["Page", "Runtime", "Log", "Inspector"] {
             connection.call(&format!("{domain}.enable"), json!({}));
         }
+        // Otherwise DevTools encodes and keeps the body of every response.
+        connection.call("Network.enable", json!({ "maxTotalBufferSize": 0, "maxResourceBufferSize": 0 }));
         let attach = json!({ "autoAttach": true, "waitForDebuggerOnStart": false, "flatten": true });
         connection.call("Target.setAutoAttach", attach);
         // Background pages stop rendering, which would stall anything that waits for a frame.
