@@ -11,6 +11,8 @@ mod block_checks;
 mod explore;
 #[path = "command/lab_details.rs"]
 mod lab_details;
+#[path = "command/misspellings.rs"]
+mod misspellings;
 #[path = "command/names.rs"]
 mod names;
 #[path = "command/pictures.rs"]

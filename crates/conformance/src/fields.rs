@@ -14,7 +14,9 @@ const STATES_PER_RUN: u64 = 60;
 fn find_undeclared(schema: &FieldSchema, path: &str, value: &Value, found: &mut BTreeMap<String, Value>) {
     let children: Vec<(String, &Value)> = match value {
         Value::Object(map) => map.iter().map(|(key, child)| (key.clone(), child)).collect(),
-        Value::Array(list) => list.iter().map(|child| ("0".to_owned(), child)).collect(),
+        Value::Array(list) => {
+            list.iter().enumerate().map(|(index, child)| (index.to_string(), child)).collect()
+        }
         scalar if schema.accepts(scalar) => return,
         scalar => return found.extend([(path.to_owned(), scalar.clone())]),
     };

@@ -161,7 +161,9 @@
 //!
 //! Each line has a type and paths. The other types are `boolean`, `text` and `any`, which is any JSON. Every field may also
 //! be `null` or missing. In a path, `INDEX` stands for a position in a list, `NODE` for a node's id, `KEY` for any key, and
-//! `NUMBER` for the digits that end a key. `from NAME` adds the lines of the same block in `NAME.i18n`.
+//! `NUMBER` for the digits that end a word. A hyphen also stands for a dot or a space within a key, so `cNUMBER-NUMBER`
+//! fits `c1.2`. Avoid `KEY` and `any`, under which no misspelling is found. `from NAME` adds the lines of the same
+//! block in `NAME.i18n`.
 //!
 //! # Properties, evidence and rules
 //!

@@ -41,8 +41,27 @@ pub struct FieldGroup {
     /// Their type. A field that is in several groups can have the type of any.
     pub value_type: FieldType,
     /// Their paths, separated by spaces, such as `term next_index.NODE`. In a path, `INDEX` stands for a position in a
-    /// list, `NODE` for a node's id, `KEY` for any key, and `NUMBER` for the digits that end a key.
+    /// list, `NODE` for a node's id, `KEY` for any key, and `NUMBER` for the digits that end a key or one of its
+    /// [words](are_same_words).
     pub paths: &'static str,
+}
+
+/// Returns whether two keys have as many words, and each pair `is_same`. A dot, a space or a hyphen ends a word, so that
+/// `reduce-A` can stand for `reduce A`.
+pub fn are_same_words(key: &str, other: &str, is_same: fn(&str, &str) -> bool) -> bool {
+    let [mut words, mut others] = [key, other].map(|key| key.split(['.', ' ', '-']));
+    words.all(|word| others.next().is_some_and(|other| is_same(word, other))) && others.next().is_none()
+}
+
+/// Returns whether a word of a key fits that of a [declared path](FieldGroup::paths).
+fn fits(declared: &str, word: &str) -> bool {
+    let is_number = |text: &str| text.parse::<u64>().is_ok_and(|number| number.to_string() == text);
+    match (declared, declared.strip_suffix("NUMBER")) {
+        (_, Some(prefix)) => word.strip_prefix(prefix).is_some_and(is_number),
+        ("INDEX", _) => word == "last" || is_number(word),
+        ("NODE", _) => word.parse::<NodeId>().is_ok(),
+        _ => declared == word,
+    }
 }
 
 /// What a state, or the value at one of its paths, can contain.
@@ -74,14 +93,10 @@ impl FieldSchema {
         let mut paths = Vec::new();
         for &(path, value_type) in &self.paths {
             let (first, rest) = path.split_once('.').unwrap_or((path, ""));
-            let is_number = |text: &str| text.parse::<u64>().is_ok();
-            let is_match = match (first, first.strip_suffix("NUMBER")) {
-                (_, Some(prefix)) => key.strip_prefix(prefix).is_some_and(is_number),
-                ("", _) => value_type == FieldType::Any,
-                ("KEY", _) => true,
-                ("INDEX", _) => key == "last" || is_number(key),
-                ("NODE", _) => key.parse::<NodeId>().is_ok(),
-                _ => first == key,
+            let is_match = match first {
+                "" => value_type == FieldType::Any,
+                "KEY" => true,
+                _ => are_same_words(first, key, fits),
             };
             if is_match {
                 paths.push((rest, value_type));

@@ -37,6 +37,7 @@ mod validation;
 use std::cell::{OnceCell, RefCell};
 
 use faultscope_core::NodeId;
+use faultscope_lab::fields::are_same_words;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::{SettingValue, Settings};
 use faultscope_lab::units::parse_duration_us;
@@ -157,11 +158,14 @@ impl FieldPath {
         if path.split('.').any(str::is_empty) {
             return Err(ParsePredicateError::new(path, "FIELD | FIELD.KEY"));
         }
-        let with_id = |key: &str| names.node(key).map_or_else(|| key.to_owned(), |node| node.to_string());
-        Ok(Self {
-            keys: path.split('.').map(str::to_owned).collect(),
-            keys_with_ids: path.split('.').map(with_id).collect(),
-        })
+        let (mut keys, mut keys_with_ids, mut rest) = (Vec::new(), Vec::new(), path);
+        while !rest.is_empty() {
+            let (key, after) = split_field(rest, names).unwrap_or((rest, ""));
+            keys.push(key.to_owned());
+            keys_with_ids.push(names.node(key).map_or_else(|| key.to_owned(), |node| node.to_string()));
+            rest = after;
+        }
+        Ok(Self { keys, keys_with_ids })
     }
 
     fn value_in(&self, state: &Map<String, Value>) -> Option<Value> {
@@ -651,16 +655,24 @@ fn setting_value(settings: &Settings, path: &[String]) -> Option<Value> {
     })
 }
 
-/// Resolves a path of keys, indices, `last` and `len` in a node's state.
+/// Resolves a path of keys, indices, `last` and `len` in a node's state. A key with dots, such as `c1.2`, takes several of
+/// its parts.
 pub fn value_at(state: &Map<String, Value>, path: &[String]) -> Option<Value> {
-    let (first, rest) = path.split_first()?;
-    let mut value = state.get(first)?;
-    for key in rest {
+    let (mut value, mut next) = (state.get(path.first()?)?, 1);
+    while let Some(key) = path.get(next) {
+        let start = next;
+        next += 1;
         value = match value {
             Value::Object(map) => match map.get(key) {
                 Some(inner) => inner,
                 None if key == "len" => return Some(Value::from(map.len() as u64)),
-                None => return None,
+                None => loop {
+                    let key = path.get(start..next)?.join(".");
+                    match map.iter().find(|(own, _)| are_same_words(own, &key, |a, b| a == b)) {
+                        Some((_, inner)) => break inner,
+                        None => next += 1,
+                    }
+                },
             },
             Value::Array(list) if key == "len" => return Some(Value::from(list.len() as u64)),
             Value::Array(list) if key == "last" => list.last()?,
@@ -825,6 +837,10 @@ fn parse_field(path: &str, tokens: &[Token], names: &NodeNames) -> Result<FieldT
     let [op, value, rest @ ..] = tokens else {
         return Err(ParsePredicateError::new("", "WHO.FIELD = VALUE"));
     };
+    // The path has a key with a space, such as `reduce A`.
+    if rest.len() == 1 && CompareOp::parse(op).is_err() && CompareOp::parse(value).is_ok() {
+        return parse_field(&format!("{path} {}", op.text), &tokens[1..], names);
+    }
     expect_end(rest)?;
     field_test(path, op, value, names)
 }

@@ -105,11 +105,10 @@ impl Vocabulary<'_> {
         owners: &[FieldOwner],
     ) -> Result<FieldSchema, NameError> {
         let mut schema = FieldSchema::new(self.variant.fields(), owners);
-        for (depth, (written, with_id)) in path.keys.iter().zip(&path.keys_with_ids).enumerate() {
-            let mut known = schema.keys();
-            if let Some(node) = with_id.parse().ok().filter(|_| known.contains(&"NODE")) {
-                self.check_node(node)?;
-            }
+        let mut next = 0;
+        while let Some(written) = path.keys.get(next) {
+            let (depth, mut known) = (next, schema.keys());
+            next += 1;
             let built_in = match depth {
                 0 if owners != [FieldOwner::Run] => {
                     Some(("status", FieldType::Choice("up,paused,down,absent")))
@@ -120,10 +119,22 @@ impl Vocabulary<'_> {
             known.extend(built_in.map(|(key, _)| key));
             schema = match built_in {
                 Some((key, value_type)) if key == written => FieldSchema::scalar(value_type),
-                _ => schema
-                    .get(written)
-                    .or_else(|| schema.get(with_id))
-                    .ok_or_else(|| NameError::unknown(strings::UNKNOWN_FIELD, written, &known))?,
+                // A key may itself have dots, as `c1.2` does.
+                _ => loop {
+                    if next > path.keys.len() {
+                        return Err(NameError::unknown(strings::UNKNOWN_FIELD, written, &known));
+                    }
+                    let keys = [&path.keys, &path.keys_with_ids].map(|keys| keys[depth..next].join("."));
+                    if let Some((key, inner)) = keys.iter().find_map(|key| Some((key, schema.get(key)?))) {
+                        // Where any key is possible, one that looks like an id need not be a node.
+                        let node = key.split(['.', ' ', '-']).next().and_then(|word| word.parse().ok());
+                        if let Some(node) = node.filter(|_| schema.get("KEY").is_none()) {
+                            self.check_node(node)?;
+                        }
+                        break inner;
+                    }
+                    next += 1;
+                },
             };
         }
         Ok(schema)

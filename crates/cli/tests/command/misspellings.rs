@@ -1,0 +1,41 @@
+//! Mistakes that would leave a check or a move empty. In this file, `|` separates a block's lines.
+
+use super::{invoke, temp_file, utf8};
+
+/// Asserts that each block passes if its error is empty, and is otherwise refused with it as invalid input.
+#[track_caller]
+fn assert_blocks(file: &str, cases: &[(&str, &str)]) {
+    for (block, error) in cases {
+        let page = temp_file(file, format!("```faultscope\n{}\n```\n", block.replace('|', "\n")).as_bytes());
+        let output = invoke(&["lesson", &page]);
+        let (actual, code) = (utf8(&output.stderr), if error.is_empty() { 0 } else { 2 });
+        assert!(output.status.code() == Some(code) && actual.contains(error), "{block}: {actual}");
+    }
+}
+
+#[test]
+fn every_key_of_a_path_is_resolved() {
+    assert_blocks(
+        "keys.md",
+        &[
+            (
+                "lab commit|control transfer|check press transfer; assert once n2.transactions.c1.1 = prepared",
+                "",
+            ),
+            ("lab commit|control transfer|check press transfer; assert once n1.votes.c1.1.Bank-A = yes", ""),
+            ("lab mapreduce|control run-job|check press run-job; assert once n1.tasks.reduce A = idle", ""),
+            (
+                "lab mapreduce|control run-job|check press run-job; assert once n1.tasks.map-1.running_on.len = 1",
+                "",
+            ),
+            ("lab raft|names a, db.eu, c|control write|check assert a.next_index.db.eu >= 1", ""),
+            ("lab raft|control write|check assert never any.log.last.7 = 3", "unknown field “7”"),
+            ("lab raft|control write|check assert never any.log.last.1 > 3", "cannot be “3”"),
+            ("lab commit|control heal|check assert never n2.transactions.c1 = aborted", "unknown field “c1”"),
+            ("lab commit|control heal|check assert never n2.transactions.c9.1 = aborted", "no node c9"),
+            ("lab mapreduce|control heal|check assert never n1.tasks.redcue-A = idle", "“reduce-A”"),
+            ("lab mapreduce|control heal|check assert never any.counts.A.lne = 1", "“lne”"),
+            ("lab queue|control heal|check assert never any.partitions.ordres-0.epoch = 1", "“ordres-0”"),
+        ],
+    );
+}
