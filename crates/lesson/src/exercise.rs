@@ -609,7 +609,9 @@ pub(crate) fn has_effect(action: &Action, world: &World) -> bool {
             others.any(|other| from.iter().any(|&id| is_open(id, other)))
         }
         Action::Resume(node) => status(node) == Status::Paused,
-        Action::Heal | Action::HealPartition(_) => !world.partitions().is_empty(),
+        Action::Heal => !world.partitions().is_empty(),
+        Action::HealPartition(id) => world.partitions().iter().any(|partition| partition.id == *id),
+        Action::FinishWrite(node) => world.node(*node).is_some_and(|it| it.pending_writes().next().is_some()),
         Action::Release(id)
         | Action::Drop(id)
         | Action::Hold(id)

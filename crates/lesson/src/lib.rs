@@ -223,6 +223,8 @@ pub enum LessonErrorKind {
     ControlInExercise,
     /// An action has a syntax error.
     Action(ParseErrorKind),
+    /// A `do` names a timer, message, partition or write that does not exist then. Holds the action.
+    NoTarget(String),
     /// An action would precede one that is already in the run spec.
     ActsInThePast,
     /// The run cannot be opened or an action cannot be applied.
@@ -307,6 +309,7 @@ impl LessonErrorKind {
             }
             Self::Refused(reason) => reason.clone(),
             Self::EventInState => strings::LESSON_EVENT_IN_STATE.get(lang).to_owned(),
+            Self::NoTarget(action) => fill!(strings::LESSON_NO_TARGET, lang, action),
             Self::ActsInThePast => strings::LESSON_ACTION_ORDER.get(lang).to_owned(),
             Self::StepRun => strings::LESSON_STEP_RUN.get(lang).to_owned(),
             Self::ClipSpansRuns => strings::LESSON_CLIP_SPANS_RUNS.get(lang).to_owned(),

@@ -15,6 +15,7 @@ use faultscope_lab::units::{format_scaled, parse_duration_us};
 use faultscope_sim::{Action, MessageId, World};
 
 pub use self::actor::{Actor, first_match};
+use crate::exercise::has_effect;
 use crate::scope::{ActionTemplate, PredicateTemplate, bind};
 pub use crate::scope::{Bindings, Scope};
 use crate::settings::{SIZE_KEY, find_setting, read_value, size_setting, unknown_setting};
@@ -202,8 +203,9 @@ impl InstructionKind {
     fn execute(&self, actor: &mut dyn Actor, bindings: &mut Bindings) -> Result<(), LessonErrorKind> {
         match self {
             Self::Do(actions) => {
-                let actions: Result<Vec<_>, _> = actions.iter().map(|it| it.resolve(bindings)).collect();
-                actor.apply(&actions?)
+                let actions = actions.iter().map(|it| it.resolve(bindings)).collect::<Result<Vec<_>, _>>()?;
+                check_targets(&actions, actor.session())?;
+                actor.apply(&actions)
             }
             Self::Drop(message) => {
                 let id = await_message(message, actor, bindings)?;
@@ -263,6 +265,25 @@ impl fmt::Display for Instruction {
 
 fn split_word(text: &str) -> (&str, &str) {
     text.split_once(char::is_whitespace).map_or((text, ""), |(word, rest)| (word, rest.trim()))
+}
+
+/// Returns whether an action picks a timer, message, partition or write, which only playing the run can find.
+pub(crate) const fn needs_target(action: &Action) -> bool {
+    use Action::{Delay, Deliver, Drop, Duplicate, FinishWrite, Fire, HealPartition, Hold, Release};
+    matches!(action, Drop(_) | Hold(_) | Release(_) | Deliver(_) | Duplicate(_) | Delay { .. })
+        || matches!(action, Fire { .. } | HealPartition(_) | FinishWrite(_))
+}
+
+/// Rejects an action that finds no target after the actions before it. The simulator would ignore it.
+fn check_targets(actions: &[Action], session: &Session) -> Result<(), LessonErrorKind> {
+    for (index, action) in actions.iter().enumerate().filter(|(_, action)| needs_target(action)) {
+        let mut before = session.fork();
+        before.apply_actions(&actions[..index]).map_err(LessonErrorKind::Run)?;
+        if !has_effect(action, before.world()) {
+            return Err(LessonErrorKind::NoTarget(action.to_string()));
+        }
+    }
+    Ok(())
 }
 
 fn play_until(

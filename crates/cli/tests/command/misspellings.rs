@@ -39,3 +39,27 @@ fn every_key_of_a_path_is_resolved() {
         ],
     );
 }
+
+#[test]
+fn move_must_have_its_target() {
+    const ERROR: &str = "nothing to act on";
+    assert_blocks(
+        "targets.md",
+        &[
+            ("lab raft|control write|check do fire.n1.99; assert n1.status = up", ERROR),
+            ("lab raft|control write|check do cut.n1 heal.7; assert n1.status = up", ERROR),
+            ("lab raft|step|  wait 1ms|  do drop.n1-n2.9999|  text: Go", ERROR),
+            ("lab raft|do delay.n1-n2.9999.5|control write", ERROR),
+            ("lab raft|control do fire.n1.99 as Go", ERROR),
+            (
+                "lab raft|control write|control do hold.n1-n2.999 as Go|check press go; assert n1.status = up",
+                ERROR,
+            ),
+            (
+                "lab raft|do crash.n2|control do restart.n2 fire.n2.0 as Go|check press go; assert made fire",
+                "",
+            ),
+            ("run raft:basic;r1;s1;@5000fire.n1.99;@6000drop.n1-n2.9999", ""),
+        ],
+    );
+}

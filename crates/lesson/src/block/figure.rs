@@ -13,10 +13,10 @@ use faultscope_sim::{Action, Status, World};
 use super::error::{BlockError, Line};
 use super::lines::{Block, read_variants};
 use super::plan::{PlannedMove, actions_of, plan, plan_sequence};
-use crate::moves::{Instruction, Place, Scope};
+use crate::moves::{Instruction, Place, Scope, needs_target};
 use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, lab_controls, to_id};
 use crate::narrator::{Script, open_leniently};
-use crate::strings;
+use crate::{LessonError, LessonErrorKind, strings};
 
 pub(super) const MAX_CONTROLS: usize = 3;
 /// The number of latest actions among which a button looks for its fault.
@@ -200,7 +200,29 @@ impl Figure {
             }
             figure.controls.push(offer);
         }
+        // Another control might create the target.
+        if figure.controls.len() == 1 {
+            figure.check_targets(0, &figure.start)?;
+        }
         Ok(figure)
+    }
+
+    /// Checks a press of the control at this zero-based index.
+    ///
+    /// # Errors
+    /// Fails if it is the author's own button, and one of its actions would have [no target](LessonErrorKind::NoTarget).
+    pub fn check_targets(&self, index: usize, session: &Session) -> Result<(), LessonError> {
+        if let Some(Offer { kind: OfferKind::Sequence(instructions), .. }) = self.controls.get(index)
+            && instructions
+                .iter()
+                .flat_map(Instruction::actions)
+                .any(|it| it.example().is_ok_and(|it| needs_target(&it)))
+            && let Err(error) = plan_sequence(&self.script, session, instructions)
+            && matches!(error.kind, LessonErrorKind::NoTarget(_))
+        {
+            return Err(error);
+        }
+        Ok(())
     }
 
     /// Returns the controls at the cursor, without any that the session's variant lacks. A button is a repair while its fault
@@ -252,7 +274,7 @@ impl Figure {
             return plan(&self.script, session, &|_| Some(repair.clone()), &plain);
         }
         if let OfferKind::Sequence(instructions) = &offer.kind {
-            return plan_sequence(&self.script, session, instructions);
+            return plan_sequence(&self.script, session, instructions).unwrap_or_default();
         }
         let rule = self.script.control_rules(session).find(|rule| rule.ids.contains(&offer.id));
         plan(&self.script, session, &|world| self.control(offer, session, world), rule.unwrap_or(&plain))

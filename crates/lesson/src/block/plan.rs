@@ -12,10 +12,10 @@ use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_sim::{Action, World};
 
-use crate::LessonErrorKind;
 use crate::moves::{Actor, Instruction, InstructionKind};
 use crate::narrator::control::{ControlRule, lab_controls};
 use crate::narrator::{Script, Story};
+use crate::{LessonError, LessonErrorKind};
 
 /// The most virtual time by which a move follows the step for which it has waited, in microseconds.
 const MAX_DELAY_US: u64 = 20_000;
@@ -71,18 +71,16 @@ pub(super) fn plan(
     unaided.or_else(|| attempt(&rule.before, until)).or_else(|| attempt(&[], None)).unwrap_or_default()
 }
 
-/// Returns the moves of an author's own button. There are none unless every instruction can be followed.
+/// Returns the moves of an author's own button, or why one of its instructions cannot be followed.
 pub(super) fn plan_sequence(
     script: &Script,
     session: &Session,
     instructions: &[Instruction],
-) -> Vec<PlannedMove> {
+) -> Result<Vec<PlannedMove>, LessonError> {
     let (mut planner, mut bindings) =
         (Planner { script, session: session.fork(), moves: Vec::new() }, Vec::new());
-    if instructions.iter().try_for_each(|it| it.execute(&mut planner, &mut bindings)).is_err() {
-        return Vec::new();
-    }
-    planner.moves.into_iter().map(|planned| PlannedMove { is_chosen: true, ..planned }).collect()
+    instructions.iter().try_for_each(|it| it.execute(&mut planner, &mut bindings))?;
+    Ok(planner.moves.into_iter().map(|planned| PlannedMove { is_chosen: true, ..planned }).collect())
 }
 
 /// A copy of the run, and the moves that have been made in it.

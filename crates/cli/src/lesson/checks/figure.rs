@@ -234,7 +234,14 @@ impl Actor for Reader<'_> {
 
     fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
         let (ids, indices) = self.page.buttons();
-        self.page.send(Intent::PressInFigure(indices[find_button_id(id, &ids)?]));
+        let (index, figure) = (indices[find_button_id(id, &ids)?], &self.page.figure);
+        // A button that works at the first frame is spelt correctly.
+        if figure.check_targets(index, &figure.start).is_err()
+            && self.page.controls().any(|it| it.index == index && !it.is_repair)
+        {
+            figure.check_targets(index, &self.session).map_err(|error| error.kind)?;
+        }
+        self.page.send(Intent::PressInFigure(index));
         Ok(())
     }
 
