@@ -65,8 +65,10 @@ pub fn fields_and_notes_are_declared(lab: &'static Lab) {
 pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
     for variant in variants(lab) {
         let session = open_at_start(lab, &qualified_name(lab, variant)).expect("the run should open");
-        let is_valid =
-            |text: &str| Predicate::parse(text).is_ok_and(|it| session.check_predicate(&it).is_ok());
+        let is_valid = |text: &str| {
+            Predicate::parse(text)
+                .is_ok_and(|it| session.check_predicate(&it, Some(NodeId::server(1))).is_ok())
+        };
         for group in variant.fields() {
             let owner = if group.owner == FieldOwner::Run { "run" } else { "n1" };
             let values = match group.value_type {

@@ -5,6 +5,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::VARIANT_KEY;
+use faultscope_framework::run::names::NameError;
 use faultscope_framework::run::predicate::{BodyTest, PredicateMatcher};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::units::parse_duration_us;
@@ -147,6 +148,16 @@ impl Condition {
         match &self.test {
             Test::Now(predicate) | Test::Once(predicate) | Test::Then(predicate) => {
                 session.check_assertion(&predicate.resolve(bindings)?).map_err(LessonErrorKind::Name)
+            }
+            Test::Made(made) => {
+                made.validate(session)?;
+                let prefixes =
+                    [&made.prefix].into_iter().chain(&made.before).filter(|it| !it.starts_with("join"));
+                let mut nodes = prefixes
+                    .flat_map(|it| it.split(['.', '_', '-']))
+                    .filter_map(|word| word.parse::<NodeId>().ok());
+                let absent = nodes.find(|node| session.world().node(*node).is_none());
+                absent.map_or(Ok(()), |node| Err(LessonErrorKind::Name(NameError::no_node(&node))))
             }
             _ => self.validate(session),
         }

@@ -68,7 +68,11 @@ pub(super) fn parse_goal(block: &Entry<'_>, scope: &Scope) -> Result<Goal, Lesso
 fn parse_fault_budget(entry: &Entry<'_>) -> Result<(String, u32), LessonError> {
     const SYNTAX: &str = "allow VERB TIMES";
     let to_error = || entry.error(LessonErrorKind::Syntax(SYNTAX));
-    let (verb, times) = entry.expect_argument(SYNTAX)?.split_once(' ').ok_or_else(to_error)?;
+    let (verb, times) = entry
+        .expect_argument(SYNTAX)?
+        .split_once(' ')
+        .filter(|(verb, _)| !verb.contains('.'))
+        .ok_or_else(to_error)?;
     // Reject unknown verbs, which would silently allow nothing.
     if let Err(kind @ ParseErrorKind::UnknownVerb(..)) = Action::parse(verb) {
         return Err(entry.error(LessonErrorKind::Action(kind)));

@@ -292,9 +292,10 @@ fn play_until(
     bindings: &mut Bindings,
 ) -> Result<(), LessonErrorKind> {
     let (predicate, from) = (template.resolve(bindings)?, actor.session().step());
-    let node = actor
-        .play_until(&predicate)
-        .ok_or_else(|| LessonErrorKind::NotReached(template.to_string(), from))?;
+    let reached = actor.play_until(&predicate);
+    // Only now is it known which nodes the names stand for, and which servers have joined.
+    actor.session().check_assertion(&predicate).map_err(LessonErrorKind::Name)?;
+    let node = reached.ok_or_else(|| LessonErrorKind::NotReached(template.to_string(), from))?;
     bind(bindings, &predicate, node);
     Ok(())
 }

@@ -478,6 +478,7 @@ step
             ("      explanation\n        en: No.\n        zh: 不。\n", "", 25, "“explanation” is missing"),
             ("within 5s", "within long", 36, "expected within 10s"),
             ("allow cut 1", "allow cut", 37, "expected allow VERB TIMES"),
+            ("allow cut 1", "allow cut.n1 1", 37, "expected allow VERB TIMES"),
             ("allow cut 1", "allow cot 1", 37, "did you mean “cut”?"),
             ("solve do cut.$L", "solve cut.$L", 38, "known: do drop until"),
             ("    solve do cut.$L\n", "", 34, "“solve” is missing"),

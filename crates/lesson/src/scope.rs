@@ -103,7 +103,8 @@ impl PredicateTemplate {
     /// Checks that the run has everything that the predicate names.
     pub(crate) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
         let predicate = parse_predicate(&substitute_all(&self.0, PLACEHOLDER)?, &[], &self.1)?;
-        session.check_predicate(&predicate).map_err(LessonErrorKind::Name)
+        let placeholder = self.0.contains('$').then_some(PLACEHOLDER);
+        session.check_predicate(&predicate, placeholder).map_err(LessonErrorKind::Name)
     }
 }
 

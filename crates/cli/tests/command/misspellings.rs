@@ -63,3 +63,19 @@ fn move_must_have_its_target() {
         ],
     );
 }
+
+#[test]
+fn condition_that_can_never_hold_is_an_error() {
+    assert_blocks(
+        "never.md",
+        &[
+            ("lab ring|step|  until not n9.status = up|  text: Go", "no node n9"),
+            ("lab ring|control add-server|check assert not made crash.n9", "no node n9"),
+            ("lab ring|control add-server|check assert not made join.n4", ""),
+            ("lab raft|control write|check assert not made disk.z9", "z9"),
+            ("lab raft|control until not n1.attempts = 1; do heal as Go", "unknown field “attempts”"),
+            ("lab raft|control until all.term >= 1 as L; do crash.$L as Go", "unexpected “as”"),
+            ("lab raft|step|  text: Go|recap {setting.servers.len}", "unknown field “len”"),
+        ],
+    );
+}

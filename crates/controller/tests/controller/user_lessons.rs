@@ -44,7 +44,7 @@ fn lesson_plays_from_its_link_and_stays_in_the_url() {
 
 #[test]
 fn lesson_that_cannot_be_played_names_the_line() {
-    let page = open(&LESSON.replace("any.role = leader", "time >= 99s"), Environment::default());
+    let page = open(&LESSON.replace("= leader", "= leader and time >= 99s"), Environment::default());
     assert!(
         matches!(page.controller.lesson_state(), LessonState::Failed(reason) if reason.contains("line 6"))
     );

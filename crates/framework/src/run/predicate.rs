@@ -235,6 +235,18 @@ impl Condition {
         matches!(self.kind, Event { .. } | Message { .. } | Note { .. } | Reply { .. })
     }
 
+    /// Returns whether a particular node satisfies the condition, so that `as` can bind it.
+    fn finds_node(&self) -> bool {
+        match self.kind {
+            ConditionKind::Field { selector: NodeSelector::Node(_), .. }
+            | ConditionKind::Connected { .. } => true,
+            ConditionKind::Field { selector, .. } | ConditionKind::Fault { at: selector, .. } => {
+                selector != NodeSelector::All && !self.is_negated
+            }
+            _ => self.tests_step(),
+        }
+    }
+
     const fn reads_fields(&self) -> bool {
         matches!(
             self.kind,
@@ -289,6 +301,9 @@ impl Predicate {
             .split(|token| token.is("and"))
             .map(|tokens| parse_condition(tokens, names))
             .collect::<Result<_, _>>()?;
+        if binding.is_some() && !conditions.first().is_some_and(Condition::finds_node) {
+            return Err(ParsePredicateError::new("as", "any.FIELD = VALUE as NAME | EVENT as NAME"));
+        }
         Ok(Self { conditions, binding })
     }
 

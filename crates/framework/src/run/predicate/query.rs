@@ -60,7 +60,7 @@ impl Query {
                 vocabulary.field_schema(path, vocabulary.owners(*node)).map(drop)
             }
             QueryKind::Summary(path) => vocabulary.field_schema(path, &[FieldOwner::Run]).map(drop),
-            QueryKind::Setting(path) => vocabulary.setting(&path.keys[0]).map(drop),
+            QueryKind::Setting(path) => vocabulary.setting(path).map(drop),
             QueryKind::Count(test) | QueryKind::Which(test) => {
                 vocabulary.check_field(test, &[FieldOwner::Servers])
             }

@@ -172,17 +172,22 @@ impl Vocabulary<'_> {
         Err(wrong_value(test, &|_| expected.clone()))
     }
 
-    pub(super) fn setting(&self, key: &str) -> Result<Setting, NameError> {
+    /// Returns the setting that a path names. A further key must be one of its rules.
+    pub(super) fn setting(&self, path: &FieldPath) -> Result<Setting, NameError> {
+        let (key, rest) = (path.keys[0].as_str(), &path.keys[1..]);
         let schema = self.variant.settings();
         let unknown =
             || OpenError::UnknownSetting(key.to_owned(), schema.iter().map(|setting| setting.key).collect());
-        Ok(*schema.iter().find(|setting| setting.key == key).ok_or_else(unknown)?)
+        let setting = *schema.iter().find(|setting| setting.key == key).ok_or_else(unknown)?;
+        if !rest.is_empty() {
+            NameError::check(strings::UNKNOWN_FIELD, &rest.join("."), setting.kind.rules())?;
+        }
+        Ok(setting)
     }
 
     fn check_setting(&self, test: &FieldTest) -> Result<(), NameError> {
-        let (setting, rest) = (self.setting(&test.path.keys[0])?, &test.path.keys[1..]);
-        if !rest.is_empty() {
-            NameError::check(strings::UNKNOWN_FIELD, &rest.join("."), setting.kind.rules())?;
+        let setting = self.setting(&test.path)?;
+        if test.path.keys.len() > 1 {
             return self.check_value(test, &FieldSchema::scalar(FieldType::Boolean));
         }
         match setting.kind {

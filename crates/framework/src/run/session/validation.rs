@@ -58,12 +58,17 @@ impl Session {
         Ok(action)
     }
 
-    /// Checks a predicate. A field or value that the protocol has is valid even if this run never shows it.
+    /// Checks a predicate. A field or value that the protocol has is valid even if this run never shows it. The
+    /// `placeholder`, if any, stands for a node that is not known yet, and so may be a client.
     ///
     /// # Errors
     /// Returns the first unknown node, message type, note, property, setting, field or value.
-    pub fn check_predicate(&self, predicate: &Predicate) -> Result<(), NameError> {
-        self.vocabulary().check_predicate(predicate)
+    pub fn check_predicate(
+        &self,
+        predicate: &Predicate,
+        placeholder: Option<NodeId>,
+    ) -> Result<(), NameError> {
+        Vocabulary { placeholder, ..self.vocabulary() }.check_predicate(predicate)
     }
 
     /// Checks a predicate that is tested now, and so cannot be about a server that has yet to join.
@@ -121,7 +126,10 @@ impl Session {
         let completed = ["1", "1.1", "1-2", "timers"]
             .iter()
             .find_map(|end| Action::parse(&format!("{prefix}.{end}")).ok());
-        completed.ok_or(kind)?.nodes().into_iter().try_for_each(|node| self.check_node(node))
+        match completed.ok_or(kind)? {
+            Action::Command { node, .. } => self.check_node(node),
+            action => self.check_action(&action),
+        }
     }
 
     /// Checks a node.
