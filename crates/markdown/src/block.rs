@@ -119,7 +119,10 @@ impl FencedBlock {
 
     /// Returns the value and the number of each line that starts with `key`.
     pub fn lines(&self, key: &'static str) -> impl Iterator<Item = (&str, usize)> {
-        let lines = self.text.lines().map(split_attribute).zip(1..);
+        // As on the page, indentation matters only in a lesson.
+        let has_steps = faultscope_lesson::is_lesson(&self.text);
+        let texts = self.text.lines().map(move |text| if has_steps { text } else { text.trim() });
+        let lines = texts.map(split_attribute).zip(1..);
         lines.filter_map(move |((name, value), number)| (name == key).then_some((value, number)))
     }
 

@@ -99,7 +99,7 @@ fn follow(
         };
         // `drop` waits for its own moment.
         if verb != "drop" && matches!((previous, kind), (Move, Move) | (Move | Watch, Assertion)) {
-            subject.wait_for_rest().map_err(|what| explain(what.into()))?;
+            subject.wait_for_rest().map_err(|what| explain(Failure::Unmet(what)))?;
             transcript.extend(describe(subject));
         }
         previous = kind;
@@ -107,6 +107,9 @@ fn follow(
         let view =
             views.get(side).ok_or_else(|| explain(Failure::invalid("the block shows only one run")))?;
         let holds = match verb {
+            "says" | "shows" | "watch" if argument.is_empty() => {
+                Err(Failure::invalid("add the expected words"))
+            }
             "says" => Ok(view.sentences.iter().any(|it| contains_words(it, argument))),
             "shows" => Ok(contains_words(&view.labels.join(" "), argument)),
             "draws" => {
@@ -118,19 +121,19 @@ fn follow(
                     .map_err(Failure::Invalid)
             }
             "assert" => subject.holds(side, argument),
-            "watch" => subject.watch(side, argument).map(|()| true).map_err(Failure::Unmet),
+            "watch" => subject.watch(side, argument).map(|()| true),
             _ if side > 0 => Err(Failure::invalid("a move applies to both runs; remove “second”")),
             _ => subject.act(verb, argument).map(|()| true),
         };
         if !holds.map_err(explain)? {
-            return Err(format!("“{instruction}” does not hold").into());
+            return Err(Failure::Unmet(format!("“{instruction}” does not hold")));
         }
         if kind != Assertion {
             transcript.push(format!("  {instruction}"));
         }
     }
     if previous != Assertion {
-        subject.wait_for_rest()?;
+        subject.wait_for_rest().map_err(Failure::Unmet)?;
         transcript.extend(describe(subject));
     }
     if previous == Move {

@@ -79,3 +79,29 @@ fn condition_that_can_never_hold_is_an_error() {
         ],
     );
 }
+
+#[test]
+fn misspelt_check_is_invalid_input_in_every_kind_of_block() {
+    assert_blocks(
+        "check-words.md",
+        &[
+            ("lab raft|setup|check draws no n9", "no node n9"),
+            ("lab commit|setup|check draws no n9", "no node n9"),
+            ("lab ring|control add-server|check draws no n9", "no node n9"),
+            ("lab ring|setup|check draws no n9", "no node n9"),
+            ("lab raft|setup|check set lgos 1; shows 1", "logs"),
+            ("lab raft|setup|check set logs elephant; shows 1", "elephant"),
+            ("lab commit|setup crash|check choose Bnak A; shows Bank A", "Bank A"),
+            ("lab commit|control transfer|check tap Bnak A; shows Bank A", "Bank A"),
+            ("lab commit|control transfer|check watch draws no lokc", "lock"),
+            ("lab commit|control transfer|check says", "expected words"),
+            ("lab raft|control write|check assert n1.status = down and n1.trem = 1", "“trem”"),
+            ("lab raft|control write|  check assert n1.trem = 1", "“trem”"),
+            ("lab ring|experiment ring-balance|set trials 2|check draws no n1", "no node n1"),
+            (
+                "lab ring|experiment ring-balance|set trials 2|check assert mena of v = 1 < 5%",
+                "expected one of",
+            ),
+        ],
+    );
+}

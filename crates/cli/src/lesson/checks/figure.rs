@@ -13,6 +13,7 @@ use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::control::{ControlKind, SwitchOption};
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::block::{Figure, ShownControl};
 use faultscope_lesson::moves::{Actor, Instruction, Place, find_button_id, first_match};
@@ -262,7 +263,9 @@ impl Actor for Reader<'_> {
             Interaction::Variant(id) => Some((format!("{VARIANT_KEY} {id}"), intent)),
             _ => None,
         }));
-        self.page.send(choose(&format!("{key} {value}"), offers).map_err(LessonErrorKind::Refused)?);
+        let invalid =
+            |what: String| LessonErrorKind::InvalidValue(LocalizedString::from_fn(&|_| what.clone()));
+        self.page.send(choose(&format!("{key} {value}"), offers).map_err(invalid)?);
         Ok(())
     }
 
@@ -315,7 +318,7 @@ impl Subject for FigurePage {
         self.play_until(|_| false).map(drop)
     }
 
-    fn watch(&mut self, side: usize, words: &str) -> Result<(), String> {
+    fn watch(&mut self, side: usize, words: &str) -> Result<(), Failure> {
         let query = words.strip_prefix("draws ").map(|query| self.resolve_marks(side, query)).transpose()?;
         let (mut seen, mut is_shown) = (Vec::new(), Ok(false));
         self.play_until(|page| {
@@ -328,11 +331,12 @@ impl Subject for FigurePage {
             items.retain(|item| !seen.contains(item));
             seen.extend(items);
             is_shown != Ok(false)
-        })?;
+        })
+        .map_err(Failure::Unmet)?;
         if is_shown? {
             Ok(())
         } else {
-            Err(format!("the picture came to rest, and had shown only: {}", seen.join(" | ")))
+            Err(Failure::Unmet(format!("the picture came to rest, and had shown only: {}", seen.join(" | "))))
         }
     }
 

@@ -73,7 +73,10 @@ fn known_words() -> String {
 /// Puts ids in place of the names of nodes in a query, and rejects a node that the run cannot have.
 pub(super) fn with_ids(query: &str, session: &Session) -> Result<String, String> {
     resolve_nodes(query, &session.node_names(), &|node| {
-        session.check_node(node).map_err(|error| error.to_string())
+        // A server that has yet to join can be awaited, but that it has no marks says nothing.
+        let is_absent = query.starts_with("no ") && session.world().node(node).is_none();
+        let result = if is_absent { Err(NameError::no_node(&node)) } else { session.check_node(node) };
+        result.map_err(|error| error.to_string())
     })
 }
 
@@ -92,6 +95,14 @@ pub(super) fn resolve_nodes(
         None => Ok(word.to_owned()),
     };
     Ok(names.hyphenate(query).split(' ').map(resolve).collect::<Result<Vec<_>, _>>()?.join(" "))
+}
+
+/// Returns a query for a picture that shows no run, and rejects any node in it.
+pub(super) fn without_nodes(query: &str) -> Result<String, String> {
+    match query.split(' ').find(|word| word.parse::<NodeId>().is_ok()) {
+        Some(node) => Err(format!("this picture has no node {node}")),
+        None => Ok(query.to_owned()),
+    }
 }
 
 /// Returns whether one description has all the words of `query` or, after `no`, whether none has.

@@ -35,7 +35,7 @@ impl Failure {
 
 impl From<String> for Failure {
     fn from(what: String) -> Self {
-        Self::Unmet(what)
+        Self::Invalid(what)
     }
 }
 
@@ -61,13 +61,13 @@ pub(super) trait Subject {
     }
 
     /// Waits until the picture of the run with this zero-based index contains `words` or, after `draws`, such a mark.
-    fn watch(&mut self, _side: usize, _words: &str) -> Result<(), String> {
-        Err("only a figure can be watched; use “shows”".to_owned())
+    fn watch(&mut self, _side: usize, _words: &str) -> Result<(), Failure> {
+        Err(Failure::invalid("only a figure can be watched; use “shows”"))
     }
 
     /// Returns the argument of `draws` with ids in place of the names of nodes, in the run with this zero-based index.
     fn resolve_marks(&self, _side: usize, query: &str) -> Result<String, String> {
-        Ok(query.to_owned())
+        marks::without_nodes(query)
     }
 
     /// Returns what the reader sees of each run.
@@ -125,6 +125,7 @@ impl Context {
         } else {
             Condition::parse_all(text, Topic::Span, &mut self.scope)?
         };
+        conditions.iter().try_for_each(|condition| condition.validate(session))?;
         let (run, state) = (session.run(), session.state());
         // Another variant or setting takes a different number of steps to reach the start's time.
         let earlier_steps = self.start.now_us.checked_sub(1).map_or(0, |at_us| run.steps_until(at_us));

@@ -122,6 +122,9 @@ impl Vocabulary<'_> {
                 // A key may itself have dots, as `c1.2` does.
                 _ => loop {
                     if next > path.keys.len() {
+                        if known.contains(&"NODE") {
+                            known.extend(self.names.all());
+                        }
                         return Err(NameError::unknown(strings::UNKNOWN_FIELD, written, &known));
                     }
                     let keys = [&path.keys, &path.keys_with_ids].map(|keys| keys[depth..next].join("."));
