@@ -12,13 +12,15 @@ mod id;
 mod params;
 mod protocol;
 mod rules;
+mod shape;
 mod time;
 
-pub use faultscope_derive::{Command, Message, Note, Reply, SerializeDisplay, Timer};
+pub use faultscope_derive::{Command, Message, Note, Reply, SerializeDisplay, Shaped, Timer};
 pub use id::{NodeId, ParseNodeIdError};
 pub use protocol::{
     Command, Effect, Effects, Environment, Input, Message, NodeConfig, Note, Outcome, PlainData, Protocol,
     Reply, Timer, Uninhabited,
 };
 pub use rules::{CitedRules, DisabledRules, concat_rule_ids};
+pub use shape::{Shape, ShapeOf, Shaped};
 pub use time::{MAX_READING_US, elapsed_us, signed_us};

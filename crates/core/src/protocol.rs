@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::NodeId;
 use crate::rules::CitedRules;
+use crate::shape::Shape;
 
 /// A value that is cloned, compared and hashed purely by content.
 ///
@@ -20,6 +21,9 @@ impl<T: Clone + Debug + Eq + Hash + Send + Sync + 'static> PlainData for T {}
 
 /// A message from one node to another. Usually [derived](derive@crate::Message).
 pub trait Message: PlainData + Serialize {
+    /// The fields that it can have.
+    const BODY: Shape = Shape::Unknown;
+
     /// Returns the message's conventional name, such as `RequestVote`. Must match its serde variant name.
     fn name(&self) -> &'static str;
     /// Returns whether this is a response to another message. Diagrams draw responses as hollow shapes.
@@ -34,6 +38,9 @@ pub trait Timer: PlainData + Ord + Serialize {
 
 /// An operation submitted to a node by a client workload or by the user. Usually [derived](derive@crate::Command).
 pub trait Command: PlainData + Serialize {
+    /// The fields that it can have.
+    const BODY: Shape = Shape::Unknown;
+
     /// Returns the operation's name, such as `write`.
     fn name(&self) -> &'static str;
 }
@@ -52,6 +59,9 @@ pub enum Outcome {
 
 /// The response to a command. Usually [derived](derive@crate::Reply).
 pub trait Reply: PlainData + Serialize {
+    /// The fields that it can have.
+    const BODY: Shape = Shape::Unknown;
+
     /// Returns the outcome of the command.
     fn outcome(&self) -> Outcome;
 }
@@ -80,6 +90,9 @@ pub trait Reply: PlainData + Serialize {
 /// assert_eq!(Election::Answered { is_granted: false }.name(), "refused vote");
 /// ```
 pub trait Note: PlainData + Serialize {
+    /// The fields that it can have.
+    const BODY: Shape = Shape::Unknown;
+
     /// Returns a short name, such as `became leader`.
     fn name(&self) -> &'static str;
     /// Returns every name that [`Note::name`] can return.

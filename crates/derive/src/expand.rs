@@ -5,6 +5,8 @@ use quote::{ToTokens, format_ident, quote};
 use syn::meta::ParseNestedMeta;
 use syn::{Attribute, Data, DeriveInput, Error, Fields, Ident, Member, Result, Token};
 
+use crate::shape;
+
 /// A trait of `faultscope-core` that can be derived.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Trait {
@@ -37,14 +39,7 @@ impl Trait {
             Self::Command => '-',
             Self::Timer | Self::Reply | Self::Note => ' ',
         };
-        let mut name = String::new();
-        for letter in variant.to_string().chars() {
-            if letter.is_uppercase() && !name.is_empty() {
-                name.push(separator);
-            }
-            name.extend(letter.to_lowercase());
-        }
-        name
+        shape::separate_words(&variant.to_string(), separator)
     }
 }
 
@@ -130,6 +125,24 @@ impl<'a> Variant<'a> {
         self.results.iter().find(|(found, _)| *found == method).map(|(_, result)| result)
     }
 
+    /// Adds to the variant's shape the names or outcomes by which a narrator selects it, if they are known.
+    fn named_shape(&self, target: Trait, shape: TokenStream) -> TokenStream {
+        let names = match (self.result(Method::Outcome), self.result(Method::Name)) {
+            (Some(outcome), _) => ["Ok", "Fail", "Info"]
+                .into_iter()
+                .filter(|name| mentions(outcome.clone(), &Ident::new(name, Span::call_site())))
+                .map(|name| name.to_lowercase().into_token_stream())
+                .collect(),
+            (None, Some(name)) => string_literals(self.result(Method::Names).unwrap_or(name).clone()),
+            (None, None) => vec![target.default_name(self.ident).into_token_stream()],
+        };
+        if names.is_empty() {
+            shape
+        } else {
+            quote!(::faultscope_core::Shape::Named(&[#(#names),*], &#shape))
+        }
+    }
+
     fn match_arm(&self, target: Trait, method: Method) -> Result<TokenStream> {
         let path = &self.path;
         if let Some(result) = self.result(method) {
@@ -171,6 +184,12 @@ pub(crate) fn implement(target: Trait, input: &DeriveInput) -> Result<TokenStrea
         Data::Union(_) => return Err(Error::new(input.ident.span(), "expected an enum or a struct")),
     };
     let mut methods = TokenStream::new();
+    if !matches!(target, Trait::Timer) {
+        let cases = variants.iter().zip(shape::cases(input));
+        let body =
+            shape::one_of(&Vec::from_iter(cases.map(|(variant, case)| variant.named_shape(target, case))));
+        methods.extend(quote!(const BODY: ::faultscope_core::Shape = #body;));
+    }
     for &method in target.methods() {
         let signature = method.signature();
         if method == Method::Names {

@@ -4,6 +4,7 @@
 //! `match` expressions.
 
 mod expand;
+mod shape;
 #[cfg(test)]
 mod tests;
 
@@ -82,7 +83,22 @@ pub fn derive_note(input: TokenStream) -> TokenStream {
     derive(Trait::Note, input)
 }
 
-/// Implements `serde::Serialize` by writing the value's `Display` text as a string.
+/// Implements `Shaped` for the type of a field of a message, note, command or reply. It follows serde's `rename_all` on an
+/// enum, `rename` and `untagged` on a variant, and `skip` on a field, but no other attribute.
+#[proc_macro_derive(Shaped)]
+pub fn derive_shaped(input: TokenStream) -> TokenStream {
+    let input: syn::DeriveInput = syn::parse_macro_input!(input);
+    let (name, shape) = (&input.ident, shape::one_of(&shape::cases(&input)));
+    let output = quote::quote! {
+        #[automatically_derived]
+        impl ::faultscope_core::Shaped for #name {
+            const SHAPE: ::faultscope_core::Shape = #shape;
+        }
+    };
+    output.into()
+}
+
+/// Implements `Shaped`, and `serde::Serialize` by writing the value's `Display` text as a string.
 #[proc_macro_derive(SerializeDisplay)]
 pub fn derive_serialize_display(input: TokenStream) -> TokenStream {
     let syn::DeriveInput { ident, generics, .. } = syn::parse_macro_input!(input);
@@ -93,6 +109,11 @@ pub fn derive_serialize_display(input: TokenStream) -> TokenStream {
             fn serialize<S: ::serde::Serializer>(&self, serializer: S) -> ::core::result::Result<S::Ok, S::Error> {
                 serializer.collect_str(self)
             }
+        }
+
+        #[automatically_derived]
+        impl #parameters ::faultscope_core::Shaped for #ident #arguments #bounds {
+            const SHAPE: ::faultscope_core::Shape = ::faultscope_core::Shape::Text;
         }
     };
     output.into()

@@ -686,6 +686,10 @@ pub trait Variant: Sync {
     /// Returns every name that a note of the protocol can have.
     fn note_names(&self) -> Vec<&'static str>;
 
+    /// Returns the shapes of the protocol's messages, commands, replies and notes. The web app, which checks no narrator,
+    /// downloads none.
+    fn bodies(&self) -> Option<&'static [faultscope_core::Shape; 4]>;
+
     /// See [`LabView::partial_state`].
     fn partial_state(&self, node: &Node, key: &str) -> Map<String, Value>;
 

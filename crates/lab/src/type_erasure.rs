@@ -1,6 +1,6 @@
 //! Adapts a lab's typed traits to the type-erased [`Variant`].
 
-use faultscope_core::{Note, Protocol};
+use faultscope_core::{Command, Message, Note, Protocol, Reply, Shape};
 use faultscope_sim::{
     FaultKind, InFlight, InFlightMessage, InterchangeableNodes, Node, Payload, Property, PropertyId,
     Recorder, SimState, TypedRecorder, World,
@@ -192,6 +192,18 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
 
     fn fields(&self) -> &'static [FieldGroup] {
         M::FIELDS
+    }
+
+    fn bodies(&self) -> Option<&'static [Shape; 4]> {
+        if cfg!(target_family = "wasm") {
+            return None;
+        }
+        Some(&[
+            <<M::Machine as Protocol>::Message as Message>::BODY,
+            <<M::Machine as Protocol>::Command as Command>::BODY,
+            <<M::Machine as Protocol>::Reply as Reply>::BODY,
+            <<M::Machine as Protocol>::Note as Note>::BODY,
+        ])
     }
 
     fn note_names(&self) -> Vec<&'static str> {

@@ -5,6 +5,7 @@
 //!
 //! Source: RFC 3290, appendix A (token buckets).
 
+use faultscope_core::Shaped;
 use serde::Serialize;
 
 use super::Params;
@@ -15,7 +16,7 @@ pub const WINDOW_US: i64 = 1_000_000;
 pub const REQUEST_COST: u64 = 1_000_000;
 
 /// The algorithm of a rate limiter.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum LimiterKind {
     /// Admits at most [`Params::limit_per_s`] requests in each window, but up to twice as many around a boundary.

@@ -1,12 +1,12 @@
 //! Messages, timers, commands and replies of the load balancing protocol.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::{NodeId, Outcome, Shaped};
 use serde::Serialize;
 
 use super::limiter::LimiterKind;
 
 /// The HTTP-style status of a response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Status {
     /// 200: the request succeeded.

@@ -27,7 +27,7 @@ mod server;
 pub use balancer::{Balancer, PendingRequest};
 pub use breaker::{BREAKER_THRESHOLD_PERCENT, Breaker, BreakerPosition};
 pub use client::{Client, RequestOrigin};
-use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Shaped, params, rules};
 pub use limiter::{Limiter, LimiterKind, REQUEST_COST, WINDOW_US};
 pub use message::{Command, Message, Reply, Status, Timer};
 pub use note::Note;
@@ -73,7 +73,7 @@ rules! {
 }
 
 /// The algorithm that selects a server for each request.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum Algorithm {
     /// A random server, in proportion to its weight.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// The identity of a broadcast message. `B3` is the third message of `n2`.
@@ -29,7 +29,7 @@ impl fmt::Display for BroadcastId {
 }
 
 /// An ISIS priority. Lower priorities are delivered first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Priority {
     /// One more than the highest number that the proposer had seen.
     pub number: u32,
@@ -38,7 +38,7 @@ pub struct Priority {
 }
 
 /// The ordering information of a message.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Stamp {
     /// Nothing beyond the id.

@@ -1,13 +1,13 @@
 //! Notes emitted by broadcast, and the rules each one cites.
 
-use faultscope_core::{CitedRules, cite};
+use faultscope_core::{CitedRules, Shaped, cite};
 use serde::Serialize;
 
 use super::message::BroadcastId;
 use super::params::Rule;
 
 /// What a message in the hold-back queue waits for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 pub enum Dependency {
     /// The delivery of this message.

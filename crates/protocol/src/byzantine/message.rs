@@ -1,10 +1,10 @@
 //! The generals' messages, commands and replies.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// The value to agree on.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum Order {
     /// Attack.
@@ -28,7 +28,7 @@ impl Order {
 }
 
 /// Identifies one execution of the algorithm. The paper assumes that all know its start, so no traitor alters this.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct InstanceId {
     /// The commander's count of its orders, from 1.
     pub number: u64,
@@ -44,7 +44,7 @@ impl InstanceId {
 }
 
 /// A claim about what the commander ordered.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Report {
     /// The instance that it belongs to.
     pub instance: InstanceId,
@@ -74,7 +74,7 @@ impl Message {
 }
 
 /// What a traitor tells one lieutenant.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum Tactic {
     /// The order that it was given.

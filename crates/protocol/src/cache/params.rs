@@ -1,6 +1,6 @@
 //! Roles, strategies, workloads and the other parameters of a run.
 
-use faultscope_core::{NodeId, params, rules};
+use faultscope_core::{NodeId, Shaped, params, rules};
 use serde::Serialize;
 
 /// The id of a row, and of its cache entry. The products 1 to [`Params::keys`] never change, and no later id exists.
@@ -188,7 +188,7 @@ impl Workload {
 }
 
 /// A policy of the cache that protects the database from misses.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum Remedy {
     /// Only what the strategy does.

@@ -5,7 +5,7 @@
 //!
 //! A server runs one transaction at a time, and a crash aborts it. Data and replication are not modelled.
 
-use faultscope_core::{Effects, Input, NodeId, Protocol, params, signed_us};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Shaped, params, signed_us};
 use serde::Serialize;
 
 pub use crate::stepping::Reply;
@@ -51,7 +51,7 @@ impl Params {
 }
 
 /// A closed interval that contains the true time, provided that the clock is within ε of it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Interval {
     /// The clock's reading minus ε, which may be negative early in a run.
     pub earliest_us: i64,

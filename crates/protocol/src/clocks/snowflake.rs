@@ -7,7 +7,7 @@
 
 use std::fmt;
 
-use faultscope_core::{Effects, Input, NodeId, Protocol, params, signed_us};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Shaped, params, signed_us};
 use serde::Serialize;
 
 pub use crate::stepping::Reply;
@@ -53,7 +53,7 @@ impl Params {
 }
 
 /// An id, which is ordered like its [number](Self::number) and displayed as `TIMESTAMP·WORKER·SEQUENCE`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Id {
     /// The worker's wall clock, which is negative if it was set back to before the run.
     pub timestamp_ms: i64,

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// A unique transaction ID. `c1.17` is serial number 17 of client `c1`.
@@ -22,7 +22,7 @@ impl fmt::Display for TransactionId {
 }
 
 /// The outcome of a transaction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Decision {
     /// All changes take effect.
@@ -32,7 +32,7 @@ pub enum Decision {
 }
 
 /// A participant's response to PREPARE.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Vote {
     /// The participant is prepared to commit or abort, as the coordinator decides.
@@ -42,7 +42,7 @@ pub enum Vote {
 }
 
 /// The state of a transaction at one node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
     /// Not yet voted; the node may still abort unilaterally.
@@ -73,7 +73,7 @@ impl State {
 ///
 /// In ballot 0 each participant proposes its own vote. Every other ballot belongs to one incarnation of one
 /// leader, so no ballot is used for two values.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Ballot {
     /// The round; 0 in the participants' own ballot.
     pub round: u32,
@@ -96,7 +96,7 @@ impl fmt::Display for Ballot {
 pub type AcceptedVotes = VecMap<NodeId, (Ballot, Vote)>;
 
 /// The reason for a NO vote.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum NoVoteReason {
     /// An account is locked by another transaction.
@@ -116,7 +116,7 @@ pub enum NoVoteReason {
 }
 
 /// A debit or a credit of one account at one participant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct AccountChange {
     /// The account's number at its participant, from 1.
     pub account: u32,
@@ -125,7 +125,7 @@ pub struct AccountChange {
 }
 
 /// One leg of a transfer: a debit or credit at a given participant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct TransferPart {
     /// The participant that holds the account.
     pub participant: NodeId,
@@ -367,7 +367,7 @@ pub enum Command {
 }
 
 /// The reason a client rejects a transfer without starting it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum TransferRejectReason {
     /// The transfer has no changes.

@@ -1,12 +1,12 @@
 //! Notes emitted during atomic commit, and the rules each one cites.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::{CitedRules, NodeId, Shaped, cite};
 use serde::Serialize;
 
 use super::{Ballot, Decision, NoVoteReason, Rule, TransactionId};
 
 /// The reason for a decision.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum DecisionReason {
     /// Coordinator: all voted YES.

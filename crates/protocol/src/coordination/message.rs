@@ -1,12 +1,12 @@
 //! Messages and timers of the coordination service.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use super::tree::{ClientOperation, Entry, FiredWatch, OpResult, SessionId, State, Watch, Zxid};
 
 /// A message between servers, or between a client and a server.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped, faultscope_core::Message)]
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Message {
     /// A candidate requests votes.

@@ -1,13 +1,13 @@
 //! Notes emitted by the coordination service, and the rules each one cites.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use super::Rule;
 use super::tree::{SessionId, WatchedChange, Zxid};
 
 /// An observable protocol event.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped, faultscope_core::Note)]
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Note {
     /// A server became a candidate.

@@ -3,8 +3,8 @@
 
 use std::fmt;
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// A log position, ordered by epoch and then by counter.
@@ -40,7 +40,7 @@ impl fmt::Display for Zxid {
 pub type SessionId = Zxid;
 
 /// An operation that a client requests on the znode tree or its session.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum ClientOperation {
@@ -119,7 +119,7 @@ impl ClientOperation {
 }
 
 /// The precondition of a delete or update.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 pub enum Precondition {
     /// Always satisfied.
@@ -131,7 +131,7 @@ pub enum Precondition {
 }
 
 /// The reason an operation failed. A failed operation changes no znode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped, thiserror::Error)]
 #[serde(rename_all = "snake_case")]
 pub enum OpError {
     /// The znode, or the parent of one being created, does not exist.
@@ -158,7 +158,7 @@ pub enum OpError {
 }
 
 /// The znode metadata returned to clients.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Stat {
     /// The creation zxid, which the owner can use as a fencing token.
     pub created: Zxid,
@@ -169,7 +169,7 @@ pub struct Stat {
 }
 
 /// The result of a [`ClientOperation`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum OpResult {
@@ -200,7 +200,7 @@ pub enum OpResult {
 }
 
 /// The aspect of a znode that a watch observes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 pub enum WatchKind {
     /// The znode's existence and contents.
@@ -210,7 +210,7 @@ pub enum WatchKind {
 }
 
 /// An active one-shot watch.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Watch {
     /// The watched path.
     pub path: String,
@@ -223,7 +223,7 @@ pub struct Watch {
 }
 
 /// A change that triggers a watch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 pub enum WatchedChange {
     /// The znode was created.
@@ -237,7 +237,7 @@ pub enum WatchedChange {
 }
 
 /// The notification for a fired watch.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct FiredWatch {
     /// Serial number of the request that set the watch.
     pub watch: u64,
@@ -248,7 +248,7 @@ pub struct FiredWatch {
 }
 
 /// An entry in the replicated log.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum Entry {
@@ -273,7 +273,7 @@ pub enum Entry {
 }
 
 /// A node in the replicated tree.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Znode {
     /// The data stored in the znode.
     pub data: String,
@@ -292,7 +292,7 @@ pub struct Znode {
 }
 
 /// The replicated state of a session.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Session {
     /// The session's owner.
     pub client: NodeId,
@@ -305,7 +305,7 @@ pub struct Session {
 }
 
 /// The replicated state. Clones share unchanged data.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct State {
     /// The zxid of the last applied entry.
     pub zxid: Zxid,

@@ -1,12 +1,13 @@
 //! The edits that a user can request, and the operations that they become.
 
+use faultscope_core::Shaped;
 use serde::Serialize;
 
 use super::params::Kind;
 use super::version::{Tag, Timestamp, VersionVector};
 
 /// An item of a shopping list.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "the names are the values")]
 pub enum Item {
@@ -30,7 +31,7 @@ impl Item {
 }
 
 /// An edit, or a change of mode. Indices start at 0 and count visible characters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Command {
@@ -68,7 +69,7 @@ impl Command {
 }
 
 /// The reason why an edit had no effect.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 pub enum Refusal {
     /// The command belongs to another kind of data type.
@@ -82,7 +83,7 @@ pub enum Refusal {
 }
 
 /// An update: a command, and what its replica had observed.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Operation {
     /// The identity of the update.
     pub tag: Tag,

@@ -1,5 +1,6 @@
 //! Sets that tag each add: the observed-remove set and the two-phase set.
 
+use faultscope_core::Shaped;
 use serde::Serialize;
 
 use super::operation::Item;
@@ -7,7 +8,7 @@ use super::params::{DataType, Params, Rule};
 use super::version::Tag;
 
 /// One add of an item.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Element {
     /// The added item.
     pub item: Item,
@@ -21,7 +22,7 @@ pub struct Element {
 ///
 /// Only a replica's latest add of an item is kept, which bounds the size. The earlier ones cannot matter, because any
 /// remove that observes the latest add also follows them.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct TaggedSet {
     /// The elements, ordered by item and replica.
     pub elements: Vec<Element>,

@@ -1,7 +1,7 @@
 //! The state of each data type, and how to read, update and merge it.
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use super::operation::{Command, Item, Operation, Refusal};
@@ -11,7 +11,7 @@ use super::text::Text;
 use super::version::{Tag, Timestamp, VersionVector};
 
 /// What a user reads from a replica.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// The items, in ascending order.
@@ -25,7 +25,7 @@ pub enum Value {
 }
 
 /// A write to a register.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Write {
     /// The time and tag of the write.
     pub timestamp: Timestamp,
@@ -34,7 +34,7 @@ pub struct Write {
 }
 
 /// What a data type stores.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Data {
@@ -71,7 +71,7 @@ pub enum Data {
 /// assert_eq!(alice.value(), Value::Set(vec![Item::Milk]));
 /// # Ok::<(), Refusal>(())
 /// ```
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct State {
     /// The updates that have been applied, together with all that happened before them.
     pub version: VersionVector,

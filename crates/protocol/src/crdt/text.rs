@@ -1,5 +1,6 @@
 //! Replicated text, with three ways to place an insertion: after a character, at a position or at an index.
 
+use faultscope_core::Shaped;
 use serde::Serialize;
 
 use super::operation::{Operation, Refusal};
@@ -10,7 +11,7 @@ use super::version::{Tag, Timestamp, VersionVector};
 pub const POSITION_SCALE: u32 = 1 << 31;
 
 /// An inserted character.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Character {
     /// The character itself.
     pub value: char,
@@ -23,7 +24,7 @@ pub struct Character {
 }
 
 /// A sequence of characters.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Text {
     /// The characters and tombstones, in reading order.
     pub characters: Vec<Character>,

@@ -2,7 +2,7 @@
 
 use std::{array, fmt};
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// The replicas, in the order of a version vector's entries.
@@ -29,7 +29,7 @@ impl fmt::Display for Tag {
 }
 
 /// An update's place in a total order that respects causality.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Timestamp {
     /// A time greater than that of every update that the replica had applied.
     pub time: i64,
@@ -40,7 +40,7 @@ pub struct Timestamp {
 /// A set of updates: the first so many of each of the [`REPLICAS`].
 ///
 /// [`VersionVector::covers`] is the causal order.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct VersionVector(pub [u32; REPLICAS.len()]);
 
 impl VersionVector {

@@ -22,7 +22,7 @@ mod phi;
 mod swim;
 
 use faultscope_core::collections::VecMap;
-use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Shaped, params, rules};
 pub use message::{Command, MembershipUpdate, Message, PeerStatus, Reply, Timer};
 pub use note::Note;
 pub use phi::{ArrivalWindow, margin_us, phi};
@@ -57,7 +57,7 @@ rules! {
 }
 
 /// The failure detection algorithm.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum DetectionMethod {
     /// Suspects a member after a period without heartbeats.

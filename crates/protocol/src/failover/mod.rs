@@ -20,7 +20,7 @@ mod site;
 mod witness;
 
 pub use client::{Client, PendingWrite};
-use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Shaped, params, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
 use serde::Serialize;
@@ -91,7 +91,7 @@ params! {
 }
 
 /// The assignment of the active role in one epoch. A greater view is newer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct View {
     /// The view's unique, increasing number.
     pub epoch: u32,

@@ -1,12 +1,12 @@
 //! Messages, timers, commands and replies of the incident response protocol.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use crate::detector::monitor::Trace;
 
 /// A tier of the simulated online shop.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Service {
     /// The front end, which handles purchases.
@@ -16,7 +16,7 @@ pub enum Service {
 }
 
 /// The service and version that a replica runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct ServiceVersion {
     /// The tier that the replica belongs to.
     pub service: Service,
@@ -25,7 +25,7 @@ pub struct ServiceVersion {
 }
 
 /// The lifecycle phase of a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum ReplicaPhase {
     /// Starting up.
@@ -37,7 +37,7 @@ pub enum ReplicaPhase {
 }
 
 /// A replica's status as reported by its host. A hung replica is still reported as ready.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Replica {
     /// The service and version that the replica runs.
     pub job: ServiceVersion,
@@ -59,7 +59,7 @@ impl Replica {
 }
 
 /// A remediation requested by the on-call engineer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum OperatorAction {
     /// Restarts the replica on a host.
@@ -77,7 +77,7 @@ pub enum OperatorAction {
 /// A fault that an on-call scenario injects into a host.
 ///
 /// Unlike the simulator's faults, it is not readable in the run's link, which would reveal the diagnosis.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum HostFault {
     /// The replica hangs until it is restarted.
@@ -89,7 +89,7 @@ pub enum HostFault {
 }
 
 /// An alert or log event for the on-call console.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub enum ConsoleEvent {
     /// Alert: customer requests are failing.
     Errors,
@@ -115,7 +115,7 @@ impl ConsoleEvent {
 }
 
 /// The results of one health check, as sent to the console.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct HealthReport {
     /// The time of creation on the monitor's clock, in microseconds.
     pub written_us: i64,

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// The node that runs the database. Session `k` runs on client `k`.
@@ -106,7 +106,7 @@ impl fmt::Display for TxnId {
 }
 
 /// An SQL statement. A transaction begins with its first statement.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Statement {
     /// `SELECT`: reads the given rows.
@@ -149,7 +149,7 @@ impl Statement {
 }
 
 /// The reason why a transaction was aborted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum AbortReason {
     /// The session requested it.
@@ -171,7 +171,7 @@ pub enum AbortReason {
 }
 
 /// The database's response to a statement.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Response {
     /// The statement is waiting for a lock. Another response follows.
@@ -194,7 +194,7 @@ impl Response {
 }
 
 /// A version of a row.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Version {
     /// The row.
     pub key: Key,

@@ -2,14 +2,14 @@
 
 use std::fmt;
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use crate::coordination;
 
 /// The ID of one attempt to acquire the lock. It is a readable substitute for the random value used with
 /// Redis.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct LockAttemptId {
     /// The requesting client.
     pub client: NodeId,
@@ -35,7 +35,7 @@ impl fmt::Display for LockAttemptId {
 }
 
 /// The lock key and its metadata.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct LockKey {
     /// The key's value, which identifies the holder.
     pub owner: LockAttemptId,
@@ -46,7 +46,7 @@ pub struct LockKey {
 }
 
 /// The store command that a response refers to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum StoreCommand {
     /// `SETEX`.

@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 use std::fmt;
 use std::sync::Arc;
 
+use faultscope_core::Shaped;
 use faultscope_core::collections::sort;
 use serde::{Serialize, Serializer};
 
@@ -76,7 +77,7 @@ pub fn part_name(part: u16) -> char {
 }
 
 /// A schedulable unit of a job.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Task {
     /// Splits the given input block into words.

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{NodeId, Shaped};
 use serde::{Serialize, Serializer};
 
 use super::{Params, Rule};
@@ -24,7 +24,7 @@ impl fmt::Display for Ballot {
 }
 
 /// A proposal: a value and its ballot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Vote {
     /// The ballot in which the value was proposed.
     pub ballot: Ballot,

@@ -1,11 +1,11 @@
 //! A partition's log of records, indexed by zero-based offset.
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// A record identifier that is unique within a run and unchanged by retries.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct RecordId {
     /// The operation ID of the command that produced the record.
     pub op: u64,
@@ -14,7 +14,7 @@ pub struct RecordId {
 }
 
 /// The type of a record.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum RecordKind {
     /// Non-transactional data.
@@ -28,7 +28,7 @@ pub enum RecordKind {
 }
 
 /// A log record and its metadata.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Record {
     /// The epoch of the leader that appended it.
     pub epoch: u32,

@@ -2,7 +2,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use super::log::{Record, RecordId};
@@ -41,7 +41,7 @@ impl Hash for SharedEpoch {
 }
 
 /// The result of a produce request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "snake_case")]
 pub enum ProduceResult {
     /// The record is stored at this offset on as many replicas as `acks` requires.

@@ -1,12 +1,12 @@
 //! Events that nodes report, and the rules that each one illustrates.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::{CitedRules, NodeId, Shaped, cite};
 use serde::Serialize;
 
 use super::{Rule, TopicPartition};
 
 /// The reason a broker qualified as leader.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum ElectionReason {
     /// The broker is in the ISR.

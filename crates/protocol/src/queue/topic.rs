@@ -3,8 +3,8 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
+use faultscope_core::{NodeId, Shape, Shaped};
 use serde::{Serialize, Serializer};
 
 /// The topic names. A run uses a prefix of this list.
@@ -60,6 +60,10 @@ impl fmt::Display for TopicPartition {
     }
 }
 
+impl Shaped for TopicPartition {
+    const SHAPE: Shape = Shape::OneOf(&[Shape::Text, Shape::Number]);
+}
+
 impl Serialize for TopicPartition {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if self.topics > 1 { serializer.collect_str(self) } else { serializer.serialize_u8(self.index) }
@@ -67,7 +71,7 @@ impl Serialize for TopicPartition {
 }
 
 /// The controller's metadata for one partition.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Partition {
     /// The leader, if there is one.
     pub leader: Option<NodeId>,

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// The identity of a writer: one incarnation of a client.
@@ -69,7 +69,7 @@ impl fmt::Display for Version {
 }
 
 /// A versioned value.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Record {
     /// The version assigned by the writer.
     pub version: Version,
@@ -82,7 +82,7 @@ pub struct Record {
 
 /// The wall-clock time in microseconds at which a tombstone expires, or `None` if it is kept forever, which does not
 /// affect a run's fingerprint.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Shaped)]
 pub struct Expiry(pub Option<i64>);
 
 impl Expiry {

@@ -4,8 +4,8 @@
 use std::fmt;
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_core::{NodeId, Shaped};
 use rpds::VectorSync;
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
@@ -25,7 +25,7 @@ pub(super) fn key_by_name<S: Serializer>(key: &u8, serializer: S) -> Result<S::O
 }
 
 /// The state machine operation in a log entry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum LogOperation {
     /// Does nothing.
@@ -82,7 +82,7 @@ impl LogOperation {
 }
 
 /// A log entry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Entry {
     /// The term in which the leader received the entry.
     pub term: u64,
@@ -91,7 +91,7 @@ pub struct Entry {
 }
 
 /// The result of applying a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// A write was applied.
@@ -103,7 +103,7 @@ pub enum Value {
 }
 
 /// The state that results from applying a log prefix.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Snapshot {
     /// The index of the last entry that the snapshot covers.
     pub last_included_index: u64,

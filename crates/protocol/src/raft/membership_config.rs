@@ -1,6 +1,6 @@
 //! Cluster configurations: the sets of servers whose majorities decide (dissertation ch. 4).
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::{Serialize, Serializer};
 
 use super::NodeEffects;
@@ -81,7 +81,7 @@ impl Serialize for MemberSet {
 }
 
 /// A cluster configuration and the index of the entry that introduced it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct MembershipConfig {
     /// The voting servers.
     pub members: MemberSet,

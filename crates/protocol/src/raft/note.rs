@@ -1,12 +1,12 @@
 //! Trace events of Raft, and the rules that each refers to.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::{CitedRules, NodeId, Shaped, cite};
 use serde::Serialize;
 
 use super::Rule;
 
 /// The reason for denying a vote.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum VoteDenialReason {
     /// The candidate's term is out of date.

@@ -1,7 +1,7 @@
 //! Messages, timers, commands and replies of the rollback recovery protocol.
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// A command from outside the protocol.
@@ -46,7 +46,7 @@ impl Order {
 }
 
 /// A branch's summary of its checkpoint.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct CheckpointReport {
     /// The incarnation of each branch as known to the reporter. Reports that disagree do not form a
     /// consistent cut.

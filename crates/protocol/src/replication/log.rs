@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// The ID of a client write: `a3` is c1's third write, and `b1` is c2's first.
@@ -23,7 +23,7 @@ impl fmt::Display for Write {
 }
 
 /// A log record, which holds a client's write or marks the start of an epoch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Record {
     /// The epoch in which a primary appended the record.
     pub epoch: u32,
@@ -32,7 +32,7 @@ pub struct Record {
 }
 
 /// A position in the log. Of two logs, the one with the greater last position is more up to date.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Position {
     /// The record's epoch; 0 before the first record.
     pub epoch: u32,

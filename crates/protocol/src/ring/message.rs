@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{NodeId, Outcome, cite};
+use faultscope_core::{NodeId, Outcome, Shaped, cite};
 use serde::Serialize;
 
 use super::Rule;
@@ -13,7 +13,7 @@ use super::view::{ChangeKind, View};
 ///
 /// Each client increments the highest serial that it has seen, so with one writer per key, version order is
 /// write order. Of two concurrent writes, the one with the lower version is lost even if it was acknowledged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Version {
     /// The writer's logical clock, starting at 1; 0 for a preloaded key.
     pub serial: u64,
@@ -22,7 +22,7 @@ pub struct Version {
 }
 
 /// A value with its version.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Item {
     /// The version, which decides between two copies of a key.
     pub stamp: Version,
@@ -221,7 +221,7 @@ pub enum Command {
 }
 
 /// The reason a command was rejected.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum RejectReason {
     /// The command was sent to the wrong role. Clients accept reads, writes and scans, servers accept `Join` and

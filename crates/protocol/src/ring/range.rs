@@ -8,7 +8,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::RangeInclusive;
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// The number of the first preloaded order.
@@ -59,7 +59,7 @@ impl fmt::Display for OrderKey {
 }
 
 /// The rule that derives a key's prefix from its order number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum KeyPrefix {
     /// No prefix.
@@ -86,7 +86,7 @@ impl KeyPrefix {
 }
 
 /// Consecutive orders.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Orders {
     /// The first order number.
     pub first: u32,

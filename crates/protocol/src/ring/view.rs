@@ -7,7 +7,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::{Arc, OnceLock};
 
 use faultscope_core::collections::VecSet;
-use faultscope_core::{NodeConfig, NodeId};
+use faultscope_core::{NodeConfig, NodeId, Shaped};
 use serde::Serialize;
 
 use super::names::{FIRST_NAMED_KEY, key_index, key_name};
@@ -17,7 +17,7 @@ use super::tokens::TokenTable;
 use super::{Layout, Params, Rule};
 
 /// The type of a membership change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum ChangeKind {
     /// A new node takes over key ranges from the members.

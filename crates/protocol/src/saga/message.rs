@@ -1,11 +1,12 @@
 //! Messages, timers, commands and replies for sagas.
 
+use faultscope_core::Shaped;
 use serde::Serialize;
 
 use super::Order;
 
 /// An action requested of a service for an order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum StepAction {
     /// Run a saga step as a local transaction that commits immediately.

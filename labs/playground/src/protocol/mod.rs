@@ -15,7 +15,7 @@ use std::ops::Bound;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use faultscope_core::collections::VecSet;
-use faultscope_core::{Effects, Input, NodeId, Outcome, Protocol};
+use faultscope_core::{Effects, Input, NodeId, Outcome, Protocol, Shape, Shaped};
 use faultscope_sandbox::Program;
 use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
@@ -367,7 +367,24 @@ impl Serialize for Request {
     }
 }
 
+impl Shaped for Request {
+    const SHAPE: Shape = Shape::Fields(&[
+        ("server", Shape::Node),
+        ("type", Shape::Text),
+        ("offsets", Shape::Unknown),
+        ("txn", Shape::Text),
+        ("msg_id", Shape::Number),
+        ("delta", Shape::Number),
+        ("key", Shape::Number),
+        ("value", Shape::Number),
+        ("from", Shape::Number),
+        ("to", Shape::Number),
+    ]);
+}
+
 impl faultscope_core::Command for Request {
+    const BODY: Shape = Self::SHAPE;
+
     fn name(&self) -> &'static str {
         self.operation.kind()
     }
@@ -379,7 +396,7 @@ pub(super) const fn message_id(op: u64) -> u64 {
 }
 
 /// The meaning of a server's reply.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub(super) enum Answer {
     /// The operation succeeded and returned nothing else of interest.
     Done,
@@ -413,7 +430,7 @@ pub(super) enum Answer {
 const DEFINITE_ERROR_CODES: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
 /// The result of a request, as its client reports it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub(super) struct Reply {
     pub(super) request: Request,
     pub(super) msg_id: u64,
@@ -430,6 +447,8 @@ impl Reply {
 }
 
 impl faultscope_core::Reply for Reply {
+    const BODY: Shape = Self::SHAPE;
+
     fn outcome(&self) -> Outcome {
         match &self.answer {
             Answer::Error(code) if DEFINITE_ERROR_CODES.contains(code) => Outcome::Fail,

@@ -1,10 +1,10 @@
 //! Commands to clients and traitors, and their replies.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// What a traitor tells one replica.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum PeerTactic {
     /// As the primary, it proposes the request in its own log.
@@ -18,7 +18,7 @@ pub enum PeerTactic {
 }
 
 /// How a traitor votes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum VoteTactic {
     /// It sends each replica votes for whatever that replica has accepted, and so may vote both ways.
@@ -31,7 +31,7 @@ pub enum VoteTactic {
 }
 
 /// How a traitor answers clients.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReplyTactic {
     /// It sends the true result.
@@ -44,7 +44,7 @@ pub enum ReplyTactic {
 }
 
 /// What a traitor claims about the past, in view changes and checkpoints.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum ProofTactic {
     /// It reports what it has prepared.

@@ -4,13 +4,13 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use super::service::{Request, Sale, Service};
 
 /// The assignment of a sequence number to a request, within one view.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Proposal {
     /// The view, from 0.
     pub view: u64,
@@ -21,7 +21,7 @@ pub struct Proposal {
 }
 
 /// The proof that a proposal was prepared.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Certificate {
     /// The proposal.
     pub proposal: Proposal,
@@ -30,7 +30,7 @@ pub struct Certificate {
 }
 
 /// A state of the service, with the proof that a quorum reached it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct StableCheckpoint {
     /// The state.
     pub service: Service,
@@ -39,7 +39,7 @@ pub struct StableCheckpoint {
 }
 
 /// A replica's signed request to move to another view.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct ViewChange {
     /// The view to move to.
     pub view: u64,
@@ -52,7 +52,7 @@ pub struct ViewChange {
 }
 
 /// The start of a view, signed by its primary. Any replica may forward it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct NewView {
     /// The view.
     pub view: u64,
@@ -78,7 +78,7 @@ impl NewView {
 }
 
 /// How far a replica has got, from which its peers infer what it has missed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Status {
     /// The replica's view.
     pub view: u64,

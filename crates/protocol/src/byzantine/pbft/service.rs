@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// A signed request for the next ticket. It also serves as its own digest.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Request {
     /// The buyer.
     pub client: NodeId,
@@ -22,7 +22,7 @@ impl fmt::Display for Request {
 }
 
 /// The result of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Sale {
     /// The request.
     pub request: Request,
@@ -31,7 +31,7 @@ pub struct Sale {
 }
 
 /// The state of the service. It also serves as its own digest.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Service {
     /// The last sequence number executed, or 0.
     pub executed: u64,

@@ -1,6 +1,6 @@
 //! The inputs and outputs of a process.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::{CitedRules, NodeId, Shaped, cite};
 use serde::Serialize;
 
 use super::clock::Rule;
@@ -46,7 +46,7 @@ pub enum Reply {
 }
 
 /// What a process does in an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum EventKind {

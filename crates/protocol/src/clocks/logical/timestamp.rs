@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::{array, fmt};
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::{Serialize, Serializer};
 
 /// The largest number of processes.
@@ -104,7 +104,7 @@ impl fmt::Display for Vector {
 ///
 /// [`Timestamp::compare`] is the clock's own order. Sorting by `(timestamp, process)` gives a total order that
 /// extends it (Lamport 1978).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Timestamp {
     /// A Lamport timestamp.

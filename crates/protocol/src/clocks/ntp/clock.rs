@@ -1,5 +1,6 @@
 //! An adjustable wall clock, and the arithmetic of one NTP exchange.
 
+use faultscope_core::Shaped;
 use serde::Serialize;
 
 /// The rate at which a clock is slewed, in parts per million.
@@ -51,7 +52,7 @@ impl Clock {
 }
 
 /// The four timestamps of an exchange.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Sample {
     /// When the request was sent, by the client's clock.
     pub t1_us: i64,

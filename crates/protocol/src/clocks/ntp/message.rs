@@ -1,6 +1,6 @@
 //! The rules, inputs and outputs of NTP nodes.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use super::clock::Sample;
@@ -69,7 +69,7 @@ pub enum Reply {
 }
 
 /// What a client does about an offset.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Correction {
     /// Changes the clock's rate until the offset is gone.
@@ -81,7 +81,7 @@ pub enum Correction {
 }
 
 /// The result of an exchange.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Measurement {
     /// The four timestamps.
     pub sample: Sample,

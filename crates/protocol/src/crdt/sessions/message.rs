@@ -1,12 +1,12 @@
 //! Messages, timers, commands and notes.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 use super::params::{Guarantee, Key, Rule, Versions};
 
 /// One version of a key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Write {
     /// The key.
     pub key: Key,
@@ -17,7 +17,7 @@ pub struct Write {
 }
 
 /// What a client asks of the store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub enum Operation {
     /// Reads all keys, with the given guarantee or else that of the run.
     Read(Option<Guarantee>),

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use faultscope_core::{NodeId, params};
+use faultscope_core::{NodeId, Shaped, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -26,7 +26,7 @@ pub const CLIENTS: [NodeId; 3] = [NodeId::server(4), NodeId::server(5), NodeId::
 pub const LOGGED_VERSIONS: u32 = 5;
 
 /// A key of the store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Key {
     /// The first client's first key.
@@ -48,7 +48,7 @@ impl Key {
 }
 
 /// A version vector, with an entry per key. Every key starts at 0.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Versions(pub [u32; 3]);
 
 impl Versions {
@@ -80,7 +80,7 @@ impl fmt::Display for Versions {
 }
 
 /// What a read must see, after Terry, *Replicated Data Consistency Explained Through Baseball* (2011).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Guarantee {
     /// `Prefix`, `Monotonic` and `Own` together.

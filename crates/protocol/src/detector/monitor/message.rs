@@ -1,10 +1,10 @@
 //! Messages, timers, commands and replies of the monitoring protocol.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::Serialize;
 
 /// The condition that an alert reports.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum AlertKind {
     /// The target does not respond to scrapes.
@@ -19,7 +19,7 @@ pub enum AlertKind {
 pub type Alert = (AlertKind, NodeId);
 
 /// The outcome of one service's part of a trace.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum SpanStatus {
     /// The service and all its downstream calls responded.

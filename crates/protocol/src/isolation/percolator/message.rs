@@ -1,12 +1,12 @@
 //! Messages, timers, commands and notes. A transaction is identified by its start timestamp.
 
-use faultscope_core::{CitedRules, NodeId, cite};
+use faultscope_core::{CitedRules, NodeId, Shaped, cite};
 use serde::Serialize;
 
 use super::params::Rule;
 
 /// An entry of the `lock` column.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub struct Lock {
     /// The start timestamp of the transaction that holds the lock.
     pub start_ts: u64,
@@ -15,7 +15,7 @@ pub struct Lock {
 }
 
 /// What a row knows of a transaction that does not hold its lock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[expect(missing_docs, reason = "fields are documented where their names do not suffice")]
 pub enum TransactionStatus {
     /// The row has its write record.
@@ -27,7 +27,7 @@ pub enum TransactionStatus {
 }
 
 /// How a transaction ended, as its client sees it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 pub enum Ending {
     /// It was read-only, and read both rows.
     Read,

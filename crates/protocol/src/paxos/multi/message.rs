@@ -1,12 +1,14 @@
 //! Messages, timers, commands and replies of Multi-Paxos.
 
-use faultscope_core::NodeId;
+use faultscope_core::{NodeId, Shaped};
 use serde::{Serialize, Serializer};
 
 use super::Ballot;
 
 /// A client operation on the replicated map.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped, faultscope_core::Command,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Reads a key. Reads go through the log, like writes.
@@ -38,7 +40,7 @@ fn by_name<S: Serializer>(key: &u8, serializer: S) -> Result<S::Ok, S::Error> {
 }
 
 /// The content of a log slot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Entry {
     /// A no-op that fills a gap.
@@ -55,7 +57,7 @@ pub enum Entry {
 }
 
 /// A proposal: an entry and its ballot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Shaped)]
 pub struct Vote {
     /// The ballot in which the entry was proposed.
     pub ballot: Ballot,
@@ -64,7 +66,7 @@ pub struct Vote {
 }
 
 /// The result of applying a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// The write took effect.
