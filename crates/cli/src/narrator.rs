@@ -8,7 +8,7 @@ use crate::arguments::NarratorArgs;
 use crate::input::read_file;
 use crate::prelude::*;
 
-/// Checks the file in each chosen variant, and continues after a problem.
+/// Checks the file's text, and then plays it in each chosen variant, continuing after a problem.
 pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let to_error = |message: String| CliError::Input(format!("{}: {message}", args.file));
     let script = Script::parse(&read_file(&args.file)?).map_err(|error| to_error(error.to_string()))?;
@@ -19,7 +19,13 @@ pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOut
     if let Some(unknown) = args.variant.iter().find(|id| !known.contains(&id.as_str())) {
         return Err(CliError::Input(unknown_name_message("variant", unknown, &known)));
     }
-    let (mut problems, mut reports) = (check::text_problems(lab, &script), Vec::new());
+    if let Some((last, others)) = check::text_problems(lab, &script).split_last() {
+        for mistake in others {
+            eprintln!("faultscope: {}: {mistake}", args.file);
+        }
+        return Err(to_error(last.clone()));
+    }
+    let (mut problems, mut reports) = (Vec::new(), Vec::new());
     let (is_survey, lang) = (args.moves.is_none() && args.random.is_none(), args.lang.into());
     for variant in
         known.into_iter().filter(|id| args.variant.is_empty() || args.variant.iter().any(|it| it == id))

@@ -1,7 +1,5 @@
 //! Tests of each lab's narrator and challenges.
 
-use std::path::Path;
-
 use faultscope_lesson::block::Block;
 use faultscope_lesson::narrator::{Remark, RemarkKind, Script, check};
 
@@ -96,62 +94,22 @@ pub fn recorded_moves_get_their_sentences(lab: &'static Lab) {
     }
 }
 
-/// Returns a word without what serde's renaming may change.
-fn normalize(word: &str) -> String {
-    word.replace(['-', '_'], "").to_lowercase()
-}
-
-/// Adds the words of the Rust code in a folder, apart from its comments.
-fn collect_words(folder: &Path, words: &mut BTreeSet<String>) {
-    for entry in std::fs::read_dir(folder).expect("the folder should be readable") {
-        let path = entry.expect("the entry should be readable").path();
-        if path.is_dir() {
-            collect_words(&path, words);
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
-            let text = std::fs::read_to_string(&path).expect("the file should be readable");
-            for code in text.lines().filter_map(|line| line.split("//").next()) {
-                words.extend(
-                    code.split(|ch: char| !ch.is_alphanumeric() && !"-_".contains(ch)).map(normalize),
-                );
+/// Every field and value of a `body.FIELD` in the narrator is rejected with another letter. If one is not, derive `Shaped`
+/// for the field's type.
+pub fn body_fields_are_words_of_the_protocol(lab: &'static Lab) {
+    let path = lab_dir(lab).join(format!("lessons/{}.narrator", lab.id));
+    let text = std::fs::read_to_string(&path).expect("the narrator should be readable");
+    let mut accepted = Vec::new();
+    for (start, _) in text.match_indices(" body.").chain(text.match_indices("{body.")) {
+        let words = Vec::from_iter(text[start + 1..].splitn(4, [' ', '\n', '}', '|']));
+        let has_value = matches!(words[1], "=" | "!=") && !words[2].starts_with('$') && words[2] != "null";
+        for count in [1].into_iter().chain(has_value.then_some(3)) {
+            let (before, after) = text.split_at(start + 1 + words[..count].join(" ").len());
+            let script = Script::parse(&format!("{before}q{after}")).expect("the narrator should parse");
+            if check::body_problems(lab, &script).is_empty() {
+                accepted.push(format!("line {}:{}q", before.lines().count(), &before[start..]));
             }
         }
     }
-}
-
-/// Returns the keys and values of a narrator's `body.FIELD` that are not `known`. Numbers and nodes are not words.
-fn unknown_body_words<'a>(text: &'a str, known: &BTreeSet<String>) -> Vec<&'a str> {
-    let mut words = Vec::new();
-    for rest in text.split(" body.").skip(1).chain(text.split("{body.").skip(1)) {
-        let mut tokens = rest.split([' ', '\n', '}', '|']);
-        words.extend(tokens.next().unwrap_or_default().split('.'));
-        if matches!(tokens.next(), Some("=" | "!=")) {
-            words.extend(tokens.next());
-        }
-    }
-    words.retain(|word| {
-        let normalized = normalize(word);
-        normalized.chars().all(|ch| ch.is_ascii_alphabetic()) && !known.contains(&normalized)
-    });
-    words
-}
-
-/// Nothing declares the fields of messages and notes, and some are too rare to observe, so this reads the protocol's code.
-pub fn body_fields_are_words_of_the_protocol(lab: &'static Lab) {
-    let mut known =
-        BTreeSet::from(["variant", "value", "len", "last", "true", "false", "null"].map(normalize));
-    let protocols = repository_dir().join("crates/protocol/src");
-    let own = protocols.join(lab.id);
-    collect_words(&if own.is_dir() { own } else { lab_dir(lab).join("src") }, &mut known);
-    // Some protocols embed this service.
-    if known.contains("coordination") {
-        collect_words(&protocols.join("coordination"), &mut known);
-    }
-    assert_eq!(
-        unknown_body_words("move body.valeu = ture {body.value.lne}", &known),
-        ["valeu", "ture", "lne"]
-    );
-    let path = lab_dir(lab).join(format!("lessons/{}.narrator", lab.id));
-    let text = std::fs::read_to_string(&path).expect("the narrator should be readable");
-    let unknown = unknown_body_words(&text, &known);
-    assert!(unknown.is_empty(), "{}: the protocol has no {unknown:?}", path.display());
+    assert!(accepted.is_empty(), "{}: {accepted:?}", path.display());
 }

@@ -176,9 +176,12 @@ impl Condition {
             Test::Changed(key) if key != VARIANT_KEY && session.schema().iter().all(|it| it.key != key) => {
                 Err(unknown_setting(session, key))
             }
-            Test::Changed(_) | Test::Body(_) | Test::BodyNode(..) | Test::Answered(_) | Test::After(_) => {
-                Ok(())
+            // The narrator's check resolves the field, because that depends on the line's event.
+            Test::Body(test) => {
+                let node = test.rsplit(' ').next().and_then(|value| value.parse().ok());
+                node.map_or(Ok(()), |node| session.check_node(node)).map_err(LessonErrorKind::Name)
             }
+            Test::Changed(_) | Test::BodyNode(..) | Test::Answered(_) | Test::After(_) => Ok(()),
         }
     }
 }

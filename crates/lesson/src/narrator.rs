@@ -8,6 +8,7 @@
 //! is a [`Story`], which says nothing before the cursor has reached it. A situation is never forecast: it is chosen from the
 //! state at the cursor.
 
+mod body;
 pub mod check;
 mod condition;
 pub(super) mod control;

@@ -105,3 +105,13 @@ fn misspelt_check_is_invalid_input_in_every_kind_of_block() {
         ],
     );
 }
+
+#[test]
+fn field_of_another_message_is_invalid_in_a_narrator() {
+    let text =
+        b"lab raft\nstart s1;commands=0\nevent message RequestVote and not body.entries.len = 0\n  en: Go";
+    super::assert_rejected(
+        &["narrator", &temp_file("body.narrator", text)],
+        &["line 3", "unknown field “entries”"],
+    );
+}

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
-use faultscope_framework::run::predicate::Predicate;
+use faultscope_framework::run::predicate::{Predicate, Query};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::cli_tool::unknown_name_message;
@@ -15,13 +15,14 @@ use super::condition::{Line, Role, Trigger};
 use super::control::{CRASH_ID, ISOLATE_ID, initial_controls, lab_controls, reachable_controls};
 use super::forecast::Forecast;
 use super::retarget::retargeted_spec;
+use super::script::Section;
 use super::start::{open_leniently, set};
 use super::words::Words;
-use super::{Challenge, Remark, RemarkKind, Script, Story, random_moves, working_copy};
-use crate::condition::{Condition, Test};
+use super::{Challenge, Remark, RemarkKind, Script, Story, body, random_moves, working_copy};
+use crate::condition::{BODY, Condition, Test};
 use crate::moves::{Actor, Instruction, InstructionKind, Place, Scope, find_button_id};
-use crate::scope::{Bindings, PredicateTemplate};
-use crate::settings::size_setting;
+use crate::scope::{Bindings, PLACEHOLDER, PredicateTemplate};
+use crate::settings::{size_setting, unknown_setting};
 use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
 
 /// The number of challenges that every variant has at first, and the number of hard ones, if it has any.
@@ -289,13 +290,13 @@ fn describe_error(instruction: &Instruction, error: &LessonError) -> String {
 }
 
 fn all_lines(script: &Script) -> impl Iterator<Item = &Line> {
-    let suggestions = script.sections.iter().flat_map(|it| &it.challenges).flat_map(|it| &it.suggestions);
-    script.sections.iter().flat_map(|section| &section.lines).chain(suggestions)
+    script.sections.iter().flat_map(Section::all_lines)
 }
 
 /// Returns the mistakes that show without a move, each with its line number.
 pub fn text_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
     let mut problems = Vec::from_iter(name_problems(lab, script).iter().map(ToString::to_string));
+    problems.extend(body_problems(lab, script));
     if let Some(Words { line, setting: (key, option), .. }) = &script.words {
         let has_option = |kind| matches!(kind, SettingKind::Choice { options } if options.iter().any(|(id, _)| id == option));
         if !lab.variants.iter().flat_map(|it| it.settings()).any(|it| it.key == key && has_option(it.kind)) {
@@ -332,7 +333,59 @@ pub fn text_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
     problems
 }
 
-/// Returns the names in triggers, conditions and `press` lines that no variant to which they apply has.
+/// Returns each `body.FIELD` whose field or value no variant to which it applies has, with its line number.
+pub fn body_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
+    let mut problems = Vec::new();
+    for section in &script.sections {
+        for line in section.all_lines() {
+            let tests = line.conditions.iter().filter_map(|condition| match &condition.test {
+                Test::Body(test) => Some(test.clone()),
+                Test::BodyNode(path, name) => Some(format!("{path} as {name}")),
+                _ => None,
+            });
+            let quoted = line
+                .placeholder_keys()
+                .into_iter()
+                .filter_map(|key| key.strip_prefix(BODY)?.split('|').next());
+            for text in tests.chain(quoted.map(str::to_owned)) {
+                let own = lab.variants.iter().filter(|variant| section.applies_to(variant.info().id));
+                let errors: Option<Vec<_>> =
+                    own.map(|variant| body::check(&text, line, *variant).err()).collect();
+                let error = errors.into_iter().flatten().next();
+                problems.extend(error.map(|what| format!("line {}: {BODY}{text}: {what}", line.number)));
+            }
+        }
+    }
+    problems
+}
+
+/// Checks a placeholder. A line is never told while one of them has no value.
+fn check_placeholder(key: &str, line: &Line, run: &Session) -> Result<(), LessonErrorKind> {
+    let resolve = |name: &str| line.binds(name).then_some(PLACEHOLDER).or_else(|| name.parse().ok());
+    // A second part is a map of the run's summary, unless there is a third, as in `{NODE|is|are}`.
+    let count = if key.matches('|').count() == 1 { 2 } else { 1 };
+    for name in key.split('|').take(count).filter(|name| !name.starts_with(BODY)) {
+        let result = match (resolve(name), Query::parse(name, &run.authors_names(), &resolve)) {
+            (Some(node), _) => run.check_node(node),
+            (None, Some(query)) => run.check_query(&query),
+            (None, None) => {
+                let advice = "use a bound name, a node's id, a field or one of the “words”";
+                return Err(LessonErrorKind::Refused(format!("unknown placeholder {{{key}}}; {advice}")));
+            }
+        };
+        result.map_err(LessonErrorKind::Name)?;
+    }
+    Ok(())
+}
+
+/// Checks a setting of a `start` or a `traffic` line, which a variant that lacks it ignores.
+fn check_setting(key: &str, value: &str, run: &Session) -> Result<(), LessonErrorKind> {
+    let setting = run.schema().iter().find(|it| it.key == key).ok_or_else(|| unknown_setting(run, key))?;
+    let invalid = || format!("“{key}” cannot be “{value}”; expected {}", setting.expected(Lang::En));
+    setting.parse(value).map(drop).ok_or_else(|| LessonErrorKind::Refused(invalid()))
+}
+
+/// Returns the names in starts, triggers, conditions, placeholders and `press` lines that no variant to which they apply has.
 fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
     // `variant_problems` reports a start that does not open.
     let starts =
@@ -346,7 +399,10 @@ fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
             let errors: Option<Vec<_>> = own.clone().map(|(ids, run)| validate(run, ids).err()).collect();
             problems.extend(errors.into_iter().flatten().next().map(|kind| LessonError::new(line, kind)));
         };
-        for line in section.lines.iter().chain(section.challenges.iter().flat_map(|it| &it.suggestions)) {
+        for line in section.all_lines() {
+            for key in line.placeholder_keys() {
+                check(line.number, &|run, _| check_placeholder(key, line, run));
+            }
             if let Some(trigger) = &line.trigger {
                 check(line.number, &|run, _| trigger.validate(run));
             }
@@ -363,6 +419,19 @@ fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
         for challenge in &section.challenges {
             for condition in challenge.reach.iter().flatten() {
                 check(challenge.line, &|run, _| condition.validate(run));
+            }
+        }
+        if let Some([key, off, on]) = &section.traffic {
+            check(section.line, &|run, _| check_setting(key, off, run).and(check_setting(key, on, run)));
+        }
+        if let Some(start) = &section.start {
+            for (key, value) in &start.spec.settings {
+                check(section.line, &|run, _| check_setting(key, value, run));
+            }
+            for scheduled in &start.spec.actions {
+                check(section.line, &|run, _| {
+                    run.check_action(&scheduled.action).map_err(LessonErrorKind::Name)
+                });
             }
         }
         for (line, until) in section.controls.iter().filter_map(|it| Some((it.line, it.until.as_ref()?))) {

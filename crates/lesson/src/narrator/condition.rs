@@ -72,6 +72,30 @@ pub(super) enum Trigger {
     Becomes(PredicateTemplate),
 }
 
+impl Line {
+    /// Returns whether the line's role or one of its conditions binds this name to a node.
+    pub(super) fn binds(&self, name: &str) -> bool {
+        let binds = |predicate: &PredicateTemplate| predicate.as_str().ends_with(&format!(" as {name}"));
+        (self.role == Role::Move && name == MOVED)
+            || (self.role == Role::Event && EVENT_NODES.contains(&name))
+            || matches!(&self.trigger, Some(Trigger::Becomes(predicate)) if binds(predicate))
+            || self.conditions.iter().any(|condition| match &condition.test {
+                Test::Now(predicate) | Test::Was(predicate) => binds(predicate),
+                Test::BodyNode(_, bound) => bound == name,
+                _ => false,
+            })
+    }
+
+    /// Returns the keys of the placeholders in both languages, without repeats.
+    pub(super) fn placeholder_keys(&self) -> Vec<&str> {
+        let mut keys =
+            Vec::from_iter(placeholders::keys(&self.text.en).chain(placeholders::keys(&self.text.zh)));
+        keys.sort_unstable();
+        keys.dedup();
+        keys
+    }
+}
+
 impl Test {
     /// Tests the move itself, which needs no simulation. Returns `None` for any other test, and for an unbound node.
     pub(super) fn of_move(&self, made: Option<&Move>, bindings: &[(String, NodeId)]) -> Option<bool> {

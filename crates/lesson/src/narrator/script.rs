@@ -34,7 +34,7 @@ pub struct Script {
 /// Consecutive sentences and challenges that apply to the same variants.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Section {
-    /// The one-based number of its `variants` line, or 0.
+    /// The one-based number of its first line.
     pub(super) line: usize,
     /// The variants to which it applies, or else those to which it does not.
     pub(super) variants: Vec<String>,
@@ -85,7 +85,7 @@ impl Script {
         }
         let (mut lab, mut nouns, mut words, mut sections) = (None, Vec::new(), None, Vec::new());
         for entry in &parse_entries(text)? {
-            let mut section = Section { is_exclusive: true, ..Section::default() };
+            let mut section = Section { line: entry.line, is_exclusive: true, ..Section::default() };
             match entry.keyword {
                 "lab" => set_once(&mut lab, entry.expect_argument("lab ID")?.to_owned(), entry)?,
                 "nouns" => {
@@ -182,6 +182,11 @@ impl Script {
 impl Section {
     pub(super) fn applies_to(&self, variant: &str) -> bool {
         self.variants.iter().any(|id| id == variant) != self.is_exclusive
+    }
+
+    /// Returns the lines, including the suggestions of the challenges.
+    pub(super) fn all_lines(&self) -> impl Iterator<Item = &Line> {
+        self.lines.iter().chain(self.challenges.iter().flat_map(|challenge| &challenge.suggestions))
     }
 
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {

@@ -1,0 +1,125 @@
+//! Resolves `body.FIELD` against the shapes of a protocol's messages, commands, replies and notes.
+
+use faultscope_core::{NodeId, Shape};
+use faultscope_lab::Variant;
+use faultscope_lab::cli_tool::unknown_name_message;
+
+use super::condition::{Line, Role, Trigger};
+
+/// The key that stands for any position in a list.
+const LAST: &str = "last";
+
+/// Lists the alternatives of a shape, without the bodies whose name is not `name`, unless that is `any`.
+fn alternatives(shape: Shape, name: &str) -> Vec<Shape> {
+    match shape {
+        Shape::OneOf(shapes) => shapes.iter().flat_map(|it| alternatives(*it, name)).collect(),
+        Shape::Named(names, inner) if name == "any" || names.contains(&name) => alternatives(*inner, name),
+        Shape::Named(..) => Vec::new(),
+        _ => vec![shape],
+    }
+}
+
+/// Lists the keys below one of the [`alternatives`]. The empty key stands for any.
+fn fields(shape: Shape) -> Vec<(&'static str, Shape)> {
+    match shape {
+        Shape::Fields(fields) => fields.to_vec(),
+        Shape::List(item) => vec![(LAST, *item), ("len", Shape::Number)],
+        Shape::Unknown => vec![("", shape)],
+        _ => Vec::new(),
+    }
+}
+
+/// Lists the fields of the bodies that a line can be about, as its conditions see them.
+fn body_fields(line: &Line, variant: &dyn Variant) -> Vec<(&'static str, Shape)> {
+    let [message, command, reply, note] = variant.bodies().copied().unwrap_or([Shape::Unknown; 4]);
+    let bodies = match &line.trigger {
+        Some(Trigger::Note(name)) => alternatives(note, name),
+        Some(Trigger::Sends(name) | Trigger::Receives(name) | Trigger::Loses(name)) => {
+            alternatives(message, name)
+        }
+        Some(Trigger::Reply(outcome)) => alternatives(reply, outcome),
+        Some(Trigger::Violates(_) | Trigger::Becomes(_)) => {
+            [message, command, reply].map(|it| alternatives(it, "any")).concat()
+        }
+        None if line.role == Role::Move => alternatives(command, "any"),
+        Some(Trigger::Timer(_)) | None => Vec::new(),
+    };
+    let mut known = Vec::new();
+    for body in bodies {
+        let contents = match body {
+            Shape::Word(_) => {
+                known.push(("variant", body));
+                continue;
+            }
+            Shape::Fields(&[(tag, content)]) => {
+                known.push(("variant", Shape::Word(tag)));
+                alternatives(content, "any")
+            }
+            _ => vec![body],
+        };
+        for content in contents {
+            match content {
+                Shape::Fields(&[(key, _), ..]) if key != "0" => known.extend(fields(content)),
+                Shape::Unknown => known.extend(fields(content)),
+                _ => known.push(("value", content)),
+            }
+        }
+    }
+    known
+}
+
+/// Checks what follows `body.` in a line: a path, and then perhaps a comparison or `as NAME`.
+pub(super) fn check(text: &str, line: &Line, variant: &dyn Variant) -> Result<(), String> {
+    let (path, test) = text.split_once(' ').unwrap_or((text, ""));
+    let (mut known, mut shapes) = (body_fields(line, variant), Vec::new());
+    for key in path.split('.') {
+        let is_key = |own: &str| own == key || own.is_empty() || (own == LAST && key.parse::<u64>().is_ok());
+        shapes = known
+            .iter()
+            .filter(|(own, _)| is_key(own))
+            .flat_map(|(_, it)| alternatives(*it, "any"))
+            .collect();
+        if shapes.is_empty() {
+            return Err(unknown("field", key, known.iter().map(|(own, _)| *own).collect()));
+        }
+        known = shapes.iter().copied().flat_map(fields).collect();
+    }
+    let Some((operator, value)) = test.trim().split_once(' ') else { return Ok(()) };
+    let (value, is_binding) = (value.trim(), operator == "as");
+    let is_number = value.parse::<i128>().is_ok();
+    let fits = |shape: &Shape| match *shape {
+        Shape::Unknown => true,
+        Shape::Node => {
+            is_binding || value.starts_with('$') || value.trim_matches('"').parse::<NodeId>().is_ok()
+        }
+        Shape::Number => is_number,
+        Shape::Boolean => value.parse::<bool>().is_ok(),
+        Shape::Text => !is_number,
+        Shape::Word(word) => word == value.trim_matches('"'),
+        _ => false,
+    };
+    if value == "null" || shapes.iter().any(fits) {
+        return Ok(());
+    }
+    if is_binding {
+        return Err(format!("“{path}” is not a node"));
+    }
+    let examples = shapes.iter().flat_map(|shape| match *shape {
+        Shape::Word(word) => vec![word],
+        Shape::Boolean => vec!["true", "false"],
+        Shape::Number => vec!["NUMBER"],
+        Shape::Node => vec!["NODE"],
+        _ => Vec::new(),
+    });
+    Err(unknown("value", value, examples.collect()))
+}
+
+fn unknown(kind: &str, word: &str, mut known: Vec<&str>) -> String {
+    known.sort_unstable();
+    known.dedup();
+    if known.is_empty() {
+        format!("unknown {kind} “{word}”")
+    } else {
+        unknown_name_message(kind, word, &known)
+    }
+}
