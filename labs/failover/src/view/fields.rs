@@ -19,14 +19,16 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_name(node: Node<'_>) -> &'static str {
-    match site_of(node).map(|site| site.leading.as_ref().map(|leading| leading.is_started)) {
+/// Returns the role. An active site that is down has none: it serves nobody, but does not restart as a standby.
+fn role_name(node: Node<'_>) -> Option<&'static str> {
+    Some(match site_of(node).map(|site| site.leading.as_ref().map(|leading| leading.is_started)) {
         _ if node.id.is_client() => "client",
         _ if node.id == WITNESS_ID => "witness",
         Some(Some(true)) => "active",
         Some(Some(false)) => "starting",
+        None if node.durable().map_or_else(View::default, |disk| disk.view).active == node.id => return None,
         _ => "standby",
-    }
+    })
 }
 
 fn site_state(site: &Site) -> Value {

@@ -125,3 +125,10 @@ fn data_loss_matches_formula() {
         assert!((mean - expected).abs() <= 1.0, "{}: {mean}, not {expected}", series.name);
     }
 }
+
+#[test]
+fn crashed_active_site_is_not_a_standby() {
+    let session = play(&LAB, "failover:sync;r1;s1;@1000crash.n1;@2000crash.n2", 10_000);
+    assert!(state_of(&session, NodeId::server(1))["role"].is_null());
+    assert_eq!(state_of(&session, NodeId::server(2))["role"], "standby");
+}

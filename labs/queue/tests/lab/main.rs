@@ -272,3 +272,12 @@ fn backlog_after_a_repair_counts_until_the_group_advances_or_stops_polling() {
     assert!(verdict(unpolled, 2_500_000).is_undecided());
     assert!(verdict(unpolled, 6_000_000).is_satisfied());
 }
+
+#[test]
+fn crashed_worker_and_publisher_keep_their_roles() {
+    let session = play(&LAB, "queue:work-queue;r1;s1;@1000crash.n1;@2000crash.n2;@3000crash.c1", 10_000);
+    assert_eq!(
+        ["n1", "n2", "c1"].map(|id| state(&session, id)["role"].clone()),
+        ["broker", "worker", "publisher"]
+    );
+}

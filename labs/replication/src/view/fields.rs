@@ -19,14 +19,20 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     merge_fields([json!({ "role": role_name(node) }), value])
 }
 
-fn role_name(node: Node<'_>) -> &'static str {
-    match as_server(node) {
+/// Returns the role. A server that is down has none, unless its disk makes it a standby.
+fn role_name(node: Node<'_>) -> Option<&'static str> {
+    let saved_primary = match node.durable() {
+        Some(disk) if disk.epoch > 0 => disk.primary,
+        _ => node.params().and_then(|params| params.servers().next()),
+    };
+    Some(match as_server(node) {
         _ if node.id.is_client() => "client",
         _ if node.role() == MANAGER => "manager",
         Some(server) if server.leading.is_some() => "primary",
         Some(server) if server.primary.is_none() => "fenced",
+        None if saved_primary.is_none_or(|primary| primary == node.id) => return None,
         _ => "standby",
-    }
+    })
 }
 
 fn server_state(node: Node<'_>, server: &Server) -> Value {

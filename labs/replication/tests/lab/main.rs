@@ -284,3 +284,10 @@ fn server_that_stepped_down_stays_a_standby_when_it_crashes() {
         @400000do.n4.handover;@600000crash.n1";
     assert_shows(&session_at(&LAB, spec, 700_000), NodeId::server(1), "Standby");
 }
+
+#[test]
+fn crashed_primary_is_not_a_standby() {
+    let session = play(&LAB, "replication:sync;r1;s1;@1000crash.n1;@2000crash.n2", 10_000);
+    assert!(state_of(&session, NodeId::server(1))["role"].is_null());
+    assert_eq!(state_of(&session, NodeId::server(2))["role"], "standby");
+}

@@ -1,7 +1,7 @@
 //! Node state as JSON fields, for traces and the inspector.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::queue::work_queue::WorkQueueNode;
+use faultscope_protocol::queue::work_queue::{WORKER, WorkQueueNode};
 
 use crate::work_queue::Node;
 use crate::work_queue::query::{flushed_count, queued_messages};
@@ -18,6 +18,8 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
             "role": "publisher",
             "unconfirmed": publisher.unconfirmed.iter().map(|it| it.1).collect::<Vec<_>>(),
         }),
+        None if node.id.is_client() => json!({ "role": "publisher" }),
+        None if node.role() == WORKER => json!({ "role": "worker" }),
         broker => json!({
             "role": "broker",
             "queue": queued_messages(node).map(|items| items.values().map(|item| item.value).collect::<Vec<_>>()),
