@@ -98,7 +98,8 @@ fn print_messages(session: &Session, beats: &[PlayedBeat], out: &mut dyn Write) 
     for beat in beats {
         session.run().replay(beat.start.step + 1, beat.end.step, |state, step| {
             for message in step.sent.iter().filter_map(|sent| state.world.message_in_flight(sent.id)) {
-                let style = beat.focus.message_style(session.variant(), &state.world, message, Lang::En);
+                let style =
+                    beat.focus.message_style(session.variant(), &state.world, message, Lang::En.into());
                 let is_foreground = !style.is_background && beat.focus.follows_message(message);
                 add(if is_foreground { &mut foreground } else { &mut background }, message.body.name(), 1);
             }

@@ -52,7 +52,7 @@ impl Viewing {
         let (world, focus) = (session.world(), session.focus());
         let mut types: BTreeMap<&str, (bool, bool)> = BTreeMap::new();
         for message in world.messages_in_flight().filter(|message| !message.waiting) {
-            let style = focus.message_style(session.variant(), world, message, Lang::En);
+            let style = focus.message_style(session.variant(), world, message, Lang::En.into());
             if style.is_background || !focus.follows_message(message) {
                 continue;
             }

@@ -71,7 +71,7 @@ impl Recording {
     pub fn messages(&self, session: &Session) -> Vec<Event> {
         let launched = |world: &World, is_new: &dyn Fn(&InFlightMessage) -> bool| -> BTreeMap<_, _> {
             let style = |message: &InFlightMessage| {
-                self.focus.message_style(session.variant(), world, message, Lang::En)
+                self.focus.message_style(session.variant(), world, message, Lang::En.into())
             };
             let new = world.messages_in_flight().filter(|message| {
                 is_new(message) && self.focus.follows_message(message) && !style(message).is_background
@@ -116,7 +116,7 @@ impl Recording {
     /// Returns the changes of a node's status, role, outline or epoch.
     fn role_changes(&self, session: &Session) -> Vec<Event> {
         let look = |world: &World, node: &Node| {
-            let look = session.variant().appearance(world, node, Lang::En);
+            let look = session.variant().appearance(world, node, Lang::En.into());
             (node.status, look.outline, look.role, look.epoch)
         };
         let event = |(status, outline, role, _): &(_, _, String, u64), step, until| Event {

@@ -47,7 +47,7 @@ impl ResolvedHighlight {
             Highlight::Symbol(symbol) => {
                 let lang = faultscope_lab::i18n::Lang::En;
                 let has_symbol = |node: &&faultscope_sim::Node| {
-                    symbol.appears_in(&session.variant().appearance(session.world(), node, lang))
+                    symbol.appears_in(&session.variant().appearance(session.world(), node, lang.into()))
                 };
                 let nodes: Rc<[NodeId]> =
                     session.world().nodes().filter(has_symbol).map(|node| node.id).collect();

@@ -9,7 +9,7 @@
 //! most widgets have one; a lab adds others with [`WidgetPainter::named`], [`WidgetPainter::nested`] and
 //! [`Chip::with_datum`].
 //!
-//! A view writes nodes' ids and default names. Widgets replace them by an author's names, which they abbreviate to fit.
+//! A view formats whatever refers to a node with [`Diagram::wording`]. Widgets draw all other text as it is.
 //!
 //! Lengths are pixels. The area is between [`MIN_SIZE`] and about [`MAX_SIZE`]; outside that range, and for
 //! previews, the renderer scales the finished picture. Where there is room, it also lays the picture out up to 15%
@@ -54,7 +54,7 @@ pub use self::stream::RecentOutcomes;
 pub use self::text::{elide, font};
 pub use self::tint::Tint;
 use crate::appearance::{NodeAppearance, RenderOptions};
-use crate::i18n::{Lang, LocalizedText};
+use crate::i18n::{Lang, LocalizedText, Wording};
 use crate::interaction::PlacedHotspot;
 use crate::schema::Settings;
 
@@ -121,8 +121,19 @@ pub struct NodePlacement {
     pub has_roof: bool,
 }
 
-/// A function that puts an author's names into a text, abbreviated until it fits a width in pixels in the given font.
+/// A function that fills the [mentions](Diagram::wording) in a text with an author's names, abbreviated until the text
+/// fits a width in pixels in the given font.
 pub type NameFitter<'a> = &'a dyn Fn(&str, TextStyle, f64) -> String;
+
+/// The name that an author gave to a node.
+pub struct CustomName {
+    /// The named node.
+    pub id: NodeId,
+    /// The name in full.
+    pub plain: String,
+    /// A [mention](Diagram::wording) of the node, which is as wide as the name.
+    pub mention: String,
+}
 
 /// The run that a diagram shows.
 #[derive(Clone, Copy)]
@@ -136,8 +147,10 @@ pub struct DiagramInputs<'a> {
     /// Returns the lab's name for a node, which may be empty.
     pub name: &'a dyn Fn(&Node) -> String,
     /// The names that an author gave to nodes.
-    pub custom_names: &'a [(NodeId, &'a str)],
-    /// Puts those names into a text, if there are any.
+    pub custom_names: &'a [CustomName],
+    /// See [`Diagram::wording`].
+    pub wording: Wording<'a>,
+    /// Fills mentions with the author's names, if there are any.
     pub fit_names: Option<NameFitter<'a>>,
     /// Returns how a node is shown.
     pub appearance: &'a dyn Fn(&Node) -> NodeAppearance,
@@ -227,6 +240,15 @@ impl<'a> Diagram<'a> {
     /// Returns the language of labels.
     pub fn lang(&self) -> Lang {
         self.options.lang
+    }
+
+    /// Returns the wording for texts that refer to nodes, by id or by the lab's name.
+    ///
+    /// Only a widget knows how much of an author's name fits. This wording therefore writes a *mention* of a named node:
+    /// a placeholder as wide as the lab's own words, which the widget or hotspot fills. Join such texts freely, but do not
+    /// cut them, or draw them with a pen.
+    pub fn wording(&self) -> Wording<'a> {
+        self.source.wording
     }
 
     /// Returns the virtual time to draw, in microseconds. It may fall between two steps.
@@ -349,7 +371,7 @@ impl<'a> Diagram<'a> {
     fn painter(&mut self, owner: Option<NodeId>) -> WidgetPainter<'_> {
         WidgetPainter {
             fit_names: self.source.fit_names,
-            has_custom_name: owner.is_some_and(|id| self.custom_name(id).is_some()),
+            custom_name: owner.and_then(|id| self.custom_name(id)),
             ..WidgetPainter::new(&mut self.scene, &mut self.occupied, owner)
         }
     }
@@ -363,8 +385,8 @@ pub struct WidgetPainter<'a> {
     layer: Layer,
     identity: Identity,
     fit_names: Option<NameFitter<'a>>,
-    /// Whether an author has named the owner.
-    has_custom_name: bool,
+    /// The owner's [`Diagram::custom_name`].
+    custom_name: Option<&'a str>,
 }
 
 impl<'a> WidgetPainter<'a> {
@@ -381,14 +403,8 @@ impl<'a> WidgetPainter<'a> {
             layer: Layer::Strips,
             identity: Identity::default(),
             fit_names: None,
-            has_custom_name: false,
+            custom_name: None,
         }
-    }
-
-    /// Draws texts without inserting an author's node names. Use it for what the user has typed.
-    #[must_use]
-    pub fn verbatim(self) -> Self {
-        Self { fit_names: None, ..self }
     }
 
     /// Draws below all nodes and messages instead of above the nodes.

@@ -129,7 +129,12 @@ impl<'a> Wording<'a> {
 
     /// Formats a value that may have node ids, such as `n1`, `n1, n2` or `c1.2`.
     pub fn value(self, value: &dyn Display) -> String {
-        self.fill("{value}", &[("value", value)])
+        if self.names.is_none() { value.to_string() } else { self.fill("{value}", &[("value", value)]) }
+    }
+
+    /// Formats a template without placeholders, which may mention a node: "Crash the coordinator".
+    pub fn text(self, template: LocalizedText) -> String {
+        self.fill(template.get(self.lang), &[])
     }
 
     /// Replaces each `{name}` in `template` with its value, in which nodes get their names.
@@ -212,7 +217,8 @@ impl LocalizedString {
     }
 }
 
-/// Replaces each `{name}` in `template` with its value. Unknown placeholders are left unchanged.
+/// Replaces each `{name}` in `template` with its value. Unknown placeholders are left unchanged. The value of `{node}` is
+/// spaced as by [`push_name`].
 pub fn fill(template: &str, values: &[(&str, &str)]) -> String {
     substitute(template, values, &[])
 }
@@ -224,12 +230,17 @@ fn substitute<T: Display>(template: &str, values: &[(&str, T)], more_values: &[(
         filled.push_str(before);
         match after.split_once('}') {
             Some((name, tail)) => {
+                let start = filled.len();
                 // Writing to a string cannot fail.
                 let _ = match values.iter().chain(more_values).find(|(known, _)| *known == name) {
                     Some((_, value)) => write!(filled, "{value}"),
                     None => write!(filled, "{{{name}}}"),
                 };
                 rest = tail;
+                if name == "node" {
+                    let node = filled.split_off(start);
+                    rest = push_name(&mut filled, &node, tail);
+                }
             }
             None => {
                 filled.push('{');
@@ -244,7 +255,7 @@ fn substitute<T: Display>(template: &str, values: &[(&str, T)], more_values: &[(
 /// Appends a node's name to `text` and returns `rest`, the text that follows. Chinese has spaces around an id, but
 /// not between two Chinese words, so those are removed.
 pub fn push_name<'a>(text: &mut String, name: &str, rest: &'a str) -> &'a str {
-    let is_han = |ch: char| ch >= '\u{2E80}';
+    let is_han = |ch: char| ('\u{2E80}'..'\u{E0000}').contains(&ch);
     if name.starts_with(is_han) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_han)) {
         text.pop();
     }

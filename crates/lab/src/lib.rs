@@ -719,7 +719,7 @@ pub trait Variant: Sync {
     fn node_name(&self, world: &World, node: &Node, lang: Lang) -> String;
 
     /// See [`LabView::appearance`].
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance;
+    fn appearance(&self, world: &World, node: &Node, wording: Wording<'_>) -> NodeAppearance;
 
     /// Creates the recorder of the history that the diagram needs, if any.
     fn recorder(&self) -> Option<Box<dyn Recorder>>;
@@ -735,7 +735,7 @@ pub trait Variant: Sync {
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>);
 
     /// See [`LabView::message_style`].
-    fn message_style(&self, world: &World, message: &InFlightMessage, lang: Lang) -> MessageStyle;
+    fn message_style(&self, world: &World, message: &InFlightMessage, wording: Wording<'_>) -> MessageStyle;
 
     /// See [`LabView::controls`].
     fn controls(&self, world: &World, settings: &Settings) -> Vec<Control>;

@@ -169,8 +169,8 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         self.model.node_name(world.into(), node.into(), lang)
     }
 
-    fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance {
-        self.model.appearance(world.into(), node.into(), lang)
+    fn appearance(&self, world: &World, node: &Node, wording: Wording<'_>) -> NodeAppearance {
+        self.model.appearance(world.into(), node.into(), wording)
     }
 
     fn recorder(&self) -> Option<Box<dyn Recorder>> {
@@ -215,8 +215,8 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         self.model.summary((&state.world).into(), recorded_history(state).unwrap_or(&empty), settings)
     }
 
-    fn message_style(&self, world: &World, message: &InFlightMessage, lang: Lang) -> MessageStyle {
-        let style = |sent| self.model.message_style(world.into(), sent, lang);
+    fn message_style(&self, world: &World, message: &InFlightMessage, wording: Wording<'_>) -> MessageStyle {
+        let style = |sent| self.model.message_style(world.into(), sent, wording);
         InFlight::new(message).map_or_else(MessageStyle::background, style)
     }
 

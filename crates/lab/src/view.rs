@@ -124,7 +124,7 @@ pub trait LabView: LabModel {
         &self,
         world: TypedWorld<'_, Self::Machine>,
         node: TypedNode<'_, Self::Machine>,
-        lang: Lang,
+        wording: Wording<'_>,
     ) -> NodeAppearance;
 
     /// Draws every node and the lab's data with the [toolkit](crate::diagram). The default is a circle of
@@ -139,9 +139,9 @@ pub trait LabView: LabModel {
         &self,
         world: TypedWorld<'_, Self::Machine>,
         sent: InFlight<'_, <Self::Machine as Protocol>::Message>,
-        lang: Lang,
+        wording: Wording<'_>,
     ) -> MessageStyle {
-        let wording = Wording { world: Some(*world), ..lang.into() };
+        let wording = Wording { world: Some(*world), ..wording };
         MessageStyle::labeled((Self::FORMATTERS.message)(sent.body, false, wording))
     }
 

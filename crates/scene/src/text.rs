@@ -275,7 +275,10 @@ fn advance(character: char, weight: Weight, family: FontFamily) -> u16 {
 /// used, so family and weight are ignored.
 fn non_ascii_advance(character: char) -> u16 {
     match character {
-        '\u{0300}'..='\u{036F}' | '\u{200B}'..='\u{200F}' | '\u{FE00}'..='\u{FE0F}' => 0,
+        '\u{0300}'..='\u{036F}'
+        | '\u{200B}'..='\u{200F}'
+        | '\u{FE00}'..='\u{FE0F}'
+        | '\u{E0000}'..='\u{E0FFF}' => 0,
         'µ' | 'μ' | '°' | '²' | '³' => 740,
         // Symbols used in labels. Chinese fonts draw each a full em wide.
         '·' | '×' | '÷' | '±' | '–' | '—' | '‘' | '’' | '“' | '”' | '…' => 1000,

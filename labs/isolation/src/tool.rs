@@ -192,7 +192,7 @@ impl Report {
             completion.extend_history(&mut history, self.steps);
             writeln!(out, "If the unfinished ones try to commit: {}", self.verdict(&history))?;
             for (txn, reason) in completion.failures() {
-                writeln!(out, "  {txn} is aborted: {}", abort_reason(&reason, Lang::En))?;
+                writeln!(out, "  {txn} is aborted: {}", abort_reason(&reason, Lang::En.into()))?;
             }
             for txn in &completion.blocked {
                 writeln!(out, "  {txn} waits for ever because of a deadlock")?;

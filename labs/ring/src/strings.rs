@@ -37,8 +37,7 @@ fn key_name(key: u32, wording: Wording<'_>) -> String {
     wording.params::<Ring>().map_or_else(|| protocol::key_name(key), |params| params.key_name(key))
 }
 
-/// Returns a key for use among other words in the diagram. One that could be taken for a node is quoted, which also keeps
-/// an author's names out of it.
+/// Returns a key for use among other words in the diagram. One that could be taken for a node is quoted.
 pub(super) fn key_in_text(name: &str) -> String {
     let is_node = |word: &str| {
         word.parse::<faultscope_core::NodeId>().is_ok()

@@ -58,7 +58,7 @@ fn node_icon(session: &Session, node: NodeId) -> Html {
 
 /// Renders a node's icon, `name`, role and status.
 pub(super) fn node_header(session: &Session, node: &Node, name: &str, lang: Lang) -> Html {
-    let appearance = session.variant().appearance(session.world(), node, lang);
+    let appearance = session.variant().appearance(session.world(), node, session.export_wording(lang));
     let state = status_label(node.status).get(lang);
     let role = if appearance.role.is_empty() || appearance.role == state {
         state.to_owned()

@@ -91,6 +91,8 @@ fn picture_texts(session: &Session, lang: Lang) -> Vec<String> {
     }
     let view = TextView::new(session, options(session, SIZES[0], lang));
     texts.extend(view.nodes.values().cloned().chain(view.shared));
+    let is_placeholder = |ch| matches!(ch, '\u{E000}'..='\u{F8FF}' | '\u{E0000}'..);
+    assert!(!texts.iter().any(|text| text.contains(is_placeholder)), "{}: {texts:?}", session.link());
     texts
 }
 
@@ -295,6 +297,13 @@ fn a_name_may_be_the_default_name_of_another_node() {
 fn initials_in_data_become_names() {
     let session = open_named("crdt:or-set", &["Oslo", "Lima"]);
     assert_eq!(session.with_custom_names("A tag: A2, B:1, C1", Lang::En), "A tag: Oslo.2, Lima:1, C1");
+    let mut clocks = open_named("clocks:vector", &["Oslo", "Rome"]);
+    clocks.advance(900_000, 100_000);
+    let texts = texts_at(&clocks, (760.0, 520.0));
+    assert!(
+        texts.iter().any(|it| it.contains("Rome.34")) && !texts.iter().any(|it| it.contains("B34")),
+        "{texts:?}"
+    );
 }
 
 #[test]
@@ -394,6 +403,24 @@ fn a_letter_before_a_placeholder_names_no_node() {
     let session = open_named("recovery:coordinated", &["Oslo", "Lima", "Rome"]);
     let text = session.wording(Lang::En).fill("Branch C takes C{number}", &[("number", &2)]);
     assert_eq!(text, "Rome takes C2");
+}
+
+#[test]
+fn typed_text_gets_no_names_in_captions_and_hotspots() {
+    for (spec, expected) in [
+        ("ring:ring;size=100;positions=10_40_75;key_words=n1;t8", "Look up “n1”"),
+        ("mapreduce:mapreduce;text=ask+n1+-+ask+n1+-+ask+n1;t8", "ask n1"),
+    ] {
+        let texts = picture_texts(&open_named(spec, &["Oslo", "Lima"]), Lang::En);
+        assert!(texts.iter().any(|text| text == expected), "{spec}: {texts:?}");
+    }
+}
+
+#[test]
+fn no_space_separates_a_chinese_name_from_chinese_text() {
+    for (node, expected) in [("协调者", "重启协调者之后"), ("n1", "重启 n1 之后")] {
+        assert_eq!(faultscope_lab::i18n::fill("重启 {node} 之后", &[("node", node)]), expected);
+    }
 }
 
 #[test]

@@ -73,7 +73,7 @@ fn menu_with(page: &Page, action: &Action) -> Option<Selection> {
 
 fn appearances(session: &Session) -> Vec<NodeAppearance> {
     let world = session.world();
-    world.nodes().map(|node| session.variant().appearance(world, node, Lang::En)).collect()
+    world.nodes().map(|node| session.variant().appearance(world, node, Lang::En.into())).collect()
 }
 
 /// Returns whether the steps after `step` had a note or a reply, or a foreground message is on its way.
@@ -83,7 +83,7 @@ fn is_eventful(session: &Session, step: u64) -> bool {
     let mut entries = session.run().index().iter().take(session.step() as usize).skip(step as usize);
     entries.any(|entry| entry.has_note() || entry.kind == StepKind::Reply)
         || moving.any(|message| {
-            !session.focus().message_style(session.variant(), world, message, Lang::En).is_background
+            !session.focus().message_style(session.variant(), world, message, Lang::En.into()).is_background
         })
 }
 

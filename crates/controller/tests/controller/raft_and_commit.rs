@@ -167,7 +167,10 @@ fn text_view_and_menu_header_of_a_bank_agree_with_its_picture() {
         assert_listed(&screen, BANKS[1], &["idle", "$120"]);
         let session = screen.page.session();
         let role = |id| {
-            session.variant().appearance(session.world(), session.world().node(id).unwrap(), Lang::En).role
+            session
+                .variant()
+                .appearance(session.world(), session.world().node(id).unwrap(), Lang::En.into())
+                .role
         };
         assert_eq!(BANKS.map(role), ["committed", "", "committed"]);
     }

@@ -26,6 +26,7 @@ use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::diagram::{
     Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE, MIN_WIDE_WIDTH, NameFitter,
 };
+use faultscope_lab::i18n::{Naming, Wording};
 use faultscope_lab::interaction::PlacedHotspot;
 use faultscope_lab::schema::Settings;
 use faultscope_lab::{Lab, Variant};
@@ -113,17 +114,17 @@ pub fn render_with_hotspots(
     (scene.width, scene.height) = (layout.width, layout.height);
     scene.label = format!("{}, {}", lab.title.get(lang), variant.info().id);
     let names = names::Names::new(variant, world, custom_names, options);
-    let custom_names =
-        Vec::from_iter(names.iter().flat_map(|it| &it.full).map(|(id, name)| (*id, name.as_str())));
+    let wording = Wording { names: names.as_ref().map(|names| names as &dyn Naming), ..lang.into() };
     let fit_names = names.as_ref().map(|names| move |text: &str, font, width| names.fit(text, font, width));
     let source = DiagramInputs {
         world,
         properties: &state.properties,
         settings,
         name: &|node| variant.node_name(world, node, lang),
-        custom_names: &custom_names,
+        custom_names: names.as_ref().map_or(&[][..], |names| &names.custom),
+        wording,
         fit_names: fit_names.as_ref().map(|fit| fit as NameFitter<'_>),
-        appearance: &|node| variant.appearance(world, node, lang),
+        appearance: &|node| variant.appearance(world, node, wording),
         parts: &variant.parts(),
         has_focus: focus.lights_anything(),
         lit_nodes: &focus.lit_nodes,
@@ -146,9 +147,6 @@ pub fn render_with_hotspots(
         if options.is_paused && !options.is_dashboard {
             messages::draw(&mut diagram, variant, focus, world, &barriers);
         }
-        if let Some(names) = &names {
-            names.finish(&mut diagram);
-        }
         return (diagram.scene, Vec::new());
     }
     dimming::dim(&mut diagram, focus);
@@ -159,9 +157,6 @@ pub fn render_with_hotspots(
     if !options.is_dashboard {
         messages::draw(&mut diagram, variant, focus, world, &barriers);
         draw_selection(&mut diagram);
-    }
-    if let Some(names) = &names {
-        names.finish(&mut diagram);
     }
     let Diagram { mut scene, mut hotspots, .. } = diagram;
     scene.remove_overlapping_texts();

@@ -175,7 +175,7 @@ fn build_line(session: &Session, sim_state: &faultscope_sim::SimState, step: &St
     let body = step.body.as_ref().filter(|_| has_message);
     LogLine {
         row: session.row(step, lang),
-        epoch: node.map_or(0, |node| session.variant().appearance(world, node, lang).epoch),
+        epoch: node.map_or(0, |node| session.variant().appearance(world, node, lang.into()).epoch),
         message: body.map(|body| {
             (session.lab().message_kind(body.name()).map_or(7, |kind| kind.color_index), body.is_reply())
         }),

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_lab::Variant;
 use faultscope_lab::diagram::MessageStyle;
-use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::i18n::{LocalizedString, Wording};
 use faultscope_sim::{InFlightMessage, World};
 
 /// Overrides of a lab's division into foreground and background, and what a beat lights, hides and annotates. The
@@ -128,9 +128,9 @@ impl Focus {
         variant: &dyn Variant,
         world: &World,
         message: &InFlightMessage,
-        lang: Lang,
+        wording: Wording<'_>,
     ) -> MessageStyle {
-        let (mut style, name) = (variant.message_style(world, message, lang), message.body.name());
+        let (mut style, name) = (variant.message_style(world, message, wording), message.body.name());
         if self.ignores(name, [message.from, message.to]) {
             style.is_background = true;
         } else if style.is_background && self.watches(name) {

@@ -64,7 +64,7 @@ pub fn with_variant(lab: &Lab, mut spec: RunSpec, variant: &str) -> RunSpec {
 pub fn traffic(session: &Session) -> Traffic {
     let world = session.world();
     let kinds = world.messages_in_flight().map(|message| {
-        let style = session.variant().message_style(world, message, Lang::En);
+        let style = session.variant().message_style(world, message, Lang::En.into());
         if style.is_background && style.payload.is_none() {
             Traffic::Routine
         } else if message.sent_us == session.now_us() {

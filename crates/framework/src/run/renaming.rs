@@ -1,4 +1,4 @@
-//! Finds the words by which a template, a value or a label refers to nodes, and puts an author's names in their place.
+//! Finds the words by which a template or a value refers to nodes, and puts an author's names in their place.
 //!
 //! A node is known by its id, by a name that no other node has ("Bank A", "the coordinator"), by the letter that ends such
 //! a name, or by a shared name with its id ("client c1"). A role in general, such as "a coordinator", names no node.
@@ -12,11 +12,16 @@ use faultscope_sim::World;
 
 use crate::strings;
 
+/// Ends a [mention](faultscope_lab::diagram::Diagram::wording). Like the characters that follow it, it has no width.
+const MENTION_END: char = '\u{E0200}';
+/// Starts a mention of the first named node. The following characters start those of the others.
+const FIRST_MENTION: char = '\u{E0201}';
+
 /// The ways in which the texts of one run, in one language, refer to its nodes.
 pub(crate) struct Renamer {
     /// Each phrase, and the index of its node's custom name, if it has one. Of equal phrases, the last applies.
     phrases: Vec<(String, Option<usize>)>,
-    /// Whether any phrase starts with each byte. Every text of every frame is searched.
+    /// Whether any phrase starts with each byte.
     is_first_byte: [bool; 256],
     /// The initial with which each named server labels data, if it does, and the index of its name.
     initials: Vec<(char, usize)>,
@@ -65,23 +70,29 @@ impl Renamer {
 
     /// Replaces each reference to a named node by what `name` returns for the index of its custom name.
     pub(crate) fn replace<'a>(&self, source: &str, name: &dyn Fn(usize) -> &'a str) -> String {
-        self.scan(source, false, name)
+        self.scan(source, false, Some(name))
     }
 
     /// Like [`Renamer::replace`], but leaves placeholders as they are.
     pub(crate) fn replace_in_template<'a>(&self, source: &str, name: &dyn Fn(usize) -> &'a str) -> String {
-        self.scan(source, true, name)
+        self.scan(source, true, Some(name))
     }
 
-    fn scan<'a>(&self, source: &str, is_template: bool, name: &dyn Fn(usize) -> &'a str) -> String {
+    /// Turns each reference to a named node, in a template or a value, into a [`mention`].
+    pub(crate) fn with_mentions(&self, source: &str, is_template: bool) -> String {
+        self.scan(source, is_template, None)
+    }
+
+    fn scan<'a>(&self, source: &str, is_template: bool, name: Option<&dyn Fn(usize) -> &'a str>) -> String {
         let (mut text, mut rest) = (String::with_capacity(source.len()), source);
         while let Some(next) = rest.chars().next() {
-            if is_template
-                && next == '{'
-                && let Some(end) = rest.find('}')
+            let closing = if next == '{' { '}' } else { MENTION_END };
+            if ((is_template && next == '{') || next >= FIRST_MENTION)
+                && let Some((placeholder, after)) = rest.split_once(closing)
             {
-                text.push_str(&rest[..=end]);
-                rest = &rest[end + 1..];
+                text.push_str(placeholder);
+                text.push(closing);
+                rest = after;
                 continue;
             }
             let before = &source[..source.len() - rest.len()];
@@ -100,20 +111,51 @@ impl Renamer {
                 && !is_quoted_word(before, rest)
                 && rest.trim_start_matches(':').starts_with(|ch: char| ch.is_ascii_digit())
             {
-                text.extend([name(index), if rest.starts_with(':') { "" } else { "." }]);
+                text += &name.map_or_else(|| mention(index, words), |name| name(index).to_owned());
+                text += if rest.starts_with(':') { "" } else { "." };
                 continue;
             }
-            match longest.and_then(|(_, index)| index.map(name)) {
-                Some(name) if name != words => {
-                    separate_scripts(&mut text, name);
-                    rest = push_name(&mut text, name, rest);
-                    separate_scripts(&mut text, rest);
+            match (longest.and_then(|(_, index)| *index), name) {
+                (Some(index), None) => text += &mention(index, words),
+                (Some(index), Some(name)) if name(index) != words => {
+                    rest = push_spaced(&mut text, name(index), rest);
                 }
                 _ => text.push_str(words),
             }
         }
         text
     }
+}
+
+/// Returns a placeholder for the custom name at `index`, which is as wide as `words`.
+pub(crate) fn mention(index: usize, words: &str) -> String {
+    let start = char::from_u32(FIRST_MENTION as u32 + index as u32).unwrap_or(MENTION_END);
+    format!("{start}{words}{MENTION_END}")
+}
+
+/// Replaces each [`mention`] by the name at its index.
+pub(crate) fn fill_mentions(mut rest: &str, names: &[String]) -> String {
+    let mut text = String::with_capacity(rest.len());
+    while let Some(next) = rest.chars().next() {
+        rest = &rest[next.len_utf8()..];
+        if let Some(name) =
+            (next as usize).checked_sub(FIRST_MENTION as usize).and_then(|index| names.get(index))
+            && let Some((_, after)) = rest.split_once(MENTION_END)
+        {
+            rest = push_spaced(&mut text, name, after);
+        } else {
+            text.push(next);
+        }
+    }
+    text
+}
+
+/// Like [`push_name`], but also adds the spaces between Chinese and a Latin name.
+pub(crate) fn push_spaced<'a>(text: &mut String, name: &str, rest: &'a str) -> &'a str {
+    separate_scripts(text, name);
+    let rest = push_name(text, name, rest);
+    separate_scripts(text, rest);
+    rest
 }
 
 /// Returns whether `phrase` stands for a node between the texts `before` and `after`.
@@ -147,7 +189,7 @@ fn is_ideograph(ch: char) -> bool {
 }
 
 /// Appends a space to `text` if Chinese would otherwise touch a Latin word or a placeholder.
-pub(crate) fn separate_scripts(text: &mut String, next: &str) {
+fn separate_scripts(text: &mut String, next: &str) {
     let is_latin = |ch: char| ch.is_ascii_alphanumeric() || matches!(ch, '{' | '}');
     if (text.ends_with(is_ideograph) && next.starts_with(is_latin))
         || (text.ends_with(is_latin) && next.starts_with(is_ideograph))

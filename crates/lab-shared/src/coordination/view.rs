@@ -173,6 +173,7 @@ impl Ensemble<'_> {
 
     fn draw_queue(&self, diagram: &mut Diagram<'_>, mut rect: Rect, head: Rect) {
         let queue = self.state.map_or_else(Vec::new, |state| queue(state, self.root));
+        let wording = diagram.wording();
         let (now_us, lang) = (diagram.now_us(), diagram.lang());
         let mut widgets = diagram.widgets(None);
         let fitting = (rect.width / MIN_ZNODE_PITCH) as usize;
@@ -206,7 +207,7 @@ impl Ensemble<'_> {
         });
         for (index, entry) in queue.iter().take(shown).enumerate() {
             let (bounds, tint) = (cell(index), (self.tint)(entry.owner));
-            let (znode, owner) = (znode_label(&entry.path), entry.owner.to_string());
+            let (znode, owner) = (znode_label(&entry.path), wording.value(&entry.owner));
             let full = match znode.starts_with('#') {
                 true => format!("{znode} {owner}"),
                 false => fill!(self.terms.entry, lang, znode, owner),

@@ -40,7 +40,7 @@ pub fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anch
     }
     for ((id, remark), &rect) in cluster.clients.iter().zip(&picture.layout.clients) {
         let remark = draw_client(diagram, *id, remark.as_ref(), rect);
-        unplaced.extend(remark.map(|remark| (*id, id.to_string(), remark)));
+        unplaced.extend(remark.map(|remark| (*id, diagram.wording().value(id), remark)));
     }
     if let Some(table) = picture.layout.table {
         picture.logs.draw_table(diagram, table);
@@ -156,7 +156,7 @@ impl<'a> Picture<'a> {
         for Sector { first, start, sweep } in self.sectors() {
             let [inside, outside] = [true, false].map(|is_inside| {
                 let chosen = self.cluster.servers.iter().filter(|it| (it.zone == first.zone) == is_inside);
-                Vec::from_iter(chosen.map(|it| diagram.custom_name(it.id).unwrap_or_default()))
+                Vec::from_iter(chosen.map(|it| diagram.plain_custom_name(it.id).unwrap_or_default()))
             });
             let name =
                 zone_name(&inside, &outside).map_or_else(|| format!("z{}", first.zone + 1), str::to_owned);

@@ -22,6 +22,7 @@ impl Tally {
 
     /// Draws the seats of the server `id`, and the outline of a majority of each electorate.
     pub(super) fn draw(&self, diagram: &mut Diagram<'_>, id: NodeId, seats: &Seats, servers: &[Server]) {
+        let wording = diagram.wording();
         let (tint, is_reached) = (Tint::Epoch(self.term), self.succeeded_us.is_some());
         let is_filled = is_reached && !diagram.is_masked("majority") && !diagram.is_hidden("majority");
         let mut first = 0;
@@ -56,7 +57,7 @@ impl Tally {
                             };
                             let server = servers.iter().find(|server| server.id == *voter);
                             let label =
-                                server.map_or_else(|| voter.to_string(), |server| server.name.clone());
+                                server.map_or_else(|| wording.value(voter), |server| server.name.clone());
                             (Vote { label, state, tint }, "votes")
                         }
                         None if index == supporters.len() && index + 1 == needed => {

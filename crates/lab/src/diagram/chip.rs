@@ -43,8 +43,6 @@ pub struct Chip {
     pub state: ChipState,
     /// The digest of the key given to [`Chip::with_datum`].
     pub datum: Option<u32>,
-    /// Whether the label is the user's text, in which no word stands for a node.
-    pub is_verbatim: bool,
 }
 
 impl Chip {
@@ -53,12 +51,7 @@ impl Chip {
 
     /// Creates a stored datum.
     pub fn new(label: impl Into<String>, tint: Tint) -> Self {
-        Self { label: label.into(), tint, state: ChipState::Stored, datum: None, is_verbatim: false }
-    }
-
-    /// Creates a stored datum that the user may have typed, such as a key. It never gets an author's node names.
-    pub fn verbatim(label: impl Into<String>, tint: Tint) -> Self {
-        Self { is_verbatim: true, ..Self::new(label, tint) }
+        Self { label: label.into(), tint, state: ChipState::Stored, datum: None }
     }
 
     /// Sets the state.
@@ -262,10 +255,7 @@ impl WidgetPainter<'_> {
                 // A label alone does not tell one counter or status from another.
                 part.identity.name = 0;
             }
-            if chip.is_verbatim {
-                part = part.verbatim();
-            }
-            let label = part.renamed(&chip.label, font::CAPTION, rect.width);
+            let label = part.with_names(&chip.label, font::CAPTION, rect.width);
             chip.draw_with_label(&mut part.pen(), rect, &label);
             self.reserve(rect);
         }

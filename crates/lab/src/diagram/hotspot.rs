@@ -7,7 +7,7 @@ use faultscope_scene::{ColorToken, Point, Rect, Style};
 use faultscope_sim::Status;
 
 use super::{Diagram, font};
-use crate::i18n::{LocalizedText, fill, push_name};
+use crate::i18n::{LocalizedText, fill};
 use crate::interaction::{Hotspot, HotspotKind, Interaction, PlacedHotspot};
 use crate::strings;
 
@@ -39,9 +39,15 @@ impl<'a> Diagram<'a> {
         self.place(owner.into(), rect, HotspotKind::Control, hotspot);
     }
 
-    fn place(&mut self, owner: Option<NodeId>, bounds: Rect, kind: HotspotKind, hotspot: Hotspot) {
+    fn place(&mut self, owner: Option<NodeId>, bounds: Rect, kind: HotspotKind, mut hotspot: Hotspot) {
         let is_offered = kind == HotspotKind::Control || self.accepts_gestures();
         if is_offered && self.scene.groups & self.concealed_parts() == 0 {
+            if let Some(fit) = self.source.fit_names {
+                hotspot.label = fit(&hotspot.label, font::BODY, f64::INFINITY);
+                if let Interaction::Refuse(reason) = &mut hotspot.interaction {
+                    *reason = fit(reason, font::BODY, f64::INFINITY);
+                }
+            }
             self.hotspots.push(PlacedHotspot { bounds, kind, owner, hotspot });
         }
     }
@@ -93,13 +99,7 @@ impl<'a> Diagram<'a> {
 
     /// Returns `text` with a node's name in place of `{node}`.
     pub fn about(&self, text: LocalizedText, id: NodeId) -> String {
-        let name = self.unique_name(id).unwrap_or_else(|| id.to_string());
-        let (mut sentence, mut rest) = (String::new(), text.get(self.lang()));
-        while let Some((before, after)) = rest.split_once("{node}") {
-            sentence.push_str(before);
-            rest = push_name(&mut sentence, &name, after);
-        }
-        sentence + rest
+        fill!(text, self.wording(), node = self.name(id))
     }
 
     /// Checks that a node which a button needs is running.

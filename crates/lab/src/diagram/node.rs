@@ -78,9 +78,20 @@ fn contains_number(remark: &str) -> bool {
 }
 
 impl<'a> Diagram<'a> {
-    /// Returns the name that an author gave to a node. It takes precedence over any name of the lab's.
+    /// Returns the name that an author gave to a node, as a [mention](Diagram::wording). It takes precedence over any name
+    /// of the lab's.
     pub fn custom_name(&self, id: NodeId) -> Option<&'a str> {
-        self.source.custom_names.iter().find(|(node, _)| *node == id).map(|(_, name)| *name)
+        self.source.custom_names.iter().find(|it| it.id == id).map(|it| it.mention.as_str())
+    }
+
+    /// Returns a [custom name](Diagram::custom_name) as plain text, for comparisons.
+    pub fn plain_custom_name(&self, id: NodeId) -> Option<&'a str> {
+        self.source.custom_names.iter().find(|it| it.id == id).map(|it| it.plain.as_str())
+    }
+
+    /// Returns a node's [custom name](Diagram::custom_name), or else a name of the lab's that no other node has, or its id.
+    pub fn name(&self, id: NodeId) -> String {
+        self.unique_name(id).unwrap_or_else(|| id.to_string())
     }
 
     /// Returns `text` as a widget would show it within `width` pixels: with the author's names, which may be abbreviated.
@@ -106,7 +117,7 @@ impl<'a> Diagram<'a> {
     /// Returns whether `text` is a node's id or name, in any of the forms to which the diagram shortens it.
     pub fn is_name_of(&self, id: NodeId, text: &str) -> bool {
         let own = self.source.world.node(id).map(self.source.name).unwrap_or_default();
-        let name = self.custom_name(id).unwrap_or(&own);
+        let name = self.plain_custom_name(id).unwrap_or(&own);
         text == id.to_string()
             || (!name.is_empty() && text.split(" · ").next() == Some(name))
             || text.strip_suffix('…').is_some_and(|start| !start.is_empty() && name.starts_with(start))
@@ -132,7 +143,7 @@ impl<'a> Diagram<'a> {
             let is_custom = self.custom_name(id).is_some();
             let needs_name = is_round && (is_custom || !id.is_client());
             let Some(name) = self.unique_name(id).filter(|_| needs_name) else { continue };
-            let name = name.as_str();
+            let name = self.plain_custom_name(id).unwrap_or(&name);
             let is_title = |mark: &Mark| {
                 let Shape::Text(text) = &mark.shape else { return false };
                 let is_caption = || {
@@ -573,7 +584,7 @@ impl WidgetPainter<'_> {
         let font = font::CAPTION.bold().anchored(anchor);
         let short = if suffix.is_empty() { index_of(name).unwrap_or(name) } else { suffix };
         let fits = !name.is_empty() && font.width_of(name) <= rect.width;
-        self.text(rect, if fits || self.has_custom_name { name } else { short }, font, ColorToken::Ink);
+        self.text(rect, if fits || self.custom_name.is_some() { name } else { short }, font, ColorToken::Ink);
     }
 
     /// Draws a disc's unique name, in a smaller font if necessary. Falls back to the name's index, and then to the id.
@@ -589,7 +600,7 @@ impl WidgetPainter<'_> {
         if let Some(name) = name {
             let room = (rect.width - 5.0).max(16.0);
             let name = &*match font::CAPTION.width_of(name) > room {
-                true => self.renamed(name, font::CAPTION, room.min(24.0)),
+                true => self.with_names(name, font::CAPTION, room.min(24.0)),
                 false => name.into(),
             };
             let fitting = f64::from(font.size) * (rect.width - 5.0) / font.width_of(name).max(1.0);
@@ -601,12 +612,8 @@ impl WidgetPainter<'_> {
             }
         }
         let id = id.to_string();
-        self.first_fitting(
-            rect,
-            &[name.filter(|_| !self.has_custom_name).and_then(index_of).unwrap_or(&id)],
-            font,
-            color,
-        );
+        let short = self.custom_name.or_else(|| name.and_then(index_of)).unwrap_or(&id);
+        self.first_fitting(rect, &[short], font, color);
     }
 }
 

@@ -77,8 +77,8 @@ pub fn elide(content: &str, font: TextStyle, width: f64) -> Option<String> {
 }
 
 impl WidgetPainter<'_> {
-    /// Returns `content` with the author's names, abbreviated to fit `width` pixels.
-    pub(super) fn renamed<'t>(&self, content: &'t str, font: TextStyle, width: f64) -> Cow<'t, str> {
+    /// Returns `content` with the author's names for its mentions, abbreviated to fit `width` pixels.
+    pub(super) fn with_names<'t>(&self, content: &'t str, font: TextStyle, width: f64) -> Cow<'t, str> {
         self.fit_names.map_or(Cow::Borrowed(content), |fit| Cow::Owned(fit(content, font, width)))
     }
 
@@ -86,7 +86,7 @@ impl WidgetPainter<'_> {
     /// too wide is set in the smallest font, and then shortened by [`elide`]. If the rectangle is too small even
     /// for that, nothing is drawn.
     pub fn text(&mut self, rect: Rect, content: &str, mut font: TextStyle, color: ColorToken) -> f64 {
-        let content = &*self.renamed(content, TextStyle { size: font::CAPTION.size, ..font }, rect.width);
+        let content = &*self.with_names(content, TextStyle { size: font::CAPTION.size, ..font }, rect.width);
         if font.width_of(content) > rect.width + 0.01 {
             font.size = font::CAPTION.size;
         }
@@ -112,7 +112,7 @@ impl WidgetPainter<'_> {
 
     /// Draws the first of `choices` that fits in full, if any, and returns its width. List the longest first.
     pub fn first_fitting(&mut self, rect: Rect, choices: &[&str], font: TextStyle, color: ColorToken) -> f64 {
-        let mut choices = choices.iter().map(|content| self.renamed(content, font, rect.width));
+        let mut choices = choices.iter().map(|content| self.with_names(content, font, rect.width));
         let fitting = choices.find(|content| font.width_of(content) <= rect.width + 0.01);
         fitting.map_or(0.0, |content| self.text(rect, &content, font, color))
     }
@@ -121,9 +121,9 @@ impl WidgetPainter<'_> {
     /// fits in full.
     pub fn titled_line(&mut self, mut rect: Rect, title: &str, detail: (&str, ColorToken), anchor: Anchor) {
         let gap = if title.is_empty() { 0.0 } else { 4.0 };
-        let title = &*self.renamed(title, font::TITLE, rect.width);
+        let title = &*self.with_names(title, font::TITLE, rect.width);
         let title_width = font::TITLE.width_of(title);
-        let detail = (&*self.renamed(detail.0, font::BODY, rect.width - title_width - gap), detail.1);
+        let detail = (&*self.with_names(detail.0, font::BODY, rect.width - title_width - gap), detail.1);
         let full_width = title_width + gap + font::BODY.width_of(detail.0);
         let has_detail = !detail.0.is_empty() && full_width <= rect.width;
         let spare = rect.width - if has_detail { full_width } else { title_width };
@@ -148,7 +148,7 @@ impl WidgetPainter<'_> {
         let (pitch, top) = (line_height(font) + 2.0, rect.y);
         // Wrapping leaves part of each further line empty.
         let further_lines = ((rect.height + 2.0) / pitch - 1.0).floor().max(0.0);
-        let content = self.renamed(content, font, rect.width * (1.0 + 0.8 * further_lines));
+        let content = self.with_names(content, font, rect.width * (1.0 + 0.8 * further_lines));
         let mut rest = content.trim();
         while !rest.is_empty() && rect.height >= line_height(font) {
             let line = rect.take_top(pitch);
@@ -180,7 +180,7 @@ impl WidgetPainter<'_> {
         anchor: Anchor,
         color: ColorToken,
     ) -> f64 {
-        let content = &*self.renamed(content, font::CAPTION, rect.width);
+        let content = &*self.with_names(content, font::CAPTION, rect.width);
         let fitting = (rect.width / TextStyle::sans(1.0).width_of(content).max(0.1)).min(rect.height / 1.15);
         let size = (fitting as f32).floor().min(max_size).max(font::CAPTION.size);
         self.text(rect, content, TextStyle::sans(size).anchored(anchor), color)

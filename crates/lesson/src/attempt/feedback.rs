@@ -271,8 +271,8 @@ fn describe_changes(before: &World, session: &Session, lang: Lang) -> String {
     let (variant, world) = (session.variant(), session.world());
     let mut changes: Vec<(String, Vec<String>)> = Vec::new();
     for node in world.nodes().filter(|node| node.status == Status::Up) {
-        let role = variant.appearance(world, node, lang).role;
-        let old_role = before.node(node.id).map(|old| variant.appearance(before, old, lang).role);
+        let role = variant.appearance(world, node, lang.into()).role;
+        let old_role = before.node(node.id).map(|old| variant.appearance(before, old, lang.into()).role);
         if role.is_empty() || old_role.as_ref() == Some(&role) {
             continue;
         }

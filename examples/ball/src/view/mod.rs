@@ -16,11 +16,11 @@ impl LabView for BallModel {
     const FIELDS: &'static [FieldGroup] = strings::FIELDS;
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("R{epoch}");
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let Some(player) = node.machine() else { return NodeAppearance::default() };
         let epoch = lap(world, player.caught);
         let (outline, role) = if player.has_ball {
-            (Outline::Thick, strings::HAS_THE_BALL.get(lang))
+            (Outline::Thick, strings::HAS_THE_BALL.get(wording.lang))
         } else {
             (Outline::Plain, "")
         };

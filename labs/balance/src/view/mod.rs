@@ -72,7 +72,8 @@ impl LabView for BalanceModel {
         role_name(node).get(lang).to_owned()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let appearance = match node.machine() {
             Some(Balance::Balancer(balancer)) => balancer_appearance(balancer, lang),
             Some(Balance::Server(server)) => server_appearance(world, node, server, lang),
@@ -188,8 +189,13 @@ impl LabView for BalanceModel {
         }
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        messages::style(world, sent, lang)
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        messages::style(world, sent, wording.lang)
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
@@ -263,6 +269,7 @@ fn limiter_controls(world: World<'_>, settings: &Settings) -> [Control; 2] {
 }
 
 fn draw_charts(world: World<'_>, history: &BalanceHistory, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    let wording = diagram.wording();
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let traffic = history.traffic(now_us);
     let axis = TimeAxis::sliding(now_us, now_us.clamp(2_000_000, MAX_SPAN_US));
@@ -276,11 +283,11 @@ fn draw_charts(world: World<'_>, history: &BalanceHistory, diagram: &mut Diagram
                 .count()
                 == 1
         };
-        let node = world
+        let name = world
             .node(id)
             .filter(is_only)
             .map_or_else(|| id.to_string(), |node| role_name(node).get(lang).to_owned());
-        fill!(if is_crash { strings::CRASHED } else { strings::RESTARTED }, lang, node)
+        fill!(if is_crash { strings::CRASHED } else { strings::RESTARTED }, wording, name)
     };
     let has_labels = rect.height >= 80.0;
     let labels: Vec<String> =

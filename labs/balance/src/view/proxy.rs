@@ -20,7 +20,7 @@ pub(super) fn draw_proxy(
     diagram: &mut Diagram<'_>,
     rect: Rect,
 ) -> Vec<(NodeId, f64)> {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let mut style = diagram.node_style(node.id, NodeShape::Box);
     let summary = (std::mem::take(&mut style.status), style.status_tint.text());
     (style.icon, style.status_tint) =
@@ -67,7 +67,7 @@ pub(super) fn draw_proxy(
                         params,
                         &mut widgets,
                         rect,
-                        lang,
+                        wording,
                     );
                     if columns == 1 {
                         return ports;
@@ -81,7 +81,7 @@ pub(super) fn draw_proxy(
         },
         Some(Balance::Registry(registry)) => {
             let chips: Vec<Chip> =
-                registry.servers.iter().map(|id| Chip::new(id.to_string(), Tint::Neutral)).collect();
+                registry.servers.iter().map(|id| Chip::new(wording.value(id), Tint::Neutral)).collect();
             widgets.chips(inside, &chips);
         }
         _ => {}
@@ -119,8 +119,9 @@ fn draw_table(
     params: &Params,
     widgets: &mut WidgetPainter<'_>,
     mut rect: Rect,
-    lang: Lang,
+    wording: Wording<'_>,
 ) -> Vec<(NodeId, f64)> {
+    let lang = wording.lang;
     let count = rows.len();
     let columns = |mut row: Rect| {
         let (pointer, name) = (row.take_left(11.0), row.take_left(26.0));
@@ -161,7 +162,7 @@ fn draw_table(
         }
         let font = if row.height >= 15.0 { font::TITLE } else { font::CAPTION };
         let color = if backend.is_available() { ColorToken::Ink } else { ColorToken::Quiet };
-        widgets.text(name, &backend.id.to_string(), font, color);
+        widgets.text(name, &wording.value(&backend.id), font, color);
         widgets.text(open, &backend.open.to_string(), font.end(), color);
         draw_health(backend, params, widgets, health.centered(health.width, 18.0), lang);
         ports.push((backend.id, row.center().y));

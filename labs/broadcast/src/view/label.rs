@@ -10,8 +10,8 @@ pub(super) fn tint(id: BroadcastId) -> Tint {
     Tint::owner(process_index(id.sender))
 }
 
-pub(super) fn chip(id: BroadcastId) -> Chip {
-    Chip::new(strings::message_name(&id), tint(id))
+pub(super) fn chip(id: BroadcastId, wording: Wording<'_>) -> Chip {
+    Chip::new(wording.value(&strings::message_name(&id)), tint(id))
 }
 
 /// Gives a chip the first of `labels` that fits a bubble `width` pixels wide, if any. It remains the same datum in
@@ -22,21 +22,21 @@ pub(super) fn relabeled(chip: Chip, labels: &[String], width: f64) -> Chip {
     Chip { label, ..chip }.with_datum(chip.label)
 }
 
-pub(super) fn stamp(stamp: &Stamp) -> Option<String> {
+pub(super) fn stamp(stamp: &Stamp, wording: Wording<'_>) -> Option<String> {
     Some(match stamp {
         Stamp::None => return None,
         Stamp::Vector(vector) => format!("{vector:?}"),
         Stamp::Position(number) => format!("seq={number}"),
-        Stamp::Proposed(proposed) => strings::priority_pair(proposed) + "?",
-        Stamp::Agreed(agreed) => strings::priority_pair(agreed),
+        Stamp::Proposed(proposed) => wording.value(&strings::priority_pair(proposed)) + "?",
+        Stamp::Agreed(agreed) => wording.value(&strings::priority_pair(agreed)),
     })
 }
 
-pub(super) fn dependency(dependency: Dependency, lang: Lang) -> String {
+pub(super) fn dependency(dependency: Dependency, wording: Wording<'_>) -> String {
     match dependency {
-        Dependency::Message(id) => strings::message_name(&id),
+        Dependency::Message(id) => wording.value(&strings::message_name(&id)),
         Dependency::Position(number) => format!("seq={number}"),
-        Dependency::Number => strings::VIEW_OWN_NUMBER.get(lang).to_owned(),
-        Dependency::Majority => strings::VIEW_MAJORITY.get(lang).to_owned(),
+        Dependency::Number => strings::VIEW_OWN_NUMBER.get(wording.lang).to_owned(),
+        Dependency::Majority => strings::VIEW_MAJORITY.get(wording.lang).to_owned(),
     }
 }

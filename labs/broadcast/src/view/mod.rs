@@ -47,12 +47,13 @@ impl LabView for BroadcastModel {
         strings::process_name(node.id).to_owned()
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let is_sequencer = self.order == Order::Sequencer && node.id == SEQUENCER;
-        let role = if is_sequencer { strings::VIEW_SEQUENCER } else { strings::VIEW_MEMBER }.get(lang);
+        let role =
+            if is_sequencer { strings::VIEW_SEQUENCER } else { strings::VIEW_MEMBER }.get(wording.lang);
         let remark = match node.machine().map_or(0, |process| process.queue.held_back().count()) {
             0 => String::new(),
-            count => fill!(strings::VIEW_HELD_BACK, lang, count),
+            count => fill!(strings::VIEW_HELD_BACK, wording.lang, count),
         };
         NodeAppearance { role: role.to_owned(), remark, ..NodeAppearance::default() }
     }
@@ -91,14 +92,18 @@ impl LabView for BroadcastModel {
         diagram.part("hint", |diagram| draw_hint(diagram, layout.footer, world));
     }
 
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
         let text = match sent.body {
-            Message::Data { stamp, .. } => label::stamp(stamp).unwrap_or_else(|| "Data".to_owned()),
-            Message::Propose { priority, .. } => format!("Propose {}", strings::priority_pair(priority)),
-            Message::Agreed { priority, .. } => format!("Agreed {}", strings::priority_pair(priority)),
+            Message::Data { stamp, .. } => label::stamp(stamp, wording).unwrap_or_else(|| "Data".to_owned()),
+            Message::Propose { priority, .. } => {
+                format!("Propose {}", wording.value(&strings::priority_pair(priority)))
+            }
+            Message::Agreed { priority, .. } => {
+                format!("Agreed {}", wording.value(&strings::priority_pair(priority)))
+            }
             Message::Ack { .. } => return MessageStyle::background(),
         };
-        MessageStyle::labeled(text).with_payload(label::chip(sent.body.id()))
+        MessageStyle::labeled(text).with_payload(label::chip(sent.body.id(), wording))
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -151,6 +156,7 @@ fn draw_hint(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
         .filter(|message| !has_arrived(message.to, message.body.id()))
         .filter(|message| matches!(*message.body, Message::Data { id, .. } if message.held || is_awaited(message.to, id)))
         .min_by_key(|message| (!message.held, message.id));
+    let wording = diagram.wording();
     let (lang, is_any_held) = (diagram.lang(), world.messages_in_flight().any(|message| message.held));
     if !diagram.may_suggest(if is_any_held { "release" } else { "hold" }) {
         return;
@@ -162,7 +168,7 @@ fn draw_hint(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
             let name = strings::message_name(&message.body.id());
             fill!(
                 strings::VIEW_ON_ITS_WAY,
-                lang,
+                wording,
                 message = name,
                 name = strings::process_name(message.to),
                 hint

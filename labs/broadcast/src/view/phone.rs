@@ -17,6 +17,7 @@ const MIN_CURVE_WIDTH: f64 = 20.0;
 pub(super) type Rows = Vec<(Bubble, f64)>;
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &Chat) -> Rows {
+    let wording = diagram.wording();
     let (lang, shows_verdicts) = (diagram.lang(), !diagram.is_masked("anomalies"));
     let is_sequencer =
         node.id == SEQUENCER && node.params().is_some_and(|params| params.order == Order::Sequencer);
@@ -43,14 +44,18 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
         let mut row = screen.take_top(pitch);
         row.take_bottom(if is_large { 6.0 } else { 3.0 });
         let bubble = Bubble { overtaken: bubble.overtaken.filter(|_| shows_verdicts), ..*bubble };
-        draw_bubble(&mut widgets, row, bubble, bubble.id.sender == node.id, lang);
+        draw_bubble(&mut widgets, row, bubble, bubble.id.sender == node.id, wording);
         rows.push((bubble, row.center().y));
     }
     if let Some(id) = missed {
         let rect = screen.take_top(pitch - 3.0);
-        widgets.bubble(rect, &label::chip(id).with_state(ChipState::Absent), strings::VIEW_MISSED.get(lang));
+        widgets.bubble(
+            rect,
+            &label::chip(id, wording).with_state(ChipState::Absent),
+            strings::VIEW_MISSED.get(lang),
+        );
     } else if shows_verdicts {
-        draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, lang);
+        draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, wording);
     }
     rows
 }
@@ -68,15 +73,24 @@ fn missed_message(diagram: &Diagram<'_>, node: Node<'_>, chat: &Chat) -> Option<
     })
 }
 
-fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, is_own: bool, lang: Lang) {
-    let text = bubble.content.map_or("", |content| content.text().get(lang));
-    let mut chip = label::chip(bubble.id);
+fn draw_bubble(
+    widgets: &mut WidgetPainter<'_>,
+    mut row: Rect,
+    bubble: Bubble,
+    is_own: bool,
+    wording: Wording<'_>,
+) {
+    let text = bubble.content.map_or("", |content| content.text().get(wording.lang));
+    let mut chip = label::chip(bubble.id, wording);
     if let Some(missing) = bubble.overtaken {
         let explained =
-            fill!(strings::VIEW_BEFORE, lang, message = chip.label, missing = message_name(&missing));
+            fill!(strings::VIEW_BEFORE, wording, message = chip.label, missing = message_name(&missing));
         chip = label::relabeled(chip, &[explained], row.width - 10.0).with_state(ChipState::Lost);
     } else if let Some(position) = bubble.position {
-        let labels = [format!("seq={position} · {}", chip.label), format!("seq={position} {}", bubble.id)];
+        let labels = [
+            format!("seq={position} · {}", chip.label),
+            format!("seq={position} {}", wording.value(&bubble.id)),
+        ];
         chip = label::relabeled(chip, &labels, row.width);
     }
     let width = TextStyle::sans(14.0).width_of(text).max(chip.width()) + 16.0;
@@ -85,7 +99,7 @@ fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, i
 }
 
 /// Explains the latest message that is out of order, as far as there is room.
-fn draw_verdict(widgets: &mut WidgetPainter<'_>, mut rect: Rect, bubbles: &[Bubble], lang: Lang) {
+fn draw_verdict(widgets: &mut WidgetPainter<'_>, mut rect: Rect, bubbles: &[Bubble], wording: Wording<'_>) {
     let Some((bubble, missing)) = bubbles.iter().rev().find_map(|bubble| Some((bubble, bubble.overtaken?)))
     else {
         return;
@@ -94,8 +108,8 @@ fn draw_verdict(widgets: &mut WidgetPainter<'_>, mut rect: Rect, bubbles: &[Bubb
         true => (strings::VIEW_EARLY_ANSWER, strings::VIEW_EARLY_ANSWER_DETAIL),
         false => (strings::VIEW_OUT_OF_ORDER, strings::VIEW_OUT_OF_ORDER_DETAIL),
     };
-    let titles = [title, strings::VIEW_OUT_OF_ORDER].map(|title| title.get(lang));
-    let detail = fill!(detail, lang, message = message_name(&bubble.id), missing = message_name(&missing));
+    let titles = [title, strings::VIEW_OUT_OF_ORDER].map(|title| title.get(wording.lang));
+    let detail = fill!(detail, wording, message = message_name(&bubble.id), missing = message_name(&missing));
     widgets.first_fitting(rect.take_top(20.0), &titles, font::TITLE, ColorToken::Danger);
     // Wrapping wastes part of each line.
     if font::BODY.width_of(&detail) <= (rect.width - 26.0) * (rect.height / 16.0).floor() {
@@ -105,6 +119,7 @@ fn draw_verdict(widgets: &mut WidgetPainter<'_>, mut rect: Rect, bubbles: &[Bubb
 
 /// Draws the next message with its send button.
 fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &Chat) {
+    let wording = diagram.wording();
     let (lang, is_up) = (diagram.lang(), node.status == Status::Up);
     let outline = if diagram.is_hovered(rect) { ColorToken::Accent } else { ColorToken::Rule };
     let send = strings::VIEW_SEND.get(lang);
@@ -120,7 +135,7 @@ fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &C
     widgets.first_fitting(field, &[draft, send], font::BODY, ColorToken::Quiet);
     widgets.reserve(rect);
     if is_up {
-        let label = fill!(strings::VIEW_SEND_FROM, lang, name = strings::process_name(node.id));
+        let label = fill!(strings::VIEW_SEND_FROM, wording, name = strings::process_name(node.id));
         let hotspot = Hotspot::new(label, Interaction::command(node.id, command_name::BROADCAST));
         diagram.hotspot(node.id, rect, hotspot);
     }
@@ -135,6 +150,7 @@ pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, right_id: NodeId, 
     };
     let common: Vec<(BroadcastId, f64, f64)> = left.iter().filter_map(on_both).collect();
     let Some(pair) = common.windows(2).rfind(|pair| pair[0].2 > pair[1].2) else { return };
+    let wording = diagram.wording();
     let (lang, ends) = (diagram.lang(), gap.inset(gap.width / 10.0, 0.0));
     let (detail, ink) = match diagram.is_violated(property::TOTAL_ORDER) {
         true => (strings::VIEW_NOT_TOTAL, ColorToken::Danger),
@@ -143,7 +159,7 @@ pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, right_id: NodeId, 
     diagram.describe(right_id, || {
         let [later, earlier] = [pair[0].0, pair[1].0].map(|id| message_name(&id));
         let name = strings::process_name(NodeId::server(right_id.number() - 1));
-        fill!(strings::VIEW_OTHER_ORDER, lang, earlier, later, name)
+        fill!(strings::VIEW_OTHER_ORDER, wording, earlier, later, name)
     });
     let mut widgets = diagram.widgets(None);
     if gap.width < MIN_CURVE_WIDTH {

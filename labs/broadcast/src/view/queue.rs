@@ -14,6 +14,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     diagram.panel(node.id, rect);
     let queue = query::current_state(node).map(|process| &process.queue);
     let length = queue.map_or(0, |queue| queue.held_back().count());
+    let wording = diagram.wording();
     let (lang, shows_reasons) = (diagram.lang(), !diagram.is_masked("reasons"));
     let style = match length == 0 {
         true => Style::fill(ColorToken::Paper).with_stroke(ColorToken::Rule, 1.0),
@@ -28,15 +29,18 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
     let mut widgets = diagram.widgets(node.id);
     let slots = ((body.height / 29.0) as usize).max(1);
     for (index, (id, stamp, dependency)) in queue.held_back().take(slots).enumerate() {
-        let reason = &label::dependency(dependency, lang);
+        let reason = &label::dependency(dependency, wording);
         let text = chat.content(id).map_or("", |content| content.text().get(lang));
         let mut row = body.row(index, slots, 2.0).centered(body.width, 35.0);
         let is_roomy = row.width >= ROOMY_WIDTH;
         let mut side =
             if is_roomy { row.take_right((row.width - 140.0).max(72.0)) } else { row.take_bottom(13.0) };
-        let mut chip = label::chip(id).pending_if(true);
-        if let Some(stamp) = label::stamp(stamp) {
-            let labels = [format!("{} {stamp}", chip.label), format!("{id} {}", stamp.replace(' ', ""))];
+        let mut chip = label::chip(id, wording).pending_if(true);
+        if let Some(stamp) = label::stamp(stamp, wording) {
+            let labels = [
+                format!("{} {stamp}", chip.label),
+                format!("{} {}", wording.value(&id), stamp.replace(' ', "")),
+            ];
             chip = label::relabeled(chip, &labels, row.width);
         }
         widgets.bubble(row, &chip, text);
@@ -59,6 +63,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
 
 /// Takes the title and the vector of deliveries from the top of `body`.
 fn draw_heading(diagram: &mut Diagram<'_>, id: NodeId, body: &mut Rect, queue: &HoldBackQueue) {
+    let wording = diagram.wording();
     let (lang, count, is_roomy) = (diagram.lang(), queue.delivered.len(), body.width >= ROOMY_WIDTH);
     let mut title = body.take_top(if is_roomy { (body.height / 4.0).clamp(18.0, 26.0) } else { 14.0 });
     let vector = match is_roomy {
@@ -68,7 +73,11 @@ fn draw_heading(diagram: &mut Diagram<'_>, id: NodeId, body: &mut Rect, queue: &
     for (index, delivered) in queue.delivered.iter().enumerate() {
         let Some(cell) = vector.map(|vector| vector.column(index, count, 1.0).inset(0.0, 2.0)) else { break };
         let named = format!("{:.1}:{delivered}", strings::process_name(NodeId::server(index as u16 + 1)));
-        let text = if font::CAPTION.width_of(&named) <= cell.width { named } else { delivered.to_string() };
+        let text = if font::CAPTION.width_of(&named) <= cell.width {
+            wording.value(&named)
+        } else {
+            delivered.to_string()
+        };
         diagram.part("counters", |diagram| {
             diagram.widgets(id).chip(cell, &Chip::new(text, Tint::owner(index)));
         });

@@ -49,13 +49,13 @@ impl LabView for GeneralsModel {
         parts::name(node.id, lang)
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let Some(situation) = Situation::new(world) else { return NodeAppearance::default() };
         let role =
             if situation.params.is_traitor(node.id) { strings::VIEW_TRAITOR } else { strings::VIEW_LOYAL };
-        let remark = parts::decision_text(situation, node.id, lang);
+        let remark = parts::decision_text(situation, node.id, wording.lang);
         NodeAppearance {
-            role: role.get(lang).to_owned(),
+            role: role.get(wording.lang).to_owned(),
             remark,
             remark_is_input: true,
             ..NodeAppearance::default()
@@ -71,11 +71,12 @@ impl LabView for GeneralsModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
         let report = sent.body.report();
         let signature = if report.is_forged { strings::VIEW_FORGED } else { strings::VIEW_SIGNED };
-        MessageStyle::labeled(if self.is_signed { signature.get(lang) } else { "" })
-            .with_payload(Chip::new(strings::order_name(&report.order, lang), parts::tint(report.order)))
+        MessageStyle::labeled(if self.is_signed { signature.get(wording.lang) } else { "" }).with_payload(
+            Chip::new(strings::order_name(&report.order, wording.lang), parts::tint(report.order)),
+        )
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {

@@ -40,8 +40,8 @@ pub(super) fn name(id: NodeId, lang: Lang) -> String {
     }
 }
 
-pub(super) fn short_name(id: NodeId, lang: Lang) -> String {
-    if id == COMMANDER { strings::VIEW_COMMANDER_SHORT.get(lang).to_owned() } else { letter(id) }
+pub(super) fn short_name(id: NodeId, wording: Wording<'_>) -> String {
+    if id == COMMANDER { wording.text(strings::VIEW_COMMANDER_SHORT) } else { wording.value(&letter(id)) }
 }
 
 /// Describes a general's decision with its reason, as in "Attacks, 2 to 1". It is empty until there is one.
@@ -81,6 +81,7 @@ pub(super) fn draw_tag(widgets: &mut WidgetPainter<'_>, rect: Rect, order: Order
 
 /// Draws the value that lieutenant `id` has from each other general.
 pub(super) fn draw_values(diagram: &mut Diagram<'_>, rect: Rect, situation: Situation<'_>, id: NodeId) {
+    let wording = diagram.wording();
     let (lang, count) = (diagram.lang(), situation.sources(id).count());
     for (index, from) in situation.sources(id).enumerate().filter(|_| situation.general(id).is_some()) {
         let mut cell = rect.centered(rect.width, 80.0).column(index, count, 0.0);
@@ -101,11 +102,11 @@ pub(super) fn draw_values(diagram: &mut Diagram<'_>, rect: Rect, situation: Situ
         if cell.height >= 27.0 {
             let source = match from {
                 _ if situation.sole_traitor() == Some(from) => strings::VIEW_YOU.get(lang).to_owned(),
-                COMMANDER => strings::VIEW_THE_COMMANDER.get(lang).to_owned(),
-                _ => letter(from),
+                COMMANDER => wording.text(strings::VIEW_THE_COMMANDER),
+                _ => wording.value(&letter(from)),
             };
             let full = fill!(strings::VIEW_FROM, lang, source);
-            let choices = [&*full, &source, &short_name(from, lang)];
+            let choices = [&*full, &source, &short_name(from, wording)];
             let line = cell.take_top((cell.height / 3.0).max(13.0));
             widgets.first_fitting(line, &choices, font, ColorToken::Quiet);
         }
@@ -171,7 +172,7 @@ pub(super) fn draw_switch(
     if diagram.is_hidden("switches") {
         return;
     }
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let is_enabled = situation.general(traitor).is_some() && diagram.may_suggest("do");
     let outline = if is_enabled { ColorToken::Ink } else { ColorToken::Rule };
     diagram.widgets(None).pen().rect(rect, 6.0, Style::fill(ColorToken::Sheet).with_stroke(outline, 1.5));
@@ -193,7 +194,8 @@ pub(super) fn draw_switch(
             if is_selected && half.width >= 85.0 { font::BODY.bold() } else { font::BODY },
         );
         if is_selected {
-            diagram.describe(traitor, || fill!(strings::VIEW_TELLS, lang, to = name(to, lang), order = text));
+            diagram
+                .describe(traitor, || fill!(strings::VIEW_TELLS, wording, to = name(to, lang), order = text));
         }
         if is_enabled {
             let change = tell(traitor, to, order);
@@ -202,7 +204,7 @@ pub(super) fn draw_switch(
             let actions = if is_move { vec![change] } else { send_again(situation, Some(change)) };
             let label = fill!(
                 strings::VIEW_TELL,
-                lang,
+                wording,
                 traitor = name(traitor, lang),
                 to = name(to, lang),
                 order = text

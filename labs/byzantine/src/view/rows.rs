@@ -21,7 +21,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, situation: Situation<'_>, attempts
     };
     diagram.part("headline", |diagram| verdict::draw(diagram, header.take_top(120.0), situation, attempts));
     if !diagram.is_masked("outcome") && !diagram.has_focus() {
-        let text = diagram.localize(verdict::explanation(situation));
+        let text = &diagram.wording().text(verdict::explanation(situation));
         diagram.widgets(None).paragraph(header, text, TextStyle::serif(14.0), ColorToken::InkSoft);
     }
     let margin = (0.2 * area.width - 46.0).clamp(18.0, 70.0);
@@ -61,6 +61,7 @@ fn draw_row(
     id: NodeId,
     has_values: bool,
 ) {
+    let wording = diagram.wording();
     let decision = situation.decision(id);
     let mut style = diagram.node_style(id, NodeShape::Box);
     style.tint = decision.map_or(Tint::Neutral, parts::tint);
@@ -77,8 +78,10 @@ fn draw_row(
     for traitor in situation.sources(id).filter(|&from| situation.params.is_traitor(from)) {
         let mut switch = rect.take_left(width).centered(width, 88.0);
         if is_tall && !is_sole {
-            let choices =
-                [&*parts::name(traitor, diagram.lang()), &parts::short_name(traitor, diagram.lang())];
+            let choices = [
+                &*wording.value(&parts::name(traitor, diagram.lang())),
+                &parts::short_name(traitor, wording),
+            ];
             diagram.widgets(None).first_fitting(
                 switch.take_top(15.0),
                 &choices,

@@ -114,7 +114,7 @@ pub(super) fn draw(
             true => (Rect::from_center(area.at(0.5, 0.845), 0.46 * area.width, 18.0), 14.0),
             false => (Rect::from_center(area.at(0.5, 0.58), 0.34 * area.width, 110.0), 15.0),
         };
-        let text = diagram.localize(verdict::explanation(situation));
+        let text = &diagram.wording().text(verdict::explanation(situation));
         diagram.widgets(None).paragraph(rect, text, TextStyle::serif(size).middle(), ColorToken::InkSoft);
     }
 }

@@ -14,6 +14,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situati
     if diagram.is_masked("outcome") {
         return;
     }
+    let wording = diagram.wording();
     let (lang, params, outcome) = (diagram.lang(), situation.params, situation.outcome());
     let is_untouched = params.is_automatic
         && situation.general(COMMANDER).is_some_and(|general| general.chosen_order.is_none());
@@ -38,12 +39,12 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situati
         Some(Outcome::Agreed(..=2)) => strings::VIEW_AGREE.get(lang).to_owned(),
         Some(Outcome::Agreed(count)) => fill!(strings::VIEW_ALL_AGREE, lang, count),
         Some(Outcome::Disobeyed(id)) if situation.instance(id).is_none() => {
-            fill!(strings::VIEW_UNAWARE, lang, letter = parts::letter(id))
+            fill!(strings::VIEW_UNAWARE, wording, letter = parts::letter(id))
         }
-        Some(Outcome::Disobeyed(id)) => fill!(strings::VIEW_DISOBEYS, lang, letter = parts::letter(id)),
+        Some(Outcome::Disobeyed(id)) => fill!(strings::VIEW_DISOBEYS, wording, letter = parts::letter(id)),
         Some(Outcome::Split) => strings::VIEW_SPLIT.get(lang).to_owned(),
         None if situation.latest.number == 0 && attempts.messages == 0 => {
-            strings::VIEW_NO_ORDER.get(lang).to_owned()
+            wording.text(strings::VIEW_NO_ORDER)
         }
         None if situation.latest.number == 0 || situation.is_over => {
             strings::VIEW_FORGOTTEN.get(lang).to_owned()
@@ -86,7 +87,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situati
             false => strings::VIEW_GOAL_DISOBEY,
         };
         rect.take_top(3.0);
-        widgets.paragraph(rect, goal.get(lang), font::BODY, ColorToken::InkSoft);
+        widgets.paragraph(rect, &wording.text(goal), font::BODY, ColorToken::InkSoft);
     }
 }
 
@@ -127,6 +128,7 @@ pub(super) fn draw_attempts(
     situation: Situation<'_>,
     attempts: &Attempts,
 ) {
+    let wording = diagram.wording();
     let (lang, rows) = (diagram.lang(), situation.loyal_lieutenants().count());
     let (mut widgets, title) = (diagram.widgets(None), rect.take_top(26.0));
     if rows == 1 {
@@ -150,7 +152,12 @@ pub(super) fn draw_attempts(
     let mut band = rect.take_top(21.0 * rows as f64);
     let (table, letters) = (band.take_right(24.0 * total as f64), band.take_right(16.0));
     for (row, id) in situation.loyal_lieutenants().enumerate() {
-        widgets.text(letters.row(row, rows, 1.0), &parts::letter(id), font::BODY, ColorToken::Quiet);
+        widgets.text(
+            letters.row(row, rows, 1.0),
+            &wording.value(&parts::letter(id)),
+            font::BODY,
+            ColorToken::Quiet,
+        );
     }
     for index in 0..total {
         let column = table.column(index, total, 5.0);

@@ -52,6 +52,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: World<'_>, params: &Params,
 /// Draws how many requests wait for a cache that cannot answer, for the holder of a lease, or else for the database.
 fn draw_app(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>, node: Node<'_>, database: NodeId) {
     let style = NodeStyle { icon: Some(Icon::Server), ..diagram.node_style(node.id, NodeShape::Box) };
+    let wording = diagram.wording();
     let (mut inside, lang) = (diagram.node(node.id, rect, &style), diagram.lang());
     let Some(app) = query::app(node) else { return };
     let queries = app.requests.values().filter(|it| app.operation(it) == Operation::Read).count();
@@ -66,7 +67,7 @@ fn draw_app(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>, node: Node<
     if queries > 0 {
         diagram.stream(node.id, database, 1.0 + queries.min(9) as f32, ColorToken::Warn);
     }
-    let (full, brief) = (fill!(template, lang, count), fill!(text::WAITING, lang, count));
+    let (full, brief) = (fill!(template, wording, count), fill!(text::WAITING, lang, count));
     let choices: &[&str] = if count == 0 { &[&brief] } else { &[&full, &brief] };
     let mut widgets = diagram.widgets(node.id);
     widgets.first_fitting(inside.take_bottom(16.0), choices, font::CAPTION, ColorToken::InkSoft);
@@ -186,7 +187,7 @@ fn draw_database(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>, params
 }
 
 fn draw_charts(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>, params: &Params, trace: &Trace) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let span_us = SAMPLE_COUNT as u64 * sample_us(params);
     let (axis, span) = (TimeAxis::sliding(diagram.now_us(), span_us), format_duration(span_us));
     let samples = || trace.samples.iter().enumerate();
@@ -212,7 +213,7 @@ fn draw_charts(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>, params: 
         let mut cell = rect.column(index, 2, 16.0);
         let headline = cell.take_top(if cell.height >= 110.0 { 36.0 } else { 22.0 });
         let mut widgets = diagram.widgets(None).named(index);
-        widgets.headline(headline, &figure, caption.get(lang), Tint::Neutral);
+        widgets.headline(headline, &figure, &wording.text(caption), Tint::Neutral);
         let series = &[Series { label: "", tint, points }];
         let title = &fill!(title, lang, span);
         widgets.chart(cell, &Chart { title, axis, series, min_top, threshold: None, events: &[] });

@@ -51,7 +51,8 @@ impl LabView for CacheModel {
         world.params().map(|params| values::name(params, node.id, lang)).unwrap_or_default()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let Some(params) = world.params() else { return NodeAppearance::default() };
         let role = params.role(node.id);
         let remark = match role {
@@ -72,7 +73,12 @@ impl LabView for CacheModel {
         }
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         use Message::{Done, Fill, Hit, Log, LogAck, Row, Set};
         let is_loaded = world.params().is_some_and(|params| params.workload.is_open_loop());
         let payload = match *sent.body {
@@ -82,10 +88,7 @@ impl LabView for CacheModel {
             Set { version, .. } => Some(price_chip(version)),
             _ => None,
         };
-        MessageStyle {
-            payload,
-            ..MessageStyle::labeled(strings::message(sent.body, false, Wording::default()))
-        }
+        MessageStyle { payload, ..MessageStyle::labeled(strings::message(sent.body, false, wording)) }
     }
 
     fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {

@@ -22,6 +22,7 @@ pub(super) fn draw(
     params: &Params,
     trace: &Trace,
 ) {
+    let wording = diagram.wording();
     let is_exercise = diagram.options.exercise_verbs.is_some();
     let has_buttons = diagram.offers_run_controls() && !diagram.is_hidden("modes");
     let mut buttons =
@@ -70,7 +71,7 @@ pub(super) fn draw(
             let outcome = (is_revealed || is_taken(moves)).then_some(*is_stale);
             draw_tile(diagram, rect, moves, params, outcome, is_taken(moves));
             if rect.width >= MIN_PICTURE_WIDTH {
-                diagram.describe(None, || describe_order(index + 1, moves, outcome, params, lang));
+                diagram.describe(None, || describe_order(index + 1, moves, outcome, params, wording));
             }
             if !is_exercise && rect.width >= MIN_PICTURE_WIDTH {
                 let label = if *is_stale { text::REPLAY_STALE } else { text::REPLAY_FRESH };
@@ -98,9 +99,12 @@ fn describe_order(
     moves: &[Move],
     is_stale: Option<bool>,
     params: &Params,
-    lang: Lang,
+    wording: Wording<'_>,
 ) -> String {
-    let step = |it: &Move| format!("{} {}", values::name(params, it.node, lang), it.operation.keyword());
+    let lang = wording.lang;
+    let step = |it: &Move| {
+        format!("{} {}", wording.value(&values::name(params, it.node, lang)), it.operation.keyword())
+    };
     let outcome = is_stale.map_or("?", |is_stale| if is_stale { text::STALE } else { text::FRESH }.get(lang));
     fill!(
         text::ORDER_STEPS,

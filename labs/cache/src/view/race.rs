@@ -206,8 +206,9 @@ impl Race<'_> {
 
     /// Draws the button that takes a node's next step.
     fn draw_button(&self, diagram: &mut Diagram<'_>, rect: Rect, id: NodeId, stepping: Stepping<'_>) {
+        let wording = diagram.wording();
         let (lang, Some(node)) = (diagram.lang(), self.world.node(id)) else { return };
-        let (name, role) = (values::name(self.params, id, lang), self.params.role(id));
+        let (name, role) = (wording.value(&values::name(self.params, id, lang)), self.params.role(id));
         let operation = node.machine().and_then(CacheAside::next_operation);
         let is_repeat = query::app(node).is_some_and(|app| app.has_begun && app.requests.is_empty());
         let only = if role == Role::Replica { Operation::Apply } else { Operation::Delete };
@@ -219,7 +220,7 @@ impl Race<'_> {
             _ if operation.is_some() => format!("▸ {command}"),
             _ => command.clone(),
         };
-        let mut choices = self.with_name(id, lang, &[action, command]);
+        let mut choices = self.with_name(id, wording, &[action, command]);
         if name.contains(' ') {
             // A numbered name tells buttons apart, which their operation may not.
             choices.insert(choices.len() - 2, name.clone());
@@ -239,15 +240,16 @@ impl Race<'_> {
     }
 
     /// Returns texts about a node, longest first. They name it if others share its lane.
-    fn with_name(&self, id: NodeId, lang: Lang, texts: &[String]) -> Vec<String> {
+    fn with_name(&self, id: NodeId, wording: Wording<'_>, texts: &[String]) -> Vec<String> {
         let params = self.params;
         let is_alone = match params.role(id) {
             Role::Reader => params.readers == 1,
             role => role == Role::Writer && params.writers == 1,
         };
-        let name = values::name(params, id, lang);
+        let name = values::name(params, id, wording.lang);
         let number = name.rsplit_once(' ').map(|(_, number)| number);
-        let prefixes = [Some(name.as_str()), number].into_iter().flatten().filter(|_| !is_alone);
+        let full = wording.value(&name);
+        let prefixes = [Some(full.as_str()), number].into_iter().flatten().filter(|_| !is_alone);
         let named = prefixes.flat_map(|prefix| texts.iter().map(move |text| format!("{prefix}: {text}")));
         named.chain(texts.iter().cloned()).collect()
     }
@@ -386,6 +388,7 @@ impl Race<'_> {
 
     /// Draws a step as a card in its lane, with an arrow in the direction in which a value or a command moved.
     fn draw_step(&self, diagram: &mut Diagram<'_>, row: Rect, index: usize) {
+        let wording = diagram.wording();
         let (Entry { actor, note, after, .. }, lang) = (self.trace.entries[index], diagram.lang());
         if actor == CACHE {
             return;
@@ -403,26 +406,26 @@ impl Race<'_> {
         let lane = self.lanes[lane_of(self.params, actor).unwrap_or(1)];
         let card = Rect { x: lane.x, width: lane.width, ..row }.inset(3.0, 0.0).centered(lane.width, 42.0);
         let fill = if tint == Tint::Neutral { ColorToken::Sheet } else { tint.fill() };
-        diagram.describe(None, || values::name(self.params, actor, lang));
+        diagram.describe(None, || wording.value(&values::name(self.params, actor, lang)));
         let mut widgets = diagram.widgets(None).named(("step", index, actor));
         widgets.pen().rect(card, 4.0, Style::fill(fill).with_stroke(tint.stroke(), 1.0));
         let mut inside = card.inset(if card.width >= 120.0 { 8.0 } else { 2.0 }, 0.0);
         let outcome =
-            note.map_or_else(|| text::CRASHES.get(lang).to_owned(), |it| strings::outcome(&it, lang));
+            note.map_or_else(|| text::CRASHES.get(lang).to_owned(), |it| strings::outcome(&it, wording));
         let brief = outcome.split([':', ',', '\u{ff1a}', '\u{ff0c}']).next().unwrap_or_default().to_owned();
         let verb = brief.split(' ').next().unwrap_or_default().to_owned();
         let mut outcomes = vec![outcome, brief, verb];
         if let Some((operation, ..)) = effect.filter(|_| card.height >= 31.0) {
             inside = inside.centered(inside.width, 31.0);
-            let commands = self.with_name(actor, lang, &[operation.keyword().to_owned()]);
+            let commands = self.with_name(actor, wording, &[operation.keyword().to_owned()]);
             let commands = Vec::from_iter(commands.iter().map(String::as_str));
             widgets.first_fitting(inside.take_top(14.0), &commands, COMMAND_FONT, ColorToken::InkSoft);
         } else if note.is_none() && !actor.is_client() {
             // This card is in the writer's lane, so without a name it would say that the writer crashed.
-            let name = values::name(self.params, actor, lang);
+            let name = wording.value(&values::name(self.params, actor, lang));
             outcomes = vec![format!("{name}: {}", text::CRASHES.get(lang)), format!("{name} ✗"), name];
         } else {
-            outcomes = self.with_name(actor, lang, &outcomes);
+            outcomes = self.with_name(actor, wording, &outcomes);
         }
         let outcomes = Vec::from_iter(outcomes.iter().map(String::as_str));
         let font = if card.width >= 120.0 { font::BODY.bold() } else { font::CAPTION };

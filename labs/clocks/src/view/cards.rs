@@ -71,7 +71,7 @@ pub(super) fn draw_comparison(
     focus: Option<Focus<'_>>,
     infers_causality: bool,
 ) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let Some(Focus { selected: (second, _), compared: Some((first, _)) }) = focus else {
         let prompt = if focus.is_some() { strings::PROMPT_SECOND } else { strings::PROMPT_PAIR };
         let [upper, _] =
@@ -79,7 +79,7 @@ pub(super) fn draw_comparison(
         diagram.widgets(None).text(upper, prompt.get(lang), font::BODY, ColorToken::InkSoft);
         return;
     };
-    let names = [("first", &*first.name()), ("second", &*second.name())];
+    let names = [("first", &*wording.value(&first.name())), ("second", &*wording.value(&second.name()))];
     let is_wrong = is_violation(diagram, first, second);
     let outline = Style::stroke(if is_wrong { ColorToken::Danger } else { ColorToken::Rule }, 1.0);
     let [upper, lower] = frame(diagram, rect, &strings::DID_HAPPEN_BEFORE.fill(lang, &names), outline);
@@ -129,7 +129,7 @@ pub(super) fn draw_receipt(
         false => (strings::RECEIVES, Style::stroke(ColorToken::Rule, 1.0)),
     };
     let values = [
-        ("process", process_name(entry.event.process)),
+        ("process", &*diagram.wording().value(&process_name(entry.event.process))),
         ("timestamp", &*sent.to_string()),
         ("own", &*own.to_string()),
         ("time", &*entry.wall_ms().to_string()),

@@ -115,6 +115,7 @@ pub(super) fn add_slots(
     world: World<'_>,
     history: &EventHistory,
 ) -> Option<[(Entry, f64); 2]> {
+    let wording = diagram.wording();
     let (slots, lang) = (slots(layout, world, diagram.now_us()), diagram.lang());
     let source = slots.iter().find(|slot| slot.selection() == diagram.selection());
     let mut target = None;
@@ -134,7 +135,7 @@ pub(super) fn add_slots(
         } else {
             format!("{}.{:03} ms", slot.at_us / 1000, slot.at_us % 1000)
         };
-        let label = fill!(label, lang, process = process_name(slot.process), time);
+        let label = fill!(label, wording, process = process_name(slot.process), time);
         diagram.hotspot(None, slot.bounds, Hotspot::new(label, interaction).draggable(slot.selection()));
         if diagram.is_hovered(slot.bounds) {
             target = Some(*slot);
@@ -193,7 +194,7 @@ pub(super) fn add_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, world: 
             }
             _ => (strings::SELECT_EVENT, vec![EVENTS, entry.id]),
         };
-        let label = fill!(label, diagram.lang(), event = entry.name(), timestamp = entry.event.timestamp);
+        let label = fill!(label, diagram.wording(), event = entry.name(), timestamp = entry.event.timestamp);
         let process = entry.event.process;
         let is_latest = !layout.events().any(|(other, at)| other.event.process == process && at > offset);
         let drag_selection = slots

@@ -35,7 +35,7 @@ impl LabView for LogicalModel {
         strings::process_name(node.id).to_owned()
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, _: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, _: Wording<'_>) -> NodeAppearance {
         let role = node.machine().map(|process| process.clock.to_string()).unwrap_or_default();
         NodeAppearance { role, ..NodeAppearance::default() }
     }
@@ -158,7 +158,7 @@ fn draw_key(diagram: &mut Diagram<'_>, mut rect: Rect, layout: &Layout<'_>, cloc
         ClockKind::Hybrid => strings::KEY_HYBRID,
         ClockKind::Wall => strings::KEY_WALL,
     };
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let mut widgets = diagram.widgets(None);
     widgets.pen().circle(rect.take_left(26.0).center(), 8.0, Style::stroke(ColorToken::Ink, 1.5));
     let width = widgets.text(rect, text.get(lang), font::BODY, ColorToken::InkSoft);
@@ -169,7 +169,7 @@ fn draw_key(diagram: &mut Diagram<'_>, mut rect: Rect, layout: &Layout<'_>, cloc
                 &mut widgets,
                 rect.take_left(19.0).inset(0.5, 0.0),
                 index,
-                strings::process_name(process),
+                &wording.value(&strings::process_name(process)),
                 false,
             );
         }

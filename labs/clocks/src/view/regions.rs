@@ -63,7 +63,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, selected: Pla
         (strings::CONCURRENT, strings::CONCURRENT_DETAIL, CONCURRENT, 0.17),
         (strings::FUTURE, strings::FUTURE_DETAIL, ColorToken::Accent, 0.13),
     ];
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     for (index, (title, detail, color, opacity)) in regions.into_iter().enumerate() {
         let (fill, mut outline) = (Style::fill(color).faded(opacity), edge(index));
         outline.extend(edge(index + 1).into_iter().rev());
@@ -80,7 +80,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, selected: Pla
         }
         widgets.text(rect.take_top(18.0), &fill!(title, lang, count), font::TITLE.middle(), color);
         if layout.is_spacious {
-            let detail = fill!(detail, lang, event = selected.0.name());
+            let detail = fill!(detail, wording, event = selected.0.name());
             widgets.first_fitting(rect, &[&detail], font::BODY.middle(), ColorToken::InkSoft);
         }
     }

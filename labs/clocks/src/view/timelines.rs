@@ -142,6 +142,7 @@ pub(super) fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
 }
 
 pub(super) fn draw_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, focus: Option<Focus<'_>>) {
+    let wording = diagram.wording();
     for &placed in &layout.entries {
         let is_selected = focus.is_some_and(|focus| focus.selected.0.id == placed.0.id);
         on_timelines(diagram, &[placed.0.event.process], |diagram| {
@@ -158,7 +159,7 @@ pub(super) fn draw_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, focus:
                     .0
                     .rejection
                     .map_or_else(|| event.timestamp.to_string(), |it| it.get(lang).to_owned());
-                text.fill(lang, &[("peer", peer), ("stamp", &stamp)])
+                fill!(text, wording, peer; stamp)
             });
         });
     }
@@ -172,7 +173,7 @@ fn draw_rings(diagram: &mut Diagram<'_>, layout: &Layout<'_>, Focus { selected, 
     let is_wrong = compared.is_some_and(|compared| is_violation(diagram, compared.0, selected.0));
     for (placed, color) in [(Some(selected), ColorToken::Accent), (compared, CONCURRENT)] {
         let Some(placed) = placed else { continue };
-        let (ring, name) = (layout.marker(placed).inflated(3.0), placed.0.name());
+        let (ring, name) = (layout.marker(placed).inflated(3.0), diagram.wording().value(&placed.0.name()));
         let color = if is_wrong { ColorToken::Danger } else { color };
         let corner =
             if layout.inline_vector(placed.0.event.timestamp).is_some() { 5.0 } else { ring.height / 2.0 };

@@ -81,7 +81,7 @@ pub(super) fn is_transfer_open(world: World<'_>) -> bool {
 
 /// Returns the hotspot that asks for a transfer. Whether the banks can make it is left to the protocol.
 fn payment(diagram: &Diagram<'_>, world: World<'_>, payer: &DrawnBank<'_>, payee: &DrawnBank<'_>) -> Hotspot {
-    let refuse = |reason| Interaction::Refuse(diagram.localize(reason).to_owned());
+    let refuse = |reason| Interaction::Refuse(diagram.wording().text(reason));
     // Under traffic, the client is hardly ever idle.
     let is_quiet = diagram.settings().read(setting::TRANSFERS) == 0;
     let interaction = match world.clients().find(|client| client.status == Status::Up) {

@@ -127,12 +127,13 @@ impl LabView for CommitModel {
         has_money || !matches!(symbol, LegendSymbol::Coins | LegendSymbol::Lock | LegendSymbol::Tally)
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let blocked = query::blocked_transaction(world, node).map(|id| (id, TransactionStatus::Blocked));
         let focus = blocked.or_else(|| query::focused_transaction(node));
         let mut appearance = NodeAppearance::default();
         if let Some((transaction, status)) = focus {
-            set_tint(&mut appearance, transaction);
+            set_tint(&mut appearance, transaction, wording);
             // A bank's status is a record on its disk. That of a coordinator is an activity, which a crash ends.
             let is_current = match node.role() {
                 PARTICIPANT => !is_superseded(world, node, transaction, status),
@@ -184,7 +185,7 @@ impl LabView for CommitModel {
             }
             Some(Commit::Client(client)) => {
                 if let Some(open) = client.open.values().next() {
-                    set_tint(&mut appearance, open.transaction);
+                    set_tint(&mut appearance, open.transaction, wording);
                     let text = if open.attempts > 1 { strings::RETRYING } else { strings::WAITING };
                     appearance.remark = text.get(lang).to_owned();
                 }
@@ -300,9 +301,15 @@ impl LabView for CommitModel {
 
     /// Labels a message and adds the amount or vote that it carries. Transfers of clients that the diagram does
     /// not follow are drawn as background traffic.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        let lang = wording.lang;
         let message = sent.body;
-        let style = MessageStyle::labeled(strings::message(message, false, Wording::default()));
+        let style = MessageStyle::labeled(strings::message(message, false, wording));
         let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);
         let amount = |amount| Chip::new(signed_dollars(amount), MONEY);
         match message {
@@ -593,9 +600,9 @@ fn is_superseded(world: World<'_>, node: Node<'_>, id: TransactionId, status: Tr
         && !world.messages_in_flight().any(|sent| sent.from == node.id && sent.body.transaction() == id)
 }
 
-fn set_tint(appearance: &mut NodeAppearance, transaction: TransactionId) {
+fn set_tint(appearance: &mut NodeAppearance, transaction: TransactionId, wording: Wording<'_>) {
     appearance.epoch = transaction_to_epoch(transaction);
-    appearance.epoch_label = transaction.to_string();
+    appearance.epoch_label = wording.value(&transaction);
 }
 
 /// Describes the coordinator's progress in collecting votes or acknowledgements.

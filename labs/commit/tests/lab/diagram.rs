@@ -63,7 +63,7 @@ fn crashed_bank_has_the_status_of_its_last_record() {
         let session = session_at(&LAB, &spec, 400_000);
         let world = session.world();
         let appearance =
-            session.variant().appearance(world, world.node(NodeId::server(2)).unwrap(), Lang::En);
+            session.variant().appearance(world, world.node(NodeId::server(2)).unwrap(), Lang::En.into());
         assert_eq!(appearance.role, expected, "{spec}");
     }
 }
@@ -282,7 +282,7 @@ fn coordinator_says_when_it_is_committing_an_earlier_transfer() {
     let role_at = |at_us| {
         let session = session_at(&LAB, spec, at_us);
         let coordinator = session.world().node(NodeId::server(1)).unwrap();
-        session.variant().appearance(session.world(), coordinator, Lang::En).role
+        session.variant().appearance(session.world(), coordinator, Lang::En.into()).role
     };
     assert_eq!(role_at(190_000), "committing");
     assert_eq!(role_at(400_000), "committing an earlier transfer");

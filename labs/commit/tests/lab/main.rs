@@ -372,7 +372,7 @@ fn transaction_epoch_round_trips() {
         let Some(client) = step.node.filter(|id| id.is_client()).and_then(|id| state.world.node(id)) else {
             return;
         };
-        let appearance = variant.appearance(&state.world, client, Lang::En);
+        let appearance = variant.appearance(&state.world, client, Lang::En.into());
         epochs.insert(appearance.epoch_label, appearance.epoch);
     });
     let label = |client, serial| TransactionId { client: NodeId::client(client), serial }.to_string();

@@ -53,7 +53,7 @@ fn read_page(script: &Script, session: &Session, lang: Lang, texts: &mut Texts) 
         "nodes",
         world
             .nodes()
-            .map(|it| variant.appearance(world, it, lang))
+            .map(|it| variant.appearance(world, it, lang.into()))
             .flat_map(|it| [it.role, it.remark])
             .collect(),
     );

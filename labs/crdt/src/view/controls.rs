@@ -100,7 +100,8 @@ pub(super) fn set_automatic(frame: &Frame<'_>, is_on: bool) -> Vec<Action> {
 
 /// Creates a hotspot whose label names the device.
 pub(super) fn on_device(frame: &Frame<'_>, id: NodeId, action: &str, interaction: Interaction) -> Hotspot {
-    let label = fill!(text::ON_DEVICE, frame.lang, name = strings::replica_name(id), action);
+    let label =
+        fill!(text::ON_DEVICE, frame.lang, name = frame.wording.value(&strings::replica_name(id)), action);
     Hotspot::new(label, interaction)
 }
 

@@ -112,7 +112,7 @@ impl Screen<'_> {
 
     /// Draws a limit that has been reached, an operation that has arrived too early, or else the name of the data.
     fn draw_title(&self, diagram: &mut Diagram<'_>, rect: Rect) {
-        let &Frame { lang, params, .. } = self.frame;
+        let &Frame { lang, wording, params, .. } = self.frame;
         let mut widgets = diagram.widgets(self.id);
         if let Some(limit) = self.reached_limit() {
             widgets.text(rect, &limit, font::BODY, ColorToken::Danger);
@@ -121,7 +121,7 @@ impl Screen<'_> {
         {
             let template =
                 if params.is_enabled(Rule::CausalDelivery) { text::HELD_BACK } else { text::OVERTOOK };
-            let notice = fill!(template, lang, tag = early.tag, missing);
+            let notice = fill!(template, wording, tag = early.tag, missing);
             widgets.text(rect, &notice, font::TITLE, ColorToken::Warn);
         } else if self.is_inline && matches!(self.state.data, Data::PlainSet(_)) {
             stored::draw(&mut widgets, rect, self.frame, self.state);
@@ -158,6 +158,7 @@ impl Screen<'_> {
     }
 
     fn draw_list(&self, diagram: &mut Diagram<'_>, rect: Rect) {
+        let wording = diagram.wording();
         let (lang, own) = (self.frame.lang, vec![u32::from(self.id.number())]);
         let is_choosing = diagram.selection() == own;
         let cell = |slot: usize| match self.is_stacked {
@@ -165,7 +166,7 @@ impl Screen<'_> {
             true => rect.column(slot / 3, 2, 26.0).row(slot % 3, 3, 0.0),
             false => rect.row(slot, 6, 0.0),
         };
-        let has_tags = |item| self.is_inline && !stored::tags(self.state, item).is_empty();
+        let has_tags = |item| self.is_inline && !stored::tags(self.state, item, wording).is_empty();
         let listed =
             Item::ALL.into_iter().filter(|&item| is_choosing || self.state.contains(item) || has_tags(item));
         for (slot, item) in listed.enumerate() {
@@ -180,6 +181,7 @@ impl Screen<'_> {
     }
 
     fn draw_item(&self, diagram: &mut Diagram<'_>, row: Rect, item: Item, is_choosing: bool) {
+        let wording = diagram.wording();
         let (lang, is_present, mut rest) = (self.frame.lang, self.state.contains(item), row);
         let (remove, width, font) = match self.is_inline && row.width < 190.0 {
             true => ("×", 22.0, TextStyle::sans(16.0).middle()),
@@ -205,7 +207,7 @@ impl Screen<'_> {
         if self.is_inline && !is_choosing {
             diagram.part("stored", |diagram| {
                 let mut widgets = diagram.widgets(self.id).named(("tags", item));
-                stored::draw_entries(&mut widgets, rest, &stored::tags(self.state, item));
+                stored::draw_entries(&mut widgets, rest, &stored::tags(self.state, item, wording));
             });
         }
     }

@@ -12,6 +12,7 @@ pub(super) struct Frame<'a> {
     pub(super) params: &'a Params,
     pub(super) edits: &'a Edits,
     pub(super) lang: Lang,
+    pub(super) wording: Wording<'a>,
     /// The state of each of the [`REPLICAS`], which is that on its disk while it is down.
     pub(super) replicas: [&'a Replica; 3],
 }
@@ -22,11 +23,11 @@ impl<'a> Frame<'a> {
         world: World<'a>,
         params: &'a Params,
         edits: &'a Edits,
-        lang: Lang,
+        wording: Wording<'a>,
         empty: &'a Replica,
     ) -> Self {
         let replicas = REPLICAS.map(|id| world.node(id).and_then(current_state).unwrap_or(empty));
-        Self { world, params, edits, lang, replicas }
+        Self { world, params, edits, lang: wording.lang, wording, replicas }
     }
 
     /// Returns how many different values the replicas have, from 1 to 3.

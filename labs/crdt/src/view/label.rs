@@ -22,23 +22,28 @@ pub(super) fn short_command(command: Command, lang: Lang) -> String {
 const MAX_LISTED_ITEMS: usize = 2;
 
 /// Labels a message with the state or operations that it brings. Anti-entropy that brings no edit is routine traffic.
-pub(super) fn message_style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+pub(super) fn message_style(
+    world: World<'_>,
+    sent: InFlight<'_, Message>,
+    wording: Wording<'_>,
+) -> MessageStyle {
     let (from, to) = (sent.from, sent.to);
     let is_news = |state: &State| {
         let recipient = world.node(to).and_then(Node::machine);
         !world.is_partitioned(from, to) && recipient.is_some_and(|it| !it.state.version.covers(state.version))
     };
-    let whole =
-        |state| MessageStyle::labeled(state_text(state, lang)).with_tint(Tint::owner(replica_index(from)));
+    let whole = |state| {
+        MessageStyle::labeled(state_text(state, wording.lang)).with_tint(Tint::owner(replica_index(from)))
+    };
     let carrying = |label: String, tag: Tag, more: &str| {
-        let chip = Chip::new(format!("{tag}{more}"), Tint::owner(replica_index(tag.replica)));
+        let chip = Chip::new(wording.value(&tag) + more, Tint::owner(replica_index(tag.replica)));
         MessageStyle::labeled(label).with_payload(chip)
     };
     match sent.body {
         Message::Update { state } => whole(state),
         Message::Gossip { state } if is_news(state) => whole(state),
         Message::Operation { operation } => {
-            carrying(short_command(operation.command, lang), operation.tag, "")
+            carrying(short_command(operation.command, wording.lang), operation.tag, "")
         }
         Message::Repair { operations } => operations.first().map_or_else(MessageStyle::background, |first| {
             carrying(sent.body.name().to_owned(), first.tag, if operations.len() > 1 { "+" } else { "" })

@@ -33,16 +33,16 @@ impl LabView for CrdtModel {
         strings::replica_name(node.id).to_owned()
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let value = node.machine().map(|replica| strings::value_text(&replica.state.value(), lang));
-        let role = strings::view::REPLICA.get(lang).to_owned();
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let value = node.machine().map(|replica| strings::value_text(&replica.state.value(), wording.lang));
+        let role = strings::view::REPLICA.get(wording.lang).to_owned();
         NodeAppearance { role, remark: value.unwrap_or_default(), ..NodeAppearance::default() }
     }
 
     fn draw(&self, world: World<'_>, edits: &Edits, diagram: &mut Diagram<'_>) {
         let Some(params) = world.params() else { return };
         let empty = Replica::new(params.data_type);
-        let frame = Frame::new(world, params, edits, diagram.lang(), &empty);
+        let frame = Frame::new(world, params, edits, diagram.wording(), &empty);
         let mut layout = Layout::new(diagram);
         for (index, node) in world.servers().enumerate() {
             device::draw(diagram, &layout, &frame, node);
@@ -80,7 +80,7 @@ impl LabView for CrdtModel {
     fn summary(&self, world: World<'_>, edits: &Edits, _: &Settings) -> Map<String, Value> {
         let Some(params) = world.params() else { return Map::new() };
         let empty = Replica::new(params.data_type);
-        let frame = Frame::new(world, params, edits, Lang::En, &empty);
+        let frame = Frame::new(world, params, edits, Lang::En.into(), &empty);
         let sizes = frame.replicas.map(|replica| match &replica.state.data {
             Data::Register(writes) => writes.len() as u64,
             _ => 0,
@@ -99,8 +99,13 @@ impl LabView for CrdtModel {
         figures.as_object().cloned().unwrap_or_default()
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        label::message_style(world, sent, lang)
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        label::message_style(world, sent, wording)
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {

@@ -21,8 +21,8 @@ impl Entry {
         Self { chip: Chip::new(label, Tint::owner(replica_index(owner))), is_tombstone }
     }
 
-    fn tag(tag: Tag, is_tombstone: bool) -> Self {
-        Self::new(tag.to_string(), tag.replica, is_tombstone)
+    fn tag(tag: Tag, is_tombstone: bool, wording: Wording<'_>) -> Self {
+        Self::new(wording.value(&tag), tag.replica, is_tombstone)
     }
 
     fn draw(&self, widgets: &mut WidgetPainter<'_>, rect: Rect) {
@@ -43,10 +43,10 @@ impl Entry {
 }
 
 /// Returns the tags and tombstones of an item.
-pub(super) fn tags(state: &State, item: Item) -> Vec<Entry> {
+pub(super) fn tags(state: &State, item: Item, wording: Wording<'_>) -> Vec<Entry> {
     let Data::TaggedSet(set) = &state.data else { return Vec::new() };
     let elements = set.elements.iter().filter(|element| element.item == item);
-    elements.map(|element| Entry::tag(element.tag, element.is_removed)).collect()
+    elements.map(|element| Entry::tag(element.tag, element.is_removed, wording)).collect()
 }
 
 /// Draws entries on one line, narrowing them if necessary, and returns the width used.
@@ -62,23 +62,25 @@ pub(super) fn draw_entries(widgets: &mut WidgetPainter<'_>, rect: Rect, entries:
 
 /// Draws the stored state as a table of labels, entries and remarks.
 pub(super) fn draw(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Frame<'_>, state: &State) {
-    let lang = frame.lang;
+    let (lang, wording) = (frame.lang, frame.wording);
     let counts = |label: &str, vector: VersionVector| {
-        let entry = |(id, letter)| Entry::new(format!("{letter}:{}", vector.get(id)), id, false);
+        let entry =
+            |(id, letter)| Entry::new(wording.value(&format_args!("{letter}:{}", vector.get(id))), id, false);
         (
             label.to_owned(),
             REPLICAS.into_iter().zip('A'..).map(entry).collect(),
             format!("= {}", vector.total()),
         )
     };
-    let write =
-        |label, Timestamp { time, tag }| (label, vec![Entry::tag(tag, false)], fill!(text::TIME, lang, time));
+    let write = |label, Timestamp { time, tag }| {
+        (label, vec![Entry::tag(tag, false, wording)], fill!(text::TIME, lang, time))
+    };
     let mut rows: Vec<(String, Vec<Entry>, String)> = Vec::new();
     match &state.data {
         Data::TaggedSet(_) => {
             for item in Item::ALL {
                 let remark = if state.contains(item) { text::SHOWN } else { text::HIDDEN }.get(lang);
-                rows.push((strings::item_name(&item, lang), tags(state, item), remark.to_owned()));
+                rows.push((strings::item_name(&item, lang), tags(state, item, wording), remark.to_owned()));
             }
             rows.retain(|(_, entries, _)| !entries.is_empty());
         }
@@ -100,7 +102,7 @@ pub(super) fn draw(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Fram
             rows.extend(writes.iter().map(|one| write(one.value.to_string(), one.timestamp)));
         }
         Data::Text(stored) => {
-            return draw_characters(widgets, rect, &stored.characters, frame.params.data_type);
+            return draw_characters(widgets, rect, &stored.characters, frame.params.data_type, wording);
         }
     }
     let pitch = (rect.height / rows.len().max(1) as f64).min(22.0);
@@ -120,6 +122,7 @@ fn draw_characters(
     mut rect: Rect,
     characters: &[Character],
     data_type: DataType,
+    wording: Wording<'_>,
 ) {
     let entry = |(at, &Character { value, timestamp: Timestamp { tag, .. }, position, deleted_by })| {
         let label = match position {
@@ -127,7 +130,7 @@ fn draw_characters(
                 format!("{value} .{:03}", u64::from(position) * 1000 / u64::from(POSITION_SCALE))
             }
             None if data_type == DataType::TextByIndex => format!("{value} {at}"),
-            None => format!("{value} {tag}"),
+            None => format!("{value} {}", wording.value(&tag)),
         };
         Entry::new(label, tag.replica, deleted_by.is_some())
     };
@@ -196,12 +199,16 @@ pub(super) fn draw_key(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &
     let is_narrow = rect.width < 480.0;
     if let Some((label, meaning)) = sample.filter(|_| !is_narrow) {
         rect.take_left(
-            draw_entries(widgets, rect, &[Entry::new(label.to_owned(), REPLICAS[0], false)]) + 4.0,
+            draw_entries(widgets, rect, &[Entry::new(frame.wording.value(&label), REPLICAS[0], false)]) + 4.0,
         );
-        rect.take_left(widgets.text(rect, meaning.get(frame.lang), font::BODY, ColorToken::InkSoft) + 14.0);
+        rect.take_left(
+            widgets.text(rect, &frame.wording.text(meaning), font::BODY, ColorToken::InkSoft) + 14.0,
+        );
     }
     if has_tombstones {
-        rect.take_left(draw_entries(widgets, rect, &[Entry::new("A1".to_owned(), REPLICAS[0], true)]) + 4.0);
+        rect.take_left(
+            draw_entries(widgets, rect, &[Entry::new(frame.wording.value(&"A1"), REPLICAS[0], true)]) + 4.0,
+        );
     }
     if is_narrow {
         widgets.paragraph(rect, rule.get(frame.lang), font::CAPTION, ColorToken::InkSoft);

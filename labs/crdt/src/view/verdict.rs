@@ -59,7 +59,8 @@ fn describe_backlog(frame: &Frame<'_>, id: NodeId, summary: &str) -> String {
     let (own, others) =
         (version(id), peers.map(version).fold(VersionVector::default(), VersionVector::union));
     let [send, receive] = [others, own].map(|known| (own.union(others).total() - known.total()).to_string());
-    fill!(text::TO_EXCHANGE, frame.lang, summary, name = replica_name(id), send, receive)
+    let name = frame.wording.value(&replica_name(id));
+    fill!(text::TO_EXCHANGE, frame.lang, summary, name, send, receive)
 }
 
 /// Compares the values of device `left` and the next one, in the `gap` between them.
@@ -114,7 +115,12 @@ pub(super) fn draw_preview(widgets: &mut WidgetPainter<'_>, rect: Rect, frame: &
     let title = if outcomes.iter().flatten().any(|replica| replica.state.value() != value) {
         for (at, replica) in outcomes[0].iter().enumerate() {
             let mut cell = body.column(at, 3, 12.0);
-            widgets.text(cell.take_left(44.0), replica_name(REPLICAS[at]), font::TITLE, ColorToken::Ink);
+            widgets.text(
+                cell.take_left(44.0),
+                &frame.wording.value(&replica_name(REPLICAS[at])),
+                font::TITLE,
+                ColorToken::Ink,
+            );
             widgets.value(
                 cell,
                 &strings::value_text(&replica.state.value(), lang),
@@ -139,7 +145,7 @@ pub(super) fn draw_preview(widgets: &mut WidgetPainter<'_>, rect: Rect, frame: &
         let is_only_cut = |id| frame.world.partitions().iter().all(|it| it.from == [id] || it.to == [id]);
         let can_sync = are_all_up && frame.params.is_enabled(Rule::AntiEntropy);
         match frame.only_offline().filter(|&id| can_sync && is_only_cut(id)) {
-            Some(id) => fill!(text::ON_RECONNECT, lang, name = replica_name(id)),
+            Some(id) => fill!(text::ON_RECONNECT, frame.wording, name = replica_name(id)),
             None => text::ON_MERGE.get(lang).to_owned(),
         }
     };
@@ -147,6 +153,7 @@ pub(super) fn draw_preview(widgets: &mut WidgetPainter<'_>, rect: Rect, frame: &
 }
 
 fn draw_merged_list(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Frame<'_>, merged: &State) {
+    let wording = frame.wording;
     let is_listed = |&item: &Item| {
         merged.contains(item) || frame.replicas.iter().any(|replica| replica.state.contains(item))
     };
@@ -173,7 +180,7 @@ fn draw_merged_list(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Fra
         cell.take_left(
             stored::draw_name(widgets, cell, name, TextStyle::sans(15.0).bold(), merged.contains(item)) + 4.0,
         );
-        stored::draw_entries(widgets, cell, &stored::tags(merged, item));
+        stored::draw_entries(widgets, cell, &stored::tags(merged, item, wording));
     }
 }
 
@@ -188,6 +195,7 @@ pub(super) fn overrides_remove(frame: &Frame<'_>) -> bool {
 
 /// Returns what the merge does to an item, and whether that overrides a remove.
 fn explain(frame: &Frame<'_>, merged: &State, item: Item) -> (String, bool) {
+    let wording = frame.wording;
     let (lang, edits) = (frame.lang, frame.unsynced_edits());
     let set = if let Data::TaggedSet(set) = &merged.data { Some(set) } else { None };
     if !merged.contains(item) {
@@ -203,20 +211,20 @@ fn explain(frame: &Frame<'_>, merged: &State, item: Item) -> (String, bool) {
         .rfind(|(tag, command)| *command == Command::Remove(item) && lacking.contains(&tag.replica));
     let reason = match (remove, &lacking[..]) {
         (Some(&(Tag { replica, .. }, _)), _) => {
-            let (name, seen) = (("name", replica_name(replica)), frame.replica(replica).state.version);
+            let (name, seen) = (replica_name(replica), frame.replica(replica).state.version);
             let unseen_add = edits.iter().rfind(|&&(tag, command)| {
                 command == Command::Add(item) && !seen.contains(tag) && !lacking.contains(&tag.replica)
             });
             match (set.and_then(|set| set.live_tags(item).find(|&tag| !seen.contains(tag))), unseen_add) {
-                (Some(tag), _) => text::STAYS_UNSEEN.fill(lang, &[name, ("tag", &tag.to_string())]),
+                (Some(tag), _) => fill!(text::STAYS_UNSEEN, wording, name, tag),
                 (None, Some((tag, _))) => {
-                    fill!(text::STAYS_ADDED, lang, name = replica_name(tag.replica))
+                    fill!(text::STAYS_ADDED, wording, name = replica_name(tag.replica))
                 }
-                (None, None) => text::RETURNS.fill(lang, &[name]),
+                (None, None) => fill!(text::RETURNS, wording, name),
             }
         }
         (None, []) => text::UNCHANGED.get(lang).to_owned(),
-        (None, &[id]) => fill!(text::NEW_TO, lang, name = replica_name(id)),
+        (None, &[id]) => fill!(text::NEW_TO, wording, name = replica_name(id)),
         (None, _) => text::NEW_TO_OTHERS.get(lang).to_owned(),
     };
     (reason, remove.is_some())

@@ -39,11 +39,14 @@ fn format_whole_millis(us: u64) -> String {
 impl PeerEvidence<'_> {
     /// Draws the evidence and the verdict in a lane.
     pub(super) fn draw(&self, diagram: &mut Diagram<'_>, lane: Rect) {
+        let wording = diagram.wording();
         let (lang, now_us) = (diagram.lang(), diagram.now_us());
         let rect = match self.params.method {
             // Every result moves up one place in each round, so blending a place would show crosses as successes.
             DetectionMethod::Ping => self.draw_pings(&mut diagram.widgets(OBSERVER).exact(), lane, lang),
-            DetectionMethod::Phi => self.draw_phi(&mut diagram.widgets(OBSERVER).exact(), lane, now_us, lang),
+            DetectionMethod::Phi => {
+                self.draw_phi(&mut diagram.widgets(OBSERVER).exact(), lane, now_us, wording)
+            }
             _ => self.draw_heartbeats(&mut diagram.widgets(OBSERVER).exact(), lane, now_us, lang),
         };
         let mut widgets = diagram.widgets(OBSERVER);
@@ -134,7 +137,13 @@ impl PeerEvidence<'_> {
 
     /// Draws φ at both observers against the threshold, above a mark for each heartbeat. Returns the space for
     /// the verdict.
-    fn draw_phi(&self, widgets: &mut WidgetPainter<'_>, mut plot: Rect, now_us: u64, lang: Lang) -> Rect {
+    fn draw_phi(
+        &self,
+        widgets: &mut WidgetPainter<'_>,
+        mut plot: Rect,
+        now_us: u64,
+        wording: Wording<'_>,
+    ) -> Rect {
         // A low lane has φ beside the verdict instead of below it.
         let is_low = plot.height < 29.0;
         let mut side = plot.take_right((plot.width / 5.0).max(if is_low { 120.0 } else { 80.0 }));
@@ -147,7 +156,8 @@ impl PeerEvidence<'_> {
         let limit = (Point::new(plot.x, y(threshold)), Point::new(plot.right(), y(threshold)));
         widgets.pen().line(limit.0, limit.1, Style::stroke(ColorToken::Danger, 1.0).dashed(4.0, 3.0));
         widgets.pen().line(plot.at(0.0, 1.0), plot.at(1.0, 1.0), Style::stroke(ColorToken::Rule, 1.0));
-        let label = fill!(strings::THRESHOLD_OF, lang, phi = format_scaled(self.params.threshold.into(), 1));
+        let label =
+            fill!(strings::THRESHOLD_OF, wording.lang, phi = format_scaled(self.params.threshold.into(), 1));
         let below = Rect { y: limit.0.y + 1.0, height: (plot.bottom() - limit.0.y - 4.0).min(14.0), ..plot };
         for at_us in self.history.arrivals_us(self.peer).filter(|&at_us| scroll.contains(at_us)) {
             widgets.instant(&scroll, marks, at_us, Style::stroke(OBSERVER_TINT.stroke(), 2.0));
@@ -185,8 +195,8 @@ impl PeerEvidence<'_> {
             sizes.into_iter().any(|font| widgets.first_fitting(line, &[label], font, ColorToken::Ink) > 0.0)
         });
         if let Some(view) = second {
-            let (observer, phi) = (SECOND_OBSERVER.to_string(), format_phi(view));
-            let label = fill!(strings::PHI_AT, lang, observer, phi);
+            let (observer, phi) = (wording.value(&SECOND_OBSERVER), format_phi(view));
+            let label = fill!(strings::PHI_AT, wording.lang, observer, phi);
             let used = widgets.first_fitting(
                 side,
                 &[&label, &format!("{observer}: {phi}")],

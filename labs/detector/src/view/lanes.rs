@@ -15,6 +15,7 @@ const BOX_INSETS: (f64, f64) = (30.0, 6.0);
 const MIN_TITLED_LANE: f64 = 50.0;
 
 pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, diagram: &mut Diagram<'_>) {
+    let wording = diagram.wording();
     let peers: Vec<Node<'_>> = world.servers().filter(|node| node.id != OBSERVER).collect();
     let has_lanes = peers.len() < MAX_LANE_MEMBERS;
     let area = diagram.area();
@@ -23,7 +24,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, di
     let mut left =
         right.take_left(if diagram.is_wide() { (0.36 * right.width).min(300.0) } else { 0.3 * right.width });
     for (column, title) in [(&mut left, strings::ACTUAL_STATE), (&mut right, strings::OBSERVER_VIEW)] {
-        let (row, title) = (column.take_top(20.0), diagram.localize(title));
+        let (row, title) = (column.take_top(20.0), &wording.text(title));
         diagram.widgets(None).text(
             Rect { height: 14.0, ..row },
             title,
@@ -56,7 +57,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, di
         } else {
             diagram.widgets(OBSERVER).text(
                 lane.take_left(22.0),
-                &node.id.to_string(),
+                &wording.value(&node.id),
                 font::BODY,
                 ColorToken::InkSoft,
             );
@@ -67,9 +68,10 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, di
 
 /// Draws the observer's box and returns its inside.
 fn draw_observer(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) -> Rect {
+    let wording = diagram.wording();
     let (lang, node) = (diagram.lang(), world.node(OBSERVER));
     let queued = node.map_or(0, |node| node.waiting_inputs());
-    let mut parts: Vec<String> = describe_other_suspicions(world, OBSERVER, lang).into_iter().collect();
+    let mut parts: Vec<String> = describe_other_suspicions(world, OBSERVER, wording).into_iter().collect();
     parts.extend((queued > 1).then(|| fill!(strings::QUEUED, lang, count = queued)));
     if parts.is_empty() && node.is_some_and(|node| node.slow_processor_us().is_some()) {
         parts.push(strings::OVERLOADED.get(lang).to_owned());
@@ -93,13 +95,13 @@ fn draw_observer(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) -> Rec
 }
 
 /// Describes which members other than the observer suspect `id`, if any do.
-fn describe_other_suspicions(world: World<'_>, id: NodeId, lang: Lang) -> Option<String> {
+fn describe_other_suspicions(world: World<'_>, id: NodeId, wording: Wording<'_>) -> Option<String> {
     let suspects =
         |member: &Member| member.peers.get(&id).is_some_and(|peer| peer.status != PeerStatus::Trusted);
     let members =
         query::healthy_members(world).filter(|(other, member)| *other != OBSERVER && suspects(member));
     let ids: Vec<NodeId> = members.map(|(other, _)| other).collect();
-    (!ids.is_empty()).then(|| list_or_count(&ids, strings::SUSPECTED_BY, strings::SUSPECTED_BY_MANY, lang))
+    (!ids.is_empty()).then(|| list_or_count(&ids, strings::SUSPECTED_BY, strings::SUSPECTED_BY_MANY, wording))
 }
 
 /// Draws a peer's disc and its actual state. If there is enough width, the labels go beside the disc, clear of
@@ -172,7 +174,8 @@ fn draw_lane_title(
     node: Node<'_>,
     view: &Peer,
 ) {
-    let (lang, id) = (diagram.lang(), node.id.to_string());
+    let wording = diagram.wording();
+    let (lang, id) = (diagram.lang(), wording.value(&node.id));
     let error = detection_error(diagram, node, view).filter(|_| !diagram.is_masked("errors"));
     let subject = match params.method {
         DetectionMethod::Ping if params.is_enabled(Rule::ProcessAnswers) => strings::PINGS_TO,
@@ -180,7 +183,7 @@ fn draw_lane_title(
         _ => strings::HEARTBEATS_FROM,
     };
     let subject = fill!(subject, lang, peer = id);
-    let others = describe_other_suspicions(world, node.id, lang)
+    let others = describe_other_suspicions(world, node.id, wording)
         .map_or_else(String::new, |others| format!(" · {others}"));
     let mut widgets = diagram.widgets(OBSERVER);
     if let Some((error, tint)) = error {
@@ -220,6 +223,7 @@ fn draw_summary(
     params: &Params,
     history: &Observations,
 ) {
+    let wording = diagram.wording();
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let count = query::peers_with_status(observer, PeerStatus::Suspected).len();
     let figure = fill!(strings::COUNT_OF, lang, count, all = observer.peers.len());
@@ -242,7 +246,7 @@ fn draw_summary(
             (1.0, Tint::Danger)
         };
         if cell.width >= 44.0 {
-            widgets.first_fitting(cell.take_left(28.0), &[&id.to_string()], font::CAPTION, tint.text());
+            widgets.first_fitting(cell.take_left(28.0), &[&wording.value(id)], font::CAPTION, tint.text());
         }
         widgets.nested(id).bar(cell.centered(cell.width, 8.0), progress, 0.0, tint);
     }

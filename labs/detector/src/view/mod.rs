@@ -41,7 +41,8 @@ impl LabView for DetectorModel {
         }
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let role = strings::MEMBER.get(lang).to_owned();
         let Some(member) = node.machine() else {
             return NodeAppearance { role, ..NodeAppearance::default() };
@@ -52,7 +53,7 @@ impl LabView for DetectorModel {
             Some((fault, severity)) => (fault.get(lang).to_owned(), severity),
             None if suspects.is_empty() => (strings::TRUSTS_ALL.get(lang).to_owned(), Severity::Normal),
             None => {
-                (list_or_count(&suspects, strings::SUSPECTS, strings::SUSPECTS_MANY, lang), Severity::Warn)
+                (list_or_count(&suspects, strings::SUSPECTS, strings::SUSPECTS_MANY, wording), Severity::Warn)
             }
         };
         NodeAppearance { role, remark, severity, ..NodeAppearance::default() }
@@ -68,11 +69,16 @@ impl LabView for DetectorModel {
     }
 
     /// Labels the observer's evidence and SWIM's probes. All other traffic is background.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let (from, to, message) = (sent.from, sent.to, sent.body);
-        let style = MessageStyle::labeled(strings::message(message, false, Wording::default()));
+        let style = MessageStyle::labeled(strings::message(message, false, wording));
         if world.params().is_some_and(|params| params.method == DetectionMethod::Swim) {
-            return MessageStyle { payload: swim::gossip_chip(message, lang), ..style };
+            return MessageStyle { payload: swim::gossip_chip(message, wording), ..style };
         }
         let observer = if matches!(message, Message::Ping { .. } | Message::Syn { .. }) { from } else { to };
         if observer == OBSERVER { style } else { MessageStyle::background() }
@@ -149,9 +155,9 @@ fn host_fault(node: Node<'_>) -> Option<(LocalizedText, Severity)> {
 }
 
 /// Fills `few` with the ids as `{who}` or, if there are too many, `many` with their `{count}`.
-fn list_or_count(ids: &[NodeId], few: LocalizedText, many: LocalizedText, lang: Lang) -> String {
+fn list_or_count(ids: &[NodeId], few: LocalizedText, many: LocalizedText, wording: Wording<'_>) -> String {
     if ids.len() > MAX_LISTED {
-        return fill!(many, lang, count = ids.len());
+        return fill!(many, wording.lang, count = ids.len());
     }
-    fill!(few, lang, who = ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))
+    fill!(few, wording, who = ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))
 }

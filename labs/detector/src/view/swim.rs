@@ -23,7 +23,7 @@ const fn status_style(status: PeerStatus) -> (LocalizedText, &'static str, Tint)
 }
 
 /// Returns the first membership update that a message carries, such as "n3 suspect".
-pub(super) fn gossip_chip(message: &Message, lang: Lang) -> Option<Chip> {
+pub(super) fn gossip_chip(message: &Message, wording: Wording<'_>) -> Option<Chip> {
     let (Message::Ping { updates, .. }
     | Message::Ack { updates, .. }
     | Message::PingReq { updates, .. }
@@ -33,7 +33,7 @@ pub(super) fn gossip_chip(message: &Message, lang: Lang) -> Option<Chip> {
     };
     let update = updates.first()?;
     let (word, _, tint) = status_style(update.status);
-    Some(Chip::new(format!("{} {}", update.member, word.get(lang)), tint))
+    Some(Chip::new(format!("{} {}", wording.value(&update.member), word.get(wording.lang)), tint))
 }
 
 /// The numbers of healthy members that list one member as suspected and as faulty.
@@ -116,6 +116,7 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>) {
 }
 
 fn draw_member(diagram: &mut Diagram<'_>, node: Node<'_>, slot: layout::CircleSlot, tint: Tint) {
+    let wording = diagram.wording();
     let (lang, swim) = (diagram.lang(), node.machine().map(|member| &member.swim));
     let (status, status_tint) = match (host_fault(node), swim.and_then(|swim| swim.probe)) {
         (Some((fault, severity)), _) => (fault.get(lang).to_owned(), severity.into()),
@@ -126,7 +127,7 @@ fn draw_member(diagram: &mut Diagram<'_>, node: Node<'_>, slot: layout::CircleSl
             } else {
                 (strings::PROBING, Tint::Neutral)
             };
-            (fill!(text, lang, peer = probe.target), tint)
+            (fill!(text, wording, peer = probe.target), tint)
         }
         (None, None) => (String::new(), Tint::Neutral),
     };
@@ -144,12 +145,13 @@ fn draw_member(diagram: &mut Diagram<'_>, node: Node<'_>, slot: layout::CircleSl
 
 /// Draws one row per member, with its view of every other member.
 fn draw_table(diagram: &mut Diagram<'_>, mut cells: Rect, members: &[Node<'_>]) {
+    let wording = diagram.wording();
     let (lang, count) = (diagram.lang(), members.len());
     let mut names = cells.take_left(if cells.width >= 260.0 { 52.0 } else { 22.0 });
     let header = cells.take_top(16.0);
     names.take_top(16.0);
     for (index, node) in members.iter().enumerate() {
-        let (id, row) = (node.id.to_string(), cells.row(index, count, 3.0));
+        let (id, row) = (wording.value(&node.id), cells.row(index, count, 3.0));
         let heading = header.column(index, count, 3.0);
         diagram.widgets(None).first_fitting(heading, &[&id], font::CAPTION.bold().middle(), ColorToken::Ink);
         let view_of = fill!(strings::VIEW_OF, lang, observer = id);
@@ -171,7 +173,7 @@ fn draw_table(diagram: &mut Diagram<'_>, mut cells: Rect, members: &[Node<'_>]) 
                 None => Chip::default().with_state(ChipState::Absent),
             };
             if node.machine().is_some() {
-                diagram.describe(node.id, || other.id.to_string());
+                diagram.describe(node.id, || wording.value(&other.id));
             }
             diagram.widgets(node.id).chip(cell, &chip);
         }
@@ -187,6 +189,7 @@ fn draw_spread(
     votes: &[SuspicionCounts],
 ) {
     const ROW_HEIGHT: f64 = 30.0;
+    let wording = diagram.wording();
     let (lang, observers) = (diagram.lang(), query::healthy_members(world).count().max(1) as f64);
     let mut suspects: Vec<_> =
         ids.iter().zip(votes).filter(|(_, votes)| votes.suspected + votes.faulty > 0).collect();
@@ -200,7 +203,7 @@ fn draw_spread(
         let detail = fill!(strings::SPREAD, lang, suspect = votes.suspected, faulty = votes.faulty);
         widgets.titled_line(
             row.take_top(16.0),
-            &id.to_string(),
+            &wording.value(id),
             (&detail, ColorToken::InkSoft),
             Anchor::Start,
         );

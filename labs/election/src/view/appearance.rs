@@ -11,17 +11,17 @@ use crate::strings::timer_name;
 use crate::{Node, strings};
 
 /// Returns the parts that all algorithms share: role, leader and epoch.
-pub(super) fn base_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
+pub(super) fn base_appearance(node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
     let Some(view) = leader_view(node) else { return NodeAppearance::default() };
     let (role, remark, outline) = match view.leader.filter(|leader| *leader != node.id) {
         _ if view.is_leader => (strings::LEADER, String::new(), Outline::Thick),
-        Some(leader) => (strings::FOLLOWER, fill!(strings::FOLLOWS, lang, n = leader), Outline::Plain),
+        Some(leader) => (strings::FOLLOWER, fill!(strings::FOLLOWS, wording, n = leader), Outline::Plain),
         None => (strings::CANDIDATE, String::new(), Outline::Tentative),
     };
     let has_epoch = view.leader.is_some() || view.epoch > 1;
     let epoch = if has_epoch { u64::from(view.epoch) } else { 0 };
     NodeAppearance {
-        role: role.get(lang).to_owned(),
+        role: role.get(wording.lang).to_owned(),
         remark,
         outline,
         epoch,

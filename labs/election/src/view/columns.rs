@@ -68,7 +68,7 @@ fn draw_column(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, n
     let header = NodeStyle { name: String::new(), status: String::new(), ..style.clone() };
     let mut inside = diagram.node(node.id, rect, &header);
     let (view, number) = (leader_view(node), history.numbers.get(&node.id));
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let mut widgets = diagram.widgets(node.id);
     if style.tint != Tint::Neutral {
         let panel = Rect { x: rect.x + 4.0, width: rect.width - 8.0, height: inside.height + 2.0, ..inside };
@@ -85,7 +85,7 @@ fn draw_column(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, n
     // Measured widths are upper bounds, so the longest role stays within a phone's column.
     widgets.text(role.inflated(4.0), &style.name, role_font.middle(), ColorToken::Ink);
     let brief = match (view.leader, number.zip(history.compared.get(&node.id))) {
-        (Some(leader), _) if leader != node.id => format!("→ {leader}"),
+        (Some(leader), _) if leader != node.id => format!("→ {}", wording.value(&leader)),
         (_, Some((own, other))) if view.is_leader => format!("{own} ≥ {other}"),
         _ => String::new(),
     };

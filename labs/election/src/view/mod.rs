@@ -64,8 +64,9 @@ impl LabView for ElectionModel {
         if node.role() == PARTICIPANT { String::new() } else { strings::SERVER.get(lang).to_owned() }
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let base = || base_appearance(node, lang);
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
+        let base = || base_appearance(node, wording);
         match node.machine() {
             None => NodeAppearance::default(),
             Some(Election::RandomMax(machine)) if !machine.has_decided => {
@@ -118,7 +119,12 @@ impl LabView for ElectionModel {
     }
 
     /// Styles a message. An id or number has the colour of its owner.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let message = sent.body;
         let named = MessageStyle::labeled(faultscope_core::Message::name(message));
         let owned = |label: String, owner: NodeId| Chip::new(label, own_tint(world, owner));
@@ -139,11 +145,11 @@ impl LabView for ElectionModel {
             | Message::Ok { .. }
             | Message::Hello { .. }
             | Message::Coordinator { .. } => named,
-            Message::Elected { leader, .. } => named.with_payload(owned(leader.to_string(), leader)),
+            Message::Elected { leader, .. } => named.with_payload(owned(wording.value(&leader), leader)),
             Message::Heartbeat { leader, .. } => {
                 MessageStyle::background().with_payload(owned(String::new(), leader))
             }
-            Message::Service(ref message) => message_style(message, lang),
+            Message::Service(ref message) => message_style(message, wording.lang),
         }
     }
 
@@ -180,14 +186,14 @@ impl LabView for ElectionModel {
 }
 
 fn draw_headline(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let is_running = |id: NodeId| world.node(id).is_some_and(|node| node.status == Status::Up);
     let (running, frozen): (Vec<_>, Vec<_>) = leaders(world).partition(|&(id, _)| is_running(id));
-    let leads = |id: NodeId| fill!(strings::LEADS, lang, node = id);
+    let leads = |id: NodeId| fill!(strings::LEADS, wording, node = id);
     let (figure, caption, tint) = match (&running[..], frozen.iter().max_by_key(|(_, epoch)| *epoch)) {
         ([(first, _), (second, _)], None) => (
             strings::SPLIT_BRAIN.get(lang).to_owned(),
-            fill!(strings::BOTH_LEAD, lang, first, second),
+            fill!(strings::BOTH_LEAD, wording, first, second),
             Tint::Danger,
         ),
         ([_, _, ..], _) => {

@@ -15,14 +15,20 @@ pub(super) fn in_epoch(epoch: u32) -> NodeAppearance {
     NodeAppearance { epoch: epoch.into(), epoch_label: format_epoch(epoch), ..NodeAppearance::default() }
 }
 
-pub(super) fn site_appearance(world: World<'_>, node: Node<'_>, site: &Site, lang: Lang) -> NodeAppearance {
+pub(super) fn site_appearance(
+    world: World<'_>,
+    node: Node<'_>,
+    site: &Site,
+    wording: Wording<'_>,
+) -> NodeAppearance {
+    let lang = wording.lang;
     let (outline, role) = match &site.leading {
         Some(leading) if leading.is_started => (Outline::Thick, strings::ACTIVE),
         Some(_) => (Outline::Tentative, strings::STARTING),
         None => (Outline::Plain, strings::STANDBY),
     };
     let peer = site_name(peer_of(node.id), lang);
-    let about_peer = |text: LocalizedText| (fill!(text, lang, site = peer), Severity::Warn);
+    let about_peer = |text: LocalizedText| (fill!(text, wording, site = peer), Severity::Warn);
     let is_blocked = query::blocking_peer(world, node).is_some();
     let (remark, severity) = match site.leading {
         Some(_) if query::is_split_brain(world) => {

@@ -75,14 +75,14 @@ impl LabView for FailoverModel {
         name.get(lang).to_owned()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         match node.machine() {
-            Some(Failover::Site(site)) => site_appearance(world, node, site, lang),
+            Some(Failover::Site(site)) => site_appearance(world, node, site, wording),
             Some(Failover::Witness(witness)) => NodeAppearance {
-                role: format!("DNS → {}", site_name(witness.view.active, lang)),
+                role: format!("DNS → {}", wording.value(&site_name(witness.view.active, wording.lang))),
                 ..in_epoch(witness.view.epoch)
             },
-            Some(Failover::Client(client)) => client_appearance(client, lang),
+            Some(Failover::Client(client)) => client_appearance(client, wording.lang),
             None => NodeAppearance::default(),
         }
     }
@@ -130,13 +130,19 @@ impl LabView for FailoverModel {
     }
 
     /// Styles a message. Heartbeats and the sites' routine exchanges with the witness are background traffic.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let to = sent.to;
         let named = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
-        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(wording.lang));
         let epoch_at =
             |site: NodeId| world.node(site).and_then(query::site_of).map_or(0, |site| site.view.epoch);
-        let site_chip = |site: NodeId, tint: Tint| Chip::new(site_name(site, lang), tint);
+        let site_chip =
+            |site: NodeId, tint: Tint| Chip::new(wording.value(&site_name(site, wording.lang)), tint);
         match *sent.body {
             Message::Lookup if sent.from.is_client() => MessageStyle::labeled("DNS?"),
             Message::Address { site } => {
@@ -220,8 +226,9 @@ fn draw_witness(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let mut inside = diagram.node(WITNESS_ID, rect, &style);
     let Some(node) = world.node(WITNESS_ID) else { return };
     let Some(Failover::Witness(witness)) = node.machine() else { return };
+    let wording = diagram.wording();
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
-    let site = site_name(witness.view.active, lang);
+    let site = wording.value(&site_name(witness.view.active, lang));
     let bar = rect.inset(10.0, 1.0).take_bottom(5.0);
     draw_timer(diagram.widgets(WITNESS_ID), bar, node, timer_name::DECISION, now_us);
     let mut widgets = diagram.widgets(WITNESS_ID);
@@ -264,7 +271,7 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, mut 
         let order = Interaction::Act(vec![Action::command(node.id, command_name::WRITE)]);
         diagram.menu_item(
             node.id,
-            Hotspot::new(fill!(strings::ORDER_AT, diagram.lang(), client = node.id), order),
+            Hotspot::new(fill!(strings::ORDER_AT, diagram.wording(), client = node.id), order),
         );
     }
     diagram.part("wires", |diagram| {
@@ -285,6 +292,7 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, mut 
             );
         }
     });
+    let wording = diagram.wording();
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let mut widgets = diagram.widgets(node.id);
     let line_height = 14.0;
@@ -293,7 +301,7 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, mut 
     let choices = [order, brief.as_deref().unwrap_or_default()];
     widgets.first_fitting(inside.take_top(line_height), &choices, font, style.status_tint.text());
     let Some(site) = client.site else { return };
-    let name = site_name(site, lang);
+    let name = wording.value(&site_name(site, lang));
     let cached = if client.is_fresh { strings::CACHED } else { strings::LAST_USED };
     let choices = [&*fill!(cached, lang, site = name), &format!("→ {name}"), &name];
     widgets.first_fitting(

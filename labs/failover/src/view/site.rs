@@ -46,7 +46,7 @@ pub(super) fn draw_site(
 ) {
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let mut style = diagram.node_style(node.id, NodeShape::Box);
-    let summary = FailoverModel.appearance(world, node, lang);
+    let summary = FailoverModel.appearance(world, node, diagram.wording());
     let is_split = query::is_split_brain(world);
     (style.status, style.status_tint) = (summary.role, if is_split { Tint::Danger } else { Tint::Neutral });
     if is_split {

@@ -70,6 +70,7 @@ impl Rows {
 }
 
 pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, rect: Rect) {
+    let wording = diagram.wording();
     let (rows, now_us, lang, left_x) = (Rows::new(rect), diagram.now_us(), diagram.lang(), rect.x + 4.0);
     let choices = [0, 1].map(|side| diagram.selection().get(side).map_or(0, |choice| choice % 4));
     let limits_us = [0, 1].map(|side| LIMITS_US[side][choices[side] as usize]);
@@ -129,7 +130,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         draw_limit(diagram, &rows, axis, 1, choices);
     });
     let title = match disaster.cause {
-        Cause::SiteFailure(id) => fill!(strings::SITE_FAILS, lang, site = site_name(id, lang)),
+        Cause::SiteFailure(id) => fill!(strings::SITE_FAILS, wording, site = site_name(id, lang)),
         Cause::Partition => strings::SITES_PARTITIONED.get(lang).to_owned(),
         Cause::Silence => strings::LAST_CONTACT.get(lang).to_owned(),
         Cause::Operator => strings::OPERATORS_DECISION.get(lang).to_owned(),
@@ -285,12 +286,11 @@ fn draw_loss(
 fn draw_outage(diagram: &mut Diagram<'_>, rows: &Rows, axis: Axis, disaster: &Disaster, limit_us: u64) {
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let outage_us = disaster.outage_us(now_us);
+    let names = [strings::DETECT, strings::DECIDE, strings::START_UP, strings::REDIRECT]
+        .map(|name| diagram.wording().text(name));
     let mut widgets = diagram.widgets(None).exact();
-    let names = [strings::DETECT, strings::DECIDE, strings::START_UP, strings::REDIRECT];
     let mut phases = Vec::new();
-    for (name, (from_us, to_us)) in
-        names.map(|name| name.get(lang)).into_iter().zip(disaster.phases_us(now_us))
-    {
+    for (name, (from_us, to_us)) in names.iter().map(String::as_str).zip(disaster.phases_us(now_us)) {
         let cell = axis.span(rows.bars, 1, from_us, to_us);
         widgets.pen().line(cell.at(0.0, 0.0), cell.at(0.0, 1.0), Style::stroke(ColorToken::Warn, 1.0));
         // The name stays clear of the limit's line.

@@ -62,11 +62,15 @@ pub(super) fn monitor_status(monitor: &Monitor, params: &Params, lang: Lang) -> 
     }
 }
 
-pub(super) fn host_status(world: World<'_>, host: &Host, lang: Lang) -> (String, Severity) {
+pub(super) fn host_status(world: World<'_>, host: &Host, wording: Wording<'_>) -> (String, Severity) {
+    let lang = wording.lang;
     let (text, severity) = match (host.fault, host.replica) {
         (Some(HostFault::Halt), _) => (strings::HALTED, Severity::Danger),
         (Some(HostFault::Block(node)), _) => {
-            return (fill!(strings::BLOCKS, lang, node = caller_name(world, node, lang)), Severity::Danger);
+            return (
+                fill!(strings::BLOCKS, wording, node = caller_name(world, node, lang)),
+                Severity::Danger,
+            );
         }
         (_, None) => return (String::new(), Severity::Normal),
         _ if host.hangs => (strings::HUNG, Severity::Danger),

@@ -51,7 +51,12 @@ pub(super) fn health(has_responded: bool, replica: Option<Replica>, lang: Lang) 
 }
 
 /// Returns the dashboard's latest values as text, which is also what a screen reader gets.
-pub(super) fn gauges(world: World<'_>, console: &incident::Console, lang: Lang) -> Vec<MetricReading> {
+pub(super) fn gauges(
+    world: World<'_>,
+    console: &incident::Console,
+    wording: Wording<'_>,
+) -> Vec<MetricReading> {
+    let lang = wording.lang;
     let Some((received_us, report)) = &console.report else { return Vec::new() };
     let gauge = |name: String, value: String, severity| MetricReading {
         name,
@@ -68,11 +73,16 @@ pub(super) fn gauges(world: World<'_>, console: &incident::Console, lang: Lang) 
     for &(host, has_responded, replica) in &report.hosts {
         let (mut status, severity) = health(has_responded, replica, lang);
         let calls = failed_calls(console, world.now_us()).filter(|(_, callee)| *callee == host);
-        let callers: Vec<String> = calls.map(|(caller, _)| caller_name(world, caller, lang)).collect();
+        let callers: Vec<String> =
+            calls.map(|(caller, _)| wording.value(&caller_name(world, caller, lang))).collect();
         if !callers.is_empty() {
             status = fill!(strings::FAILING_CALLERS, lang, status, callers = callers.join(", "));
         }
-        gauges.push(gauge(format!("{} {host}", strings::replica_name(replica, lang)), status, severity));
+        gauges.push(gauge(
+            format!("{} {}", strings::replica_name(replica, lang), wording.value(&host)),
+            status,
+            severity,
+        ));
     }
     gauges
 }

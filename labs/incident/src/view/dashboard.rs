@@ -16,6 +16,7 @@ use super::history::{IncidentHistory, MAX_SAMPLES};
 use crate::{World, strings};
 
 pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory, diagram: &mut Diagram<'_>) {
+    let wording = diagram.wording();
     let (lang, now_us, mut map) = (diagram.lang(), diagram.now_us(), diagram.area());
     let mut widgets = diagram.widgets(None);
     let console = console::find(world).map(|(_, console)| console);
@@ -27,7 +28,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory,
     let charts = map.take_top((map.height - 150.0).min(0.3 * map.height).min(170.0));
     map.take_top((0.02 * map.height).min(10.0));
     let axis = TimeAxis::sliding(now_us, (MAX_SAMPLES as u64 - 2) * params.check_us);
-    draw_charts(&mut widgets, charts, axis, history, console, lang);
+    draw_charts(&mut widgets, charts, axis, history, console, wording);
     let mut inside = widgets.zone(map, "", Tint::Neutral);
     let mut header = inside.take_top(18.0);
     let age = format_seconds(elapsed_us(report.written_us, signed_us(now_us)) / 100_000 * 100_000);
@@ -37,7 +38,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory,
     widgets.text(header, strings::SERVICE_MAP.get(lang), font::TITLE, ColorToken::Ink);
     let key_rect = inside.take_bottom(15.0);
     let failed_calls: Vec<_> = console::failed_calls(console, now_us).collect();
-    if draw_service_map(&mut widgets, inside.inset(0.0, 1.0), console, report, &failed_calls, lang) {
+    if draw_service_map(&mut widgets, inside.inset(0.0, 1.0), console, report, &failed_calls, wording) {
         let key = fill!(strings::MAP_KEY, lang, time = format_seconds(FAILURE_WINDOW_US));
         widgets.text(key_rect, &key, font::CAPTION, ColorToken::InkSoft);
     }
@@ -50,12 +51,13 @@ fn draw_charts(
     axis: TimeAxis,
     history: &IncidentHistory,
     console: &Console,
-    lang: Lang,
+    wording: Wording<'_>,
 ) {
+    let lang = wording.lang;
     let mut events: Vec<(i64, String)> = console
         .entered
         .iter()
-        .map(|(at_us, action)| (*at_us, strings::operator_action(action, lang)))
+        .map(|(at_us, action)| (*at_us, strings::operator_action(action, wording)))
         .collect();
     for (at_us, event) in &history.events {
         let label = if *event == ConsoleEvent::Deployed { strings::DEPLOY_EVENT } else { strings::ALERT };
@@ -104,14 +106,16 @@ fn draw_service_map(
     console: &Console,
     report: &HealthReport,
     failed_calls: &[(NodeId, NodeId)],
-    lang: Lang,
+    wording: Wording<'_>,
 ) -> bool {
+    let lang = wording.lang;
     let tier = |service: Option<Service>| {
         report.hosts.iter().filter(move |(.., replica)| replica.map(|replica| replica.job.service) == service)
     };
     let mut spares = rect.take_bottom((0.15 * rect.height).clamp(16.0, 26.0));
     for &(id, has_responded, _) in tier(None).rev() {
         let color = if has_responded { ColorToken::InkSoft } else { ColorToken::Danger };
+        let id = wording.value(&id);
         let label = format!("{} {id} {}", strings::SPARE.get(lang), if has_responded { "✓" } else { "✗" });
         let used = widgets.first_fitting(
             spares.take_right(font::BODY.width_of(&label)),
@@ -132,7 +136,7 @@ fn draw_service_map(
     let status = fill!(strings::OF_REQUESTS, lang, failed = report.failed, all = report.ok + report.failed);
     let tint = if report.failed > 0 { Tint::Warn } else { Tint::Neutral };
 
-    draw_card(widgets, balancer, None, strings::BALANCER.get(lang), (&status, tint));
+    draw_card(widgets, balancer, None, &wording.text(strings::BALANCER), (&status, tint), wording);
     let is_drained = |id| console.entered.iter().any(|(_, action)| *action == OperatorAction::Drain(id));
     let mut callers = vec![(BALANCER_ID, balancer)];
     let mut has_failed_call = false;
@@ -148,6 +152,7 @@ fn draw_service_map(
                 Some(id),
                 &strings::replica_name(replica, lang),
                 (&status, severity.into()),
+                wording,
             );
             // The controller routes only to replicas that were last seen ready.
             if !replica.is_some_and(|replica| replica.is_ready()) || (!has_responded && is_drained(id)) {
@@ -171,12 +176,13 @@ fn draw_card(
     host: Option<NodeId>,
     name: &str,
     (status, tint): (&str, Tint),
+    wording: Wording<'_>,
 ) {
     widgets.pen().rect(rect, 6.0, Style::fill(ColorToken::Sheet).with_stroke(tint.stroke(), 1.5));
     let mut inside = rect.inset(if rect.width >= 110.0 { 10.0 } else { 4.0 }, 0.0).centered(rect.width, 36.0);
     let second = inside.take_bottom(if inside.height >= 30.0 { inside.height / 2.0 } else { 0.0 });
     // Commands name hosts by id, so the id stays when the name does not fit.
-    let id = host.map(|id| id.to_string()).unwrap_or_default();
+    let id = host.map(|id| wording.value(&id)).unwrap_or_default();
     let title = format!("{name} {id}");
     if font::TITLE.width_of(&title) <= inside.width {
         widgets.titled_line(inside, name, (&id, ColorToken::InkSoft), Anchor::Start);

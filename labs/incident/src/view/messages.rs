@@ -7,9 +7,10 @@ use faultscope_protocol::incident::Message;
 use super::{RETRY, TRAFFIC};
 use crate::{World, query, strings};
 
-pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
+    let lang = wording.lang;
     let to = sent.to;
-    let label = strings::message(sent.body, false, Wording::default());
+    let label = strings::message(sent.body, false, wording);
     let labeled = |is_notable: bool| MessageStyle {
         is_background: !is_notable,
         ..MessageStyle::labeled(label.clone())
@@ -53,7 +54,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
             MessageStyle::labeled(strings::STOP_REPLICA.get(lang))
         }
         Message::Order { order, .. } => {
-            labeled(true).with_payload(Chip::new(strings::operator_action(order, lang), Tint::Neutral))
+            labeled(true).with_payload(Chip::new(strings::operator_action(order, wording), Tint::Neutral))
         }
         Message::Restart | Message::Page { .. } => labeled(true),
         _ => MessageStyle::background(),

@@ -60,17 +60,13 @@ impl LabView for IncidentModel {
             received_us: *at_us,
             is_alert: false,
             from: id,
-            text: fill!(
-                strings::COMMAND_SENT,
-                wording,
-                command = strings::operator_action(action, wording.lang)
-            ),
+            text: fill!(strings::COMMAND_SENT, wording; command = strings::operator_action(action, wording)),
             severity: Severity::Warn,
         });
         let mut lines: Vec<OnCallLogEntry> = received.chain(entered).collect();
         sort_by_key(&mut lines, |line| line.received_us);
         let now_us = world.node(id)?.clock.wall_us(world.now_us());
-        Some(OnCallConsole { now_us, gauges: gauges(world, console, wording.lang), lines })
+        Some(OnCallConsole { now_us, gauges: gauges(world, console, wording), lines })
     }
 
     fn summary(&self, world: World<'_>, history: &IncidentHistory, _: &Settings) -> Map<String, Value> {
@@ -81,7 +77,8 @@ impl LabView for IncidentModel {
         appearance::name(node, lang).to_owned()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let counted = |text: LocalizedText, count: u32| fill!(text, lang, count);
         let (remark, severity) = match node.machine().zip(node.params()) {
             Some((IncidentNode::Balancer(_), params)) => {
@@ -89,7 +86,7 @@ impl LabView for IncidentModel {
                 (policy.get(lang).to_owned(), Severity::Normal)
             }
             Some((IncidentNode::Monitor(monitor), params)) => monitor_status(monitor, params, lang),
-            Some((IncidentNode::Host(host), _)) => host_status(world, host, lang),
+            Some((IncidentNode::Host(host), _)) => host_status(world, host, wording),
             Some((IncidentNode::Customer(customer), _)) => match customer.failed {
                 // A count of purchases would make each one an event that playback dwells on.
                 0 => (strings::NO_FAILURES.get(lang).to_owned(), Severity::Normal),
@@ -140,8 +137,13 @@ impl LabView for IncidentModel {
         diagram.part("streams", |diagram| draw_streams(params, history, diagram, max_width));
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        messages::style(world, sent, lang)
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        messages::style(world, sent, wording)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

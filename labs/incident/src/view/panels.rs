@@ -50,7 +50,7 @@ pub(super) fn draw_customers(world: World<'_>, diagram: &mut Diagram<'_>, layout
 
 /// Draws the replicas of each service that respond and can be reached, against the desired number.
 pub(super) fn draw_replicas(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let is_any_cut_off = [Service::Shop, Service::Stock].into_iter().any(|service| {
         query::responsive_hosts(world, service).any(|id| !query::is_reachable(world, service, id))
     });
@@ -64,7 +64,7 @@ pub(super) fn draw_replicas(world: World<'_>, diagram: &mut Diagram<'_>, mut rec
             query::responsive_hosts(world, service).filter(|id| query::is_reachable(world, service, *id));
         // A seat too small for its host's id is drawn without one.
         let has_ids = row.height >= 24.0 && row.width - 98.0 >= 24.0 * desired as f64;
-        let label = |id: NodeId| if has_ids { id.to_string() } else { String::new() };
+        let label = |id: NodeId| if has_ids { wording.value(&id) } else { String::new() };
         let mut votes: Vec<Vote> =
             ready.map(|id| Vote { label: label(id), state: VoteState::Yes, tint: TRAFFIC }).collect();
         let tint = match votes.len() {

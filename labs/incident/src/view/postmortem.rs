@@ -85,6 +85,7 @@ fn describe_results(figures: Figures, lang: Lang) -> [(LocalizedText, String); 3
 
 /// Draws the events from top to bottom, along a line that is red while purchases were failing.
 fn draw_timeline(world: World<'_>, incident: &Incident, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    let wording = diagram.wording();
     let (lang, font) = (diagram.lang(), if diagram.is_wide() { TextStyle::sans(14.0) } else { font::BODY });
     let mut events = incident.events();
     let capacity = (rect.height / MIN_LINE_HEIGHT) as usize;
@@ -121,14 +122,15 @@ fn draw_timeline(world: World<'_>, incident: &Incident, diagram: &mut Diagram<'_
         if index + 1 < events.len() {
             widgets.pen().line(dot, dot + Point::new(0.0, pitch), line);
         }
-        let (text, tint) = describe(world, event, lang);
+        let (text, tint) = describe(world, event, wording);
         widgets.pen().circle(dot, 5.0, Style::fill(tint.fill()).with_stroke(tint.stroke(), 2.0));
         widgets.text(row, &text, font, ColorToken::Ink);
     }
 }
 
-fn describe(world: World<'_>, event: &Event, lang: Lang) -> (String, Tint) {
-    let name = |id| caller_name(world, id, lang);
+fn describe(world: World<'_>, event: &Event, wording: Wording<'_>) -> (String, Tint) {
+    let lang = wording.lang;
+    let name = |id| wording.value(&caller_name(world, id, lang));
     match *event {
         Event::Action(ref action) => {
             let subject = action.node().map(|id| name(id) + " ").unwrap_or_default();
@@ -140,33 +142,28 @@ fn describe(world: World<'_>, event: &Event, lang: Lang) -> (String, Tint) {
                     | Action::HealPartition(_)
                     | Action::Restore
             );
-            (subject + &describe_action(action, lang.into()), if is_repair { TRAFFIC } else { Tint::Danger })
+            (subject + &describe_action(action, wording), if is_repair { TRAFFIC } else { Tint::Danger })
         }
         Event::Command(host, Command::Hang) | Event::Command(_, Command::Inject(host, HostFault::Hang)) => {
             (fill!(strings::HOST_HANGS, lang, host = name(host)), Tint::Danger)
         }
         Event::Command(_, Command::Inject(host, HostFault::Halt)) => {
-            (fill!(strings::HOST_HALTS, lang, host), Tint::Danger)
+            (fill!(strings::HOST_HALTS, wording, host), Tint::Danger)
         }
-        Event::Command(_, Command::Inject(host, HostFault::Block(id))) => {
-            (format!("{host} {}", fill!(strings::BLOCKS, lang, node = name(id))), Tint::Danger)
-        }
+        Event::Command(_, Command::Inject(host, HostFault::Block(id))) => (
+            format!("{} {}", wording.value(&host), fill!(strings::BLOCKS, lang, node = name(id))),
+            Tint::Danger,
+        ),
         Event::Command(id, command) => (
-            fill!(
-                strings::COMMAND_AT,
-                lang,
-                node = name(id),
-                command = strings::command(&command, lang.into())
-            ),
+            fill!(strings::COMMAND_AT, lang, node = name(id), command = strings::command(&command, wording)),
             TRAFFIC,
         ),
         Event::Note(Note::Failed { .. }) => (strings::FIRST_FAILURE.get(lang).to_owned(), Tint::Danger),
-        Event::Note(Note::Alerted { event }) => (
-            fill!(strings::ALERT_ABOUT, lang, event = strings::console_event(&event, lang.into())),
-            Tint::Warn,
-        ),
+        Event::Note(Note::Alerted { event }) => {
+            (fill!(strings::ALERT_ABOUT, lang, event = strings::console_event(&event, wording)), Tint::Warn)
+        }
         Event::Note(note) => (
-            fill!(strings::MONITOR_DECIDES, lang, decision = strings::note(&note, lang.into())),
+            fill!(strings::MONITOR_DECIDES, wording; decision = strings::note(&note, wording)),
             Tint::Neutral,
         ),
         Event::Recovered => (strings::PURCHASES_RECOVER.get(lang).to_owned(), Tint::Ok),

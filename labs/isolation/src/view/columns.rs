@@ -63,7 +63,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, fr
     for (index, row) in list.rows() {
         let entry = &entries[index];
         list.draw_number(diagram, gutter.x, index);
-        diagram.describe(entry.txn.node(), || fill!(text::STEP_NUMBER, frame.story.lang, number = index + 1));
+        diagram.describe(entry.txn.node(), || {
+            fill!(text::STEP_NUMBER, frame.story.wording.lang, number = index + 1)
+        });
         draw_entry(diagram, cell(row, usize::from(entry.txn.session) - 1), index + 1, entry, frame);
     }
     list.draw_paging(diagram, gutter.x, &|scroll| vec![frame.tab, scroll]);
@@ -76,7 +78,7 @@ fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, frame:
     if let Some(Outcome::Aborted(_)) =
         query::session(node).and_then(|session| frame.round.end_of(session.txn))
     {
-        (style.status, style.status_tint) = (text::ABORTED.get(story.lang).to_owned(), Tint::Danger);
+        (style.status, style.status_tint) = (text::ABORTED.get(story.wording.lang).to_owned(), Tint::Danger);
     }
     // The graph and the table name a session's later transactions T1.2, T1.3 and so on.
     let txn = story.name(query::session(node).map_or(TxnId::first(session), |session| session.txn));
@@ -129,12 +131,12 @@ fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, number: usize, entry: &Entr
     if let Outcome::Read(versions) = &entry.outcome
         && versions.iter().any(|version| query::dirty_writer(entry.txn, version).is_some())
     {
-        full = fill!(text::DIRTY_READ, story.lang, detail = brief);
+        full = fill!(text::DIRTY_READ, story.wording.lang, detail = brief);
     }
     if is_reply_blocked(entry, frame) {
-        full = fill!(text::REPLY_BLOCKED, story.lang, detail = brief);
+        full = fill!(text::REPLY_BLOCKED, story.wording.lang, detail = brief);
     }
-    let failed = if tint == Tint::Danger { text::ABORTED.get(story.lang) } else { &brief };
+    let failed = if tint == Tint::Danger { text::ABORTED.get(story.wording.lang) } else { &brief };
     let has_names = story.person(1).is_some();
     let statement = if has_names { story::keyword(&entry.statement) } else { &notation };
     let operation = notation.split('(').next().unwrap_or_default();

@@ -101,7 +101,7 @@ pub(super) fn draw_session_buttons(
     frame: &Frame<'_>,
 ) {
     let Some(session) = query::session(node).filter(|_| !frame.params.has_fixed_order()) else { return };
-    let (lang, name) = (diagram.lang(), format!("T{}", session.txn.session));
+    let (lang, name) = (diagram.lang(), diagram.wording().value(&format_args!("T{}", session.txn.session)));
     let is_exercise = diagram.options.exercise_verbs.is_some();
     let button = |diagram: &mut Diagram<'_>, rect: Rect, choices: &[&str], command| {
         let label = format!("{name}: {}", strings::command(&command, lang.into()));

@@ -13,7 +13,7 @@ pub(super) struct Frame<'a> {
     /// `None` while the database is down.
     pub(super) engine: Option<&'a Engine>,
     pub(super) round: &'a Round,
-    pub(super) story: Story,
+    pub(super) story: Story<'a>,
     /// The tab that the user chose on a phone, from 1, or 0 for none. It is the selection's first number.
     pub(super) tab: u32,
     /// How many steps the user has scrolled back. It is the selection's second number.

@@ -129,10 +129,10 @@ impl Graph<'_> {
         widgets.pen().circle(at, radius, style);
         let mut inside = Rect::from_center(at, 2.0 * radius, 30.0);
         if let Some(person) = self.frame.story.person(txn.session).filter(|_| radius >= 22.0) {
-            widgets.text(inside.take_bottom(14.0), person, font::CAPTION.middle(), ColorToken::InkSoft);
+            widgets.text(inside.take_bottom(14.0), &person, font::CAPTION.middle(), ColorToken::InkSoft);
         }
         let font = if radius >= 22.0 { font::TITLE } else { font::CAPTION };
-        let names = [self.frame.story.name(txn), TxnId::first(txn.session).to_string()];
+        let names = [self.frame.story.name(txn), self.frame.story.wording.value(&TxnId::first(txn.session))];
         widgets.first_fitting(inside, &[&names[0], &names[1]], font.middle(), ColorToken::Ink);
         if matches!(end, Some(Outcome::Aborted(_))) {
             widgets.badge(at.polar(radius + 3.0, 0.125), Icon::Cross, ColorToken::Danger);

@@ -51,14 +51,17 @@ impl LabView for IsolationModel {
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match world.params().filter(|_| node.id != DATABASE) {
-            Some(params) => Story { scenario: params.scenario, lang, numbering: Numbering::default() }
-                .actor(TxnId::first(node.id.number())),
+            Some(params) => {
+                Story { scenario: params.scenario, wording: lang.into(), numbering: Numbering::default() }
+                    .actor(TxnId::first(node.id.number()))
+            }
             None => text::DATABASE.get(lang).to_owned(),
         }
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let role = if node.id == DATABASE { text::DATABASE } else { text::SESSION }.get(lang).to_owned();
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let role =
+            if node.id == DATABASE { text::DATABASE } else { text::SESSION }.get(wording.lang).to_owned();
         let Some(session) = query::session(node) else {
             return NodeAppearance { role, ..NodeAppearance::default() };
         };
@@ -69,12 +72,18 @@ impl LabView for IsolationModel {
             Some(Some(Response::Aborted(_))) => (text::ABORTED, Severity::Danger),
             Some(_) => (text::RUNNING, Severity::Normal),
         };
-        NodeAppearance { role, remark: remark.get(lang).to_owned(), severity, ..NodeAppearance::default() }
+        NodeAppearance {
+            role,
+            remark: remark.get(wording.lang).to_owned(),
+            severity,
+            ..NodeAppearance::default()
+        }
     }
 
     fn draw(&self, world: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
         let Some(params) = world.params() else { return diagram.peers() };
-        let story = Story { scenario: params.scenario, lang: diagram.lang(), numbering: round.numbering };
+        let story =
+            Story { scenario: params.scenario, wording: diagram.wording(), numbering: round.numbering };
         let [tab, scroll] = [0, 1].map(|index| diagram.selection().get(index).copied().unwrap_or(0));
         let frame = &Frame { world, params, engine: query::engine(world), round, story, tab, scroll };
         let graph =
@@ -109,11 +118,11 @@ impl LabView for IsolationModel {
         diagram.part("buttons", |diagram| controls::draw_mode_buttons(diagram, buttons, world));
     }
 
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
         match sent.body {
             Message::Query { statement, .. } => MessageStyle::labeled(story::keyword(statement)),
             Message::Turn { .. } => MessageStyle::background(),
-            _ => MessageStyle::labeled(strings::message(sent.body, false, Wording::default())),
+            _ => MessageStyle::labeled(strings::message(sent.body, false, wording)),
         }
     }
 
@@ -239,7 +248,11 @@ fn draw_as_written(diagram: &mut Diagram<'_>, rect: Rect, typed: &Schedule) {
         }
     };
     let short = fill!(text::AS_WRITTEN, lang, verdict = verdict.get(lang));
-    let full = if detail.is_empty() { short.clone() } else { format!("{short} · {detail}") };
+    let full = if detail.is_empty() {
+        short.clone()
+    } else {
+        format!("{short} · {}", diagram.wording().value(&detail))
+    };
     diagram.part("graph", |diagram| {
         let mut widgets = diagram.widgets(None);
         if widgets.first_fitting(rect, &[&full], font::BODY.bold().middle(), color) == 0.0 {

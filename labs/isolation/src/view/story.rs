@@ -30,25 +30,25 @@ pub(super) struct Headline {
 }
 
 #[derive(Clone, Copy)]
-pub(super) struct Story {
+pub(super) struct Story<'a> {
     pub(super) scenario: Scenario,
-    pub(super) lang: Lang,
+    pub(super) wording: Wording<'a>,
     pub(super) numbering: Numbering,
 }
 
-impl Story {
+impl Story<'_> {
     /// Returns the name of the person who uses a session, if the story has one.
-    pub(super) fn person(self, session: u16) -> Option<&'static str> {
+    pub(super) fn person(self, session: u16) -> Option<String> {
         let name = if session == 1 { text::ALICE } else { text::BOB };
-        (self.scenario == Scenario::Doctors).then(|| name.get(self.lang))
+        (self.scenario == Scenario::Doctors).then(|| self.wording.text(name))
     }
 
     pub(super) fn name(self, txn: TxnId) -> String {
-        self.numbering.shown(txn).to_string()
+        self.wording.value(&self.numbering.shown(txn))
     }
 
     pub(super) fn actor(self, txn: TxnId) -> String {
-        self.person(txn.session).map_or_else(|| self.name(txn), str::to_owned)
+        self.person(txn.session).unwrap_or_else(|| self.name(txn))
     }
 
     /// Returns what a session's program is meant to do.
@@ -60,23 +60,23 @@ impl Story {
             (Scenario::Transfer, _) => text::INTENT_SUM,
             (Scenario::Random | Scenario::Schedule, _) => return "",
         }
-        .get(self.lang)
+        .get(self.wording.lang)
     }
 
     pub(super) fn row(self, key: Key) -> String {
-        self.person(u16::from(key.index) + 1).unwrap_or(key.name()).to_owned()
+        self.person(u16::from(key.index) + 1).unwrap_or_else(|| key.name().to_owned())
     }
 
     /// Returns how a sentence refers to a row.
     pub(super) fn row_phrase(self, key: Key) -> String {
         let person = self.person(u16::from(key.index) + 1);
-        person.map_or_else(|| key.to_string(), |name| fill!(text::ROW_OF, self.lang, name))
+        person.map_or_else(|| key.to_string(), |name| fill!(text::ROW_OF, self.wording.lang, name))
     }
 
     pub(super) fn value(self, value: i32) -> String {
         match (self.scenario, value) {
-            (Scenario::Doctors, 0) => text::OFF_CALL.get(self.lang).to_owned(),
-            (Scenario::Doctors, _) => text::ON_CALL.get(self.lang).to_owned(),
+            (Scenario::Doctors, 0) => text::OFF_CALL.get(self.wording.lang).to_owned(),
+            (Scenario::Doctors, _) => text::ON_CALL.get(self.wording.lang).to_owned(),
             _ => value.to_string(),
         }
     }
@@ -98,7 +98,7 @@ impl Story {
 
     /// Describes an outcome in full and in brief.
     pub(super) fn outcome(self, outcome: &Outcome) -> [String; 2] {
-        let (lang, is_doctors) = (self.lang, self.scenario == Scenario::Doctors);
+        let (lang, is_doctors) = (self.wording.lang, self.scenario == Scenario::Doctors);
         let (full, brief) = match outcome {
             Outcome::Read(versions) if is_doctors => {
                 let count = versions.iter().filter(|version| version.value != 0).count();
@@ -114,7 +114,7 @@ impl Story {
             }
             Outcome::Committed => (text::COMMITS, "✓".to_owned()),
             Outcome::Aborted(AbortReason::Rollback) => (text::ROLLS_BACK, String::new()),
-            Outcome::Aborted(reason) => (text::FAILS, strings::abort_reason(reason, lang)),
+            Outcome::Aborted(reason) => (text::FAILS, strings::abort_reason(reason, self.wording)),
         };
         [fill!(full, lang, detail = brief), brief]
     }
@@ -144,8 +144,8 @@ impl Story {
                 };
             }
         };
-        let caption = reference.map(|count| fill!(caption, self.lang, count));
-        let figure = fill!(figure, self.lang, count = sum);
+        let caption = reference.map(|count| fill!(caption, self.wording, count));
+        let figure = fill!(figure, self.wording.lang, count = sum);
         Headline { figure, caption: caption.unwrap_or_default(), is_wrong }
     }
 }

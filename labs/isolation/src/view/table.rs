@@ -76,7 +76,7 @@ fn draw_version(
     version: &Version,
     is_current: bool,
 ) {
-    let (lang, writer) = (frame.story.lang, version.writer.filter(|txn| txn.session > 0));
+    let (lang, writer) = (frame.story.wording.lang, version.writer.filter(|txn| txn.session > 0));
     let mut cell = cell.centered(cell.width, 62.0);
     if cell.height >= 46.0 {
         let has_read = |txn| {
@@ -118,9 +118,9 @@ fn draw_locks(widgets: &mut WidgetPainter<'_>, mut rect: Rect, frame: &Frame<'_>
     let [holders, waiters] = [true, false].map(|is_granted| {
         let mut names: Vec<_> = locks(is_granted).map(|lock| format!("T{}", lock.txn.session)).collect();
         names.dedup();
-        names.join(" ")
+        frame.story.wording.value(&names.join(" "))
     });
-    let lang = frame.story.lang;
+    let lang = frame.story.wording.lang;
     let (name, letter) = if mode == LockMode::Shared { (text::SHARED, "S") } else { (text::EXCLUSIVE, "X") };
     widgets.badge(rect.take_left(24.0).at(0.55, 0.5), Icon::Lock, ColorToken::Warn);
     let mut lines = rect.centered(rect.width, if waiters.is_empty() { 28.0 } else { 42.0 });

@@ -42,7 +42,7 @@ impl Verdict {
 
     /// Returns the wait-for graph if there is a deadlock, or a wait under two-phase locking.
     fn of_waits(frame: &Frame<'_>) -> Option<Self> {
-        let (locks, round, lang) = (&frame.engine?.locks, frame.round, frame.story.lang);
+        let (locks, round, lang) = (&frame.engine?.locks, frame.round, frame.story.wording.lang);
         let waiters = locks.iter().filter(|lock| !lock.is_granted).map(|lock| lock.txn);
         let cycle =
             waiters.clone().find_map(|txn| locks.cycle(txn)).unwrap_or_else(|| round.deadlock.clone());
@@ -65,7 +65,7 @@ impl Verdict {
     }
 
     fn of_dependencies(frame: &Frame<'_>) -> Self {
-        let (round, lang) = (frame.round, frame.story.lang);
+        let (round, lang) = (frame.round, frame.story.wording.lang);
         let mut operations = round.operations();
         let committed = operations.graph(Scope::Committed).verdict();
         // The statements of a typed schedule count even if they are still blocked when it ends.
@@ -115,28 +115,32 @@ impl Verdict {
 }
 
 fn wait(frame: &Frame<'_>, from: TxnId, to: TxnId, is_in_cycle: bool) -> Arrow {
-    let meaning =
-        fill!(text::WAIT_EDGE, frame.story.lang, from = frame.story.name(from), to = frame.story.name(to));
+    let meaning = fill!(
+        text::WAIT_EDGE,
+        frame.story.wording.lang,
+        from = frame.story.name(from),
+        to = frame.story.name(to)
+    );
     Arrow { from, to, kind: "", meaning, cause: String::new(), is_in_cycle }
 }
 
 fn dependency(frame: &Frame<'_>, edge: &Edge, is_in_cycle: bool) -> Arrow {
     let story = frame.story;
     let (from, to, kind) = (txn_id(edge.from), txn_id(edge.to), edge.kind.abbreviation());
-    let meaning = fill!(text::BEFORE, story.lang, from = story.name(from), to = story.name(to));
+    let meaning = fill!(text::BEFORE, story.wording.lang, from = story.name(from), to = story.name(to));
     let cause = match edge.kind {
         Dependency::WriteWrite => text::WRITE_WRITE,
         Dependency::WriteRead => text::WRITE_READ,
         Dependency::ReadWrite => text::READ_WRITE,
     };
     let row = story.row_phrase(frame.params.schedule.keys()[usize::from(edge.key)]);
-    let cause = fill!(cause, story.lang, from = edge.from_step, to = edge.to_step, row);
+    let cause = fill!(cause, story.wording.lang, from = edge.from_step, to = edge.to_step, row);
     Arrow { from, to, kind, meaning, cause, is_in_cycle }
 }
 
 /// Warns of a next statement that is a commit and would fail or complete an anomaly, by running it on a copy.
 pub(super) fn commit_warning(frame: &Frame<'_>) -> Option<String> {
-    let (engine, lang) = (frame.engine?, frame.story.lang);
+    let (engine, lang) = (frame.engine?, frame.story.wording.lang);
     let sessions = frame.world.clients().filter_map(query::session);
     let mut ready = sessions.filter(|session| {
         session.next == Some(Statement::Commit) && engine.active.contains_key(&session.txn)
@@ -145,7 +149,7 @@ pub(super) fn commit_warning(frame: &Frame<'_>) -> Option<String> {
         let name = frame.story.actor(session.txn);
         let notes = engine.clone().execute(session.txn, Statement::Commit, frame.params);
         if !notes.iter().any(|note| matches!(note, Note::Committed { .. })) {
-            return Some(fill!(text::COMMIT_FAILS, lang, name));
+            return Some(fill!(text::COMMIT_FAILS, frame.story.wording, name));
         }
         let mut operations = frame.round.operations();
         operations.graph(Scope::Committed).verdict().ok()?;

@@ -38,16 +38,16 @@ pub(super) fn resource_appearance(resource: &Resource, lang: Lang) -> NodeAppear
 }
 
 /// Summarises a Redis server or a mutex by who holds its lock.
-pub(super) fn padlock_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
+pub(super) fn padlock_appearance(node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
     let holder = query::holder_at(node).map(|owner| owner.client);
     let is_replica = query::as_store(node).is_some_and(|store| !store.is_primary(node.id));
     NodeAppearance {
         epoch: holder.map_or(0, client_epoch),
-        epoch_label: holder.map_or_else(String::new, |holder| holder.to_string()),
+        epoch_label: holder.map_or_else(String::new, |holder| wording.value(&holder)),
         outline: if is_replica { Outline::Tentative } else { Outline::Plain },
         role: match holder {
-            Some(holder) => fill!(strings::HELD_BY, lang, client = holder),
-            None => strings::FREE.get(lang).to_owned(),
+            Some(holder) => fill!(strings::HELD_BY, wording, client = holder),
+            None => strings::FREE.get(wording.lang).to_owned(),
         },
         ..NodeAppearance::default()
     }

@@ -60,7 +60,8 @@ impl LabView for LockModel {
         name.get(lang).to_owned()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         if let Some(resource) = query::as_resource(node) {
             return resource_appearance(resource, lang);
         }
@@ -70,7 +71,7 @@ impl LabView for LockModel {
                 let is_chubby = query::lock_variant(node) == Some(Variant::Chubby);
                 server_appearance(server, if is_chubby { strings::MASTER } else { strings::LEADER }, lang)
             }
-            Some(Lock::Store(_) | Lock::Mutex(_)) => padlock_appearance(node, lang),
+            Some(Lock::Store(_) | Lock::Mutex(_)) => padlock_appearance(node, wording),
             Some(Lock::Resource(_)) | None => NodeAppearance::default(),
         }
     }
@@ -129,7 +130,13 @@ impl LabView for LockModel {
     }
 
     /// Styles a message. A token or owner has the colour of its client.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        let lang = wording.lang;
         let message = sent.body;
         let with_token = |label: String, owner: LockAttemptId, token: Option<u64>| MessageStyle {
             payload: token
@@ -164,7 +171,7 @@ impl LabView for LockModel {
             }
             Message::Service(ref message) => message_style(message, lang),
             Message::Replicate { lock, .. } => MessageStyle {
-                payload: lock.map(|key| owner_chip(key.owner.client)),
+                payload: lock.map(|key| owner_chip(key.owner.client, wording)),
                 ..MessageStyle::labeled(faultscope_core::Message::name(message))
             },
             Message::SetNx { owner, .. }
@@ -173,10 +180,8 @@ impl LabView for LockModel {
             | Message::DelIfMine { owner }
             | Message::Lock { owner }
             | Message::Locked { owner }
-            | Message::Unlock { owner } => {
-                MessageStyle::labeled(strings::message(message, false, Wording::default()))
-                    .with_payload(owner_chip(owner.client))
-            }
+            | Message::Unlock { owner } => MessageStyle::labeled(strings::message(message, false, wording))
+                .with_payload(owner_chip(owner.client, wording)),
         }
     }
 
@@ -302,12 +307,13 @@ fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, nod
     }
     let mut inside = diagram.node(node.id, rect, &style);
     let Some(client) = query::as_client(node) else { return };
+    let wording = diagram.wording();
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     if node.status == Status::Up {
         let increment = Interaction::Act(vec![Action::command(node.id, "increment")]);
         diagram.menu_item(
             node.id,
-            Hotspot::new(fill!(strings::INCREMENT_AT, lang, client = node.id), increment),
+            Hotspot::new(fill!(strings::INCREMENT_AT, wording, client = node.id), increment),
         );
     }
     if client.holding.is_some() {
@@ -429,6 +435,6 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
     diagram.describe(node.id, || fill!(strings::VALUE_IS, lang, value = resource.counter));
 }
 
-fn owner_chip(client: NodeId) -> Chip {
-    Chip::new(client.to_string(), client_tint(client))
+fn owner_chip(client: NodeId, wording: Wording<'_>) -> Chip {
+    Chip::new(wording.value(&client), client_tint(client))
 }

@@ -44,6 +44,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
 
 /// Draws the padlock of a Redis server or mutex, with its lease or its waiting clients.
 fn draw_lock(params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, mut rect: Rect) {
+    let wording = diagram.wording();
     let (lang, wall_us) = (diagram.lang(), node.clock.wall_us(diagram.now_us()));
     let key = query::as_store(node).and_then(|store| store.lock);
     let holder = key.map(|key| key.owner).or_else(|| query::holder_at(node)).map(|owner| owner.client);
@@ -54,13 +55,13 @@ fn draw_lock(params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, mut rec
     let mut widgets = diagram.widgets(node.id);
     if rect.width < 170.0 {
         let bar = rect.take_bottom(8.0);
-        draw_padlock(&mut widgets, rect, holder);
+        draw_padlock(&mut widgets, rect, holder, wording);
         if let Some(fraction) = fraction {
             widgets.bar(bar.inset(0.0, 1.5).translated(Point::new(0.0, 1.5)), fraction, 0.0, tint);
         }
         return;
     }
-    draw_padlock(&mut widgets, rect.take_left(54.0), holder);
+    draw_padlock(&mut widgets, rect.take_left(54.0), holder, wording);
     rect.take_left(8.0);
     let mut rect = rect.centered(rect.width, 56.0);
     // A server that is not running cannot delete a key whose lease has ended.
@@ -68,7 +69,7 @@ fn draw_lock(params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, mut rec
     let held_by =
         if has_lapsed || query::has_setex_key(node) { strings::KEY_SET_BY } else { strings::HELD_BY };
     let held = match holder {
-        Some(holder) => fill!(held_by, lang, client = holder),
+        Some(holder) => fill!(held_by, wording, client = holder),
         None if node.status != Status::Up => strings::NO_HOLDER.get(lang).to_owned(),
         None => strings::FREE.get(lang).to_owned(),
     };
@@ -82,7 +83,8 @@ fn draw_lock(params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, mut rec
         widgets.text(rect.take_bottom(14.0), &left, font::CAPTION, ColorToken::InkSoft);
         widgets.bar(rect.centered(rect.width, 8.0), fraction, 0.0, tint);
     } else if let Some(Lock::Mutex(mutex)) = node.machine() {
-        let waiting = |client: NodeId| Chip::new(client.to_string(), client_tint(client)).pending_if(true);
+        let waiting =
+            |client: NodeId| Chip::new(wording.value(&client), client_tint(client)).pending_if(true);
         widgets.chips(rect, &mutex.queue.iter().map(|owner| waiting(owner.client)).collect::<Vec<_>>());
     } else if holder.is_some() {
         widgets.text(rect, strings::NEVER_EXPIRES.get(lang), font::BODY, ColorToken::Warn);
@@ -96,6 +98,7 @@ fn draw_ensemble(
     servers: &[Node<'_>],
     rect: Rect,
 ) {
+    let wording = diagram.wording();
     let session = |node| Some((node, &query::as_client(node)?.service.as_ref()?.client));
     let service = Ensemble {
         terms: if params.variant == Variant::Chubby { &chubby::TERMS } else { &ZOOKEEPER },
@@ -107,11 +110,16 @@ fn draw_ensemble(
         session_timer: |session| json!(Timer::Service(ServiceTimer::Session(session))),
     };
     let head = service.draw(diagram, rect.centered(760.0, rect.height));
-    draw_padlock(&mut diagram.widgets(None), head.inset(3.0, 0.0), query::grantees(world).first().copied());
+    draw_padlock(
+        &mut diagram.widgets(None),
+        head.inset(3.0, 0.0),
+        query::grantees(world).first().copied(),
+        wording,
+    );
 }
 
 /// Draws the largest padlock that fits: closed and in its holder's colour, or open.
-fn draw_padlock(widgets: &mut WidgetPainter<'_>, rect: Rect, holder: Option<NodeId>) {
+fn draw_padlock(widgets: &mut WidgetPainter<'_>, rect: Rect, holder: Option<NodeId>, wording: Wording<'_>) {
     let height = rect.height.min(rect.width / 0.8).min(58.0);
     let mut bounds = rect.centered(0.8 * height, height);
     let body = bounds.take_bottom(0.56 * height);
@@ -131,6 +139,6 @@ fn draw_padlock(widgets: &mut WidgetPainter<'_>, rect: Rect, holder: Option<Node
     pen.rect(body, 4.0, Style::fill(tint.fill()).with_stroke(tint.stroke(), 0.6 * width));
     if let Some(holder) = holder {
         let font = if body.width >= 30.0 { font::TITLE } else { font::CAPTION };
-        widgets.first_fitting(body, &[&holder.to_string()], font.middle(), ColorToken::Ink);
+        widgets.first_fitting(body, &[&wording.value(&holder)], font.middle(), ColorToken::Ink);
     }
 }

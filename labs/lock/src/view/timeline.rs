@@ -21,6 +21,7 @@ fn window_us(params: &Params) -> u64 {
 
 pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, mut rect: Rect) {
     let Some(params) = world.params() else { return };
+    let wording = diagram.wording();
     let (lang, now_us, is_wide) = (diagram.lang(), diagram.now_us(), diagram.is_wide());
     // The axis zooms out from the first grant until it has its full length, and then slides.
     let from_us = now_us.saturating_sub(window_us(params)).max(history.first_us.unwrap_or(now_us));
@@ -57,7 +58,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     // Local mutexes grant at the same time, so their spans would cover each other's labels.
     let has_labels = params.machines <= 1;
     for span in history.spans(SpanKind::Granted) {
-        let (bounds, name) = (extent(service.plot, span), span.client.to_string());
+        let (bounds, name) = (extent(service.plot, span), wording.value(&span.client));
         let tokens =
             span.token.into_iter().flat_map(|token| [strings::token_label(token, lang), token.to_string()]);
         let mut labels = tokens.map(|token| format!("{name} · {token}"));
@@ -76,7 +77,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         let row = clients.lane(index);
         let row = row.inset(0.0, (0.08 * row.height).min(1.5));
         if has_row_labels {
-            let label = fill!(strings::BELIEVES, lang, client = client.id);
+            let label = fill!(strings::BELIEVES, wording, client = client.id);
             widgets.text(labels.row(index, count, 0.0), &label, font::CAPTION, ColorToken::InkSoft);
             widgets.lane(&clients, index, ColorToken::Hair);
         }

@@ -16,8 +16,8 @@ use crate::{Node, strings};
 const LINE_HEIGHT: f64 = 16.0;
 const GAP: f64 = 3.0;
 
-fn list(workers: &[NodeId]) -> String {
-    workers.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ")
+fn list(workers: &[NodeId], wording: Wording<'_>) -> String {
+    workers.iter().map(|id| wording.value(id)).collect::<Vec<_>>().join(", ")
 }
 
 /// Shortens the word of a label such as "cat 2", and keeps its count, which would mean nothing alone.
@@ -101,17 +101,17 @@ fn draw_task(
     view: &TaskView<'_>,
     warning: Option<&str>,
 ) -> Rect {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let (title, has_no_input) = match view.task {
         Task::Map(split) => {
             (format!("Map {}", split + 1), job.master.is_some_and(|master| master.missing.contains(&split)))
         }
         Task::Reduce(part) => (format!("Reduce {}", part_name(part)), false),
     };
-    let workers = list(&view.workers);
+    let workers = list(&view.workers, wording);
     let on_workers = fill!(strings::ON_WORKERS, lang, workers);
     let lost_with = fill!(strings::LOST_WITH, lang, worker = workers);
-    let late = view.ignored.map(|id| id.to_string()).unwrap_or_default();
+    let late = view.ignored.map(|id| wording.value(&id)).unwrap_or_default();
     let ignored = [strings::DUPLICATE_IGNORED, strings::IGNORED].map(|it| fill!(it, lang, worker = late));
     let is_frozen = |id: &NodeId| job.world.node(*id).is_some_and(|node| node.status == Status::Paused);
     let (status, tint): (&[&str], Tint) = match view.progress {
@@ -191,16 +191,21 @@ fn replicas(job: &Job<'_>, diagram: &Diagram<'_>, split: u16) -> (Vec<NodeId>, O
 pub(super) fn draw_input(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, split: u16) {
     let (workers, only_rack) = replicas(job, diagram, split);
     let is_placed = job.master.is_none_or(|master| master.is_placed);
+    let wording = diagram.wording();
     let (lang, name) = (diagram.lang(), BlockId::Text(split).to_string());
-    let short =
-        only_rack.as_ref().map_or_else(|| list(&workers), |rack| fill!(strings::ONLY_RACK, lang, rack));
+    let short = only_rack
+        .as_ref()
+        .map_or_else(|| list(&workers, wording), |rack| fill!(strings::ONLY_RACK, lang, rack));
     let (long, color) = match only_rack {
         Some(rack) => (fill!(strings::ONE_RACK, lang, block = name, rack), ColorToken::Danger),
         None if workers.is_empty() && is_placed => {
             (strings::NO_REPLICA.get(lang).to_owned(), ColorToken::Danger)
         }
         None if workers.is_empty() => (String::new(), ColorToken::Quiet),
-        None => (fill!(strings::REPLICAS, lang, block = name, workers = list(&workers)), ColorToken::Quiet),
+        None => (
+            fill!(strings::REPLICAS, lang, block = name, workers = list(&workers, wording)),
+            ColorToken::Quiet,
+        ),
     };
     let fold = (rect.height / 4.0).min(11.0);
     let (start, end) = (Point::new(rect.right() - fold, rect.y), Point::new(rect.right(), rect.y + fold));
@@ -250,9 +255,8 @@ pub(super) fn draw_map(
         TaskProgress::Lost => ChipState::Lost,
         _ => ChipState::Pending,
     };
-    let chip = |word: &Arc<str>| {
-        Chip::verbatim(&**word, Tint::owner(job.partition_of(word).into())).with_state(state)
-    };
+    let chip =
+        |word: &Arc<str>| Chip::new(&**word, Tint::owner(job.partition_of(word).into())).with_state(state);
     draw_words(diagram, inside, ("map", split), &map.output.iter().map(chip).collect::<Vec<_>>());
     if map.output.is_empty() && shows_input {
         diagram.widgets(None).paragraph(
@@ -316,7 +320,7 @@ pub(super) fn draw_reduce(
         diagram,
         inside,
         ("reduce", part),
-        &words.into_iter().map(|word| Chip::verbatim(word, tint)).collect::<Vec<_>>(),
+        &words.into_iter().map(|word| Chip::new(word, tint)).collect::<Vec<_>>(),
     );
 }
 
@@ -334,7 +338,7 @@ fn output_chips(job: &Job<'_>, part: u16, reduce: &TaskView<'_>) -> Vec<Chip> {
     let chip = |line: &Arc<str>| {
         let word = line.rsplit_once(' ').map_or(&**line, |(word, _)| word);
         let is_wrong = state == ChipState::Stored && found.get(word) != expected.get(word);
-        Chip::verbatim(&**line, Tint::owner(part.into())).with_state(if is_wrong {
+        Chip::new(&**line, Tint::owner(part.into())).with_state(if is_wrong {
             ChipState::Lost
         } else {
             state
@@ -350,6 +354,7 @@ pub(super) fn draw_output(
     rect: Rect,
     (part, reduce): (u16, &TaskView<'_>),
 ) {
+    let wording = diagram.wording();
     let (lang, in_memory) = (diagram.lang(), job.params.output == OutputDestination::Memory);
     let chips = output_chips(job, part, reduce);
     let has = |state| chips.iter().any(|chip| chip.state == state);
@@ -372,7 +377,7 @@ pub(super) fn draw_output(
     let title = if in_memory { strings::PARTITION } else { strings::FILE };
     let title = fill!(title, lang, name = part_name(part));
     let holder = if in_memory && reduce.progress == TaskProgress::Done {
-        list(&reduce.workers)
+        list(&reduce.workers, wording)
     } else {
         String::new()
     };

@@ -42,7 +42,8 @@ impl LabView for MapReduceModel {
         if node.id == query::MASTER { strings::MASTER.get(lang) } else { "" }.to_owned()
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         match node.machine() {
             Some(MapReduce::Master(master)) => master_appearance(master, lang),
             Some(MapReduce::Worker(worker)) => {
@@ -121,7 +122,12 @@ impl LabView for MapReduceModel {
 
     /// Labels task assignments, reports and input blocks. Shuffle messages are background traffic, because their
     /// data is drawn between the tasks, and so are the master's updates to a reduce task that is already running.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let is_running = |job: u32, part: u16| {
             world.node(sent.to).and_then(query::as_worker).is_some_and(|worker| {
                 worker.job == job && worker.reduce.as_ref().is_some_and(|reduce| reduce.part == part)
@@ -137,9 +143,7 @@ impl LabView for MapReduceModel {
             | Message::MapFailed { .. }
             | Message::Reduce { .. }
             | Message::ReduceDone { .. }
-            | Message::Append { .. } => {
-                MessageStyle::labeled(strings::message(sent.body, false, Wording::default()))
-            }
+            | Message::Append { .. } => MessageStyle::labeled(strings::message(sent.body, false, wording)),
             _ => MessageStyle::background(),
         }
     }

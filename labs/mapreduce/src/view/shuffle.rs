@@ -61,8 +61,7 @@ pub(super) fn draw(job: &Job<'_>, diagram: &mut Diagram<'_>, maps: &[Rect], redu
         let elapsed = diagram.now_us().saturating_sub(message.sent_us).min(total_us) as f64 / total_us as f64;
         let at = point_on(curve, if message.held { elapsed.min(0.5) } else { elapsed });
         let tint = Tint::owner((*part).into());
-        let chip =
-            Chip::verbatim(if words.len() > 1 { format!("{first} …") } else { first.to_string() }, tint);
+        let chip = Chip::new(if words.len() > 1 { format!("{first} …") } else { first.to_string() }, tint);
         let lane = Rect::from_corners(curve[0], curve[3]);
         let rect = Rect::from_center(at, chip.width(), 18.0).moved_into(Rect {
             y: at.y - 9.0,

@@ -198,13 +198,13 @@ fn draw_proposer(
     ];
     let has_rejected = |voter: NodeId| progress.is_some_and(|progress| progress.rejected.contains(&voter));
     let majority = if diagram.is_masked("majority") { 0 } else { acceptors / 2 + 1 };
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     for (index, (part, noun, voters)) in phases.into_iter().enumerate() {
         let mut row = tallies.row(index, 2, 2.0);
         let label = row.take_left(if row.width >= 76.0 { 51.0 } else { 0.0 });
         let vote = |&voter: &NodeId| {
             let state = if index == 0 && has_rejected(voter) { VoteState::No } else { VoteState::Yes };
-            Vote { label: voter.to_string(), state, tint }
+            Vote { label: wording.value(&voter), state, tint }
         };
         let mut votes: Vec<Vote> = voters.into_iter().flatten().map(vote).collect();
         votes.resize(acceptors, Vote::default());

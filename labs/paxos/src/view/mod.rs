@@ -70,7 +70,8 @@ impl LabView for PaxosModel {
         role_name(&node, lang)
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let with_value =
             |text: LocalizedText, instance, value| fill!(text, lang, value = value_name(instance, value));
         let appearance = match node.machine() {
@@ -112,7 +113,7 @@ impl LabView for PaxosModel {
     }
 
     /// Styles a message with its name and the value that it carries or, if it has none, its ballot.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Wording<'_>) -> MessageStyle {
         let is_for_learner = matches!(world.node(sent.to).and_then(Node::machine), Some(Paxos::Learner(_)));
         let name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
         match *sent.body {

@@ -55,16 +55,16 @@ impl LabView for ChallengeModel {
         params.map(|params| params.name_of(node.id)).unwrap_or_default()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         match node.machine().and_then(PlaygroundNode::server) {
             Some(server) if server.failure().is_some() => NodeAppearance {
-                remark: strings::STOPPED.get(lang).to_owned(),
+                remark: strings::STOPPED.get(wording.lang).to_owned(),
                 severity: Severity::Danger,
                 ..NodeAppearance::default()
             },
-            Some(_) if self.challenge == Challenge::Raft => raft::appearance(world, node, lang),
+            Some(_) if self.challenge == Challenge::Raft => raft::appearance(world, node, wording.lang),
             Some(server) => NodeAppearance { role: server.label.to_string(), ..NodeAppearance::default() },
-            None => services::appearance(node, lang),
+            None => services::appearance(node, wording),
         }
     }
 
@@ -77,11 +77,16 @@ impl LabView for ChallengeModel {
     }
 
     /// Labels a message with its type, and with its first short field as the payload.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let body: Value = serde_json::from_str(&sent.body.json).unwrap_or_default();
         let style = MessageStyle::labeled(abbreviate(sent.body.name(), 20));
         if self.challenge == Challenge::Raft {
-            return raft::message_style(world, sent, &body, style, lang);
+            return raft::message_style(world, sent, &body, style, wording.lang);
         }
         let is_data = |(key, _): &(&String, &Value)| {
             !key.starts_with('_') && !["type", "msg_id", "in_reply_to"].contains(&key.as_str())
@@ -189,8 +194,9 @@ fn draw_cost(history: &Observations, diagram: &mut Diagram<'_>, mut rect: Rect) 
 fn describe(
     Observation { reply, missing, sum }: &Observation,
     params: &Params,
-    lang: Lang,
+    wording: Wording<'_>,
 ) -> ([String; 2], Tint) {
+    let lang = wording.lang;
     let kind = reply.request.operation.kind();
     let (result, tint) = match (&reply.answer, reply.request.operation) {
         (Answer::Messages(_), _) if !missing.is_empty() => {
@@ -208,11 +214,9 @@ fn describe(
             (format!("k{key} ← {value}"), Tint::Neutral)
         }
         (&Answer::Leader { term, leader: Some(leader) }, _) => {
-            (format!("{} (T{term})", params.name_of(leader)), Tint::Neutral)
+            (format!("{} (T{term})", wording.value(&params.name_of(leader))), Tint::Neutral)
         }
-        (answer, _) => {
-            (describe_answer(answer, lang), if reply.is_ok() { Tint::Neutral } else { Tint::Warn })
-        }
+        _ => (describe_reply(reply, wording), if reply.is_ok() { Tint::Neutral } else { Tint::Warn }),
     };
     ([format!("{kind}: {result}"), result], tint)
 }

@@ -36,7 +36,7 @@ struct Frame<'a> {
     world: World<'a>,
     params: &'a Params,
     reports: &'a Reports,
-    lang: Lang,
+    wording: Wording<'a>,
     now_us: u64,
     /// The highest index that a server has applied.
     last_index: u64,
@@ -61,7 +61,7 @@ pub(super) fn draw(world: World<'_>, history: &Observations, diagram: &mut Diagr
         world,
         params,
         reports,
-        lang,
+        wording: diagram.wording(),
         now_us: diagram.now_us(),
         last_index: reports.servers.iter().map(|record| record.last_index).max().unwrap_or(0),
         rivals: rivals(world, reports).filter(|_| diagram.is_violated(property::ELECTION_SAFETY)),
@@ -112,22 +112,22 @@ impl Frame<'_> {
         let log = Log { snapshot_index: record.snapshot_index, last_index: record.last_index, is_lagging };
         let is_crowded = usize::from(self.params.servers) > MAX_DETAILED_SERVERS;
         let remark = self.violation(node.id).or_else(|| match (role, record.term) {
-            _ if has_failed => Some(Remark::new(strings::STOPPED.get(self.lang), Tint::Danger)),
+            _ if has_failed => Some(Remark::new(strings::STOPPED.get(self.wording.lang), Tint::Danger)),
             (Some(Role::Leader), Some(term)) if is_crowded => {
-                Some(Remark::new(fill!(strings::LEADS_TERM, self.lang, term), Tint::Epoch(term)))
+                Some(Remark::new(fill!(strings::LEADS_TERM, self.wording.lang, term), Tint::Epoch(term)))
             }
             // The table says it too, and a crash is what matters about a server that is down.
             (Some(Role::Crashed), _) => None,
             _ => is_lagging.then(|| {
                 Remark::new(
-                    fill!(shared::BEHIND, self.lang, n = self.last_index - log.last_index),
+                    fill!(shared::BEHIND, self.wording.lang, n = self.last_index - log.last_index),
                     Tint::Warn,
                 )
             }),
         });
         Server {
             id: node.id,
-            name: self.params.name_of(node.id),
+            name: self.wording.value(&self.params.name_of(node.id)),
             zone: node.zone,
             term: record.term,
             role,
@@ -177,14 +177,14 @@ impl Frame<'_> {
         }
         let rivals = self.rivals?;
         if rivals.iter().any(|(rival, _)| *rival == id) {
-            let long = fill!(strings::ALSO_ELECTED, self.lang, term = rivals[0].1.term);
+            let long = fill!(strings::ALSO_ELECTED, self.wording.lang, term = rivals[0].1.term);
             return Some(Remark {
-                texts: [long, shared::SPLIT_BRAIN.get(self.lang).to_owned()],
+                texts: [long, shared::SPLIT_BRAIN.get(self.wording.lang).to_owned()],
                 tint: Tint::Danger,
             });
         }
         let has_voted_twice = rivals.iter().all(|(_, win)| win.voters.contains(&id));
-        has_voted_twice.then(|| Remark::new(strings::VOTED_TWICE.get(self.lang), Tint::Danger))
+        has_voted_twice.then(|| Remark::new(strings::VOTED_TWICE.get(self.wording.lang), Tint::Danger))
     }
 
     fn cell(&self, id: NodeId, record: &Record, index: u64) -> Option<Chip> {
@@ -200,7 +200,7 @@ impl Frame<'_> {
     fn client_remark(&self, node: Node<'_>, history: &Observations) -> Option<Remark> {
         let Some(PlaygroundNode::Client(client)) = node.machine() else { return None };
         if let Some(request) = client.pending.values().next() {
-            let long = format!("{} …", strings::operation(&request.operation, self.lang));
+            let long = format!("{} …", strings::operation(&request.operation, self.wording.lang));
             return Some(Remark {
                 texts: [long, format!("{} …", request.operation.kind())],
                 tint: Tint::Neutral,
@@ -208,11 +208,13 @@ impl Frame<'_> {
         }
         let observation = history.latest.get(&node.id)?;
         if observation.reply.answer == Answer::Error(NOT_LEADER_CODE) {
-            let (name, text) =
-                (self.params.name_of(observation.reply.request.server), strings::NOT_LEADER.get(self.lang));
+            let (name, text) = (
+                self.wording.value(&self.params.name_of(observation.reply.request.server)),
+                strings::NOT_LEADER.get(self.wording.lang),
+            );
             return Some(Remark { texts: [format!("{name}: {text}"), text.to_owned()], tint: Tint::Neutral });
         }
-        let (texts, tint) = describe(observation, self.params, self.lang);
+        let (texts, tint) = describe(observation, self.params, self.wording);
         Some(Remark { texts, tint })
     }
 }

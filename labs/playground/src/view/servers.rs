@@ -76,6 +76,7 @@ fn draw_server(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>
 }
 
 fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>, slot: CircleSlot) {
+    let wording = diagram.wording();
     let (lang, server) = (diagram.lang(), node.machine().and_then(PlaygroundNode::server));
     let (title, title_tint) = match server {
         _ if node.status == Status::Down => (strings::CRASHED.get(lang), Tint::Danger),
@@ -114,7 +115,7 @@ fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>,
     });
     let mut widgets = diagram.widgets(node.id);
     if let Some((observation, params)) = observation.zip(node.params()) {
-        let ([long, short], tint) = describe(observation, params, lang);
+        let ([long, short], tint) = describe(observation, params, wording);
         let (line, font) = (lines.take_top(LINE_HEIGHT), font::BODY.anchored(slot.anchor));
         // Half of a long result would mislead, so only its success is shown.
         let reply = &observation.reply;

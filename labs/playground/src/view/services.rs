@@ -27,23 +27,24 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, area: &mut Rect)
 }
 
 /// Summarises a service by its stale read, if it has one.
-pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
-    let Some([remark, ..]) = describe_stale_read(node, lang) else { return NodeAppearance::default() };
+pub(super) fn appearance(node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+    let Some([remark, ..]) = describe_stale_read(node, wording) else { return NodeAppearance::default() };
     NodeAppearance { remark, severity: Severity::Warn, ..NodeAppearance::default() }
 }
 
 /// Describes a service's latest stale read in three lengths, the longest first.
-fn describe_stale_read(node: Node<'_>, lang: Lang) -> Option<[String; 3]> {
+fn describe_stale_read(node: Node<'_>, wording: Wording<'_>) -> Option<[String; 3]> {
     let read = node.machine()?.service()?.stale_read.as_ref()?;
-    let reader = node.params()?.name_of(read.reader);
-    let saw = |value: &str| fill!(strings::STALE_READ, lang, node = reader, value);
+    let reader = wording.value(&node.params()?.name_of(read.reader));
+    let saw = |value: &str| fill!(strings::STALE_READ, wording.lang, node = reader, value);
     let entry = format!("{} = {}", read.key.trim_matches('"'), read.value);
-    Some([saw(&entry), saw(&read.value), fill!(strings::STALE_READER, lang, node = reader)])
+    Some([saw(&entry), saw(&read.value), fill!(strings::STALE_READER, wording.lang, node = reader)])
 }
 
 fn draw_service(node: Node<'_>, diagram: &mut Diagram<'_>, cell: Rect) {
+    let wording = diagram.wording();
     let (lang, service) = (diagram.lang(), node.machine().and_then(PlaygroundNode::service));
-    let stale_read = describe_stale_read(node, lang);
+    let stale_read = describe_stale_read(node, wording);
     let mut style = diagram.node_style(node.id, NodeShape::Box);
     style.tint = if stale_read.is_some() { Tint::Warn } else { Tint::Neutral };
     style.status_tint = Tint::Neutral;

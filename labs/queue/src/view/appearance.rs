@@ -26,7 +26,7 @@ pub(super) fn controller_appearance(controller: &Controller, lang: Lang) -> Node
 }
 
 /// Describes the state of the first unfinished transaction, and names its producer if there are several.
-pub(super) fn describe_transaction(controller: &Controller, producers: u16, lang: Lang) -> String {
+pub(super) fn describe_transaction(controller: &Controller, producers: u16, wording: Wording<'_>) -> String {
     let description = controller.transactions.iter().find_map(|(client, transaction)| {
         let state = match transaction.state {
             TransactionState::Empty => return None,
@@ -34,8 +34,8 @@ pub(super) fn describe_transaction(controller: &Controller, producers: u16, lang
             TransactionState::PrepareCommit => strings::COMMITS,
             TransactionState::PrepareAbort => strings::ABORTS,
         };
-        let state = state.get(lang);
-        Some(if producers > 1 { format!("{client}: {state}") } else { state.to_owned() })
+        let state = state.get(wording.lang);
+        Some(if producers > 1 { format!("{}: {state}", wording.value(client)) } else { state.to_owned() })
     });
     description.unwrap_or_default()
 }

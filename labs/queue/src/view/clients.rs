@@ -99,7 +99,7 @@ pub(super) fn draw_consumer(
     id: NodeId,
     rect: Rect,
 ) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let mut inside = diagram.data_box(id, rect, diagram.node_style(id, NodeShape::Box));
     let Some(node) = world.node(id) else { return };
     let (mut owned, mut batch, now_us) = (Vec::new(), None, diagram.now_us());
@@ -108,7 +108,7 @@ pub(super) fn draw_consumer(
         batch = consumer.batch.as_ref();
         if node.status == Status::Up && consumer.phase == Phase::Idle {
             let poll = Interaction::Act(vec![Action::command(id, command_name::POLL)]);
-            diagram.menu_item(id, Hotspot::new(fill!(strings::POLL_AT, lang, consumer = id), poll));
+            diagram.menu_item(id, Hotspot::new(fill!(strings::POLL_AT, wording, consumer = id), poll));
         }
     }
     // A record leaves the batch before its result is on disk, and counts as processed only then.

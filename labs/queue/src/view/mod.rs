@@ -84,7 +84,8 @@ impl LabView for QueueModel {
         name.get(lang).to_owned()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let summary = |role: LocalizedText, remark| NodeAppearance {
             role: role.get(lang).to_owned(),
             remark,
@@ -144,7 +145,8 @@ impl LabView for QueueModel {
         route_messages(world, diagram, &regions.brokers, is_wide);
     }
 
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
+        let lang = wording.lang;
         let labeled = MessageStyle::labeled;
         match sent.body {
             Message::Produce { partition, record, .. } => {
@@ -354,6 +356,7 @@ fn narrow_regions(mut area: Rect, params: &Params, producers: usize, consumers: 
 
 /// Draws the controller with each partition's in-sync replicas and the state of an unfinished transaction.
 fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: Rect) {
+    let wording = diagram.wording();
     let (id, lang) = (params.controller(), diagram.lang());
     let style = diagram.node_style(id, NodeShape::Box);
     let mut inside = diagram.data_box(id, rect, NodeStyle { icon: Some(Icon::Eye), ..style });
@@ -375,7 +378,7 @@ fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
         return;
     }
     if params.transactions && inside.height >= 16.0 * (count + 1) as f64 {
-        let transaction = appearance::describe_transaction(controller, params.producers, lang);
+        let transaction = appearance::describe_transaction(controller, params.producers, wording);
         widgets.text(inside.take_bottom(18.0), &transaction, font::CAPTION, ColorToken::Ink);
     }
     if is_leaderless {
@@ -405,7 +408,7 @@ fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
                 () => continue,
             };
             let cell = row.column(column, usize::from(params.brokers).max(3), 4.0);
-            widgets.chip(cell, &Chip::new(broker.to_string(), partition_tint(name)).with_state(state));
+            widgets.chip(cell, &Chip::new(wording.value(&broker), partition_tint(name)).with_state(state));
         }
     }
 }

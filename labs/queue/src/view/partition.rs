@@ -98,6 +98,7 @@ impl<'a> PartitionView<'a> {
         diagram: &mut Diagram<'_>,
         mut rect: Rect,
     ) -> Rect {
+        let wording = diagram.wording();
         let (lang, height, partition) = (diagram.lang(), rect.height, self.partition);
         let height_from = |least: f64| if height >= least { LABEL_HEIGHT } else { 0.0 };
         let [title, watermark, offsets] = [24.0, 82.0, 68.0].map(|least| rect.take_top(height_from(least)));
@@ -156,7 +157,7 @@ impl<'a> PartitionView<'a> {
         let Some((reader, offset)) = position.filter(|_| bookmark.height > 0.0) else { return rect };
         // The diagram shows no id for a consumer that is the only one.
         let reader = reader.filter(|_| world.clients().len() > usize::from(params.producers) + 1);
-        let reader = reader.map_or_else(|| strings::NEXT.get(lang).to_owned(), |id| id.to_string());
+        let reader = reader.map_or_else(|| strings::NEXT.get(lang).to_owned(), |id| wording.value(&id));
         let (index, lag) = (ORIGIN.saturating_sub(offset), high_watermark.saturating_sub(offset));
         let x = window.cell(strip, index).map_or(window.edge_x(strip, index), |cell| cell.center().x);
         let labels = [

@@ -72,7 +72,7 @@ fn committed_record_is_solid_in_every_log() {
         let is_committed = state_of(&session, NodeId::server(2))["high_watermark"] == 1;
         for id in (2..=4).map(NodeId::server) {
             let node = session.world().node(id).expect("the broker should exist");
-            let appearance = session.variant().appearance(session.world(), node, Lang::En);
+            let appearance = session.variant().appearance(session.world(), node, Lang::En.into());
             assert!(appearance.cells.iter().all(|cell| cell.is_tentative != is_committed), "{id} at {at_us}");
             unaware_followers += usize::from(is_committed && state_of(&session, id)["high_watermark"] == 0);
         }

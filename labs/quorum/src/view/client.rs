@@ -25,6 +25,7 @@ pub(super) fn draw(
     id: NodeId,
     rect: Rect,
 ) {
+    let wording = diagram.wording();
     let mut style = diagram.node_style(id, NodeShape::Box);
     let (Some(request), Some(params)) = (history.requests.get(&id), world.params()) else {
         let (content, text) = (diagram.node(id, rect, &style), diagram.localize(strings::IDLE));
@@ -46,7 +47,7 @@ pub(super) fn draw(
         draw_responses(diagram, id, request, params, content);
     } else {
         let tint = Tint::Epoch(newest_epoch(&operation.records));
-        let vote = |server: &NodeId| Vote { label: server.to_string(), state: VoteState::Yes, tint };
+        let vote = |server: &NodeId| Vote { label: wording.value(server), state: VoteState::Yes, tint };
         let mut votes: Vec<Vote> = request.responders.iter().map(vote).collect();
         votes.resize(votes.len().max(usize::from(params.replicas)), Vote::default());
         diagram.widgets(id).tally(
@@ -83,6 +84,7 @@ fn draw_responses(
     params: &Params,
     mut rect: Rect,
 ) {
+    let wording = diagram.wording();
     let responses = &request.operation.responses;
     let count = responses.len().max(usize::from(params.read_quorum));
     rect = rect.centered(rect.width, 42.0).take_left(count as f64 * 76.0);
@@ -114,7 +116,7 @@ fn draw_responses(
         // A version that does not fit in the chip goes below it.
         widgets.first_fitting(
             label,
-            &[format!("{from} {version}").trim_end(), &version],
+            &[format!("{} {version}", wording.value(from)).trim_end(), &version],
             font::CAPTION.middle(),
             ColorToken::InkSoft,
         );

@@ -14,8 +14,11 @@ pub(super) fn draw(
     diagram: &mut Diagram<'_>,
     mut rect: Rect,
 ) {
+    let wording = diagram.wording();
     let title = diagram.localize(strings::MERKLE_TREE);
-    let pair = comparison.map(|round| format!("{} ↔ {}", round.pair[0], round.pair[1])).unwrap_or_default();
+    let pair = comparison
+        .map(|round| format!("{} ↔ {}", wording.value(&round.pair[0]), wording.value(&round.pair[1])))
+        .unwrap_or_default();
     let mut widgets = diagram.widgets(None);
     // The title shares its row with the root, which is narrower than the tree.
     let mut heading = rect.row(0, LEVELS, 0.0).take_left(rect.width * 0.37);

@@ -77,10 +77,10 @@ impl LabView for QuorumModel {
         name.get(lang).to_owned()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         match node.machine() {
-            Some(Quorum::Client(client)) => client_appearance(client, lang),
-            _ => replica_appearance(world, node, lang),
+            Some(Quorum::Client(client)) => client_appearance(client, wording.lang),
+            _ => replica_appearance(world, node, wording.lang),
         }
     }
 
@@ -119,7 +119,12 @@ impl LabView for QuorumModel {
     }
 
     /// Styles a message. A write's version query and routine anti-entropy are drawn as background traffic.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let (from, to) = (sent.from, sent.to);
         let is_read = |op: u64| match world
             .node(if from.is_client() { from } else { to })
@@ -132,7 +137,7 @@ impl LabView for QuorumModel {
             _ => false,
         };
         let name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
-        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(wording.lang));
         let carrying = |style: MessageStyle, records: &Records| {
             let mut chip = value_chip(records);
             // A timestamp decides whether the value is kept, and cannot be guessed from the order of events.
@@ -298,6 +303,7 @@ fn draw_quorum(
     labels: &[String; 2],
     tint: Tint,
 ) {
+    let wording = diagram.wording();
     let is_write = quorum.epoch > 0;
     let color = if tint == Tint::Neutral { ColorToken::InkSoft } else { tint.stroke() };
     let runs = rects.split(|(id, _)| !quorum.members.contains(id));
@@ -320,7 +326,7 @@ fn draw_quorum(
     let mut row = band.inset(6.0, 2.0);
     let font = font::BODY.bold().middle();
     // An outline that passes other servers could be taken to include them, so its label names the members.
-    let members = Vec::from_iter(quorum.members.iter().map(NodeId::to_string)).join(", ");
+    let members = Vec::from_iter(quorum.members.iter().map(|id| wording.value(id))).join(", ");
     let named = labels.each_ref().map(|label| format!("{label} ({members})"));
     let mut choices = named.iter().filter(|_| has_gaps).chain(labels);
     let Some(label) = choices.find(|label| font.width_of(label) <= row.width) else { return };
@@ -341,8 +347,8 @@ fn draw_quorum(
 }
 
 /// Formats a record's vector clock, such as `[c1:2 c2:1]`, if it has one.
-fn vector_clock(record: &Record) -> Option<String> {
-    matches!(record.version, Version::Vector(_)).then(|| format!("[{}]", record.version))
+fn vector_clock(record: &Record, wording: Wording<'_>) -> Option<String> {
+    matches!(record.version, Version::Vector(_)).then(|| format!("[{}]", wording.value(&record.version)))
 }
 
 /// Formats a record's version for a narrow space: `v2`, or a vector clock as one count per client, such as `[2,1]`.
@@ -359,9 +365,9 @@ fn short_version(record: &Record) -> String {
 }
 
 /// Formats a record with its vector clock, or else with its key and version.
-fn verbose_label(key: u8, record: &Record) -> String {
+fn verbose_label(key: u8, record: &Record, wording: Wording<'_>) -> String {
     let value = format_items(&record.items);
-    match vector_clock(record) {
+    match vector_clock(record, wording) {
         Some(clock) if key == 1 => format!("{value} {clock}"),
         Some(clock) => format!("k{key} = {value} {clock}"),
         None => format!("k{key} = {value} · {}", epoch_label(version_epoch(&record.version))),
@@ -370,17 +376,19 @@ fn verbose_label(key: u8, record: &Record) -> String {
 
 /// Draws one chip for each version of each key, and a dashed chip for each hinted write.
 fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
+    let wording = diagram.wording();
     let Some((store, hints)) = storage(node) else { return };
     let mut items: Vec<(Chip, [String; 3])> = Vec::new();
     for (key, records) in store {
         items.extend(records.iter().map(|record| {
             let (value, epoch) = (format_items(&record.items), version_epoch(&record.version));
-            let labels = [verbose_label(*key, record), format!("k{key}={value}"), short_version(record)];
+            let labels =
+                [verbose_label(*key, record, wording), format!("k{key}={value}"), short_version(record)];
             (Chip::new(value, Tint::Epoch(epoch)), labels)
         }));
     }
     for ((owner, key), records) in hints {
-        let chip = value_chip(records).pending_if(true);
+        let (chip, owner) = (value_chip(records).pending_if(true), wording.value(owner));
         let labels =
             [format!("k{key} = {} → {owner}", chip.label), format!("{}→{owner}", chip.label), String::new()];
         items.push((chip, labels));
@@ -397,7 +405,8 @@ fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
         cell = cell.inset(1.0, if cell.height >= 44.0 { 4.0 } else { 0.0 });
         if cell.height >= 27.0 {
             let version = records.first().map(short_version).unwrap_or_default();
-            let clock = records.first().and_then(vector_clock).unwrap_or_else(|| version.clone());
+            let clock =
+                records.first().and_then(|it| vector_clock(it, wording)).unwrap_or_else(|| version.clone());
             widgets.first_fitting(
                 cell.take_bottom(13.0),
                 &[&clock, &version],

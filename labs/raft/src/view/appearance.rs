@@ -56,14 +56,15 @@ pub(super) fn server_appearance(
     world: World<'_>,
     node: Node<'_>,
     server: &Server,
-    lang: Lang,
+    wording: Wording<'_>,
 ) -> NodeAppearance {
+    let lang = wording.lang;
     let role = shown_role(server);
     let durable = node.durable().map_or(0, |stable| stable.log.last_index());
     let (remark, severity) = match Tally::new(world, &RaftHistory::default(), node.id, server) {
         _ if is_non_member(world, node.id) => (strings::NOT_A_MEMBER.get(lang).to_owned(), Severity::Normal),
         Some(tally) => tally.status(lang),
-        None => (follower_status(server, lang), Severity::Normal),
+        None => (follower_status(server, wording), Severity::Normal),
     };
     NodeAppearance {
         epoch: server.current_term,
@@ -93,12 +94,12 @@ pub(super) fn is_non_member(world: World<'_>, id: NodeId) -> bool {
         && states.iter().all(|server| !server.config.voters().contains(id))
 }
 
-pub(super) fn follower_status(server: &Server, lang: Lang) -> String {
+pub(super) fn follower_status(server: &Server, wording: Wording<'_>) -> String {
     match (server.leader_id, server.voted_for) {
-        (Some(leader), _) => fill!(strings::FOLLOWS, lang, n = leader),
-        (None, Some(voted)) => fill!(strings::VOTED, lang, n = voted),
-        (None, None) if server.current_term > 0 => strings::NOT_VOTED.get(lang).to_owned(),
-        (None, None) => strings::NO_LEADER.get(lang).to_owned(),
+        (Some(leader), _) => fill!(strings::FOLLOWS, wording, n = leader),
+        (None, Some(voted)) => fill!(strings::VOTED, wording, n = voted),
+        (None, None) if server.current_term > 0 => strings::NOT_VOTED.get(wording.lang).to_owned(),
+        (None, None) => strings::NO_LEADER.get(wording.lang).to_owned(),
     }
 }
 
@@ -131,12 +132,12 @@ pub(super) fn crashed_appearance(node: Node<'_>, stable: &Stable) -> NodeAppeara
     }
 }
 
-pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
-    let request = client.call.map(|call| strings::command(&call.command, lang.into())).unwrap_or_default();
+pub(super) fn client_appearance(client: &Client, wording: Wording<'_>) -> NodeAppearance {
+    let request = client.call.map(|call| strings::command(&call.command, wording)).unwrap_or_default();
     let is_retrying = client.call.is_some_and(|call| call.attempts > call.hints_followed + 1);
     NodeAppearance {
-        role: strings::CLIENT.get(lang).to_owned(),
-        remark: if is_retrying { fill!(strings::RETRYING, lang, request) } else { request },
+        role: strings::CLIENT.get(wording.lang).to_owned(),
+        remark: if is_retrying { fill!(strings::RETRYING, wording.lang, request) } else { request },
         severity: if is_retrying { Severity::Warn } else { Severity::Normal },
         timer_arc: Some(timer_name::CLIENT_RETRY),
         ..NodeAppearance::default()

@@ -12,10 +12,10 @@ const TIMER_BAND: Range<f64> = 0.82..1.16;
 
 /// Declares the gestures of the nodes that have been drawn.
 pub(super) fn declare(world: World<'_>, diagram: &mut Diagram<'_>) {
-    let lang = diagram.lang();
+    let wording = diagram.wording();
     for node in world.servers().chain(world.clients()) {
         let Some(bounds) = diagram.placement(node.id).map(|placement| placement.bounds) else { continue };
-        let about = |text: LocalizedText| fill!(text, lang, node = node.id);
+        let about = |text: LocalizedText| fill!(text, wording, node = node.id);
         if let Some(timeout) = timeout(node) {
             let interaction = match node.status {
                 Status::Up => Interaction::Act(vec![timeout]),
@@ -45,13 +45,13 @@ fn declare_drop(world: World<'_>, diagram: &mut Diagram<'_>) -> Option<()> {
         .find(|(_, bounds)| bounds.center().distance(at) <= TIMER_BAND.end * bounds.width / 2.0)?;
     let client =
         world.node(id).filter(|node| node.status == Status::Up).and_then(|node| node.machine()?.as_client());
-    let lang = diagram.lang();
+    let wording = diagram.wording();
     let refusal = match client.map(|client| (client.call, client.leader_hint)) {
-        None => Some(fill!(strings::DROP_STOPPED, lang, node = id)),
-        Some((Some(_), _)) => Some(fill!(strings::DROP_BUSY, lang, node = id)),
-        Some((None, None)) => Some(fill!(strings::DROP_NO_LEADER, lang, node = id)),
+        None => Some(fill!(strings::DROP_STOPPED, wording, node = id)),
+        Some((Some(_), _)) => Some(fill!(strings::DROP_BUSY, wording, node = id)),
+        Some((None, None)) => Some(fill!(strings::DROP_NO_LEADER, wording, node = id)),
         Some((None, Some(leader))) => {
-            (leader != server).then(|| fill!(strings::DROP_ELSEWHERE, lang, node = id, leader))
+            (leader != server).then(|| fill!(strings::DROP_ELSEWHERE, wording, node = id, leader))
         }
     };
     let color = if refusal.is_some() { ColorToken::InkSoft } else { ColorToken::Accent };
@@ -66,7 +66,7 @@ fn declare_drop(world: World<'_>, diagram: &mut Diagram<'_>) -> Option<()> {
     diagram.on_drop(match refusal {
         Some(reason) => Hotspot::new(reason.clone(), Interaction::Refuse(reason)),
         None => Hotspot::new(
-            fill!(strings::DROP_WRITE, lang, node = id, server),
+            fill!(strings::DROP_WRITE, wording, node = id, server),
             Interaction::command(id, write_command(world).as_str()),
         ),
     });

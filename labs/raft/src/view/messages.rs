@@ -9,14 +9,14 @@ use super::log::entry_chip;
 use crate::strings::{self, format_op_short};
 use crate::{Node, World};
 
-pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
     let (from, to, message) = (sent.from, sent.to, sent.body);
     let recipient = world.node(to).and_then(Node::machine).and_then(Raft::as_server);
     let is_from_rival = |term: u64| {
         let sender = world.node(from).and_then(Node::machine).and_then(Raft::as_server);
         sender.is_some_and(|server| server.role == Role::Leader && server.current_term == term)
     };
-    let localized = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+    let localized = |text: LocalizedText| MessageStyle::labeled(text.get(wording.lang));
     let carrying = |style: MessageStyle, label: String| style.with_payload(Chip::new(label, Tint::Neutral));
     let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
     let style = match *message {
@@ -71,7 +71,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
                 recipient.is_some_and(|server| server.role != Role::Leader && server.current_term >= term);
             MessageStyle {
                 is_background: is_late,
-                ..MessageStyle::labeled(fill!(strings::REJECTED, lang, term))
+                ..MessageStyle::labeled(fill!(strings::REJECTED, wording.lang, term))
             }
         }
         Message::HeartbeatReply { .. } => MessageStyle::background(),
@@ -84,16 +84,16 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
         }
         Message::ClientReply { value: Some(Value::Written), .. } => localized(strings::OK),
         Message::ClientReply { value: Some(value), .. } => {
-            MessageStyle::labeled(strings::reply(&Reply::Done(value), lang.into()))
+            MessageStyle::labeled(strings::reply(&Reply::Done(value), wording))
         }
         Message::ClientReply { leader_hint: Some(leader), .. } => {
-            MessageStyle::labeled(fill!(strings::REDIRECT, lang, leader))
+            MessageStyle::labeled(fill!(strings::REDIRECT, wording, leader))
         }
         Message::ClientReply { .. } => {
-            MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang.into()))
+            MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, wording))
         }
         Message::AddServer { .. } | Message::RemoveServer { .. } | Message::ReplaceServer { .. } => {
-            carrying(named(), strings::message(message, false, Wording::default()))
+            carrying(named(), strings::message(message, false, wording))
         }
     };
     MessageStyle { tint: term_of(message).map_or(Tint::Neutral, Tint::Epoch), ..style }

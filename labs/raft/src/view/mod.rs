@@ -104,10 +104,10 @@ impl LabView for RaftModel {
         merge_fields([cluster, leader])
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         match node.machine() {
-            Some(Raft::Server(server)) => server_appearance(world, node, server, lang),
-            Some(Raft::Client(client)) => client_appearance(client, lang),
+            Some(Raft::Server(server)) => server_appearance(world, node, server, wording),
+            Some(Raft::Client(client)) => client_appearance(client, wording),
             None => {
                 node.durable().map_or_else(NodeAppearance::default, |stable| crashed_appearance(node, stable))
             }
@@ -121,8 +121,13 @@ impl LabView for RaftModel {
         }
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        messages::style(world, sent, lang)
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        messages::style(world, sent, wording)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

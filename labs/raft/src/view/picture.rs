@@ -75,7 +75,7 @@ fn server(
     let last_index = unstored.entry_terms.partition_point(|&term| term > 0) as u64;
     raft_diagram::Server {
         id: node.id,
-        name: node.id.to_string(),
+        name: diagram.wording().value(&node.id),
         zone: node.zone,
         term: Some(term.unwrap_or(unstored.term.into())),
         role: Role::unless_faulty(server.map(shown_role), node.status),

@@ -22,11 +22,12 @@ pub(super) fn remark(
     node: Node<'_>,
     lost: &[&CommittedEntry],
 ) -> Option<Remark> {
+    let wording = diagram.wording();
     let (lang, raft) = (diagram.lang(), node.machine()?);
     let request = history.requests.get(&node.id);
     if let Some(request) = request.filter(|request| is_stale_read(diagram, node.id, request)) {
         return Some(Remark::new(
-            fill!(strings::STALE, lang, result = format_request(request, lang)),
+            fill!(strings::STALE, lang, result = format_request(request, wording)),
             Tint::Danger,
         ));
     }
@@ -34,10 +35,10 @@ pub(super) fn remark(
     if let Raft::Client(client) = raft
         && let Some(call) = client.call
     {
-        return Some(Remark::new(format_pending(&call.command, lang), Tint::Neutral));
+        return Some(Remark::new(format_pending(&call.command, wording), Tint::Neutral));
     }
     let Some(server) = raft.as_server() else {
-        return request.map(|request| Remark::new(format_request(request, lang), Tint::Neutral));
+        return request.map(|request| Remark::new(format_request(request, wording), Tint::Neutral));
     };
     // A server's own writes are already visible in its log.
     let read = request.filter(|request| matches!(request.command, Command::Read { .. }));
@@ -58,7 +59,8 @@ pub(super) fn remark(
             left_ms => fill!(strings::LEASE_LEFT, lang, ms = left_ms),
         }
     });
-    let facts: Vec<String> = lease.into_iter().chain(read.map(|read| format_request(read, lang))).collect();
+    let facts: Vec<String> =
+        lease.into_iter().chain(read.map(|read| format_request(read, wording))).collect();
     if let Some(first) = facts.first() {
         return Some(Remark { texts: [facts.join(" · "), first.clone()], tint: Tint::Neutral });
     }
@@ -73,7 +75,7 @@ pub(super) fn remark(
     }
     let may_forget = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
     (may_forget && server.current_term > 0 && server.leader_id.is_none())
-        .then(|| Remark::new(follower_status(server, lang), Tint::Neutral))
+        .then(|| Remark::new(follower_status(server, wording), Tint::Neutral))
 }
 
 /// Returns another leader in the same term as the leader `node`.
@@ -97,19 +99,19 @@ fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &LatestCommand) -> 
 }
 
 /// Formats a command, or its result once it has completed.
-fn format_request(request: &LatestCommand, lang: Lang) -> String {
+fn format_request(request: &LatestCommand, wording: Wording<'_>) -> String {
     match (request.command, request.reply) {
         (Command::Read { key }, Some(Reply::Done(Value::Read(value)))) => {
-            let value =
-                value.map_or_else(|| strings::NO_VALUE.get(lang).to_owned(), |value| value.to_string());
-            fill!(strings::GOT, lang, key = key_name(key), value)
+            let value = value
+                .map_or_else(|| strings::NO_VALUE.get(wording.lang).to_owned(), |value| value.to_string());
+            fill!(strings::GOT, wording.lang, key = key_name(key), value)
         }
-        (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, lang.into())),
-        (_, Some(reply)) => strings::reply(&reply, lang.into()),
-        (command, None) => format_pending(&command, lang),
+        (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, wording)),
+        (_, Some(reply)) => strings::reply(&reply, wording),
+        (command, None) => format_pending(&command, wording),
     }
 }
 
-fn format_pending(command: &Command, lang: Lang) -> String {
-    format!("{} …", strings::command(command, lang.into()))
+fn format_pending(command: &Command, wording: Wording<'_>) -> String {
+    format!("{} …", strings::command(command, wording))
 }

@@ -48,7 +48,8 @@ impl LabView for RecoveryModel {
         }
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let epoch = storage(node).map_or(0, |saved| u64::from(saved.recovery_line));
         let mut appearance = NodeAppearance {
             epoch,
@@ -159,8 +160,13 @@ impl LabView for RecoveryModel {
     }
 
     /// Shows a transfer as its amount and labels the other messages. Acknowledgements are background.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(wording.lang));
         let money = |amount| Chip::new(dollars(amount), MONEY);
         let receiver = world.node(sent.to).and_then(query::branch);
         let has_received =
@@ -192,7 +198,7 @@ impl LabView for RecoveryModel {
             Message::Received { .. } => MessageStyle::background(),
             Message::TakeCheckpoint { .. } => labeled(strings::TAKE_CHECKPOINT),
             Message::Marker { .. } => {
-                MessageStyle::default().with_payload(Chip::new(strings::MARKER.get(lang), CHECKPOINT))
+                MessageStyle::default().with_payload(Chip::new(strings::MARKER.get(wording.lang), CHECKPOINT))
             }
             Message::Taken { .. } => labeled(strings::CHECKPOINT_TAKEN),
             Message::MakePermanent { .. } => labeled(strings::MAKE_PERMANENT),

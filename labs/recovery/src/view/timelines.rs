@@ -17,7 +17,7 @@ fn index(branch: NodeId) -> usize {
 }
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, history: &Timelines) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let names = rect.take_left(if diagram.is_wide() { 68.0 } else { 16.0 });
     let caption = rect.take_top(14.0);
     let end = history.end() + LOOKAHEAD;
@@ -30,7 +30,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
     let mut widgets = diagram.widgets(None);
     for node in world.servers() {
         let letter = branch_letter(node.id);
-        let name = fill!(strings::BRANCH, lang, letter = &letter);
+        let [name, letter] = [fill!(strings::BRANCH, lang, letter), letter].map(|it| wording.value(&it));
         let cell = Rect { x: names.x, width: names.width - 2.0, ..lanes.lane(index(node.id)) };
         widgets.first_fitting(cell, &[&name, &letter], font::BODY.bold(), ColorToken::Ink);
         widgets.lane(&lanes, index(node.id), ColorToken::Control);

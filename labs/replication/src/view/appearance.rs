@@ -73,9 +73,10 @@ pub(super) fn server_appearance(
     }
 }
 
-pub(super) fn manager_appearance(node: Node<'_>, manager: &Manager, lang: Lang) -> NodeAppearance {
+pub(super) fn manager_appearance(node: Node<'_>, manager: &Manager, wording: Wording<'_>) -> NodeAppearance {
+    let lang = wording.lang;
     let (remark, severity) = match manager.primary {
-        Some(primary) => (fill!(strings::PRIMARY_IS, lang, primary), Severity::Normal),
+        Some(primary) => (fill!(strings::PRIMARY_IS, wording, primary), Severity::Normal),
         None if node.status != Status::Up => (strings::FAILOVER_STALLED.get(lang).to_owned(), Severity::Warn),
         None => (strings::FAILING_OVER.get(lang).to_owned(), Severity::Warn),
     };

@@ -42,11 +42,11 @@ impl LabView for ReplicationModel {
         name.get(lang).to_owned()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         match node.machine() {
-            Some(Replication::Server(server)) => server_appearance(world, node, server, lang),
-            Some(Replication::Manager(manager)) => manager_appearance(node, manager, lang),
-            Some(Replication::Client(client)) => client_appearance(client, lang),
+            Some(Replication::Server(server)) => server_appearance(world, node, server, wording.lang),
+            Some(Replication::Manager(manager)) => manager_appearance(node, manager, wording),
+            Some(Replication::Client(client)) => client_appearance(client, wording.lang),
             None => node.durable().map_or_else(NodeAppearance::default, |disk| {
                 let bar = Some(disk.log.end() as usize);
                 NodeAppearance { commit_bar: bar, ..log_appearance(&disk.log, disk.epoch, disk.log.end()) }
@@ -76,7 +76,13 @@ impl LabView for ReplicationModel {
         diagram.part("pipes", |diagram| pipes::draw(world, diagram, below.height));
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        let lang = wording.lang;
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let with_write = |text, write| labeled(text).with_payload(write_chip(world, write));
         match sent.body {
@@ -109,7 +115,9 @@ impl LabView for ReplicationModel {
             Message::At { last, .. } => MessageStyle::labeled(fill!(strings::POSITION, lang, lsn = last.lsn)),
             Message::Promote { .. } => labeled(strings::PROMOTE),
             Message::Pull => MessageStyle { is_background: true, ..labeled(strings::ASK_SNAPSHOT) },
-            &Message::Follow { epoch, primary } => announcement_style(world, sent.to, epoch, primary, lang),
+            &Message::Follow { epoch, primary } => {
+                announcement_style(world, sent.to, epoch, primary, wording)
+            }
             _ => MessageStyle::background(),
         }
     }
@@ -158,11 +166,11 @@ fn announcement_style(
     to: NodeId,
     epoch: u32,
     primary: Option<NodeId>,
-    lang: Lang,
+    wording: Wording<'_>,
 ) -> MessageStyle {
     let text = match world.node(to).and_then(Node::machine) {
         Some(Replication::Server(server)) if epoch > server.epoch => {
-            return MessageStyle::labeled(epoch_text(epoch, lang));
+            return MessageStyle::labeled(epoch_text(epoch, wording.lang));
         }
         Some(Replication::Server(server)) if epoch == server.epoch && primary != server.primary => {
             strings::FOLLOW
@@ -170,7 +178,8 @@ fn announcement_style(
         Some(Replication::Client(_)) => strings::REDIRECT,
         _ => return MessageStyle::background(),
     };
-    primary.map_or_else(MessageStyle::background, |primary| MessageStyle::labeled(fill!(text, lang, primary)))
+    primary
+        .map_or_else(MessageStyle::background, |primary| MessageStyle::labeled(fill!(text, wording, primary)))
 }
 
 fn draw_manager(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
@@ -179,6 +188,7 @@ fn draw_manager(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let mut inside =
         diagram.node(node.id, rect, &NodeStyle { icon: Some(Icon::Eye), status: String::new(), ..style });
     let Some(Replication::Manager(manager)) = node.machine() else { return };
+    let wording = diagram.wording();
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let mut widgets = diagram.widgets(node.id);
     // The bar fills while the primary is silent.
@@ -202,6 +212,7 @@ fn draw_manager(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let (epoch, short) = (epoch_text(manager.epoch, lang), strings::format_epoch(manager.epoch));
     let choices = match manager.primary.filter(|_| !has_epoch && !status.is_empty()) {
         Some(primary) => {
+            let primary = wording.value(&primary);
             [format!("{status}, {epoch}"), format!("{primary}, {epoch}"), format!("{primary}, {short}")]
         }
         None => Default::default(),

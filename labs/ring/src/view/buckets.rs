@@ -168,6 +168,7 @@ fn draw_scores(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, columns: &[Rect
 
 /// Draws the table of hash slots as a bar, with a pointer at the traced key's slot.
 fn draw_slots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, lookup: &KeyLookup) {
+    let wording = diagram.wording();
     let (labels, bar) = (rect.take_top(LABEL_HEIGHT), rect.take_top(20.0));
     let first = diagram.localize(strings::FIRST_SLOT);
     let mut widgets = diagram.widgets(None);
@@ -185,7 +186,7 @@ fn draw_slots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, 
         let owner = cluster.serving(arc.before, arc.after);
         widgets.chip(
             range.inset(0.5, 0.0),
-            &Chip::new(cluster.params.server_name(owner), tint(owner)).with_state(state),
+            &Chip::new(wording.value(&cluster.params.server_name(owner)), tint(owner)).with_state(state),
         );
     }
     let x = bar.at(cluster.ownership.turn(lookup.position), 0.0).x;

@@ -33,7 +33,7 @@ pub(super) struct KeyLookup {
 impl KeyLookup {
     pub(super) fn chip(&self) -> Chip {
         let state = if self.is_violation { ChipState::Lost } else { ChipState::Emphasized };
-        Chip::verbatim(self.name.as_str(), tint(self.owner)).with_state(state)
+        Chip::new(self.name.as_str(), tint(self.owner)).with_state(state)
     }
 }
 
@@ -358,7 +358,7 @@ impl<'a> Cluster<'a> {
             _ if is_traced => ChipState::Emphasized,
             _ => ChipState::Stored,
         };
-        Chip::verbatim(self.params.key_name(key.key), tint(owner)).with_state(state)
+        Chip::new(self.params.key_name(key.key), tint(owner)).with_state(state)
     }
 
     pub(super) fn load(&self, server: NodeId) -> ServerLoad {

@@ -108,6 +108,7 @@ fn draw_header(
 
 /// Draws the keys at the same places as on the ring, in the colours of their owners under mod N.
 fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, table: &KeyTable) {
+    let wording = diagram.wording();
     let geometry = RingGeometry::new(bounds, false);
     geometry.draw_dots(diagram, table, &table.keys, &|_| true);
     if geometry.radius < MIN_SERVERS_RADIUS {
@@ -123,7 +124,7 @@ fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, t
         let inside = Rect::from_center(disc.center, 2.0 * radius, 2.0 * radius);
         widgets.first_fitting(
             inside,
-            &[&cluster.params.server_name(disc.server), &disc.server.number().to_string()],
+            &[&wording.value(&cluster.params.server_name(disc.server)), &disc.server.number().to_string()],
             font::CAPTION.bold().middle(),
             ColorToken::Ink,
         );

@@ -56,17 +56,17 @@ pub(super) struct Drag {
 #[derive(Clone, Copy)]
 pub(super) struct Gestures<'a> {
     cluster: &'a Cluster<'a>,
-    lang: Lang,
+    wording: Wording<'a>,
 }
 
 impl<'a> Gestures<'a> {
     /// Returns `None` unless the user plays freely.
-    pub(super) fn new(cluster: &'a Cluster<'a>, diagram: &Diagram<'_>) -> Option<Self> {
-        diagram.accepts_gestures().then(|| Self { cluster, lang: diagram.lang() })
+    pub(super) fn new(cluster: &'a Cluster<'a>, diagram: &Diagram<'a>) -> Option<Self> {
+        diagram.accepts_gestures().then(|| Self { cluster, wording: diagram.wording() })
     }
 
     fn about(self, text: LocalizedText, server: NodeId) -> String {
-        fill!(text, self.lang, node = self.cluster.params.server_name(server))
+        fill!(text, self.wording, node = self.cluster.params.server_name(server))
     }
 
     fn require(self, holds: bool, reason: LocalizedText, server: NodeId) -> Result<(), String> {
@@ -87,7 +87,7 @@ impl<'a> Gestures<'a> {
                 Proxy::None => strings::FIXED_BY_VARIANT,
                 _ => strings::FIXED_BY_PROXY,
             };
-            return Err(reason.get(self.lang).to_owned());
+            return Err(reason.get(self.wording.lang).to_owned());
         }
         self.require(!self.cluster.is_leaving(server), strings::ALREADY_LEAVING, server)?;
         self.require(
@@ -99,7 +99,7 @@ impl<'a> Gestures<'a> {
         if let Some(other) = self.occupant(position) {
             return Err(fill!(
                 strings::POSITION_TAKEN,
-                self.lang,
+                self.wording,
                 node = params.server_name(other),
                 position
             ));
@@ -173,11 +173,11 @@ impl<'a> Gestures<'a> {
             None => self.emptiest_position(),
         };
         let label = match position {
-            Some(position) => fill!(strings::ADD_AT, self.lang, position),
-            None => strings::HASHED_POSITIONS.get(self.lang).to_owned(),
+            Some(position) => fill!(strings::ADD_AT, self.wording.lang, position),
+            None => strings::HASHED_POSITIONS.get(self.wording.lang).to_owned(),
         };
-        let server =
-            next_server(self.cluster.world).ok_or_else(|| strings::NO_MORE_SERVERS.get(self.lang).to_owned());
+        let server = next_server(self.cluster.world)
+            .ok_or_else(|| strings::NO_MORE_SERVERS.get(self.wording.lang).to_owned());
         let actions = server.and_then(|(server, start)| {
             Ok(start.into_iter().chain([self.place(server, position.unwrap_or(0))?.1]).collect())
         });
@@ -203,7 +203,7 @@ impl<'a> Gestures<'a> {
         let interaction = if !typed.is_empty() && typed != name {
             Interaction::Set(setting::LOOK_UP.key, name.clone())
         } else if !self.cluster.is_running(client) {
-            Interaction::Refuse(strings::CLIENT_NOT_RUNNING.get(self.lang).to_owned())
+            Interaction::Refuse(self.wording.text(strings::CLIENT_NOT_RUNNING))
         } else if key < FIRST_NAMED_KEY {
             read(command_name::GET)
         } else if key < FIRST_NAMED_KEY + KEY_NAMES.len() as u32 {
@@ -215,7 +215,7 @@ impl<'a> Gestures<'a> {
         diagram.gesture(
             None,
             rect,
-            Hotspot::new(fill!(strings::LOOK_UP_KEY, self.lang, key = name), interaction)
+            Hotspot::new(fill!(strings::LOOK_UP_KEY, self.wording.lang, key = name), interaction)
                 .draggable(KEY_DRAG.to_vec()),
         );
     }
@@ -223,7 +223,7 @@ impl<'a> Gestures<'a> {
     /// Refuses to drop a dragged key anywhere. Call it last, so that it covers the other hotspots.
     pub(super) fn refuse_key_drop(self, diagram: &mut Diagram<'_>) {
         if diagram.selection() == KEY_DRAG {
-            let (area, reason) = (diagram.area(), strings::KEY_IS_FIXED.get(self.lang));
+            let (area, reason) = (diagram.area(), strings::KEY_IS_FIXED.get(self.wording.lang));
             diagram.gesture(None, area, Hotspot::new(reason, Interaction::Refuse(reason.to_owned())));
         }
     }
@@ -239,7 +239,7 @@ impl<'a> Gestures<'a> {
         let (change, request) = match is_off {
             true => (self.about(strings::WITHOUT_NODE, server), self.remove(server)),
             false => (
-                fill!(strings::WITH_NODE_AT, self.lang, node = params.server_name(server), position),
+                fill!(strings::WITH_NODE_AT, self.wording, node = params.server_name(server), position),
                 self.place(server, position),
             ),
         };
@@ -251,12 +251,12 @@ impl<'a> Gestures<'a> {
         let snapped = center.polar(radius, f64::from(position) / f64::from(self.cluster.size()));
         let caption = match request {
             Ok(_) => is_off.then(|| self.about(strings::REMOVE_NODE, server)),
-            Err(_) if is_off => Some(strings::CANNOT_REMOVE.get(self.lang).to_owned()),
-            Err(_) => Some(strings::CANNOT_PLACE.get(self.lang).to_owned()),
+            Err(_) if is_off => Some(strings::CANNOT_REMOVE.get(self.wording.lang).to_owned()),
+            Err(_) => Some(strings::CANNOT_PLACE.get(self.wording.lang).to_owned()),
         };
         let label = match &preview {
             Some((view, ownership)) => {
-                describe_drop(&self.cluster.preview(view, ownership), &change, self.lang)
+                describe_drop(&self.cluster.preview(view, ownership), &change, self.wording)
             }
             None => request.clone().err().unwrap_or_default(),
         };
@@ -266,7 +266,8 @@ impl<'a> Gestures<'a> {
 }
 
 /// Says which keys a previewed change would move or lose, in a sentence that starts with `change`.
-fn describe_drop(preview: &Cluster<'_>, change: &str, lang: Lang) -> String {
+fn describe_drop(preview: &Cluster<'_>, change: &str, wording: Wording<'_>) -> String {
+    let lang = wording.lang;
     let all = &preview.table.keys;
     let loses = all.iter().any(|key| preview.would_lose(key));
     let affected = Vec::from_iter(all.iter().filter(|key| match loses {
@@ -279,7 +280,7 @@ fn describe_drop(preview: &Cluster<'_>, change: &str, lang: Lang) -> String {
     };
     let names = |owner: fn(&KeyOwners) -> NodeId| {
         let servers: VecSet<NodeId> = affected.iter().map(|key| owner(key)).collect();
-        Vec::from_iter(servers.iter().map(|&server| preview.params.server_name(server)))
+        Vec::from_iter(servers.iter().map(|&server| wording.value(&preview.params.server_name(server))))
     };
     let (from, to) = (names(|key| key.before), names(|key| key.after));
     let text = match affected.len() {

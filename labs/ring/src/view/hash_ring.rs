@@ -261,7 +261,7 @@ impl RingGeometry {
                 diagram.widgets(None).behind().pen().line(disc.center, at, ink);
             } else {
                 // A line from outside would cross the keys, so the mark gets the server's name instead.
-                let name = cluster.params.server_name(disc.server);
+                let name = diagram.wording().value(&cluster.params.server_name(disc.server));
                 self.draw_inner_label(diagram, turn, self.width + 4.0, &name, (font::TITLE, ColorToken::Ink));
             }
             let size = (0.9 * self.width).max(5.0);
@@ -452,7 +452,7 @@ impl RingGeometry {
             let owner = cluster.serving(arc.before, arc.after);
             let color = if cluster.is_down(owner) { ColorToken::Danger } else { ColorToken::Quiet };
             let middle = arc.start + arc.sweep / 2.0;
-            let name = cluster.params.server_name(owner);
+            let name = diagram.wording().value(&cluster.params.server_name(owner));
             // Beside another server, the name would read as its caption.
             let at = self.center.polar(self.radius - depth, middle);
             let clearance = places.diameter / 2.0 + font::CAPTION.width_of(&name) + 16.0;
@@ -479,7 +479,7 @@ impl RingGeometry {
         arc: &ArcOwners,
         places: &NodePositions,
     ) {
-        let heir = cluster.params.server_name(arc.after);
+        let heir = diagram.wording().value(&cluster.params.server_name(arc.after));
         let is_departure = !cluster.is_preview && !cluster.view.members_next().contains(&arc.before);
         let depth = 2.0 * self.width + 10.0;
         let mut sweep = arc.sweep;

@@ -70,11 +70,11 @@ impl LabView for RingModel {
         }
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         match node.machine().and_then(Ring::as_client) {
-            Some(client) => client_appearance(world, client, lang),
+            Some(client) => client_appearance(world, client, wording.lang),
             None if node.id.is_client() => NodeAppearance::default(),
-            None => server_appearance(world, node, lang),
+            None => server_appearance(world, node, wording.lang),
         }
     }
 
@@ -101,11 +101,16 @@ impl LabView for RingModel {
 
     /// Styles a message, with its key in the colour of the server involved. Membership messages and
     /// acknowledgements are background traffic.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let (to, message) = (sent.to, sent.body);
         let has_few_keys = world.params().is_some_and(|params| params.key_count() <= MAX_NAMED_KEYS);
         let carrying = |label: &str, key: String, server: NodeId| {
-            MessageStyle::labeled(label).with_payload(Chip::verbatim(key, tint(server)))
+            MessageStyle::labeled(label).with_payload(Chip::new(key, tint(server)))
         };
         let is_rebalancing = || newest_view(world).is_some_and(|view| view.change().is_some());
         let has_workload = world.config().factory.workload_delay_us(0).is_some();
@@ -125,7 +130,7 @@ impl LabView for RingModel {
             Message::Put { key, .. } => carrying("Put", key_name_in(world, *key), to),
             Message::Transfer { items, .. } => match items[..] {
                 [(key, _)] if has_few_keys => carrying("", key_name_in(world, key), to),
-                _ => carrying("", item_count(world, items.len() as u64, lang), to),
+                _ => carrying("", item_count(world, items.len() as u64, wording.lang), to),
             },
             // Without a workload, only the user writes.
             Message::Value { item, .. } | Message::Replicate { item, .. }
@@ -140,9 +145,9 @@ impl LabView for RingModel {
                     None => MessageStyle::background(),
                 }
             }
-            Message::WrongOwner { .. } => MessageStyle::labeled(strings::OWNERS_CHANGED.get(lang)),
+            Message::WrongOwner { .. } => MessageStyle::labeled(strings::OWNERS_CHANGED.get(wording.lang)),
             Message::Missing { .. } | Message::JoinRequest | Message::LeaveRequest => {
-                MessageStyle::labeled(strings::message(message, true, Wording::default()))
+                MessageStyle::labeled(strings::message(message, true, wording))
             }
             _ => MessageStyle::background(),
         }

@@ -97,7 +97,11 @@ fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loa
     for (index, load) in loads.iter().enumerate() {
         let line = rect.row(index / columns, lines, 0.0).centered(rect.width, MIN_LINE_PITCH);
         let mut cell = line.column(index % columns, columns, 3.0);
-        let count = format!("{}: {}", cluster.params.server_name(load.server), format_thousands(load.held));
+        let count = format!(
+            "{}: {}",
+            diagram.wording().value(&cluster.params.server_name(load.server)),
+            format_thousands(load.held)
+        );
         let with_delta = format!("{count} ({})", format_delta(load));
         // Beside a count that is not final, the difference would seem to have been applied.
         let is_final = load.held == load.assigned;
@@ -218,7 +222,7 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
             .unwrap_or_else(|| counted(short, count))
     };
     if let Some(lookup) = &cluster.lookup {
-        let server = cluster.params.server_name(lookup.owner);
+        let server = diagram.wording().value(&cluster.params.server_name(lookup.owner));
         let values = [("key", lookup.name.as_str()), ("server", &server)];
         if lookup.is_violation {
             let key = strings::key_in_text(&lookup.name);
@@ -230,7 +234,7 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
     if let Some(node) =
         cluster.world.servers().find(|it| !cluster.is_preview && cluster.awaits_removal(it.id))
     {
-        let server = cluster.params.server_name(node.id);
+        let server = diagram.wording().value(&cluster.params.server_name(node.id));
         remarks.push((fill!(strings::REMOVAL_PENDING, diagram.lang(), server), ColorToken::Ink));
     }
     remarks.extend(request_remark(cluster, diagram));
@@ -294,7 +298,7 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
 /// Returns what became of recent requests: a rejection, the replicas of the key that the user wrote, or the share of
 /// the reads that went to the owner of a hot key. A small ring has no room to say so beside its servers.
 fn request_remark(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Option<(String, ColorToken)> {
-    let name = |server| cluster.params.server_name(server);
+    let name = |server| diagram.wording().value(&cluster.params.server_name(server));
     if let Some(node) = cluster.world.servers().find(|&node| rejected_last_command(node)) {
         return Some((
             fill!(strings::REQUEST_REJECTED, diagram.lang(), server = name(node.id)),
@@ -407,7 +411,7 @@ fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
         // A secondary replica keeps the colour of its owner.
         let is_owner = [key.before, key.after].contains(&server);
         let owner = if is_owner { server } else { cluster.serving(key.before, key.after) };
-        let chip = Chip::verbatim(cluster.params.key_name(key.key), tint(owner)).with_state(state);
+        let chip = Chip::new(cluster.params.key_name(key.key), tint(owner)).with_state(state);
         Some(if cluster.stores(server, key.key) { chip.with_datum(key.key) } else { chip })
     };
     cluster.table.keys.iter().filter_map(chip).collect()
@@ -417,7 +421,8 @@ fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
 fn name_width(cluster: &Cluster<'_>, diagram: &Diagram<'_>, loads: &[ServerLoad], max_width: f64) -> f64 {
     let font = font::BODY.bold();
     let width = |load: &ServerLoad| {
-        font.width_of(&diagram.with_custom_names(&cluster.params.server_name(load.server), font, max_width))
+        let name = diagram.wording().value(&cluster.params.server_name(load.server));
+        font.width_of(&diagram.with_custom_names(&name, font, max_width))
     };
     loads.iter().map(width).fold(0.0, f64::max) + 6.0
 }
@@ -430,9 +435,15 @@ fn draw_row_ends(
     load: &ServerLoad,
     width: f64,
 ) -> Rect {
+    let wording = diagram.wording();
     let color = if cluster.is_down(load.server) { ColorToken::Danger } else { ColorToken::Ink };
     let mut widgets = diagram.widgets(None).named(("row", load.server));
-    widgets.text(row.take_left(width), &cluster.params.server_name(load.server), font::BODY.bold(), color);
+    widgets.text(
+        row.take_left(width),
+        &wording.value(&cluster.params.server_name(load.server)),
+        font::BODY.bold(),
+        color,
+    );
     let delta = if cluster.has_change() { format_delta(load) } else { String::new() };
     let is_unchanged = load.gained == load.lost;
     let (font, color) =

@@ -262,7 +262,7 @@ fn replication_messages_show_a_small_value_that_the_user_wrote() {
     let mut is_shown = false;
     observe(&LAB, "ring:ring;r1;s1;reads=none;@20000do.c1.put.70.1", 100_000, |state, _| {
         for message in state.world.messages_in_flight() {
-            let style = variant.message_style(&state.world, message, Lang::En);
+            let style = variant.message_style(&state.world, message, Lang::En.into());
             is_shown |= style.label == "Replicate" && style.payload.is_some_and(|chip| chip.label == "1");
         }
     });

@@ -69,7 +69,8 @@ impl LabView for SagaModel {
         fill!(name, lang, number = node.id.number())
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let mut appearance = NodeAppearance::default();
         let order = match (node.machine(), node.params()) {
             (Some(Saga::Orders(orders)), Some(params)) => {
@@ -91,7 +92,7 @@ impl LabView for SagaModel {
         };
         if let Some(order) = order {
             appearance.epoch = order_epoch(order);
-            appearance.epoch_label = order.to_string();
+            appearance.epoch_label = wording.value(&order);
         }
         appearance
     }
@@ -192,7 +193,13 @@ impl LabView for SagaModel {
     }
 
     /// Labels a message with its action and the change that it makes to the balance of its recipient.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        let lang = wording.lang;
         let order = sent.body.order();
         let amount = world.params().map_or(0, |params| params.amount(order, sent.to));
         let with_amount = |label: &str, amount, tint| {

@@ -90,7 +90,7 @@ pub(super) fn draw(
         5 => (Icon::Key, strings::STOCK_FREE),
         _ => (Icon::Star, strings::STOCK_FREE),
     };
-    let mut widgets = diagram.widgets(node.id);
+    let (wording, mut widgets) = (diagram.wording(), diagram.widgets(node.id));
     let mut top = inside.take_top((0.46 * inside.height).max(34.0));
     if (80.0..115.0).contains(&top.width) {
         // A narrow box has too little padding to clear the hatched border of a crashed node.
@@ -98,7 +98,7 @@ pub(super) fn draw(
     }
     let is_payment = node.role() == PAYMENT;
     let captions = [caption, if is_payment { caption } else { strings::FREE_SHORT }]
-        .map(|text| fill!(text, lang, count = stock));
+        .map(|text| fill!(text, wording, count = stock));
     let color = if stock <= 0 && !is_payment { ColorToken::Warn } else { ColorToken::InkSoft };
     widgets.first_fitting(
         top.take_bottom(15.0),

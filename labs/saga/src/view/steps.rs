@@ -239,7 +239,7 @@ pub(super) fn draw_named_step(
         // The name is read in one piece, with the state of its chip.
         rect.width = needed_width;
     }
-    let mut widgets = diagram.widgets(owner).verbatim();
+    let mut widgets = diagram.widgets(owner);
     if rect.width >= needed_width {
         return draw_step(&mut widgets, rect, [name; 2], chip);
     }

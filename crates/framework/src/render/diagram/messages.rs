@@ -11,7 +11,7 @@ use faultscope_core::collections::{sort, sort_by_key};
 use faultscope_lab::Variant;
 use faultscope_lab::appearance::FigurePhase;
 use faultscope_lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
-use faultscope_lab::i18n::Wording;
+use faultscope_lab::i18n::{Wording, fill};
 use faultscope_lab::interaction::{Hotspot, Interaction};
 use faultscope_lab::node_name;
 use faultscope_scene::{
@@ -102,10 +102,10 @@ pub(super) fn draw(
     world: &World,
     barriers: &[PartitionShape],
 ) {
-    let (lang, now_us) = (diagram.lang(), diagram.now_us());
+    let (wording, now_us) = (diagram.wording(), diagram.now_us());
     let fit_names = diagram.source.fit_names;
     let style_of = |message: &InFlightMessage| {
-        names::in_message(focus.message_style(variant, world, message, lang), fit_names)
+        names::in_message(focus.message_style(variant, world, message, wording), fit_names)
     };
     let is_hidden = |message: &InFlightMessage| {
         focus.hidden_nodes.iter().any(|id| [message.from, message.to].contains(id))
@@ -309,18 +309,10 @@ fn add_hold_hotspot(
         false => (strings::HOTSPOT_HOLD, Action::Hold(message.message_id())),
     };
     let name = |id| node_name(variant, diagram.source.world, id, diagram.lang());
-    let number = message.id.to_string();
-    let wording = Wording { world: Some(diagram.source.world), ..diagram.lang().into() };
-    let content = variant.describe_message(&message.body, false, wording);
-    let label = text.fill(
-        diagram.lang(),
-        &[
-            ("number", &number),
-            ("message", &content),
-            ("from", &name(message.from)),
-            ("to", &name(message.to)),
-        ],
-    );
+    let wording = Wording { world: Some(diagram.source.world), ..diagram.wording() };
+    let (number, content) = (message.id, variant.describe_message(&message.body, false, wording));
+    let label =
+        fill!(text, wording, from = name(message.from), to = name(message.to); number, message = content);
     let hotspot = Hotspot::new(label, Interaction::Act(vec![action])).keeping_selection();
     diagram.hotspot(None, bounds.inflated(7.0).moved_into(diagram.scene.viewport()), hotspot);
 }

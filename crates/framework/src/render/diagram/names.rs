@@ -1,14 +1,16 @@
 //! An author's names in the diagram. Where a name does not fit, it is abbreviated so that it still differs from all others.
 
+use std::fmt::Display;
+
 use faultscope_core::NodeId;
 use faultscope_lab::Variant;
 use faultscope_lab::appearance::RenderOptions;
-use faultscope_lab::diagram::{Diagram, MessageStyle, NameFitter, font};
-use faultscope_lab::interaction::{Interaction, PlacedHotspot};
-use faultscope_scene::{Shape, TextStyle};
+use faultscope_lab::diagram::{CustomName, MessageStyle, NameFitter, font};
+use faultscope_lab::i18n::{Lang, Naming, Wording, fill};
+use faultscope_scene::TextStyle;
 use faultscope_sim::World;
 
-use crate::run::renaming::Renamer;
+use crate::run::renaming::{Renamer, fill_mentions, mention};
 use crate::run::session::NodeName;
 
 /// The greatest length of each abbreviation of a name, in characters.
@@ -17,16 +19,13 @@ const ABBREVIATION_CHARS: [usize; 5] = [10, 6, 3, 2, 1];
 const SEPARATORS: [char; 4] = [' ', '-', '_', '.'];
 /// The width that names may add to the label of a message, in pixels.
 const MAX_LABEL_GROWTH: f64 = 36.0;
-/// Follows, until the frame is finished, a custom name that is also another node's default name.
-const CUSTOM_MARK: char = '\u{200B}';
 /// The first of the private characters that stand for names while the text view is laid out, so that all of them fit.
 const FIRST_STAND_IN: char = '\u{E000}';
 
 /// The custom names of one frame.
 pub(super) struct Names {
     renamer: Renamer,
-    /// Each named node, and its name.
-    pub(super) full: Vec<(NodeId, String)>,
+    pub(super) custom: Vec<CustomName>,
     /// The names, in the same order, in ever shorter forms.
     forms: Vec<Vec<String>>,
 }
@@ -40,83 +39,77 @@ impl Names {
         options: &RenderOptions,
     ) -> Option<Self> {
         names.first()?;
-        let mut full = Vec::from_iter(names.iter().map(|it| (it.node, it.name.get(options.lang).to_owned())));
+        let full = Vec::from_iter(names.iter().map(|it| (it.node, it.name.get(options.lang).to_owned())));
         let renamer = Renamer::new(variant, world, &full, options.lang);
-        // A text may pass through several widgets, and none may take a name for that of another node.
-        let is_reserved = |index: usize, form: &str| {
-            renamer.replace(form, &|other| if other == index { form } else { "" }) != form
-        };
         let plain = Vec::from_iter(full.iter().map(|(_, name)| name.clone()));
-        let mut forms = match options.is_text_view {
+        let forms = match options.is_text_view {
             true => vec![plain, (FIRST_STAND_IN..).take(names.len()).map(String::from).collect()],
             false => abbreviate(plain, &|form| {
                 form.parse::<NodeId>().is_err() && renamer.replace(form, &|_| "") == form
             }),
         };
-        for (index, (_, name)) in full.iter_mut().enumerate() {
-            if is_reserved(index, name) {
-                forms.iter_mut().filter(|it| it[index] == *name).for_each(|it| it[index].push(CUSTOM_MARK));
-                name.push(CUSTOM_MARK);
-            }
+        let mut custom = Vec::new();
+        for (id, plain) in full {
+            custom.push(CustomName { id, mention: mention(custom.len(), &plain), plain });
         }
-        Some(Self { renamer: Renamer::new(variant, world, &full, options.lang), full, forms })
+        Some(Self { renamer, custom, forms })
     }
 
-    /// Returns `text` with the longest forms with which it fits `width` pixels, or else with the shortest.
+    /// Fills the mentions in `text` with the longest forms with which it fits `width` pixels, or else with the shortest.
     pub(super) fn fit(&self, text: &str, font: TextStyle, width: f64) -> String {
         let mut fitted = String::new();
         for forms in &self.forms {
-            fitted = self.renamer.replace(text, &|index| &forms[index]);
+            fitted = fill_mentions(text, forms);
             if font.width_of(&fitted) <= width + 0.01 {
                 break;
             }
         }
         fitted
     }
+}
 
-    /// Names the nodes in the hotspots of a complete diagram, and resolves the marks and stand-ins in its texts.
-    pub(super) fn finish(&self, diagram: &mut Diagram<'_>) {
-        let resolve = |text: &mut String| {
-            for ch in std::mem::take(text).chars().filter(|&ch| ch != CUSTOM_MARK) {
-                match (ch as usize)
-                    .checked_sub(FIRST_STAND_IN as usize)
-                    .and_then(|index| self.full.get(index))
-                {
-                    Some((_, name)) => text.push_str(name.trim_end_matches(CUSTOM_MARK)),
-                    None => text.push(ch),
-                }
+impl Naming for Names {
+    fn fill(
+        &self,
+        _: Wording<'_>,
+        template: &str,
+        values: &[(&str, &dyn Display)],
+        verbatim: &[(&str, &dyn Display)],
+    ) -> String {
+        let (mut template, mut texts) = (template.to_owned(), Vec::new());
+        for &(key, value) in values {
+            let value = value.to_string();
+            // An id forms one mention with the role before it, as in "client {client}".
+            if value.parse::<NodeId>().is_ok() {
+                template = fill(&template, &[(key, &value)]);
             }
-        };
-        let rename = |text: &mut String| {
-            *text = self.fit(text, font::BODY, f64::INFINITY);
-            resolve(text);
-        };
-        for PlacedHotspot { hotspot, .. } in &mut diagram.hotspots {
-            rename(&mut hotspot.label);
-            if let Interaction::Refuse(reason) = &mut hotspot.interaction {
-                rename(reason);
-            }
+            texts.push(self.renamer.with_mentions(&value, false));
         }
-        for mark in diagram.scene.marks_mut() {
-            if let Shape::Text(text) = &mut mark.shape {
-                resolve(text.content.to_mut());
-            }
-        }
-        for (whole, shown) in &mut diagram.scene.shortened_texts {
-            resolve(whole);
-            resolve(shown);
-        }
+        let values = Vec::from_iter(values.iter().zip(&texts).map(|(it, text)| (it.0, text as &dyn Display)));
+        Wording::default().fill_with_verbatim(&self.renamer.with_mentions(&template, true), &values, verbatim)
     }
 }
 
-/// Puts the author's names, if any, into the label and payload of a message.
+/// Returns a text of the text view with the name for each stand-in.
+pub(super) fn fill_stand_ins(text: &str, names: &[NodeName], lang: Lang) -> String {
+    let mut filled = String::new();
+    for ch in text.chars() {
+        match (ch as usize).checked_sub(FIRST_STAND_IN as usize).and_then(|index| names.get(index)) {
+            Some(custom) => filled.push_str(custom.name.get(lang)),
+            None => filled.push(ch),
+        }
+    }
+    filled
+}
+
+/// Fills the mentions in the label and payload of a message.
 pub(super) fn in_message(mut style: MessageStyle, fit: Option<NameFitter<'_>>) -> MessageStyle {
     let Some(fit) = fit else { return style };
-    let rename = |text: &str| fit(text, font::BODY, font::BODY.width_of(text) + MAX_LABEL_GROWTH);
-    style.label = rename(&style.label);
-    if let Some(chip) = style.payload.as_mut().filter(|chip| !chip.is_verbatim) {
+    let filled = |text: &str| fit(text, font::BODY, font::BODY.width_of(text) + MAX_LABEL_GROWTH);
+    style.label = filled(&style.label);
+    if let Some(chip) = &mut style.payload {
         // The payload must remain the datum that its recipient stores.
-        (chip.datum, chip.label) = (Some(chip.digest()), rename(&chip.label));
+        (chip.datum, chip.label) = (Some(chip.digest()), filled(&chip.label));
     }
     style
 }

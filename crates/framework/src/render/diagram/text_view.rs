@@ -9,6 +9,7 @@ use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Shape, Text};
 use faultscope_sim::{NetworkPartition, Status};
 
 use super::dimming::owner_of;
+use super::names::fill_stand_ins;
 use crate::run::session::Session;
 use crate::strings;
 
@@ -38,7 +39,9 @@ impl TextView {
             let Shape::Text(text) = &mark.shape else { continue };
             let whole =
                 scene.shortened_texts.iter().find(|(_, shown)| *shown == text.content && shown.contains('…'));
-            let words = with_chip_state(whole.map_or(&text.content, |(whole, _)| whole), text, body, lang);
+            let label =
+                fill_stand_ins(whole.map_or(&text.content, |(whole, _)| whole), session.custom_names(), lang);
+            let words = with_chip_state(&label, text, body, lang);
             if words.is_empty() || matches!(mark.hit_target, HitTarget::Partition(_) | HitTarget::Message(_))
             {
                 continue;

@@ -430,7 +430,7 @@ pub(super) fn lane_segment(
     lang: Lang,
 ) -> Option<LaneSegment> {
     let node = world.node(id)?;
-    let appearance = session.variant().appearance(world, node, lang);
+    let appearance = session.variant().appearance(world, node, lang.into());
     Some(LaneSegment {
         from_us,
         until_us,

@@ -275,7 +275,7 @@ impl Scanner<'_> {
         let mut has_foreground = false;
         let is_new = |message: &&InFlightMessage| message.id >= first_id && message.arrives_us >= at.now_us;
         for message in world.messages_in_flight().filter(is_new).take(max_count) {
-            let style = focus.message_style(variant, world, message, Lang::En);
+            let style = focus.message_style(variant, world, message, Lang::En.into());
             if (style.is_background && !self.includes_background) || !focus.follows_message(message) {
                 continue;
             }
@@ -366,7 +366,7 @@ impl Scanner<'_> {
 
 /// Returns a node's facets, and a hash of its role without numbers.
 fn facets(variant: &dyn Variant, world: &World, node: &Node) -> (Facets, u64) {
-    let look = variant.appearance(world, node, Lang::En);
+    let look = variant.appearance(world, node, Lang::En.into());
     let marks = (node.status as u8, look.outline as u8, look.severity as u8, look.is_blocked);
     let log = look.cells.iter().fold(stable_hash(&(look.earlier_cells, look.commit_bar)), |log, cell| {
         stable_hash(&(log, &cell.label, cell.epoch, cell.is_tentative))

@@ -37,7 +37,7 @@ impl Session {
                 world.messages_in_flight().find(|it| it.message_id() == *id).map(|message| {
                     // A type that the picture writes in capitals, such as COMMIT, is spelt that way here too.
                     let (name, style) =
-                        (message.body.name(), self.variant.message_style(world, message, lang));
+                        (message.body.name(), self.variant.message_style(world, message, lang.into()));
                     if style.label == name.to_ascii_uppercase() { style.label } else { name.to_owned() }
                 })
             }

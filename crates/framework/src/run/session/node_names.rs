@@ -15,7 +15,7 @@ use faultscope_sim::{MonitorStatus, Property, RunSpec};
 
 use super::Session;
 use crate::run::names::{NAMES_KEY, NodeNames, add_listed, decode_name};
-use crate::run::renaming::{Renamer, is_quoted_word, separate_scripts};
+use crate::run::renaming::{Renamer, is_quoted_word, push_spaced};
 
 /// The maximum length of a node's name in a run spec, in characters.
 pub const MAX_NODE_NAME_CHARS: usize = 30;
@@ -320,9 +320,7 @@ fn join_names(pieces: Vec<String>) -> String {
     let mut pieces = pieces.into_iter();
     let mut text = pieces.next().unwrap_or_default();
     while let (Some(name), Some(plain)) = (pieces.next(), pieces.next()) {
-        separate_scripts(&mut text, &name);
-        let plain = push_name(&mut text, &name, &plain);
-        separate_scripts(&mut text, plain);
+        let plain = push_spaced(&mut text, &name, &plain);
         text.push_str(plain);
     }
     text

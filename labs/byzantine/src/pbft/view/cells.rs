@@ -53,12 +53,16 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, c
     diagram.widgets(id).text(layout.below(id, cell).take_top(16.0), text, font::BODY, color);
 }
 
-pub(super) fn proposal_chip(proposal: Proposal) -> Chip {
-    Chip::new(format!("#{} {}", proposal.sequence, buyer_name(buyer(proposal))), tint(buyer(proposal)))
+pub(super) fn proposal_chip(proposal: Proposal, wording: Wording<'_>) -> Chip {
+    Chip::new(
+        format!("#{} {}", proposal.sequence, wording.value(&buyer_name(buyer(proposal)))),
+        tint(buyer(proposal)),
+    )
 }
 
 /// Draws the last of `proposals`, after the number of earlier ones.
 fn draw_proposals(diagram: &mut Diagram<'_>, id: NodeId, cell: Rect, proposals: &[Proposal]) {
+    let wording = diagram.wording();
     let (mut rect, mut widgets) = (cell.centered(cell.width, 26.0), diagram.widgets(id));
     if proposals.len() > 1 {
         widgets.chip(
@@ -67,7 +71,10 @@ fn draw_proposals(diagram: &mut Diagram<'_>, id: NodeId, cell: Rect, proposals: 
         );
     }
     let absent = Chip::new("–", Tint::Neutral).with_state(ChipState::Absent);
-    widgets.chip(rect.take_left(76.0), &proposals.last().copied().map_or(absent, proposal_chip));
+    widgets.chip(
+        rect.take_left(76.0),
+        &proposals.last().copied().map_or(absent, |it| proposal_chip(it, wording)),
+    );
 }
 
 /// Draws the request that a replica has accepted. If the primary is a traitor, this is a switch.
@@ -77,6 +84,7 @@ fn draw_proposal(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, cel
     let Some(traitor) = traitor.filter(|_| accepted.is_none_or(|proposal| proposal.request.is_some())) else {
         return draw_proposals(diagram, id, cell, accepted.as_slice());
     };
+    let wording = diagram.wording();
     let (frame, lang) = (cell.centered(cell.width, 34.0), diagram.lang());
     diagram.widgets(id).pen().rect(
         frame,
@@ -88,12 +96,12 @@ fn draw_proposal(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, cel
             (frame.column(index(client), layout.world.clients().len(), 0.0), buyer_name(Some(client)));
         let is_planned = accepted.is_none() && traitor.tactic(id) == PeerTactic::Propose(client);
         if is_planned || accepted.and_then(buyer) == Some(client) {
-            let chip = Chip::new(name, tint(Some(client))).with_state(ChipState::Emphasized);
+            let chip = Chip::new(wording.value(&name), tint(Some(client))).with_state(ChipState::Emphasized);
             diagram.widgets(id).chip(rect.inset(3.0, 3.0), &chip.pending_if(is_planned));
         } else {
-            diagram.widgets(id).text(rect, name, font::BODY.middle(), ColorToken::InkSoft);
+            diagram.widgets(id).text(rect, &wording.value(&name), font::BODY.middle(), ColorToken::InkSoft);
         }
-        let label = fill!(strings::VIEW_PROPOSE, lang, name, node = id);
+        let label = fill!(strings::VIEW_PROPOSE, wording, name, node = id);
         let interaction = match Interaction::command(layout.primary(), &format!("tell.{id}.{client}")) {
             Interaction::Act(actions)
                 if layout.round.is_proposed && diagram.options.exercise_verbs.is_none() =>
@@ -131,10 +139,11 @@ fn draw_tally(
     needed: usize,
     tint: Tint,
 ) {
+    let wording = diagram.wording();
     if needed == 0 {
         return;
     }
-    let vote = |id: &NodeId| Vote { label: id.to_string(), state: VoteState::Yes, tint };
+    let vote = |id: &NodeId| Vote { label: wording.value(id), state: VoteState::Yes, tint };
     let votes = Vec::from_iter((0..needed).map(|seat| voters.get(seat).map(vote).unwrap_or_default()));
     let frame = cell.take_left(needed as f64 * (cell.height - 4.0) + 18.0);
     let outline = if (1..needed).contains(&voters.len()) { ColorToken::Warn } else { ColorToken::Control };
@@ -147,6 +156,7 @@ fn draw_tally(
 }
 
 fn draw_votes(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, column: Column, phase: Phase) {
+    let wording = diagram.wording();
     let (lane, cell, lang) = (&layout.round.lanes[index(id)], layout.cell(column, id), diagram.lang());
     let needed = match phase {
         Phase::Prepare => layout.params.quorum() - 1,
@@ -173,7 +183,7 @@ fn draw_votes(diagram: &mut Diagram<'_>, layout: &Layout<'_>, id: NodeId, column
     if needed > 0 && caption.height >= 30.0 {
         let text = fill!(
             strings::VIEW_TALLY,
-            lang,
+            wording,
             count = voters.len().min(needed),
             needed,
             name = buyer_name(client)
@@ -196,8 +206,12 @@ pub(super) fn draw_replies(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
             }
         }
         if let Some(ticket) = purchase.ticket {
-            let text =
-                fill!(strings::VIEW_HAS_TICKET, diagram.lang(), name = buyer_name(Some(client.id)), ticket);
+            let text = fill!(
+                strings::VIEW_HAS_TICKET,
+                diagram.wording(),
+                name = buyer_name(Some(client.id)),
+                ticket
+            );
             let rect = Rect { x: cell.x - 126.0, width: 116.0, ..cell }.row(index(client.id), 2, 2.0);
             diagram.widgets(None).text(rect, &text, font::BODY.bold().end(), ColorToken::Ink);
         }

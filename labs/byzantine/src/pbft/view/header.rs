@@ -61,6 +61,7 @@ fn title(diagram: &Diagram<'_>, round: &Round) -> String {
 }
 
 fn outcome(diagram: &Diagram<'_>, round: &Round) -> (String, Option<(Icon, ColorToken)>) {
+    let wording = diagram.wording();
     let (lang, violated) = (diagram.lang(), Some((Icon::Cross, ColorToken::Danger)));
     let sale = (1..).zip(&round.purchases).find_map(|(number, purchase)| Some((number, purchase.ticket?)));
     if let Some(sequence) = diagram.evidence(evidence::same_order::SEQUENCE) {
@@ -69,7 +70,7 @@ fn outcome(diagram: &Diagram<'_>, round: &Round) -> (String, Option<(Icon, Color
         (strings::VIEW_DECEIVED.get(lang).to_owned(), violated)
     } else if let Some((number, ticket)) = sale.filter(|_| !diagram.is_masked("outcome")) {
         let name = buyer_name(Some(NodeId::client(number)));
-        (fill!(strings::VIEW_SOLD_ONCE, lang, ticket, name), Some((Icon::Tick, ColorToken::Ok)))
+        (fill!(strings::VIEW_SOLD_ONCE, wording, ticket, name), Some((Icon::Tick, ColorToken::Ok)))
     } else {
         (title(diagram, round), None)
     }
@@ -83,7 +84,7 @@ fn proposals(diagram: &Diagram<'_>, round: &Round) -> String {
             .filter(|(_, lane)| lane.slot.is_some_and(|slot| buyer(slot.proposal) == client));
         let nodes = Vec::from_iter(lanes.map(|(number, _)| NodeId::server(number).to_string())).join(", ");
         (!nodes.is_empty())
-            .then(|| fill!(strings::VIEW_PROPOSED, diagram.lang(), name = buyer_name(client), nodes))
+            .then(|| fill!(strings::VIEW_PROPOSED, diagram.wording(), name = buyer_name(client), nodes))
     };
     Vec::from_iter((1..=2).filter_map(|number| sentence(Some(NodeId::client(number))))).join(" ")
 }

@@ -92,7 +92,7 @@ impl LabView for PbftModel {
         if node.id.is_client() { buyer_name(Some(node.id)).to_owned() } else { String::new() }
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let Some((replica, params)) = query::state(node).and_then(PbftNode::replica).zip(node.params())
         else {
             return NodeAppearance::default();
@@ -108,8 +108,8 @@ impl LabView for PbftModel {
             epoch: replica.view,
             epoch_label: Self::EPOCH_LABEL(replica.view),
             outline,
-            role: role.get(lang).to_owned(),
-            remark: fill!(remark, lang, count = replica.service.sold),
+            role: role.get(wording.lang).to_owned(),
+            remark: fill!(remark, wording.lang, count = replica.service.sold),
             severity: if is_traitor { Severity::Danger } else { Severity::Normal },
             timer_arc: Some(timer_name::VIEW_TIMEOUT),
             ..NodeAppearance::default()
@@ -128,7 +128,12 @@ impl LabView for PbftModel {
         draw_messages(diagram, &layout);
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let message = sent.body;
         let Some(Arrow { buyer, .. }) = Arrow::new(sent.from, sent.to, message)
             .filter(|_| !is_secondary(world, (sent.from, sent.to), message))
@@ -146,10 +151,14 @@ impl LabView for PbftModel {
                     .with_payload(Chip::new(sale.ticket.to_string(), tint(buyer)));
             }
             // The column names the message.
-            _ => return MessageStyle::default().with_payload(Chip::new(buyer_name(buyer), tint(buyer))),
+            _ => {
+                return MessageStyle::default()
+                    .with_payload(Chip::new(wording.value(&buyer_name(buyer)), tint(buyer)));
+            }
         };
-        MessageStyle::default()
-            .with_payload(proposal.map_or_else(|| Chip::new("–", tint(None)), cells::proposal_chip))
+        MessageStyle::default().with_payload(
+            proposal.map_or_else(|| Chip::new("–", tint(None)), |it| cells::proposal_chip(it, wording)),
+        )
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {

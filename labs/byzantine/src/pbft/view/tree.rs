@@ -111,10 +111,11 @@ fn draw_configuration(
 }
 
 fn draw_legend(diagram: &mut Diagram<'_>, rect: Rect) {
+    let wording = diagram.wording();
     let (lang, columns) = (diagram.lang(), if diagram.is_wide() { 4 } else { 2 });
     let only = |number| {
         let client = NodeId::client(number);
-        (Valence::Only(client), fill!(strings::TREE_ONLY, lang, name = buyer_name(Some(client))))
+        (Valence::Only(client), fill!(strings::TREE_ONLY, wording, name = buyer_name(Some(client))))
     };
     let entries = [
         (Valence::Both, strings::TREE_EITHER.get(lang).to_owned()),
@@ -186,6 +187,7 @@ fn draw_branch(
 
 /// Returns the label and actions of each move, and why it may have none. A move in an exercise is a single action.
 fn moves(diagram: &Diagram<'_>, world: World<'_>, here: &Visit) -> Vec<(String, Vec<Action>, LocalizedText)> {
+    let wording = diagram.wording();
     let (lang, view) = (diagram.lang(), here.milestone.view);
     if diagram.options.exercise_verbs.is_some() {
         let prepare = |node: NodeId| {
@@ -195,7 +197,11 @@ fn moves(diagram: &Diagram<'_>, world: World<'_>, here: &Visit) -> Vec<(String, 
             };
             let next = world.messages_in_flight().filter(is_next).map(|sent| sent.message_id()).min();
             let actions = next.filter(|_| diagram.may_suggest("deliver")).map(Action::Deliver);
-            (fill!(strings::TREE_DELIVER_ONE, lang, node), Vec::from_iter(actions), strings::TREE_NO_MESSAGE)
+            (
+                fill!(strings::TREE_DELIVER_ONE, wording, node),
+                Vec::from_iter(actions),
+                strings::TREE_NO_MESSAGE,
+            )
         };
         return world.servers().map(|node| prepare(node.id)).collect();
     }
@@ -246,12 +252,13 @@ fn draw_choices(diagram: &mut Diagram<'_>, world: World<'_>, here: &Visit, from:
 }
 
 fn draw_headline(diagram: &mut Diagram<'_>, rect: Rect, here: &Visit) {
+    let wording = diagram.wording();
     let (lang, mut rect) = (diagram.lang(), rect.centered(rect.width - 8.0, 48.0));
     let title = match (here.milestone.winner(), here.valence()) {
         (Some(client), _) => {
-            fill!(strings::VIEW_SOLD_ONCE, lang, ticket = 1, name = buyer_name(Some(client)))
+            fill!(strings::VIEW_SOLD_ONCE, wording, ticket = 1, name = buyer_name(Some(client)))
         }
-        (_, Valence::Only(client)) => fill!(strings::TREE_SETTLED, lang, name = buyer_name(Some(client))),
+        (_, Valence::Only(client)) => fill!(strings::TREE_SETTLED, wording, name = buyer_name(Some(client))),
         (_, Valence::Both) => strings::TREE_STAY.get(lang).to_owned(),
         (_, Valence::Nobody) => return,
     };
@@ -265,6 +272,7 @@ fn draw_headline(diagram: &mut Diagram<'_>, rect: Rect, here: &Visit) {
 
 /// Draws the nodes, each beside the messages that are waiting to be delivered to it.
 fn draw_inset(diagram: &mut Diagram<'_>, world: World<'_>, frame: Rect) {
+    let wording = diagram.wording();
     let (lang, view) = (diagram.lang(), Milestone::of(world).view);
     let Some(primary) = world.params().map(|params| params.primary(view)) else { return };
     let mut rect = frame.inset(10.0, 5.0);
@@ -291,9 +299,9 @@ fn draw_inset(diagram: &mut Diagram<'_>, world: World<'_>, frame: Rect) {
     let proposal = world.node(primary).and_then(|node| first_slot(node, view));
     let name = buyer_name(proposal.and_then(|slot| buyer(slot.proposal)));
     let text = match proposal {
-        None => fill!(strings::TREE_LEADS, lang, primary, view),
-        Some(_) if prepared.is_empty() => fill!(strings::TREE_PROPOSES, lang, primary, view, name),
-        Some(_) => fill!(strings::TREE_PREPARED, lang, name, nodes = prepared.join(", ")),
+        None => fill!(strings::TREE_LEADS, wording, primary, view),
+        Some(_) if prepared.is_empty() => fill!(strings::TREE_PROPOSES, wording, primary, view, name),
+        Some(_) => fill!(strings::TREE_PREPARED, wording, name, nodes = prepared.join(", ")),
     };
     let mut widgets = diagram.widgets(None).behind();
     widgets.pen().rect(frame, 8.0, Style::fill(ColorToken::Sunk).faded(0.6));

@@ -18,12 +18,12 @@ pub(super) fn message_name(index: u8, lang: Lang) -> String {
 }
 
 /// Describes what the receiver of message `index` knows, with at most `depth` levels of nesting.
-fn knowledge(index: u8, depth: u8, lang: Lang) -> String {
-    let letter = ("letter", letter(sender(index + 1)));
+fn knowledge(index: u8, depth: u8, wording: Wording<'_>) -> String {
+    let letter = letter(sender(index + 1));
     match (index, depth) {
         (_, 0) => "…".to_owned(),
-        (0, _) => strings::KNOWS_PLAN.fill(lang, &[letter]),
-        _ => strings::KNOWS_THAT.fill(lang, &[letter, ("fact", &knowledge(index - 1, depth - 1, lang))]),
+        (0, _) => fill!(strings::KNOWS_PLAN, wording, letter),
+        _ => fill!(strings::KNOWS_THAT, wording, letter; fact = knowledge(index - 1, depth - 1, wording)),
     }
 }
 
@@ -130,6 +130,7 @@ fn draw_arrow(diagram: &mut Diagram<'_>, from: Point, to: Point, fate: Option<Fa
 }
 
 fn draw_caption(diagram: &mut Diagram<'_>, rect: Rect, index: u8, fate: Option<Fate>) {
+    let wording = diagram.wording();
     let (lang, font) = (diagram.lang(), font::BODY.middle());
     let name = message_name(index, lang);
     let (text, color) = match fate {
@@ -141,7 +142,7 @@ fn draw_caption(diagram: &mut Diagram<'_>, rect: Rect, index: u8, fate: Option<F
         Some(Fate::Ignored) => (fill!(strings::UNEXPECTED, lang, message = name), ColorToken::Danger),
         Some(Fate::Forgotten) => (fill!(strings::FORGOTTEN, lang, message = name), ColorToken::Danger),
         Some(Fate::Received) => {
-            let mut choices = (1..=index + 1).rev().map(|depth| knowledge(index, depth, lang));
+            let mut choices = (1..=index + 1).rev().map(|depth| knowledge(index, depth, wording));
             (choices.find(|text| font.width_of(text) <= rect.width).unwrap_or(name), ColorToken::Ink)
         }
     };

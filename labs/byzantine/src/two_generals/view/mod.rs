@@ -29,8 +29,8 @@ impl LabView for TwoGeneralsModel {
         general_name(node.id, lang)
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let remark = node.machine().map_or("", |general| decision_text(general.attacked).get(lang));
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let remark = node.machine().map_or("", |general| decision_text(general.attacked).get(wording.lang));
         NodeAppearance { remark: remark.to_owned(), ..NodeAppearance::default() }
     }
 
@@ -50,8 +50,8 @@ impl LabView for TwoGeneralsModel {
         exchange::draw(diagram, area.inset(8.0, 4.0), round);
     }
 
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        MessageStyle::labeled(exchange::message_name(sent.body.position().1, lang))
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
+        MessageStyle::labeled(exchange::message_name(sent.body.position().1, wording.lang))
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
@@ -93,7 +93,7 @@ fn decision_text(attacks: Option<bool>) -> LocalizedText {
 }
 
 fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let mut detail = match diagram.evidence(ROUND) {
         Some(round) => fill!(strings::ALONE_EARLIER, lang, round),
         None => strings::GOAL.get(lang).to_owned(),
@@ -115,7 +115,7 @@ fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
                     detail = strings::CANNOT_TELL.get(lang).to_owned();
                 }
                 let name = general_name(attacker, lang);
-                (fill!(strings::ALONE, lang, general = name), ColorToken::Danger)
+                (fill!(strings::ALONE, wording, general = name), ColorToken::Danger)
             }
         };
     let font = TextStyle::sans(if diagram.is_short() { 19.0 } else { 26.0 });

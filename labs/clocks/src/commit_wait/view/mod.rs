@@ -43,11 +43,11 @@ impl LabView for CommitWaitModel {
         timelines::server_name(node.id, lang)
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let remark = match node.machine() {
-            Some(Server { is_waiting: true, .. }) => strings::WAITING.get(lang).to_owned(),
+            Some(Server { is_waiting: true, .. }) => strings::WAITING.get(wording.lang).to_owned(),
             Some(&Server { timestamp_us: Some(us), .. }) => {
-                fill!(strings::STAMP, lang, stamp = millis(us))
+                fill!(strings::STAMP, wording.lang, stamp = millis(us))
             }
             _ => String::new(),
         };
@@ -87,8 +87,8 @@ impl LabView for CommitWaitModel {
         );
     }
 
-    fn message_style(&self, _: World<'_>, _: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        MessageStyle::labeled(strings::SEEN.get(lang))
+    fn message_style(&self, _: World<'_>, _: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
+        MessageStyle::labeled(strings::SEEN.get(wording.lang))
     }
 
     fn controls(&self, _: World<'_>, settings: &Settings) -> Vec<Control> {

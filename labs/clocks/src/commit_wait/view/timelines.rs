@@ -44,6 +44,7 @@ pub(super) fn draw(
     Panel { exchange, is_replay }: Panel<'_>,
     (from_us, until_us): (i64, i64),
 ) {
+    let wording = diagram.wording();
     let params = setting::params(diagram.settings());
     let mut axis = plot.take_bottom(40.0);
     let cells = if diagram.is_wide() {
@@ -70,8 +71,10 @@ pub(super) fn draw(
         let lane = &Lane { y: lanes.lane(index).y, outward: [-1.0, 1.0][index], tint: Tint::owner(index) };
         let current = params.true_time(node.id, node.clock.wall_us(diagram.now_us()));
         if is_replay {
-            let (rect, name) =
-                (Rect { y: lane.y - 10.0, height: 20.0, ..cell }, server_name(node.id, diagram.lang()));
+            let (rect, name) = (
+                Rect { y: lane.y - 10.0, height: 20.0, ..cell },
+                wording.value(&server_name(node.id, diagram.lang())),
+            );
             diagram.widgets(None).text(rect, &name, font::TITLE, ColorToken::InkSoft);
         } else {
             draw_server(diagram, cell, node, lane.tint, current);
@@ -243,13 +246,15 @@ impl Timelines {
     /// Explains the post's commit wait, below its bar.
     fn draw_wait_label(&self, diagram: &mut Diagram<'_>, exchange: &Exchange) {
         let Some(post) = exchange.post else { return };
-        let lang = diagram.lang();
+        let (lang, wording) = (diagram.lang(), diagram.wording());
         let detail = fill!(strings::UNTIL_PASSED, lang, stamp = millis(post.timestamp_us));
         let (title, detail) = match (exchange.wait_us(), post.ended_us) {
             (Some(0), _) => return,
-            (Some(wait_us), _) => (fill!(strings::HIDDEN_FOR, lang, wait = millis(wait_us)), &*detail),
-            (None, Some(_)) => (strings::ABORTED.get(lang).to_owned(), ""),
-            (None, None) => (strings::HIDING.get(lang).to_owned(), &*detail),
+            (Some(wait_us), _) => {
+                (fill!(strings::HIDDEN_FOR, wording, server = "A", wait = millis(wait_us)), &*detail)
+            }
+            (None, Some(_)) => (fill!(strings::ABORTED, wording, server = "A"), ""),
+            (None, None) => (fill!(strings::HIDING, wording, server = "A"), &*detail),
         };
         // The text ends before the message leaves, if there is room.
         let end = self.lanes.x(post.started_us + post.interval.latest_us - post.interval.earliest_us);

@@ -33,6 +33,7 @@ fn is_settable(world: World<'_>, id: NodeId) -> bool {
 /// Draws a node as a box with its dial, reading and offset.
 pub(super) fn draw(world: World<'_>, id: NodeId, rect: Rect, diagram: &mut Diagram<'_>) {
     let Some(node) = world.node(id) else { return };
+    let wording = diagram.wording();
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let [own_us, server_us] = [id, SERVER].map(|id| query::wall_us(world, id, now_us));
     let style = diagram.node_style(id, NodeShape::Box);
@@ -43,7 +44,7 @@ pub(super) fn draw(world: World<'_>, id: NodeId, rect: Rect, diagram: &mut Diagr
         let selection = vec![id.number().into()];
         let is_selected = diagram.selection() == selection;
         let toggle = Interaction::Select(if is_selected { Vec::new() } else { selection.clone() });
-        let label = fill!(strings::SET_CLOCK, lang, node = name(id).get(lang));
+        let label = fill!(strings::SET_CLOCK, wording, node = name(id).get(lang));
         diagram.hotspot(id, face, Hotspot::new(label, toggle).draggable(selection));
         if is_selected && has_large_face(rect) {
             draw_targets(world, id, face, diagram);

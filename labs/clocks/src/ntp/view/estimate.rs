@@ -8,7 +8,7 @@ use super::history::Estimate;
 use crate::ntp::strings::{self, millis, with_millis};
 
 pub(super) fn draw_arithmetic(estimate: Option<Estimate>, rect: Rect, diagram: &mut Diagram<'_>) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let compensates_delay = diagram.settings().disabled_rule_mask().is_enabled(Rule::CompensateDelay as u8);
     let server_time = if compensates_delay { "t3 + δ ÷ 2" } else { "t3" };
     let mut sums =
@@ -37,7 +37,7 @@ pub(super) fn draw_arithmetic(estimate: Option<Estimate>, rect: Rect, diagram: &
         let number = row.take_left(24.0).take_top(16.0).take_left(16.0);
         widgets.pen().circle(number.center(), 8.5, Style::stroke(ColorToken::InkSoft, 1.0));
         widgets.text(number, &(index + 1).to_string(), font::CAPTION.bold().middle(), ColorToken::Ink);
-        widgets.text(row.take_top(16.0), caption.get(lang), font::BODY, ColorToken::InkSoft);
+        widgets.text(row.take_top(16.0), &wording.text(caption), font::BODY, ColorToken::InkSoft);
         widgets.value(row, &sum, 14.0, Anchor::Start, ColorToken::Ink);
     }
 }

@@ -48,17 +48,18 @@ pub(super) fn draw(
     mut rect: Rect,
     diagram: &mut Diagram<'_>,
 ) {
+    let wording = diagram.wording();
     let (lang, is_wide) = (diagram.lang(), diagram.is_wide());
     let mut widgets = diagram.widgets(None);
     if rect.height >= 150.0 {
-        let title = fill!(strings::ASKS, lang, node = name(client).get(lang));
+        let title = fill!(strings::ASKS, wording, node = name(client).get(lang));
         widgets.text(rect.take_top(22.0), &title, font::BODY.bold(), ColorToken::InkSoft);
     }
     let names = rect.take_left(82.0);
     let lanes = Lanes::arrows(rect.inset(0.0, 28.0), 2, (0.0, 0.0));
     for (index, id) in [SERVER, client].into_iter().enumerate() {
         let cell = Rect { y: lanes.lane(index).y - 9.0, height: 18.0, ..names };
-        widgets.text(cell, name(id).get(lang), font::BODY.bold(), ColorToken::Ink);
+        widgets.text(cell, &wording.text(name(id)), font::BODY.bold(), ColorToken::Ink);
         widgets.lane(&lanes, index, tint(id).stroke());
     }
     let legs_us =

@@ -32,11 +32,15 @@ impl LabView for NtpModel {
         dials::name(node.id).get(lang).to_owned()
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let latest = node.machine().and_then(|machine| machine.latest);
         NodeAppearance {
-            role: if node.id == SERVER { strings::REFERENCE } else { strings::CLIENT }.get(lang).to_owned(),
-            remark: latest.map(|found| strings::correction(&found.correction, lang)).unwrap_or_default(),
+            role: if node.id == SERVER { strings::REFERENCE } else { strings::CLIENT }
+                .get(wording.lang)
+                .to_owned(),
+            remark: latest
+                .map(|found| strings::correction(&found.correction, wording.lang))
+                .unwrap_or_default(),
             ..NodeAppearance::default()
         }
     }

@@ -40,7 +40,7 @@ impl LabView for SnowflakeModel {
         }
     }
 
-    fn appearance(&self, _: World<'_>, _: Node<'_>, _: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, _: Node<'_>, _: Wording<'_>) -> NodeAppearance {
         NodeAppearance::default()
     }
 
@@ -58,11 +58,11 @@ impl LabView for SnowflakeModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
         match *sent.body {
             Message::GetId => MessageStyle::background(),
             Message::NewId { id } => MessageStyle::default().with_payload(id_chip(id)),
-            Message::NoId => MessageStyle::labeled(strings::REFUSED.get(lang)).with_tint(Tint::Warn),
+            Message::NoId => MessageStyle::labeled(strings::REFUSED.get(wording.lang)).with_tint(Tint::Warn),
         }
     }
 

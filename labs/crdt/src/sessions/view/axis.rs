@@ -230,7 +230,7 @@ fn draw_markers(diagram: &mut Diagram<'_>, axis: &Axis<'_>, held: [Versions; 3],
 fn draw_read(diagram: &mut Diagram<'_>, axis: &Axis<'_>, row: Rect, gutter: Rect, read: &Read, alarm: Tint) {
     let (lang, mut lane) = (diagram.lang(), row.centered(row.width, 48.0));
     let mut above = lane.take_top(if lane.height >= 44.0 { 22.0 } else { 14.0 });
-    let name = |id| diagram.node_style(id, NodeShape::Box).name;
+    let name = |id| diagram.name(id);
     let source = match read.guarantee {
         Guarantee::Strong if read.result.is_some() => strings::ALL_REPLICAS.get(lang).to_owned(),
         _ => name(read.replica),

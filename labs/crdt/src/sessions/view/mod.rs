@@ -38,11 +38,11 @@ impl LabView for SessionsModel {
         }
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let remark = match node.machine() {
             Some(Sessions::Replica(replica)) => Some(replica.applied.to_string()),
             Some(Sessions::Client(client)) => {
-                client.pending.map(|pending| strings::operation_name(&pending.operation, lang))
+                client.pending.map(|pending| strings::operation_name(&pending.operation, wording.lang))
             }
             None => None,
         };
@@ -111,8 +111,8 @@ impl LabView for SessionsModel {
         figures.as_object().cloned().unwrap_or_default()
     }
 
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(sent.body, false, Wording::default()));
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(sent.body, false, wording));
         match sent.body {
             Message::Write { write, .. } | Message::Replicate { write } => {
                 style.with_payload(nodes::version_chip(write.key, write.version))

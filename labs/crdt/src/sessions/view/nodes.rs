@@ -21,7 +21,7 @@ pub(super) fn version_chip(key: Key, version: u32) -> Chip {
 
 /// Returns `text` after the name of a node.
 fn labeled(diagram: &Diagram<'_>, id: NodeId, text: &str) -> String {
-    let name = diagram.node_style(id, NodeShape::Box).name;
+    let name = diagram.name(id);
     fill!(strings::LABELED, diagram.lang(), name, text)
 }
 

@@ -13,7 +13,7 @@ const LINE_HEIGHT: f64 = 14.0;
 
 /// Draws a row for each service, with the number of lines in its log and as many of the latest as fit.
 pub(super) fn draw(history: &MonitorHistory, diagram: &mut Diagram<'_>, rect: Rect) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let inside = diagram.widgets(None).zone(rect, strings::ERROR_LOGS.get(lang), Tint::Neutral);
     let scale: f32 = if inside.height >= 240.0 && inside.width >= 440.0 { 1.5 } else { 1.0 };
     let (heading, unit) = (TextStyle::sans(scale * font::BODY.size).bold(), f64::from(scale));
@@ -29,18 +29,18 @@ pub(super) fn draw(history: &MonitorHistory, diagram: &mut Diagram<'_>, rect: Re
                 Style::stroke(ColorToken::Accent, 1.5),
             );
         }
-        widgets.text(row.take_left(66.0 * unit), name(id).get(lang), heading, ColorToken::Ink);
+        widgets.text(row.take_left(66.0 * unit), &wording.text(name(id)), heading, ColorToken::Ink);
         let color = if log.count > 0 { ColorToken::Danger } else { ColorToken::InkSoft };
         widgets.text(row.take_left(26.0 * unit), &log.count.to_string(), heading.end(), color);
         row.take_left(8.0 * unit);
-        draw_lines(log, &mut widgets, row, scale, lang);
+        draw_lines(log, &mut widgets, row, scale, wording);
     }
 }
 
-fn draw_lines(log: &ErrorLog, widgets: &mut WidgetPainter<'_>, rect: Rect, scale: f32, lang: Lang) {
+fn draw_lines(log: &ErrorLog, widgets: &mut WidgetPainter<'_>, rect: Rect, scale: f32, wording: Wording<'_>) {
     let (font, line_height) = (TextStyle::sans(scale * font::CAPTION.size), f64::from(scale) * LINE_HEIGHT);
     if log.lines.is_empty() {
-        widgets.text(rect, strings::NO_ERRORS.get(lang), font, ColorToken::InkSoft);
+        widgets.text(rect, strings::NO_ERRORS.get(wording.lang), font, ColorToken::InkSoft);
     }
     let count = log.lines.len().min(((rect.height / line_height) as usize).max(1));
     let mut rect = rect.centered(rect.width, line_height * count as f64);
@@ -53,6 +53,11 @@ fn draw_lines(log: &ErrorLog, widgets: &mut WidgetPainter<'_>, rect: Rect, scale
             ColorToken::InkSoft,
         );
         let text = if span == SpanStatus::Silent { strings::CALL_TIMED_OUT } else { strings::CALL_FAILED };
-        widgets.text(line, &fill!(text, lang, service = name(callee).get(lang)), font, ColorToken::Ink);
+        widgets.text(
+            line,
+            &fill!(text, wording, service = name(callee).get(wording.lang)),
+            font,
+            ColorToken::Ink,
+        );
     }
 }

@@ -47,17 +47,18 @@ impl LabView for MonitorModel {
         name(node.id).get(lang).to_owned()
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let counted = |text: LocalizedText, count: usize| fill!(text, lang, count);
         let alerts = |count: usize, is_monitor_down: bool| match count {
-            _ if is_monitor_down => (strings::MONITOR_SILENT.get(lang).to_owned(), Severity::Danger),
+            _ if is_monitor_down => (wording.text(strings::MONITOR_SILENT), Severity::Danger),
             0 => (strings::NO_ALERTS.get(lang).to_owned(), Severity::Normal),
             _ => (counted(strings::ALERTS_FIRING, count), Severity::Danger),
         };
         let (remark, severity) = match node.machine() {
             Some(MonitoringNode::Monitor(monitor)) => match monitor.root_cause {
                 Some(id) => {
-                    (fill!(strings::ROOT_CAUSE_IS, lang, service = name(id).get(lang)), Severity::Danger)
+                    (fill!(strings::ROOT_CAUSE_IS, wording, service = name(id).get(lang)), Severity::Danger)
                 }
                 None => alerts(monitor.alarms.values().filter(|is_firing| **is_firing).count(), false),
             },
@@ -122,23 +123,28 @@ impl LabView for MonitorModel {
 
     /// Labels pages, and updates that carry an alert which is new to the notifier. Refreshes, calls and scrapes are
     /// background traffic.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let known = match machine(world, sent.to) {
             Some(MonitoringNode::Notifier(notifier)) => &notifier.firing[..],
             Some(MonitoringNode::OnCall(on_call)) => &on_call.firing[..],
             _ => &[],
         };
         let news = |firing: &[Alert]| {
-            firing.iter().find(|alert| !known.contains(alert)).map(|alert| alert_chip(*alert, lang))
+            firing.iter().find(|alert| !known.contains(alert)).map(|alert| alert_chip(*alert, wording))
         };
         let labeled = |payload| MessageStyle {
             payload,
-            ..MessageStyle::labeled(strings::message(sent.body, false, Wording::default()))
+            ..MessageStyle::labeled(strings::message(sent.body, false, wording))
         };
         match sent.body {
             Message::Page { firing, is_watched, .. } => labeled(news(firing).or_else(|| {
                 (*is_watched && firing.len() < known.len())
-                    .then(|| Chip::new(strings::RESOLVED.get(lang), Tint::Ok))
+                    .then(|| Chip::new(strings::RESOLVED.get(wording.lang), Tint::Ok))
             })),
             Message::Alarms { firing, .. } => {
                 news(firing).map_or_else(MessageStyle::background, |chip| labeled(Some(chip)))
@@ -168,6 +174,7 @@ impl LabView for MonitorModel {
 /// Draws the call graph from top to bottom or from left to right. Calls that failed in the shop's last three
 /// requests, one for each route, are red.
 fn draw_services(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, is_vertical: bool) {
+    let wording = diagram.wording();
     let title = if is_vertical { diagram.localize(strings::SERVICES) } else { "" };
     let inside = diagram.widgets(None).zone(rect, title, Tint::Neutral);
     let tiers: [&[NodeId]; 3] = [&[SHOP], &[CART_ID, SEARCH_ID], &[DATABASE_ID]];
@@ -207,7 +214,7 @@ fn draw_services(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, is_ver
         let (text, lang) =
             (if has_failed { strings::CALL_FAILED } else { strings::CALLS_SERVICE }, diagram.lang());
         if is_calling {
-            diagram.describe(caller, || fill!(text, lang, service = name(callee).get(lang)));
+            diagram.describe(caller, || fill!(text, wording, service = name(callee).get(lang)));
         }
     }
 }
@@ -234,11 +241,12 @@ fn draw_monitor(world: World<'_>, history: &MonitorHistory, diagram: &mut Diagra
     if let Some(id) =
         monitor.root_cause.filter(is_healthy).filter(|_| diagram.is_violated(property::ROOT_CAUSE))
     {
-        style.status = fill!(strings::WRONG_ROOT_CAUSE, diagram.lang(), service = diagram.localize(name(id)));
+        style.status =
+            fill!(strings::WRONG_ROOT_CAUSE, diagram.wording(), service = diagram.localize(name(id)));
     }
-    let (inside, lang) = (diagram.node(MONITOR_ID, rect, &style), diagram.lang());
+    let inside = diagram.node(MONITOR_ID, rect, &style);
     if inside.height > 0.0 {
-        let table = StatusTable { monitor, params, history, lang };
+        let table = StatusTable { monitor, params, history, wording: diagram.wording() };
         diagram.part("table", |diagram| table.draw(&mut diagram.widgets(MONITOR_ID), inside));
     }
 }
@@ -250,6 +258,7 @@ fn draw_notifier(diagram: &mut Diagram<'_>, rect: Rect) {
 
 /// Draws the alerts of the last page, and marks an outage that they omit.
 fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>) {
+    let wording = diagram.wording();
     let (lang, mut style) = (diagram.lang(), diagram.node_style(node.id, NodeShape::Box));
     if rect.width < 260.0 {
         diagram.localize(strings::ON_CALL_SHORT).clone_into(&mut style.name);
@@ -272,13 +281,18 @@ fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: N
         (style.status, style.status_tint, style.tint) = (status.get(lang).to_owned(), tint, tint);
     }
     let inside = diagram.node(node.id, rect, &style);
-    let chips: Vec<Chip> = on_call.firing.iter().map(|alert| alert_chip(*alert, lang)).collect();
+    let chips: Vec<Chip> = on_call.firing.iter().map(|alert| alert_chip(*alert, wording)).collect();
     diagram.widgets(node.id).chips(inside, &chips);
 }
 
-fn alert_chip((kind, id): Alert, lang: Lang) -> Chip {
+fn alert_chip((kind, id): Alert, wording: Wording<'_>) -> Chip {
     Chip::new(
-        fill!(strings::ALERT_ON, lang, service = name(id).get(lang), alert = alert_title(kind).get(lang)),
+        fill!(
+            strings::ALERT_ON,
+            wording,
+            service = name(id).get(wording.lang),
+            alert = alert_title(kind).get(wording.lang)
+        ),
         Tint::Danger,
     )
 }

@@ -18,7 +18,7 @@ pub(super) struct StatusTable<'a> {
     pub(super) monitor: &'a Monitor,
     pub(super) params: &'a Params,
     pub(super) history: &'a MonitorHistory,
-    pub(super) lang: Lang,
+    pub(super) wording: Wording<'a>,
 }
 
 fn has_failed(trace: &Trace) -> bool {
@@ -49,7 +49,7 @@ impl StatusTable<'_> {
         for (cell, heading) in
             columns(rect.take_top(15.0)).into_iter().zip([strings::SCRAPES, heading, strings::ALERTS])
         {
-            widgets.text(cell, heading.get(self.lang), font::CAPTION.bold(), ColorToken::Quiet);
+            widgets.text(cell, heading.get(self.wording.lang), font::CAPTION.bold(), ColorToken::Quiet);
         }
         let mut span_cells = VecMap::new();
         for (index, (&id, target)) in self.monitor.targets.iter().enumerate() {
@@ -70,7 +70,7 @@ impl StatusTable<'_> {
             let own = self.monitor.alarms.iter().filter(|((_, target), _)| *target == id);
             let chips = own.map(|((kind, _), is_firing)| {
                 let tint = if *is_firing { Tint::Danger } else { Tint::Warn };
-                Chip::new(alert_title(*kind).get(self.lang), tint).pending_if(!is_firing)
+                Chip::new(alert_title(*kind).get(self.wording.lang), tint).pending_if(!is_firing)
             });
             let chips: Vec<Chip> = chips.collect();
             widgets.nested(id).chips(alerts.centered(alerts.width, 25.0 * chips.len() as f64 - 3.0), &chips);
@@ -96,9 +96,9 @@ impl StatusTable<'_> {
             SampleStatus::TimedOut => (strings::TARGET_DOWN, ColorToken::Danger),
             SampleStatus::Stale => (strings::OLD_SAMPLE, ColorToken::Warn),
         };
-        let used = widgets.text(rect, status.get(self.lang), font::CAPTION.bold().end(), color);
+        let used = widgets.text(rect, status.get(self.wording.lang), font::CAPTION.bold().end(), color);
         rect.take_right(used + 2.0);
-        widgets.text(rect, name(id).get(self.lang), font::BODY, ColorToken::Ink);
+        widgets.text(rect, &self.wording.text(name(id)), font::BODY, ColorToken::Ink);
         let samples = self.history.scrapes.iter().filter_map(|round| round.get(index));
         for (slot, sample) in samples.enumerate() {
             let chip = match sample {
@@ -157,7 +157,7 @@ impl StatusTable<'_> {
                 SpanStatus::Failed => (strings::SPAN_FAILED, Tint::Warn, ChipState::Stored),
                 SpanStatus::Silent => (strings::SPAN_TIMEOUT, Tint::Danger, ChipState::Lost),
             };
-            widgets.chip(rect, &Chip::new(label.get(self.lang), tint).with_state(state));
+            widgets.chip(rect, &Chip::new(label.get(self.wording.lang), tint).with_state(state));
         }
     }
 

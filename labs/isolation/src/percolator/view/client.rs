@@ -65,7 +65,7 @@ pub(super) fn draw(
         (lower.column(0, 2, 2.0), strings::READ.get(lang), false, action(Command::Read)),
         (lower.column(1, 2, 2.0), fault_label.get(lang), false, Ok(fault)),
     ] {
-        let label = fill!(strings::LABELED, lang, name = style.name, text);
+        let label = fill!(strings::LABELED, lang, name = diagram.name(id), text);
         let hotspot = action.map(|action| Hotspot::new(label, Interaction::Act(vec![action])));
         diagram.button(Some(id), rect, text, is_primary, hotspot);
     }

@@ -40,12 +40,12 @@ impl LabView for PercolatorModel {
         }
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let (remark, is_warning) = match query::client(world, node.id) {
-            Some(client) => client::status(client, lang),
+            Some(client) => client::status(client, wording.lang),
             None if node.id == ORACLE => (format!("@{}", query::latest_ts(node)), false),
             None if ROWS.contains(&node.id) && query::row(node).lock.is_some() => {
-                (strings::LOCKED.get(lang).to_owned(), true)
+                (strings::LOCKED.get(wording.lang).to_owned(), true)
             }
             None => (String::new(), false),
         };
@@ -74,8 +74,8 @@ impl LabView for PercolatorModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(sent.body, false, Wording::default()));
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, wording: Wording<'_>) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(sent.body, false, wording));
         match *sent.body {
             Message::Value { balance, .. } => style.with_payload(row::balance_chip(balance)),
             Message::Prewrite { balance, .. } => {
@@ -111,8 +111,8 @@ fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
     let size = if diagram.is_wide() { 22.0 } else { 16.0 };
     diagram.widgets(None).value(rect.take_top(28.0), &text, size, Anchor::Middle, color);
     if let Some((id, note)) = recent.note.filter(|_| !diagram.is_masked("commentary")) {
-        let name = diagram.node_style(id, NodeShape::Box).name;
-        let text = fill!(strings::LABELED, lang, name, text = strings::note(&note, lang.into()));
+        let name = diagram.name(id);
+        let text = fill!(strings::LABELED, lang, name, text = strings::note(&note, diagram.wording()));
         diagram.widgets(None).first_fitting(rect, &[&text], font::BODY.middle(), ColorToken::InkSoft);
     }
 }

@@ -12,7 +12,11 @@ use crate::strings as shared;
 use crate::strings::labels::ballot_number;
 use crate::view::appearance::ballot_appearance;
 
-pub(super) fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lang) -> NodeAppearance {
+pub(super) fn proposer_appearance(
+    node: Node<'_>,
+    proposer: &Proposer,
+    wording: Wording<'_>,
+) -> NodeAppearance {
     let (outline, text, severity) = match proposer.phase {
         Phase::Following => (Outline::Plain, strings::FOLLOWS, Severity::Normal),
         Phase::Preparing => (Outline::Tentative, shared::BALLOT, Severity::Normal),
@@ -21,7 +25,7 @@ pub(super) fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lan
     };
     let ballot = if proposer.phase == Phase::Following { proposer.highest } else { proposer.ballot };
     let remark =
-        fill!(text, lang, leader = proposer.presumed_leader(node.id), ballot = ballot_number(ballot));
+        fill!(text, wording, leader = proposer.presumed_leader(node.id), ballot = ballot_number(ballot));
     let base = if ballot.round > 0 { ballot_appearance(ballot) } else { NodeAppearance::default() };
     NodeAppearance {
         outline,

@@ -48,9 +48,10 @@ impl LabView for MultiPaxosModel {
         role_name(&node, lang)
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        let lang = wording.lang;
         let appearance = match node.machine() {
-            Some(MultiPaxosNode::Proposer(proposer)) => proposer_appearance(node, proposer, lang),
+            Some(MultiPaxosNode::Proposer(proposer)) => proposer_appearance(node, proposer, wording),
             Some(MultiPaxosNode::Acceptor(_)) => acceptor_appearance(world, node, lang),
             Some(MultiPaxosNode::Learner(learner)) => {
                 with_log(&learner.replica.log, NodeAppearance::default())
@@ -76,7 +77,12 @@ impl LabView for MultiPaxosModel {
     }
 
     /// Styles a message with its name and its ballot or entry. Heartbeats and catch-up are background traffic.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let message = sent.body;
         let recipient = world.node(sent.to).and_then(Node::machine);
         let name = MessageStyle::labeled(faultscope_core::Message::name(message));
@@ -100,8 +106,9 @@ impl LabView for MultiPaxosModel {
             Message::Accept { ballot, entry, .. } | Message::Accepted { ballot, entry, .. } => {
                 name.with_payload(vote_chip(Vote { ballot, entry }))
             }
-            Message::Request { .. } | Message::Answer { .. } | Message::NotLeader { .. } => name
-                .with_payload(Chip::new(strings::message(message, false, Wording::default()), Tint::Neutral)),
+            Message::Request { .. } | Message::Answer { .. } | Message::NotLeader { .. } => {
+                name.with_payload(Chip::new(strings::message(message, false, wording), Tint::Neutral))
+            }
             Message::Alive { .. } | Message::Fetch { .. } | Message::Chosen { .. } => {
                 MessageStyle::background()
             }

@@ -35,7 +35,7 @@ impl LabView for WorkQueueModel {
         name.get(lang).to_owned()
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let (text, count) = match node.machine() {
             Some(WorkQueueNode::Worker(worker)) => (strings::DONE, worker.processed),
             Some(WorkQueueNode::Publisher(publisher)) => {
@@ -44,10 +44,10 @@ impl LabView for WorkQueueModel {
             Some(WorkQueueNode::Broker(broker)) => (strings::QUEUED, broker.items.len() as u64),
             None => return NodeAppearance::default(),
         };
-        let remark = fill!(text, lang, count);
+        let remark = fill!(text, wording.lang, count);
         // Questions about a work queue start from these counts.
         NodeAppearance {
-            role: self.node_name(world, node, lang),
+            role: self.node_name(world, node, wording.lang),
             remark,
             remark_is_input: true,
             ..NodeAppearance::default()
@@ -104,8 +104,13 @@ impl LabView for WorkQueueModel {
         }
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
+        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(wording.lang));
         match *sent.body {
             Message::Publish { value, .. } => {
                 labeled(strings::PUBLISH).with_payload(Chip::new(value.to_string(), Tint::Neutral))
@@ -183,14 +188,14 @@ fn draw_broker(
     mut rect: Rect,
     workers: usize,
 ) {
-    let lang = diagram.lang();
+    let (lang, wording) = (diagram.lang(), diagram.wording());
     let style = NodeStyle { icon: Some(Icon::Cylinder), ..diagram.node_style(node.id, NodeShape::Box) };
     // Lost and repeated messages go below the box, which stays level with the other nodes if there is room.
     rect.take_top(((rect.height - 140.0) / 2.0).min(rect.height - 236.0));
     let inside = diagram.node(node.id, rect.take_top((rect.height - 46.0).clamp(102.0, 140.0)), &style);
     rect.take_top(4.0);
     let mut widgets = diagram.widgets(node.id);
-    draw_queue(node, &mut widgets, inside, workers, lang);
+    draw_queue(node, &mut widgets, inside, workers, wording);
     let chip = |value: u32, tint, state| Chip::new(value.to_string(), tint).with_state(state);
     let lost: Vec<Chip> =
         history.lost.iter().map(|it| chip(it.value, Tint::Neutral, ChipState::Lost)).collect();
@@ -210,7 +215,13 @@ fn draw_broker(
 
 /// Draws the queue with its front on the right and, if there are several workers, below each delivered message the
 /// one that holds it.
-fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, workers: usize, lang: Lang) {
+fn draw_queue(
+    node: Node<'_>,
+    widgets: &mut WidgetPainter<'_>,
+    mut rect: Rect,
+    workers: usize,
+    wording: Wording<'_>,
+) {
     let Some(items) = queued_messages(node) else { return };
     let channels = match node.machine() {
         Some(WorkQueueNode::Broker(broker)) => broker.channels.iter().collect(),
@@ -219,7 +230,12 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, w
     let holder = |position| channels.iter().find(|(_, it)| it.unacked.contains(position)).map(|(id, _)| **id);
     let unacked: usize = channels.iter().map(|(_, channel)| channel.unacked.len()).sum();
     let mut caption = rect.take_top(16.0);
-    widgets.text(caption.take_right(60.0), strings::FRONT.get(lang), font::CAPTION.end(), ColorToken::Quiet);
+    widgets.text(
+        caption.take_right(60.0),
+        strings::FRONT.get(wording.lang),
+        font::CAPTION.end(),
+        ColorToken::Quiet,
+    );
     let mut strip = rect.take_top((rect.height - 34.0).clamp(20.0, 36.0));
     let holders = rect.take_top(15.0);
     let digits = items.values().next_back().map_or(0, |item| item.value.to_string().len());
@@ -252,7 +268,7 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, w
         if let Some((worker, cell)) = worker.zip(window.cell(holders, slot)) {
             widgets.nested(slot).first_fitting(
                 cell,
-                &[&worker.to_string()],
+                &[&wording.value(&worker)],
                 font::CAPTION.middle(),
                 ColorToken::InkSoft,
             );
@@ -262,7 +278,7 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, w
         [items.len().saturating_sub(unacked), unacked, flushed_count(node)].map(|it| it.to_string());
     widgets.paragraph(
         rect,
-        &fill!(strings::QUEUE_COUNTS, lang, ready = ready.as_str(), unacked, stored = on_disk),
+        &fill!(strings::QUEUE_COUNTS, wording.lang, ready = ready.as_str(), unacked, stored = on_disk),
         font::BODY,
         ColorToken::InkSoft,
     );

@@ -36,8 +36,8 @@ impl LabView for RangeModel {
         RING.node_name(world, node, lang)
     }
 
-    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        RING.appearance(world, node, lang)
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+        RING.appearance(world, node, wording)
     }
 
     fn draw(&self, world: World<'_>, history: &RangeHistory, diagram: &mut Diagram<'_>) {
@@ -51,7 +51,12 @@ impl LabView for RangeModel {
         Picture::new(world, history).map(|picture| picture.figures()).unwrap_or_default()
     }
 
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let carrying = |label: &str, key: u32| {
             MessageStyle::labeled(label).with_payload(Chip::new(short_name(key), tint(sent.to)))
         };
@@ -60,13 +65,13 @@ impl LabView for RangeModel {
             Message::Put { key, .. } => carrying("Put", *key),
             Message::Transfer { items, .. } => match items[..] {
                 [(key, _)] => carrying("Transfer", key),
-                _ => RING.message_style(world, sent, lang),
+                _ => RING.message_style(world, sent, wording),
             },
             Message::Scan { .. } => MessageStyle::labeled("Scan").with_tint(tint(sent.to)),
             Message::Keys { keys, .. } => {
                 MessageStyle::labeled(format!("Keys ×{}", keys.len())).with_tint(tint(sent.from))
             }
-            Message::WrongOwner { .. } => RING.message_style(world, sent, lang),
+            Message::WrongOwner { .. } => RING.message_style(world, sent, wording),
             _ => MessageStyle::background(),
         }
     }

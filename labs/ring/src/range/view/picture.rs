@@ -265,7 +265,7 @@ impl<'a> Picture<'a> {
         let count = self.world.servers().len();
         for (index, &server) in self.view.members().iter().enumerate() {
             let mut column = area.column(index, count, 4.0);
-            let mut name = self.params.server_name(server);
+            let mut name = diagram.wording().value(&self.params.server_name(server));
             if is_full {
                 draw_load(diagram, column.take_bottom(LOAD_HEIGHT), server, &placed);
             } else if !placed.writes.is_empty() {

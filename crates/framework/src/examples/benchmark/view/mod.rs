@@ -5,7 +5,7 @@ mod fields;
 use faultscope_core::Message;
 use faultscope_lab::appearance::{NodeAppearance, Outline};
 use faultscope_lab::fields::{FieldGroup, FieldOwner, FieldType};
-use faultscope_lab::i18n::Lang;
+use faultscope_lab::i18n::Wording;
 use faultscope_lab::view::{Formatters, LabView, StateFn};
 
 use super::model::LargeClusterModel;
@@ -23,7 +23,7 @@ impl LabView for LargeClusterModel {
     const FIELDS: &'static [FieldGroup] =
         &[FieldGroup { owner: FieldOwner::Servers, value_type: FieldType::Number, paths: "received" }];
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, _: Lang) -> NodeAppearance {
+    fn appearance(&self, _: World<'_>, node: Node<'_>, _: Wording<'_>) -> NodeAppearance {
         let received = node.machine().map_or(0, |state| state.received);
         let outline = match node.id.number() % 50 {
             0 => Outline::Thick,
