@@ -71,6 +71,11 @@ impl LocalizedText {
         }
     }
 
+    /// Returns the text in `lang` without its full stop, for use within another sentence.
+    pub fn clause(self, lang: Lang) -> &'static str {
+        self.get(lang).trim_end_matches(['.', '\u{3002}'])
+    }
+
     /// Returns the text in `lang` with its placeholders substituted.
     pub fn fill(self, lang: Lang, values: &[(&str, &str)]) -> String {
         fill(self.get(lang), values)

@@ -121,14 +121,8 @@ fn predicate(violation: &Violation) -> String {
 
 fn write_replay(violation: &Violation, run: &RunSpec, text: &mut String) -> std::fmt::Result {
     let narration = |lang: Lang| {
-        let evidence =
-            &violation.descriptions[Lang::ALL.iter().position(|known| *known == lang).unwrap_or(0)];
-        fill!(
-            strings::CHALLENGE_VIOLATED,
-            lang,
-            title = violation.strings.title.get(lang),
-            finding = evidence.trim_end_matches(['.', '。'])
-        )
+        let finding = &violation.descriptions[Lang::ALL.iter().position(|known| *known == lang).unwrap_or(0)];
+        fill!(strings::CHALLENGE_VIOLATED, lang, title = violation.strings.title.get(lang), finding)
     };
     // The run may be idle before its last action, so wait for the deadline itself.
     let predicate = match violation.is_liveness {

@@ -227,9 +227,8 @@ impl Story {
         let general = |kind, clause: &str| Remark::new(kind, None, &session.template(clause, lang), voice);
         let mut remarks = vec![match &self.acknowledgement {
             Some((clause, line)) => Remark::new(RemarkKind::Move, *line, clause.get(lang), voice),
-            None => written(RemarkKind::Opening, Role::Opening).unwrap_or_else(|| {
-                general(RemarkKind::Opening, general::as_clause(session.lab().description, lang))
-            }),
+            None => written(RemarkKind::Opening, Role::Opening)
+                .unwrap_or_else(|| general(RemarkKind::Opening, session.lab().description.clause(lang))),
         }];
         // An opening that the lab's first variant shares does not say what is different about this one.
         let (own, first) = (session.variant().info(), session.lab().variants[0].info());
@@ -240,7 +239,7 @@ impl Story {
                 .any(|it| Some(it.number) == remarks[0].line)
         };
         if self.acknowledgement.is_none() && own.id != first.id && is_shared() {
-            remarks.push(general(RemarkKind::Opening, general::as_clause(own.description, lang)));
+            remarks.push(general(RemarkKind::Opening, own.description.clause(lang)));
         }
         remarks.extend(self.events.iter().filter(|event| event.step() <= session.step()).map(|event| {
             let clause = event.clause(session.step(), session, lang);

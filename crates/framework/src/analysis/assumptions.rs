@@ -64,7 +64,7 @@ impl AssumptionViolation {
     pub fn describe(&self, lang: Lang) -> String {
         let fill =
             |[without, with]: [LocalizedText; 2], text: LocalizedText, command: &str, settings: &[String]| {
-                let what = text.get(lang).trim_end_matches(['.', '。']);
+                let what = text.clause(lang);
                 let template = if settings.is_empty() { without } else { with };
                 fill!(template, lang, what, command, settings = settings.join(", "))
             };

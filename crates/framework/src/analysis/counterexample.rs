@@ -85,7 +85,7 @@ impl Violation {
         // Liveness can be decided only at the end of the run.
         let id = claimed().find(|property| evaluate_property(&session, property).is_violated())?.id;
         let strings = lab.property(id)?;
-        let descriptions = Lang::ALL.map(|lang| strings.description.get(lang).into());
+        let descriptions = Lang::ALL.map(|lang| strings.description.clause(lang).into());
         Some(Self {
             run: run.clone(),
             strings,

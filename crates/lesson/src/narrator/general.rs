@@ -209,7 +209,7 @@ fn describe_change(key: &str, session: &Session, lang: Lang) -> String {
             return action;
         }
         // Later sentences of a description are about products, and would crowd the panel.
-        let mut sentences = as_clause(info.description, lang).split(". ").flat_map(|it| it.split('。'));
+        let mut sentences = info.description.clause(lang).split(". ").flat_map(|it| it.split('。'));
         let idea = session.template(sentences.next().unwrap_or_default(), lang);
         return fill!(strings::NARRATOR_WITH_IDEA, lang, action, idea);
     };
@@ -231,11 +231,6 @@ fn describe_value(setting: &Setting, value: SettingValue, lang: Lang) -> Option<
         }
         _ => return None,
     })
-}
-
-/// Returns a sentence without its final punctuation.
-pub(super) fn as_clause(sentence: LocalizedText, lang: Lang) -> &'static str {
-    sentence.get(lang).trim_end_matches(['.', '。'])
 }
 
 /// Adds to the `clause` about a change of a setting or the variant that it also applies to the user's earlier moves, if there
