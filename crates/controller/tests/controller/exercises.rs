@@ -318,6 +318,9 @@ fn move_that_would_do_nothing_is_refused_with_the_reason() {
 
     let page = open_exercise("queue", "at-least-once", Environment::default());
     assert!(refusal(&page, "do.c2.poll").unwrap().ends_with("is still busy with its last poll."));
+    let (rules, poll) = (page.controller.exercise_rules().unwrap(), Action::parse("do.c2.poll").unwrap());
+    let chinese = rules.0.refusal(&poll, &page.session(), Lang::Zh).unwrap();
+    assert!(chinese.starts_with("消费者") && !chinese.starts_with("消费者 "), "{chinese}");
 
     let mut page = user_exercise(
         "reach n3.status = down; allow cut 2; allow pause 1; allow do 1; allow crash 1; solve do crash.n3",

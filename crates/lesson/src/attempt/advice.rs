@@ -2,7 +2,7 @@
 
 use faultscope_framework::phrases;
 use faultscope_framework::run::session::Session;
-use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_sim::{Action, Status};
 
 use crate::exercise::{ButtonGroup, Exercise, has_effect};
@@ -42,8 +42,8 @@ impl Exercise {
             (Action::Fire { .. }, _) => strings::REFUSAL_NO_TIMER,
             _ => session.command_obstacle(action).unwrap_or(strings::REFUSAL_OTHER),
         };
-        let name = action.node().map(|id| session.node_name(id, lang)).unwrap_or_default();
-        Some(text.fill(lang, &[("node", &name)]))
+        let node = action.node().map(|id| id.to_string()).unwrap_or_default();
+        Some(fill!(text, session.wording(lang), node))
     }
 
     /// Returns whether the stored solution makes a move with this verb.
@@ -76,8 +76,8 @@ impl Exercise {
                 Action::Resume(_) if is_only => strings::OPTION_RESUME_NODE,
                 _ => describe_option(repair.verb()),
             };
-            let name = repair.node().map(|id| session.node_name(id, lang)).unwrap_or_default();
-            let option = text.fill(lang, &[("node", &name)]);
+            let node = repair.node().map(|id| id.to_string()).unwrap_or_default();
+            let option = fill!(text, session.wording(lang), node);
             if !options.contains(&option) {
                 options.push(option);
             }

@@ -151,13 +151,11 @@ impl CutState {
         });
         let consistency = match self.orphans.first() {
             None => strings::CUT_CONSISTENT.get(lang).to_owned(),
-            Some(orphan) => fill!(
-                strings::CUT_INCONSISTENT,
-                lang,
-                to = session.node_name(orphan.to, lang),
-                from = session.node_name(orphan.from, lang),
-                message = session.variant().describe_message(&orphan.body, true, session.wording(lang))
-            ),
+            Some(orphan) => {
+                let wording = session.wording(lang);
+                let message = session.variant().describe_message(&orphan.body, true, wording);
+                fill!(strings::CUT_INCONSISTENT, wording, to = orphan.to, from = orphan.from; message)
+            }
         };
         sum.unwrap_or_default() + &consistency
     }
