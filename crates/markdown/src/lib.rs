@@ -9,4 +9,4 @@ mod still;
 pub use self::attributes::split_attribute;
 pub use self::block::{BlockContent, FencedBlock, FileReader, read_blocks};
 pub use self::fences::{blocks, is_markdown};
-pub use self::still::{measure, play_to, still};
+pub use self::still::{measure, play_to, stills};

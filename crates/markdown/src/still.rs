@@ -20,27 +20,32 @@ const MAX_START_STEPS: u64 = 200_000;
 /// The least width at which a setup or a chart is drawn, in pixels.
 const MIN_WIDTH_PX: f64 = 320.0;
 
-/// Draws the first frame of a block, given the text between its fences. See [`FencedBlock::still`].
+/// Draws the first frame of a block, given the text between its fences. See [`FencedBlock::stills`].
 ///
 /// # Errors
 /// Returns the block's first mistake. Without its file, `lesson-src` is one.
-pub fn still(block: &str, lang: Lang, size: (f64, f64)) -> Result<Scene, String> {
+pub fn stills<const N: usize>(block: &str, lang: Lang, sizes: [(f64, f64); N]) -> Result<[Scene; N], String> {
     let no_files = |path: &str| Err(format!("cannot read {path} here; write its steps in the block"));
-    FencedBlock::read("block", 0, block, &no_files)?.still(lang, size)
+    FencedBlock::read("block", 0, block, &no_files)?.stills(lang, sizes)
 }
 
 impl FencedBlock {
-    /// Draws the first frame at a size in pixels. A setup or a chart takes the height that it needs, and may be wider.
+    /// Draws the first frame at each size, in pixels. A setup or a chart takes the height that it needs, and may be wider.
     ///
     /// # Errors
     /// Returns a message if that frame cannot be reached, or the block is a practice question.
-    pub fn still(&self, lang: Lang, (width, height): (f64, f64)) -> Result<Scene, String> {
-        let class = ScreenClass::from_size(width, height);
-        let options = RenderOptions { width, height, class, lang, ..RenderOptions::default() };
-        let draw = |session: &Session, figure| {
-            let options = RenderOptions { now_us: session.now_us(), figure, ..options.clone() };
-            with_text_view(faultscope_export::run_still(session, &options), session, options)
+    pub fn stills<const N: usize>(&self, lang: Lang, sizes: [(f64, f64); N]) -> Result<[Scene; N], String> {
+        let options_for = |(width, height)| {
+            let class = ScreenClass::from_size(width, height);
+            RenderOptions { width, height, class, lang, ..RenderOptions::default() }
         };
+        let draw = |session: &Session, figure| {
+            sizes.map(options_for).map(|options| {
+                let options = RenderOptions { now_us: session.now_us(), figure, ..options };
+                with_text_view(faultscope_export::run_still(session, &options), session, options)
+            })
+        };
+        let widths = sizes.map(|(width, _)| width.max(MIN_WIDTH_PX));
         Ok(match &self.content {
             BlockContent::Run(link) => {
                 draw(&self.open_clip(link).map_err(|what| self.error_at("start", &what))?, None)
@@ -54,13 +59,12 @@ impl FencedBlock {
                 if let Some(first) = player.beats().first().filter(|_| self.attribute("exercise").is_none()) {
                     first.show(&mut session, first.start);
                 }
-                let scene = faultscope_export::lesson_still(&session, &player, &options);
                 let is_dashboard = player.step().is_some_and(|step| step.hides_diagram);
-                with_text_view(
-                    scene,
-                    &session,
-                    RenderOptions { now_us: session.now_us(), is_dashboard, ..options },
-                )
+                sizes.map(options_for).map(|options| {
+                    let scene = faultscope_export::lesson_still(&session, &player, &options);
+                    let options = RenderOptions { now_us: session.now_us(), is_dashboard, ..options };
+                    with_text_view(scene, &session, options)
+                })
             }
             BlockContent::Setup(lab, spec) => {
                 let editor = catalogue::editors(lab.id)
@@ -68,12 +72,12 @@ impl FencedBlock {
                     .ok_or_else(|| self.error_at("setup", &"the lab has no setup"))?;
                 let setup =
                     (editor.open)(lab, spec).map_err(|what| self.error_at("setup", &what.get(Lang::En)))?;
-                let drawing = setup.draw(lang, width.max(MIN_WIDTH_PX));
-                with_description(drawing.scene, &drawing.description.join("\n"))
+                let drawings = widths.map(|width| setup.draw(lang, width));
+                drawings.map(|drawing| with_description(drawing.scene, &drawing.description.join("\n")))
             }
             BlockContent::Experiment(plan) => {
                 let report = measure(plan).map_err(|error| self.error_at("experiment", &error))?;
-                with_description(chart(&report, lang, width.max(MIN_WIDTH_PX)), &report.summary(lang))
+                widths.map(|width| with_description(chart(&report, lang, width), &report.summary(lang)))
             }
         })
     }

@@ -133,8 +133,8 @@ impl<'a> Converter<'a> {
     fn figure(&mut self, block: &str) -> Result<String> {
         self.figure_count += 1;
         let (number, lang, mut stills) = (self.figure_count, self.lang, Vec::new());
-        for (class, size) in paths::STILL_WIDTHS.into_iter().zip(STILL_SIZES) {
-            let mut scene = faultscope_markdown::still(block, lang, size).map_err(Error::msg)?;
+        let scenes = faultscope_markdown::stills(block, lang, STILL_SIZES).map_err(Error::msg)?;
+        for (class, mut scene) in paths::STILL_WIDTHS.into_iter().zip(scenes) {
             scene.marks_mut().for_each(shorten);
             let options =
                 SvgOptions { use_css_variables: true, language: lang.tag(), ..SvgOptions::default() };

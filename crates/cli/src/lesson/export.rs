@@ -35,7 +35,7 @@ pub(super) fn print(
 
 fn first_frame(block: &FencedBlock, args: &LessonArgs) -> Result<String, CliError> {
     let options = render_options(args.size, args.lang.into());
-    let scene = block.still(options.lang, (options.width, options.height)).map_err(CliError::Input)?;
+    let [scene] = block.stills(options.lang, [(options.width, options.height)]).map_err(CliError::Input)?;
     Ok(to_svg(&scene, args))
 }
 
