@@ -53,7 +53,7 @@ pub fn node_digest_does_not_change_verdicts(lab: &'static Lab) {
                 .map(str::to_owned),
         );
         for spec in specs {
-            let session = open_link(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+            let session = open_at_start(lab, &spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
             let verdicts = |use_digest: bool| {
                 let mut config =
                     build_config(variant, session.settings(), session.seed(), session.run().config().manual);
@@ -169,7 +169,7 @@ fn assert_replies_are_valid(lab: &'static Lab, spec: &str) {
     session.play_ahead(2_500_000, 100_000);
     // The node and crash time of each pending command. A reply at the instant of the crash is allowed.
     let mut pending = BTreeMap::new();
-    session.run().replay(1, session.len(), |_, step| match (step.kind, step.op, step.node) {
+    session.run().replay_world(session.len(), |_, step| match (step.kind, step.op, step.node) {
         (StepKind::Command, Some(op), Some(node)) => drop(pending.insert(op, (node, None))),
         (StepKind::Crash, _, Some(node)) => {
             for (_, crashed_us) in pending.values_mut().filter(|(recipient, _)| *recipient == node) {

@@ -10,9 +10,11 @@
 //!
 //! Neither changes or removes a run spec. `INSTA_UPDATE=always` updates the readable log, `event_log.snap`.
 
+use std::fmt::Write;
 use std::fs;
 
 use faultscope_export::{format_fingerprint, states};
+use faultscope_framework::run::session::EventRow;
 use faultscope_scene::Theme;
 use faultscope_sim::StableHasher;
 
@@ -62,14 +64,18 @@ pub fn digest(bytes: &[u8]) -> String {
     format_fingerprint(std::hash::Hasher::finish(&hasher))
 }
 
-fn render_log(session: &Session, lang: Lang) -> String {
-    let rows = session.rows(1, session.len(), lang);
-    rows.iter()
-        .map(|row| {
-            let node = row.node.map(|node| node.to_string()).unwrap_or_default();
-            format!("{}\t{}\t{node}\t{}\t{}\n", row.step, row.at_us, row.kind.name(), row.description)
-        })
-        .collect()
+/// Returns the event log in English and in Chinese.
+fn render_logs(session: &Session) -> [String; 2] {
+    let mut logs = [String::new(), String::new()];
+    session.run().replay_world(session.len(), |_, step| {
+        for (log, lang) in logs.iter_mut().zip(Lang::ALL) {
+            let EventRow { step, at_us, node, kind, description } = session.row(step, lang);
+            let node = node.map(|node| node.to_string()).unwrap_or_default();
+            writeln!(log, "{step}\t{at_us}\t{node}\t{}\t{description}", kind.name())
+                .expect("writing to memory cannot fail");
+        }
+    });
+    logs
 }
 
 fn export_states(session: &Session) -> Vec<u8> {
@@ -102,10 +108,11 @@ pub fn compute_digests(lab: &'static Lab, spec: &str) -> Result<[String; 5], Str
     let run: RunSpec = spec.parse().map_err(|error| format!("cannot open {spec}: {error:?}"))?;
     let mut session = Session::open(lab, &run).map_err(|error| format!("cannot open {spec}: {error:?}"))?;
     session.play_ahead(UNTIL_US, MAX_STEPS);
+    let [english, chinese] = render_logs(&session);
     Ok([
         format_fingerprint(session.run().head().world.fingerprint()),
-        digest(render_log(&session, Lang::En).as_bytes()),
-        digest(render_log(&session, Lang::Zh).as_bytes()),
+        digest(english.as_bytes()),
+        digest(chinese.as_bytes()),
         digest(&export_states(&session)),
         digest(render_diagrams(&mut session).as_bytes()),
     ])
@@ -173,7 +180,7 @@ pub fn event_log_matches_snapshot(lab: &'static Lab) {
     let spec = RunSpec::new(lab.id, lab.variants[0].info().id);
     let mut session = Session::open(lab, &spec).expect("the run spec should open");
     session.play_ahead(UNTIL_US, MAX_STEPS);
-    let log: String = render_log(&session, Lang::En).split_inclusive('\n').take(40).collect();
+    let log: String = render_logs(&session)[0].split_inclusive('\n').take(40).collect();
     let mut settings = insta::Settings::clone_current();
     settings.set_snapshot_path(data_dir(lab));
     settings.set_prepend_module_to_snapshot(false);

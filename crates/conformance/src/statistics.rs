@@ -146,7 +146,7 @@ pub fn message_size_is_plausible_for_content(lab: &'static Lab) {
     for variant in variants(lab) {
         let session = play(lab, &trial(lab, variant, 11, UNTIL_US).spec());
         let spec = session.spec_without_cursor();
-        session.run().replay(1, session.len(), |_, step| {
+        session.run().replay_world(session.len(), |_, step| {
             for sent in &step.sent {
                 let json = sent.body.value().to_string().len() as u32;
                 assert!(sent.bytes > 0, "{spec}: {} has size zero", sent.body.name());

@@ -104,9 +104,8 @@ pub fn correct_variants_tolerate_premature_timers(lab: &'static Lab) {
 /// Returns whether an action fires a timer. One that finds no armed timer does nothing.
 fn fires_a_timer(trial: &Trial) -> bool {
     let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));
-    let mut has_fired = false;
-    Run::new(config, trial.actions()).play_with_observer(FAULTS_US, u64::MAX, |_, step| {
-        has_fired |= step.kind == StepKind::Timer && step.action.is_some();
+    let fired = Run::new(config, trial.actions()).play_until_found(FAULTS_US, |_, step| {
+        (step.kind == StepKind::Timer && step.action.is_some()).then_some(())
     });
-    has_fired
+    fired.is_some()
 }

@@ -42,9 +42,8 @@ pub fn labs_and_variants_are_translated(lab: &'static Lab) {
         info.assumptions.other.iter().for_each(|&text| assert_translated(text, &name));
         variant.setting_constraints().iter().for_each(|rule| assert_translated(rule.description, &name));
         variant.command_constraints().iter().for_each(|rule| assert_translated(rule.description, &name));
-        let preview = open_link(lab, lab.preview_spec).unwrap_or_else(|error| panic!("{name}: {error:?}"));
-        assert_eq!(preview.lab().id, lab.id);
     }
+    assert_eq!(open_link(lab, lab.preview_spec).expect("the preview should open").lab().id, lab.id);
 }
 
 pub fn properties_rules_and_kinds_are_explained(lab: &'static Lab) {
