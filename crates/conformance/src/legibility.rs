@@ -33,6 +33,7 @@ pub struct Viewing {
 impl Viewing {
     fn of(session: &mut Session, transition: &CursorTransition, (width, height): (f64, f64)) -> Self {
         let (mut viewing, mut motion, mut elapsed_us) = (Self::default(), Motion::default(), 0);
+        let (mut scene, mut rendered) = (Scene::default(), None);
         while !transition.seek(session, elapsed_us) {
             elapsed_us += FRAME_US;
             if session.world().messages_in_flight().next().is_none() {
@@ -42,7 +43,11 @@ impl Viewing {
             let (class, now_us) = (ScreenClass::from_size(width, height), session.now_us());
             let options =
                 RenderOptions { width, height, class, now_us, is_paused: false, ..RenderOptions::default() };
-            let scene = render(session, &options);
+            // The true frame stands still while a sentence is read.
+            let state = Some((session.cursor_position(), session.focus().clone()));
+            if state != rendered {
+                (scene, rendered) = (render(session, &options), state);
+            }
             viewing.add(session, &motion.advance(&scene, session.cursor_position(), Some(FRAME_US)));
         }
         viewing
