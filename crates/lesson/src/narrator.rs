@@ -12,6 +12,7 @@ mod body;
 pub mod check;
 mod condition;
 pub(super) mod control;
+mod evaluator;
 mod event;
 mod forecast;
 mod general;
@@ -29,6 +30,7 @@ use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use self::condition::{Context, Line, Role};
 pub use self::control::to_id;
+use self::evaluator::Evaluator;
 use self::event::Event;
 use self::forecast::Forecast;
 pub use self::retarget::retargeted_spec;
@@ -136,8 +138,9 @@ impl Voice<'_> {
         kind: RemarkKind,
         mut lines: impl Iterator<Item = &'a Line>,
     ) -> Option<(Remark, &'a Line)> {
+        let evaluator = Evaluator::new(self.session);
         lines.find_map(|line| {
-            let clause = Context::new(self.session, self.session.state()).apply(line)?;
+            let clause = Context::new(&evaluator, self.session.state()).apply(line)?;
             Some((Remark::new(kind, Some(line.number), clause.get(self.lang), self), line))
         })
     }
@@ -432,8 +435,9 @@ fn acknowledge(
     let state = session.run().state_after(forecast.move_step());
     let mut lines =
         script.lines(Role::Move, session).filter(|_| general::has_changed_anything(forecast, made));
+    let evaluator = Evaluator::new(session);
     let written = lines.find_map(|line| {
-        let clause = Context::of_move(session, &state, forecast.before(), made).apply(line)?;
+        let clause = Context::of_move(&evaluator, &state, forecast.before(), made).apply(line)?;
         Some((clause, Some(line.number)))
     });
     let (clause, line) =
@@ -445,10 +449,11 @@ fn acknowledge(
 /// that is late and the run goes on, it is probably one of many that alternate, and the run rests at `told_step`.
 fn rest_step(script: &Script, forecast: &Forecast<'_>, told_step: u64) -> u64 {
     let session = forecast.session();
+    let evaluator = Evaluator::new(session);
     let situation = |step| {
         let state = session.run().state_after(step);
         let mut lines = script.lines(Role::Situation, session);
-        lines.position(|line| Context::new(session, &state).apply(line).is_some())
+        lines.position(|line| Context::new(&evaluator, &state).apply(line).is_some())
     };
     let (mut early, mut late) = (told_step, session.step());
     let last = situation(late);

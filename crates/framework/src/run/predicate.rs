@@ -35,6 +35,7 @@ mod query;
 mod validation;
 
 use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
 
 use faultscope_core::NodeId;
 use faultscope_lab::fields::are_same_words;
@@ -65,6 +66,11 @@ pub trait RunDefinition {
 
     /// Returns the run's settings.
     fn settings(&self) -> &Settings;
+
+    /// Returns the fields of `run` in a state. An implementation may cache them.
+    fn summary(&self, state: &SimState) -> Rc<Map<String, Value>> {
+        Rc::new(self.variant().summary(state, self.settings()))
+    }
 }
 
 /// A syntax error in a predicate.
@@ -397,8 +403,7 @@ impl Predicate {
 /// change its state.
 pub struct PredicateMatcher<'a> {
     predicate: &'a Predicate,
-    variant: &'a dyn Variant,
-    settings: &'a Settings,
+    run: &'a dyn RunDefinition,
     /// Field test results as `(condition index, node, result)`.
     cache: Vec<(usize, NodeId, bool)>,
     /// The liveness timeout in microseconds, once a condition has needed it.
@@ -408,13 +413,7 @@ pub struct PredicateMatcher<'a> {
 impl<'a> PredicateMatcher<'a> {
     /// Creates a matcher for the states of `run`.
     pub fn new(predicate: &'a Predicate, run: &'a dyn RunDefinition) -> Self {
-        Self {
-            predicate,
-            variant: run.variant(),
-            settings: run.settings(),
-            cache: Vec::new(),
-            timeout_us: OnceCell::new(),
-        }
+        Self { predicate, run, cache: Vec::new(), timeout_us: OnceCell::new() }
     }
 
     /// Evaluates like [`Predicate::holds`]. Must be called for consecutive steps.
@@ -432,8 +431,7 @@ impl<'a> PredicateMatcher<'a> {
         for (condition_index, condition) in conditions(false).chain(conditions(true)) {
             let known = RefCell::new(std::mem::take(&mut self.cache));
             let context = EvalContext {
-                variant: self.variant,
-                settings: self.settings,
+                run: self.run,
                 sim_state,
                 step,
                 condition_index,
@@ -455,8 +453,7 @@ impl<'a> PredicateMatcher<'a> {
 
 /// The inputs for evaluating one condition.
 struct EvalContext<'a> {
-    variant: &'a dyn Variant,
-    settings: &'a Settings,
+    run: &'a dyn RunDefinition,
     sim_state: &'a SimState,
     step: Option<&'a Step>,
     condition_index: usize,
@@ -475,11 +472,12 @@ impl EvalContext<'_> {
             ConditionKind::Fault { fault, at } => self.fault(*fault, *at),
             ConditionKind::Field { selector, field } => self.field(*selector, field),
             ConditionKind::Summary(field) => {
-                let value = field.path.value_in(&self.variant.summary(self.sim_state, self.settings));
+                let value = field.path.value_in(&self.run.summary(self.sim_state));
                 (value.is_some_and(|value| field.matches(&value)), None)
             }
             ConditionKind::Setting(field) => (
-                setting_value(self.settings, &field.path.keys).is_some_and(|value| field.matches(&value)),
+                setting_value(self.run.settings(), &field.path.keys)
+                    .is_some_and(|value| field.matches(&value)),
                 None,
             ),
             ConditionKind::Count { field, op, number } => {
@@ -561,7 +559,7 @@ impl EvalContext<'_> {
         if let Some((.., result)) = self.cache.borrow().iter().find(is_match) {
             return *result;
         }
-        let state = field.path.keys.first().map(|key| self.variant.partial_state(node, key));
+        let state = field.path.keys.first().map(|key| self.run.variant().partial_state(node, key));
         let value = state.and_then(|state| field.path.value_in(&state));
         let result = value.is_some_and(|value| field.matches(&value));
         self.cache.borrow_mut().push((self.condition_index, node.id, result));
@@ -599,7 +597,7 @@ impl EvalContext<'_> {
             PropertyTest::Met => matches!(property.status, MonitorStatus::Satisfied { .. }),
             PropertyTest::Due => property.is_due(),
             PropertyTest::Unmet => {
-                let timeout_us = || liveness_timeout_us(self.variant, self.settings);
+                let timeout_us = || liveness_timeout_us(self.run.variant(), self.run.settings());
                 obligation::is_unmet(property, self.world(), *self.timeout_us.get_or_init(timeout_us))
             }
         })

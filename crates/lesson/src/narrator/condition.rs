@@ -9,10 +9,11 @@ use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_sim::{Action, Payload, SimState};
 use serde_json::{Map, Value};
 
+use super::evaluator::Evaluator;
 use super::words::{self, Alternative};
 use crate::condition::{BODY, Condition, MOVED, Test, Topic, split_first};
 use crate::placeholders::Placeholder;
-use crate::scope::{PredicateTemplate, Scope, bind, substitute_bindings};
+use crate::scope::{PredicateTemplate, Scope, substitute_bindings};
 use crate::syntax::EntryExt;
 use crate::{LessonError, LessonErrorKind, placeholders};
 
@@ -183,7 +184,7 @@ pub(super) fn moved_binding(made: Option<&Move>) -> Vec<(String, NodeId)> {
 
 /// What the conditions and placeholders of one line refer to.
 pub(super) struct Context<'a> {
-    session: &'a Session,
+    evaluator: &'a Evaluator<'a>,
     state: &'a SimState,
     /// The state before the move or the event, or else `state`.
     before: &'a SimState,
@@ -194,19 +195,19 @@ pub(super) struct Context<'a> {
 
 impl<'a> Context<'a> {
     /// Creates the context of a state of the session's run.
-    pub(super) const fn new(session: &'a Session, state: &'a SimState) -> Self {
-        Self { session, state, before: state, made: None, body: None, bindings: Vec::new() }
+    pub(super) const fn new(evaluator: &'a Evaluator<'a>, state: &'a SimState) -> Self {
+        Self { evaluator, state, before: state, made: None, body: None, bindings: Vec::new() }
     }
 
     /// Creates the context of a move that led from `before` to `state`. Its body is its last command.
     pub(super) fn of_move(
-        session: &'a Session,
+        evaluator: &'a Evaluator<'a>,
         state: &'a SimState,
         before: &'a SimState,
         made: &'a Move,
     ) -> Self {
         let body = made.actions().iter().rev().find_map(|scheduled| match &scheduled.action {
-            Action::Command { tokens, .. } => session.parse_command(tokens),
+            Action::Command { tokens, .. } => evaluator.session.parse_command(tokens),
             _ => None,
         });
         Self {
@@ -214,20 +215,20 @@ impl<'a> Context<'a> {
             made: Some(made),
             body,
             bindings: moved_binding(Some(made)),
-            ..Self::new(session, state)
+            ..Self::new(evaluator, state)
         }
     }
 
     /// Creates the context of a step that led from `before` to `state`. `nodes` are those of [`EVENT_NODES`].
     pub(super) fn of_event(
-        session: &'a Session,
+        evaluator: &'a Evaluator<'a>,
         [before, state]: [&'a SimState; 2],
         nodes: [Option<NodeId>; 3],
         body: Option<Payload>,
     ) -> Self {
         let bound =
             EVENT_NODES.into_iter().zip(nodes).filter_map(|(name, node)| Some((name.to_owned(), node?)));
-        Self { before, body, bindings: bound.collect(), ..Self::new(session, state) }
+        Self { before, body, bindings: bound.collect(), ..Self::new(evaluator, state) }
     }
 
     /// Returns a line's text if its conditions hold and its placeholders have values. Nodes become placeholders such as
@@ -244,8 +245,8 @@ impl<'a> Context<'a> {
             }
         }
         let fill = |lang| {
-            let source = words::choose(&line.text, line.alternative.as_ref(), self.session, lang);
-            let template = self.session.template(source, lang);
+            let source = words::choose(&line.text, line.alternative.as_ref(), self.evaluator.session, lang);
+            let template = self.evaluator.session.template(source, lang);
             let value = |key: &str| self.value(key, &template, lang);
             let is_complete = placeholders::keys(&template).all(|key| value(key).is_some());
             is_complete.then(|| placeholders::fill(&template, &value))
@@ -272,10 +273,7 @@ impl<'a> Context<'a> {
     }
 
     fn holds(&mut self, predicate: &PredicateTemplate, state: &SimState) -> Option<bool> {
-        let predicate = predicate.resolve(&self.bindings).ok()?;
-        let value = predicate.holds(self.session, state, None);
-        bind(&mut self.bindings, &predicate, value.flatten());
-        Some(value.is_some())
+        self.evaluator.holds(predicate, state, &mut self.bindings)
     }
 
     /// Returns the fields of the body as in a trace, with its Rust variant as `variant`, and an unnamed field as `value`.
@@ -299,6 +297,7 @@ impl<'a> Context<'a> {
 
     /// Returns the text for a placeholder of `template`. One in quotation marks is data, in which no id stands for a node.
     fn value(&self, key: &str, template: &str, lang: Lang) -> Option<String> {
+        let session = self.evaluator.session;
         let name = key.split('|').next().unwrap_or(key);
         if EVENT_NODES.contains(&name) {
             return placeholders::named_node(name, &self.bindings).map(|_| format!("{{{key}}}"));
@@ -306,14 +305,14 @@ impl<'a> Context<'a> {
         let is_quoted = template.contains(&format!("“{{{key}}}”"));
         let with_names = |text: &str| match is_quoted {
             true => placeholders::escape(text),
-            false => self.session.template(&self.session.with_node_placeholders(text), lang),
+            false => session.template(&session.with_node_placeholders(text), lang),
         };
         let text = if let Some(path) = name.strip_prefix(BODY) {
             placeholders::describe(&self.field(path)?, path.ends_with("_us"), &with_names, lang)
         } else if let Some(node) = placeholders::named_node(name, &self.bindings) {
-            placeholders::aside(key, &[node], self.session, lang).unwrap_or_else(|| format!("{{{node}}}"))
+            placeholders::aside(key, &[node], session, lang).unwrap_or_else(|| format!("{{{node}}}"))
         } else {
-            match Placeholder::query(name, self.session, self.state, &self.bindings, &with_names, lang) {
+            match Placeholder::query(name, session, self.state, &self.bindings, &with_names, lang) {
                 Placeholder::Filled(text) => text,
                 _ => return None,
             }

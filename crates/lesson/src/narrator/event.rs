@@ -10,6 +10,7 @@ use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_list};
 use faultscope_sim::{Action, Payload, Run, SimState, Step, StepKind};
 
 use super::condition::{Context, EVENT_NODES, Line, Role, Trigger};
+use super::evaluator::Evaluator;
 use super::forecast::{Forecast, violation_step};
 use super::general;
 use super::script::Script;
@@ -241,8 +242,10 @@ fn merged_us(state: &SimState) -> u64 {
 
 /// Returns the first event of each line after step `steps.start` of `run`, up to and including `steps.end`.
 fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec<Event> {
-    let (mut scanner, mut before) =
-        (Scanner { session, lines, events: Vec::new() }, run.state_after(steps.start));
+    let (mut scanner, mut before) = (
+        Scanner { evaluator: Evaluator::new(session), lines, events: Vec::new() },
+        run.state_after(steps.start),
+    );
     run.replay(steps.start + 1, steps.end, |state, step| {
         let is_notable = step.number - steps.start <= TESTED_STEPS
             || !step.notes.is_empty()
@@ -280,12 +283,14 @@ fn replayed_request(script: &Script, forecast: &Forecast<'_>) -> Option<u64> {
 /// Returns the event of the first line that is about the violation of `property` at `step`.
 fn violation(session: &Session, lines: &[&Line], property: &str, step: u64) -> Option<Event> {
     let (before, mut found) = (session.run().state_after(step.saturating_sub(1)), None);
+    let evaluator = Evaluator::new(session);
     session.run().replay(step, step, |state, step| {
         let is_about = |line: &&&Line| matches!(&line.trigger, Some(Trigger::Violates(id)) if id == property);
         found = lines.iter().filter(is_about).find_map(|line| {
             let nodes = [step.node, step.from, step.node];
-            let text = Context::of_event(session, [&before, state], nodes, step.body.clone()).apply(line)?;
-            let prefix = scope(session, lines, state);
+            let text =
+                Context::of_event(&evaluator, [&before, state], nodes, step.body.clone()).apply(line)?;
+            let prefix = scope(&evaluator, lines, state);
             Some(Event { is_violation: true, prefix, ..first_occurrence(line, text, step, nodes) })
         });
     });
@@ -293,9 +298,9 @@ fn violation(session: &Session, lines: &[&Line], property: &str, step: u64) -> O
 }
 
 /// Returns the first scope that holds in `state`.
-fn scope(session: &Session, lines: &[&Line], state: &SimState) -> Option<Prefix> {
+fn scope(evaluator: &Evaluator<'_>, lines: &[&Line], state: &SimState) -> Option<Prefix> {
     let mut scopes = lines.iter().filter(|line| line.role == Role::Scope);
-    scopes.find_map(|line| Context::new(session, state).apply(line)).map(Prefix::Scope)
+    scopes.find_map(|line| Context::new(evaluator, state).apply(line)).map(Prefix::Scope)
 }
 
 fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Nodes) -> Event {
@@ -313,7 +318,7 @@ fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Node
 
 /// Collects the first event of each line.
 struct Scanner<'a> {
-    session: &'a Session,
+    evaluator: Evaluator<'a>,
     lines: &'a [&'a Line],
     events: Vec<Event>,
 }
@@ -381,11 +386,11 @@ impl Scanner<'_> {
             return;
         }
         let applied = lines.find_map(|line| {
-            let text = Context::of_event(self.session, states, nodes, body.cloned()).apply(line)?;
+            let text = Context::of_event(&self.evaluator, states, nodes, body.cloned()).apply(line)?;
             Some((*line, text))
         });
         let Some((line, text)) = applied.filter(|(line, _)| !is_over(line)) else { return };
-        let prefix = scope(self.session, self.lines, states[1]);
+        let prefix = scope(&self.evaluator, self.lines, states[1]);
         match told(&self.events, line) {
             None => self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) }),
             Some(index) if self.events[index].text == text && self.events[index].prefix == prefix => {
