@@ -74,6 +74,12 @@ pub(super) enum Trigger {
 }
 
 impl Line {
+    /// Returns whether the line tests the state before its move or event.
+    pub(super) fn reads_earlier_state(&self) -> bool {
+        matches!(self.trigger, Some(Trigger::Becomes(_)))
+            || self.conditions.iter().any(|condition| matches!(condition.test, Test::Was(_)))
+    }
+
     /// Returns whether the line's role or one of its conditions binds this name to a node.
     pub(super) fn binds(&self, name: &str) -> bool {
         let binds = |predicate: &PredicateTemplate| predicate.as_str().ends_with(&format!(" as {name}"));

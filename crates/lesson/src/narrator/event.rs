@@ -246,12 +246,16 @@ fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec
         Scanner { evaluator: Evaluator::new(session), lines, events: Vec::new() },
         run.state_after(steps.start),
     );
+    // Copying a state takes longer than a step.
+    let reads_before = lines.iter().any(|line| line.reads_earlier_state());
     run.replay(steps.start + 1, steps.end, |state, step| {
         let is_notable = step.number - steps.start <= TESTED_STEPS
             || !step.notes.is_empty()
             || step.kind == StepKind::Reply;
         scanner.observe([&before, state], step, is_notable);
-        before = state.clone();
+        if reads_before {
+            before = state.clone();
+        }
     });
     scanner.events
 }
@@ -376,20 +380,21 @@ impl Scanner<'_> {
         let merged_us = merged_us(states[1]);
         let told =
             |events: &[Event], line: &Line| events.iter().position(|event| event.line == Some(line.number));
-        let mut lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
+        let lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
         let is_over = |line: &&Line| {
             told(&self.events, line)
                 .is_some_and(|index| step.at_us - self.events[index].position.now_us > merged_us)
         };
-        // Routine traffic repeats the same events, whose conditions need not be tested again.
-        if lines.clone().all(is_over) {
+        let apply =
+            |line: &Line| Context::of_event(&self.evaluator, states, nodes, body.cloned()).apply(line);
+        // Routine traffic repeats the same events. Their lines matter again only if they precede one that applies.
+        let applied =
+            lines.clone().filter(|line| !is_over(line)).find_map(|line| Some((*line, apply(line)?)));
+        let Some((line, text)) = applied else { return };
+        let mut earlier = lines.take_while(|other| !std::ptr::eq(**other, line));
+        if earlier.any(|other| is_over(other) && apply(other).is_some()) {
             return;
         }
-        let applied = lines.find_map(|line| {
-            let text = Context::of_event(&self.evaluator, states, nodes, body.cloned()).apply(line)?;
-            Some((*line, text))
-        });
-        let Some((line, text)) = applied.filter(|(line, _)| !is_over(line)) else { return };
         let prefix = scope(&self.evaluator, self.lines, states[1]);
         match told(&self.events, line) {
             None => self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) }),
