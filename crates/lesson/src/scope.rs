@@ -58,17 +58,25 @@ impl Scope {
 
     /// Parses a predicate, and declares the name that it binds.
     pub(crate) fn predicate(&mut self, text: &str) -> Result<PredicateTemplate, LessonErrorKind> {
+        Ok(self.template_and_example(text)?.0)
+    }
+
+    fn template_and_example(
+        &mut self,
+        text: &str,
+    ) -> Result<(PredicateTemplate, Predicate), LessonErrorKind> {
         let template = PredicateTemplate(self.nodes.hyphenate(text), self.nodes.clone());
-        if let Some(name) = template.resolve(&self.declared)?.binding() {
+        let example = template.resolve(&self.declared)?;
+        if let Some(name) = example.binding() {
             self.declare(name);
         }
-        Ok(template)
+        Ok((template, example))
     }
 
     /// Like [`Scope::predicate`], for one that is tested on a state, in which an event would never hold.
     pub(crate) fn state_predicate(&mut self, text: &str) -> Result<PredicateTemplate, LessonErrorKind> {
-        let template = self.predicate(text)?;
-        if template.resolve(&self.declared)?.tests_any_step() {
+        let (template, example) = self.template_and_example(text)?;
+        if example.tests_any_step() {
             return Err(LessonErrorKind::EventInState);
         }
         Ok(template)
