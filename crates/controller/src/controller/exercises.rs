@@ -1,5 +1,6 @@
 //! Exercises: admits only the moves that one allows, and plays each to the next stop of the attempt.
 
+use std::cell::OnceCell;
 use std::rc::Rc;
 
 use faultscope_lab::interaction::Interaction;
@@ -25,8 +26,8 @@ pub(super) struct CurrentExercise {
     will_play: bool,
     /// The nodes and messages on which a move can be made.
     targets: Vec<HitTarget>,
-    /// What the narrator tells of the move whose effects are playing.
-    story: Option<(StoryKey, Story)>,
+    /// What the narrator tells of the move whose effects are playing. It takes a simulation, so the first view computes it.
+    story: Option<(StoryKey, OnceCell<Story>)>,
 }
 
 impl Controller {
@@ -56,6 +57,9 @@ impl Controller {
         if let Some(((_, story), narrator)) = current.story.as_ref().zip(self.narrator())
             && self.is_playing_effects()
         {
+            // With every challenge counted as met, none is judged.
+            let story =
+                story.get_or_init(|| Story::new(&narrator.script, &self.moves.log, &session, &|_| true));
             let remarks = story.remarks(&narrator.script, &session, lang);
             let latest = remarks.iter().rfind(|remark| matches!(remark.kind, RemarkKind::Event(_)));
             view.report.summary = latest.map(Remark::text).unwrap_or_default();
@@ -123,16 +127,12 @@ impl Controller {
             return;
         }
         self.request_narrator();
-        let (session, log) = (self.run.read(), &self.moves.log);
-        let has_moved =
-            self.attempt().is_some_and(|(_, it)| !it.attempt.exercise().moves(&session).is_empty());
-        let Some(narrator) = self.narrator().filter(|_| has_moved) else { return };
-        let key = StoryKey::new(log, &session);
-        // With every challenge counted as met, none is judged.
-        let tell = || (key, Story::new(&narrator.script, log, &session, &|_| true));
-        let story = known.filter(|(known, _)| *known == key).unwrap_or_else(tell);
-        if let Some(current) = &mut self.lesson.exercise {
-            current.story = Some(story);
+        let session = self.run.read();
+        if let Some(current) = &mut self.lesson.exercise
+            && !current.attempt.exercise().moves(&session).is_empty()
+        {
+            let key = StoryKey::new(&self.moves.log, &session);
+            current.story = known.filter(|(known, _)| *known == key).or(Some((key, OnceCell::new())));
         }
     }
 
