@@ -1,5 +1,7 @@
 //! Plays one list of moves, and checks the invariants after each move and in each frame.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
@@ -72,9 +74,16 @@ pub(super) struct Outcome {
     pub(super) general: Vec<String>,
 }
 
+/// Returns a lab's script. Parsing it takes as long as a short game.
+fn script_of(lab: &Lab) -> Rc<Script> {
+    thread_local!(static SCRIPTS: RefCell<BTreeMap<&'static str, Rc<Script>>> = RefCell::default());
+    let parse = || Rc::new(Script::parse(&narrator_text(lab.id)).unwrap());
+    SCRIPTS.with_borrow_mut(|scripts| scripts.entry(lab.id).or_insert_with(parse).clone())
+}
+
 pub(super) struct Game {
     screen: Screen,
-    script: Script,
+    script: Rc<Script>,
     lang: Lang,
     moves: Vec<String>,
     /// The panel whose wording was checked last.
@@ -94,8 +103,7 @@ impl Game {
     pub(super) fn play_variant(lab: &'static Lab, variant: &str, seed: u64, moves: &[Move]) -> Outcome {
         let (size, lang) = ([DESKTOP, PHONE, SHORT_PHONE][seed as usize % 3], Lang::ALL[seed as usize % 2]);
         let link = format!("{}:{variant}", lab.id);
-        let (screen, script) =
-            (Screen::open(&link, size, lang), Script::parse(&narrator_text(lab.id)).unwrap());
+        let (screen, script) = (Screen::open(&link, size, lang), script_of(lab));
         let mut game = Self {
             screen,
             script,
