@@ -319,7 +319,12 @@ fn decisions_after(stable: Option<&Stable>, after_lsn: u64) -> (u64, Vec<(u64, T
 }
 
 fn decisions_in<R: Record>(log: &Log<R>, after_lsn: u64) -> (u64, Vec<(u64, TransactionId, Decision)>) {
+    let last_lsn = log.last_retained_lsn();
+    // Every monitor asks after every write, and even an empty range allocates.
+    if last_lsn <= after_lsn {
+        return (last_lsn, Vec::new());
+    }
     let fresh = log.iter_after(after_lsn);
     let decisions = fresh.filter_map(|(lsn, record)| Some((lsn, record.transaction(), record.decision()?)));
-    (log.last_retained_lsn(), decisions.collect())
+    (last_lsn, decisions.collect())
 }
