@@ -228,19 +228,23 @@ impl RingGeometry {
 
     /// Leaves a gap in each line or arc where it passes a label. With only a halo, it would still show between the letters.
     fn interrupt_lines(self, diagram: &mut Diagram<'_>) {
+        const CLEARANCE: f64 = 5.0;
         let scene = &diagram.scene;
         let is_text = |mark: &Mark| matches!(mark.shape, Shape::Text(_));
+        // There can be hundreds of arcs, whose bounds are much cheaper to test than their distances.
+        let lines = scene.layer(Layer::Links).iter().filter(|line| line.style.fill.is_none());
+        let lines = Vec::from_iter(lines.map(|line| (line, line.bounds().inflated(CLEARANCE))));
         let is_crossed = |label: &Rect| {
-            let passes = |line: &Mark| {
-                line.style.fill.is_none()
-                    && (0..=8).any(|step| line.distance(label.at(f64::from(step) / 8.0, 0.5)) < 5.0)
+            let passes = |(line, reach): &(&Mark, Rect)| {
+                reach.intersects(*label)
+                    && (0..=8).any(|step| line.distance(label.at(f64::from(step) / 8.0, 0.5)) < CLEARANCE)
             };
             let is_backdrop = |mark: &Mark| {
                 mark.style.fill.is_some() && !is_text(mark) && mark.distance(label.center()) == 0.0
             };
             label.center().distance(self.center) < self.radius + self.band
+                && lines.iter().any(passes)
                 && !scene.marks().any(is_backdrop)
-                && scene.layer(Layer::Links).iter().any(passes)
         };
         let labels = scene.marks().filter(|mark| is_text(mark)).map(Mark::bounds);
         for label in Vec::from_iter(labels.filter(is_crossed)) {
