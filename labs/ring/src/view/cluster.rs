@@ -422,7 +422,8 @@ impl<'a> Cluster<'a> {
         let is_secondary = || self.is_switched() && self.view.replicas_next(key.key).contains(&server);
         let counts =
             self.serving(key.before, key.after) == server || (self.counts_copies() && !is_secondary());
-        counts && self.stores(server, key.key)
+        let has_arrived = server == key.after && self.absent.is_empty() && !self.is_preview;
+        counts && (has_arrived || self.stores(server, key.key))
     }
 
     /// Returns whether loads include the copies of moving keys that reads do not use. Long bars that are measured against a
@@ -448,7 +449,11 @@ impl<'a> Cluster<'a> {
 
     /// Returns the loads of the members before and after the latest change, in ID order.
     pub(super) fn loads(&self) -> Vec<ServerLoad> {
-        let servers = self.world.servers().map(|node| node.id);
-        servers.filter(|&id| self.ownership.involves(id)).map(|id| self.load(id)).collect()
+        self.loaded_servers().map(|id| self.load(id)).collect()
+    }
+
+    /// Returns the servers of [`Cluster::loads`].
+    pub(super) fn loaded_servers(&self) -> impl Iterator<Item = NodeId> {
+        self.world.servers().map(|node| node.id).filter(|&id| self.ownership.involves(id))
     }
 }

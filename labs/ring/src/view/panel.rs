@@ -69,7 +69,7 @@ fn count_grid(cluster: &Cluster<'_>, diagram: &Diagram<'_>, servers: usize) -> (
 
 /// Returns the height that [`draw_below`] needs to show every server's key count, in pixels.
 pub(super) fn min_height_below(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> f64 {
-    let servers = cluster.loads().len();
+    let servers = cluster.loaded_servers().count();
     let (columns, pitch) = count_grid(cluster, diagram, servers);
     SUMMARY_HEIGHT + 1.0 + pitch * servers.div_ceil(columns) as f64
 }
