@@ -381,6 +381,10 @@ fn rename_message(word: &str, name: &dyn Fn(NodeId) -> String) -> Option<String>
 
 /// Replaces whole ids. If the names `are_display_ids`, quotations are kept and message ids are replaced too.
 fn replace_ids(mut rest: &str, are_display_ids: bool, name: &dyn Fn(NodeId) -> String) -> String {
+    // Most templates and values have no id, which is a letter and a number.
+    if !rest.as_bytes().windows(2).any(|pair| matches!(pair, [b'a'..=b'z', b'0'..=b'9'])) {
+        return rest.to_owned();
+    }
     let mut text = String::with_capacity(rest.len());
     while let Some(start) =
         rest.find(|ch| is_identifier_part(ch) || (are_display_ids && matches!(ch, '"' | '“')))
