@@ -90,6 +90,7 @@ pub fn hotspots_are_in_view_and_apply(lab: &'static Lab) {
     for spec in specs.chain([lab.opening.to_owned()]) {
         let mut session = open_link(lab, &spec).expect("the run should open");
         session.advance(1_000_000, 1_000);
+        let mut interactions = Vec::new();
         for (width, height) in [(870.0, 570.0), (390.0, 480.0)] {
             let (class, now_us) = (ScreenClass::from_size(width, height), session.now_us());
             let options = RenderOptions {
@@ -100,24 +101,32 @@ pub fn hotspots_are_in_view_and_apply(lab: &'static Lab) {
                 accepts_gestures: true,
                 ..RenderOptions::default()
             };
-            let found = check_hotspots(lab, &session, &options);
+            let found = check_hotspots(&session, &options, &mut interactions);
             // Drop targets exist only during a drag, and a selection may outlive what it refers to.
             let dragged = found.into_iter().find_map(|placed| placed.hotspot.drag_selection);
             for selection in dragged.into_iter().chain([vec![u32::MAX; 3]]) {
-                check_hotspots(lab, &session, &RenderOptions { selection, ..options.clone() });
+                check_hotspots(&session, &RenderOptions { selection, ..options.clone() }, &mut interactions);
             }
         }
+        interactions.iter().for_each(|interaction| check_interaction(lab, &session, interaction));
     }
 }
 
-fn check_hotspots(lab: &'static Lab, session: &Session, options: &RenderOptions) -> Vec<PlacedHotspot> {
+/// Checks the places and labels of the hotspots, and adds their interactions to those that are to be tried.
+fn check_hotspots(
+    session: &Session,
+    options: &RenderOptions,
+    interactions: &mut Vec<Interaction>,
+) -> Vec<PlacedHotspot> {
     let (found, spec) = (hotspots(session, options), session.spec());
     let view = Rect::new(0.0, 0.0, options.width, options.height).inflated(0.5);
     for (index, PlacedHotspot { bounds, hotspot, .. }) in found.iter().enumerate() {
         assert!(bounds.area() > 0.0 && view.contains_rect(*bounds), "{spec}: {hotspot:?} is out of view");
         let is_unique = found[..index].iter().all(|other| other.hotspot.label != hotspot.label);
         assert!(is_unique && !hotspot.label.is_empty(), "{spec}: {hotspot:?} needs a unique label");
-        check_interaction(lab, session, &hotspot.interaction);
+        if !interactions.contains(&hotspot.interaction) {
+            interactions.push(hotspot.interaction.clone());
+        }
     }
     found
 }
