@@ -3,6 +3,7 @@
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_lab::fields::{FieldOwner, FieldSchema, FieldType};
 use faultscope_sim::Status;
+use serde_json::Map;
 
 use crate::lesson_runs::played_runs;
 use crate::prelude::*;
@@ -41,19 +42,26 @@ pub fn fields_and_notes_are_declared(lab: &'static Lab) {
     for session in with_faults.chain(lab.lessons.iter().flat_map(|lesson| played_runs(lab, lesson.text))) {
         let (variant, interval) = (session.variant(), session.len() / STATES_PER_RUN + 1);
         let (id, notes) = (variant.info().id, variant.note_names());
-        let mut check = |owner: FieldOwner, fields| {
+        // Most fields still have the value that was last checked.
+        let mut checked: BTreeMap<Option<NodeId>, Map<String, Value>> = BTreeMap::new();
+        let mut check = |node: Option<NodeId>, mut fields: Map<String, Value>| {
+            let known = checked.entry(node).or_default();
+            fields.retain(|key, value| known.get(key) != Some(&*value));
+            known.extend(fields.clone());
+            let owner = match node {
+                None => FieldOwner::Run,
+                Some(node) if node.is_client() => FieldOwner::Clients,
+                Some(_) => FieldOwner::Servers,
+            };
             let schema = FieldSchema::new(variant.fields(), &[owner]);
             find_undeclared(&schema, &format!("{id}: {owner:?}"), &Value::Object(fields), &mut found);
         };
         session.run().replay(1, session.len(), |state, step| {
             assert!(step.notes.iter().all(|note| notes.contains(&note.name())), "{id}: {:?}", step.notes);
             if step.number % interval == 0 || step.kind == StepKind::Crash {
-                check(FieldOwner::Run, variant.summary(state, session.settings()));
+                check(None, variant.summary(state, session.settings()));
                 for node in state.world.nodes().filter(|node| node.status != Status::Absent) {
-                    check(
-                        if node.id.is_client() { FieldOwner::Clients } else { FieldOwner::Servers },
-                        variant.state(node),
-                    );
+                    check(Some(node.id), variant.state(node));
                 }
             }
         });
