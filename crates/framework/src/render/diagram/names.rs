@@ -154,7 +154,8 @@ fn candidates(name: &str, names: &[String], max_chars: usize) -> [String; 7] {
             .sum()
     };
     let last = name.char_indices().next_back().map_or(0, |(at, _)| at);
-    let difference = names.iter().filter(|other| *other != name).map(shared_len).max().unwrap_or(0).min(last);
+    let shared_lens = Vec::from_iter(names.iter().filter(|other| *other != name).map(shared_len));
+    let difference = shared_lens.iter().copied().max().unwrap_or(0).min(last);
     // Words that another name shares are dropped from the start until the rest fits.
     let mut word = 0;
     while name[word..].chars().count() > max_chars
@@ -174,7 +175,7 @@ fn candidates(name: &str, names: &[String], max_chars: usize) -> [String; 7] {
     let is_separator = |ch: char| !ch.is_alphanumeric();
     let earlier_word =
         name[..word].trim_end_matches(is_separator).trim_end_matches(char::is_alphanumeric).len();
-    let is_difference = |&(at, _): &(usize, char)| names.iter().any(|other| shared_len(other) == at);
+    let is_difference = |&(at, _): &(usize, char)| shared_lens.contains(&at);
     let differences = name.char_indices().filter(is_difference).map(|(_, ch)| ch).take(max_chars).collect();
     // "dc1-rack2" must not become "dc2", which would name another site.
     let numbered_word = match name.rsplit_once(SEPARATORS) {
