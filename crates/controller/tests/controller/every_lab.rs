@@ -234,6 +234,8 @@ fn inspector_steps_by_node_and_marks_the_changed_fields() {
     for lab in LABS {
         let mut page = Page::open(&link_at(lab, 150));
         let nodes: Vec<_> = page.session().world().nodes().map(|node| node.id).collect();
+        let mut worlds = vec![page.session().run().state_after(0).world];
+        page.session().run().replay_world(150, |world, _| worlds.push(world.clone()));
         let mut changes = 0;
         for node in nodes {
             let is_at_node = |&step: &u64| {
@@ -246,8 +248,7 @@ fn inspector_steps_by_node_and_marks_the_changed_fields() {
                 page.key(",");
                 let session = page.session();
                 assert_eq!(session.step(), step, "{}: {node}", lab.id);
-                let state_before = session.run().state_after(step - 1);
-                let before = state_before.world.node(node).map(|node| session.variant().state(node));
+                let before = worlds[step as usize - 1].node(node).map(|node| session.variant().state(node));
                 for field in session.inspect(node).unwrap().fields {
                     let old = before.as_ref().and_then(|state| state.get(&field.key));
                     let expected = old.filter(|old| **old != field.value);

@@ -35,9 +35,9 @@ fn reload_during_a_transition_returns_to_its_step() {
         // The run of the second has actions of its own.
         let with_actions = lessons_of(lab).find(|lesson| !lesson.run.actions.is_empty());
         for lesson in lessons_of(lab).take(1).chain(with_actions) {
+            let mut expected = Page::open(&lesson_link(&lesson, 0));
             for index in 1..lesson.steps.len() {
-                let expected = Page::open(&lesson_link(&lesson, index));
-                let mut page = Page::open(&lesson_link(&lesson, index - 1));
+                let mut page = std::mem::replace(&mut expected, Page::open(&lesson_link(&lesson, index)));
                 page.leave_step();
                 page.frame();
                 page.reload();

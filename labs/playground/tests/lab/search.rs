@@ -189,6 +189,9 @@ fn lost_acknowledged_entries_are_found() {
     assert_found("raft", task("raft").solution, bugs);
 
     let viewstamped = include_str!("cases/lin-kv.viewstamped.good.js");
+    let multipaxos = include_str!("cases/lin-kv.multipaxos.good.js");
+    assert!(check("lin-kv", viewstamped, Partitions, 22).violation.is_none());
+    assert!(check("lin-kv", multipaxos, Partitions, 22).violation.is_none());
     for (correct, old, new) in [
         // A backup's checkpoint clears its whole log.
         (viewstamped, "s.log = s.log.slice(", "s.log = !leading() ? [] : s.log.slice("),
@@ -200,9 +203,8 @@ fn lost_acknowledged_entries_are_found() {
              if (isNew || b.after > top())",
         ),
         // A snapshot lacks the table of executed requests.
-        (include_str!("cases/lin-kv.multipaxos.good.js"), " d.sessions = snap.sessions;", ""),
+        (multipaxos, " d.sessions = snap.sessions;", ""),
     ] {
-        assert!(check("lin-kv", correct, Partitions, 22).violation.is_none(), "{old}");
         assert!(check("lin-kv", &replace(correct, old, new), Partitions, 22).violation.is_some(), "{old}");
     }
 }
