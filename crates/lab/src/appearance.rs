@@ -32,11 +32,11 @@ pub enum Severity {
 /// One entry of a replicated log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogCell {
-    /// The label, shown if space permits.
+    /// The entry's content.
     pub label: String,
-    /// The epoch that determines the cell's tint.
+    /// The epoch in which the entry was written.
     pub epoch: u64,
-    /// Whether the entry is uncommitted or not yet durable. Such cells are dashed instead of filled.
+    /// Whether the entry is uncommitted or not yet durable.
     pub is_tentative: bool,
 }
 
@@ -66,7 +66,7 @@ pub struct NodeAppearance {
     pub cells: Vec<LogCell>,
     /// The number of older cells omitted, so that a long log need not be listed for every frame.
     pub earlier_cells: usize,
-    /// The number of cells before the commit bar, including omitted ones. `None` hides the bar.
+    /// The number of committed cells, including omitted ones, if the node tracks it.
     pub commit_bar: Option<usize>,
     /// The name of the timer to draw as an arc, if any.
     pub timer_arc: Option<&'static str>,
