@@ -39,11 +39,17 @@ impl Pool {
         Self { run_count, live: Vec::new(), retired: Vec::new() }
     }
 
-    /// Finds an earlier boot of a binary that equals `boot`, and with it the results that followed.
+    /// Finds an earlier boot that equals `boot`, and with it the results that followed.
+    ///
+    /// A script shares results only with its clones, so that opening a run again tests its determinism.
     pub(crate) fn find_root(&self, boot: &Entry) -> Option<Arc<Entry>> {
+        let program = &boot.start.program;
+        let is_shared =
+            |start: &Start| program.is_binary() || Arc::ptr_eq(&start.program.text, &program.text);
         let known = self.live.iter().map(|(entry, _)| entry).chain(&self.retired);
-        let similar = known.filter(|entry| entry.start.program.is_binary() && entry.start == boot.start);
-        similar.filter_map(|entry| entry.ancestors().last()).find(|root| root.clock == boot.clock).cloned()
+        let similar = known.filter(|entry| is_shared(&entry.start) && entry.start == boot.start);
+        let mut roots = similar.filter_map(|entry| entry.ancestors().last());
+        roots.find(|root| root.clock == boot.clock && root.input == boot.input).cloned()
     }
 
     /// Removes a live node and replays inputs until it reaches `target`. Without a target, its state is arbitrary.

@@ -106,6 +106,21 @@ fn state_outside_node_state_survives_time_travel() {
 }
 
 #[test]
+fn replay_from_the_boot_reuses_its_results() {
+    let (source, node_ids) =
+        ("export function onMessage(node) { node.log(node.stored); }", &["n1".to_owned()]);
+    let run = |program: &Program, stored| {
+        let boot = BootParams { id: "n1", node_ids, stored: Some(stored), seed: 1, retained_bytes: 0 };
+        program.boot(0, &boot).handle(2_000, &MESSAGE)
+    };
+    let program = Program::new(source);
+    let first = run(&program, "1");
+    assert!(std::ptr::eq(run(&program, "1").effects(), first.effects()));
+    assert!(!std::ptr::eq(run(&Program::new(source), "1").effects(), first.effects()));
+    assert_eq!(logs(&run(&program, "2")), ["2"]);
+}
+
+#[test]
 fn errors_name_their_line() {
     for (body, message, line) in [
         ("let a;\na.b;", "TypeError: cannot read property 'b' of undefined", 3),
