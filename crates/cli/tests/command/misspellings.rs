@@ -49,6 +49,8 @@ fn move_must_have_its_target() {
             ("lab raft|control write|check do fire.n1.99; assert n1.status = up", ERROR),
             ("lab raft|control write|check do cut.n1 heal.7; assert n1.status = up", ERROR),
             ("lab raft|step|  wait 1ms|  do drop.n1-n2.9999|  text: Go", ERROR),
+            ("run raft:basic|step|  do fire.n2.0|  assert n2.role = candidate|  text: Go", ""),
+            ("run raft:basic|step|  do crash.n2|  wait 1ms|  assert n2.status = down|  text: Go", ""),
             ("lab raft|do delay.n1-n2.9999.5|control write", ERROR),
             ("lab raft|control do fire.n1.99 as Go", ERROR),
             (

@@ -7,6 +7,7 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use super::check_placeholders;
+use crate::exercise::has_effect;
 use crate::model::{Beat, LessonStep, Spotlight};
 use crate::moves::Instruction;
 use crate::placeholders::Placeholder;
@@ -116,9 +117,18 @@ impl StepRun<'_> {
         let step = self.step;
         for instruction in &step.instructions[..step.beats.first().map_or(0, |beat| beat.instructions.start)]
         {
-            instruction.execute(self.session, &mut self.bindings)?;
+            self.execute(instruction)?;
         }
         step.beats.iter().map(|beat| self.play_beat(beat)).collect()
+    }
+
+    fn execute(&mut self, instruction: &Instruction) -> Result<(), LessonError> {
+        // A crash, timer or command needs a node that has booted.
+        let mut actions = instruction.actions().iter().filter_map(|action| action.example().ok());
+        if actions.any(|action| !has_effect(&action, self.session.world())) {
+            self.boot();
+        }
+        instruction.execute(self.session, &mut self.bindings)
     }
 
     fn play_beat(&mut self, beat: &Beat) -> Result<PlayedBeat, LessonError> {
@@ -130,7 +140,7 @@ impl StepRun<'_> {
             self.boot();
         }
         for instruction in instructions {
-            instruction.execute(self.session, &mut self.bindings)?;
+            self.execute(instruction)?;
             waypoints.push(self.session.cursor_position());
         }
         // A node that has not booted is not drawn, and a move has no effect on it.
