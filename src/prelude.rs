@@ -11,7 +11,7 @@ pub(crate) use faultscope_framework::run::session::Session;
 pub(crate) use faultscope_lab::Lab;
 pub(crate) use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 pub(crate) use faultscope_lab::units::{format_thousands, format_time};
-pub(crate) use faultscope_scene::Theme;
+pub(crate) use faultscope_scene::{Theme, format_length};
 pub(crate) use wasm_bindgen::JsCast;
 pub(crate) use wasm_bindgen_futures::spawn_local;
 pub(crate) use web_sys::Element;

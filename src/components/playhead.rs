@@ -83,7 +83,7 @@ impl Playhead {
     pub(crate) fn update(&self, session: &Session) {
         let (number, unit) = format_time_parts(session.now_us());
         let mut cached = self.dom_cache.borrow_mut();
-        let transform = format!("translate({:.1} 0)", self.scale.get().x(session.now_us()));
+        let transform = format!("translate({} 0)", format_length(self.scale.get().x(session.now_us())));
         if let Some(marker) = self.marker.cast::<Element>().filter(|_| cached.marker != transform) {
             if marker.set_attribute("transform", &transform).is_err() {
                 web_sys::console::warn_1(&"failed to position the playhead".into());

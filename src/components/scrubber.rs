@@ -56,7 +56,7 @@ impl Scrubber {
             self.pixel_percent.set(if pixels > 0.0 { 100.0 / pixels } else { 0.0 });
             slider.set_value_as_number(percent);
             // Setting an attribute with a valid name cannot fail.
-            let _ = played.set_attribute("width", &format!("{percent:.1}%"));
+            let _ = played.set_attribute("width", &format!("{}%", format_length(percent)));
         }
     }
 }

@@ -248,7 +248,7 @@ fn clip_has_five_controls_and_its_scrubber_seeks() {
          player.seek({ time: 0.55 })",
     );
     page.wait_for(
-        "find('.scrubber input').value === '50' && find('.played').getAttribute('width') === '50.0%'",
+        "find('.scrubber input').value === '50' && find('.played').getAttribute('width') === '50%'",
     );
     // The diagram's list for screen readers is hidden until it has the focus.
     let controls = "[...inside('fault-scope').querySelectorAll(':is(button, a, input, [role=slider]):not(.diagram-list *)')]

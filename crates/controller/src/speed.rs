@@ -48,17 +48,16 @@ pub(crate) fn clamp(speed: i32) -> i32 {
 /// Formats a speed as a fraction or multiple of real time, such as `1/20`, `1` or `10`.
 pub fn format_speed(speed: i32) -> String {
     let factor = factor(speed);
-    if factor >= 9.95 {
-        return format!("{factor:.0}");
-    }
     if factor > 0.95 {
-        let tenths = (factor * 10.0).round();
-        return if tenths % 10.0 == 0.0 { format!("{:.0}", tenths / 10.0) } else { format!("{factor:.1}") };
+        return match (factor * 10.0).round() as u32 {
+            tenths if tenths.is_multiple_of(10) => (tenths / 10).to_string(),
+            tenths => format!("{}.{}", tenths / 10, tenths % 10),
+        };
     }
     let denominator = 1.0 / factor;
     // Round to two significant digits.
     let precision = 10_f64.powf((denominator.log10().floor() - 1.0).max(0.0));
-    format!("1/{:.0}", (denominator / precision).round() * precision)
+    format!("1/{}", ((denominator / precision).round() * precision).round() as u32)
 }
 
 /// Measures the time between animation frames and throttles panel refreshes.

@@ -53,6 +53,6 @@ pub use mark::{
 };
 pub use measure::{edge_distance, flatten};
 pub use scene::{Pen, Scene};
-pub use svg::{SvgOptions, SvgParts, push_escaped, svg, svg_parts};
+pub use svg::{SvgOptions, SvgParts, format_length, push_escaped, svg, svg_parts};
 pub use text::{Anchor, FontFamily, Text, TextStyle, Weight, text_bounds, text_width};
 pub use theme::Theme;

@@ -405,6 +405,13 @@ fn push_point(out: &mut String, point: Point) {
     push_number(out, point.y);
 }
 
+/// Formats a length for SVG or CSS, with at most two decimals and no unit. NaN becomes 0.
+pub fn format_length(value: f64) -> String {
+    let mut text = String::new();
+    push_number(&mut text, value);
+    text
+}
+
 /// Appends a number with at most two decimals and no trailing zeros. NaN becomes 0 and huge values are
 /// clamped.
 fn push_number(out: &mut String, value: f64) {
@@ -447,9 +454,7 @@ mod tests {
     use crate::{Pen, TextStyle};
 
     fn check_number(value: f64, expected: &str) {
-        let mut out = String::new();
-        push_number(&mut out, value);
-        assert_eq!(out, expected);
+        assert_eq!(format_length(value), expected);
     }
 
     #[test]

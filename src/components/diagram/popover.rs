@@ -46,7 +46,7 @@ impl Popover {
         {
             return;
         }
-        let position = format!("translate({:.1}px,{:.1}px)", corner.0, corner.1);
+        let position = format!("translate({}px,{}px)", format_length(corner.0), format_length(corner.1));
         let style = card.style();
         for (name, value) in [("transform", position.as_str()), ("opacity", "1")] {
             if style.set_property(name, value).is_err() {

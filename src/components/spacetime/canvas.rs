@@ -333,8 +333,7 @@ impl SpacetimeCanvas {
         let Some(window) = state.window.filter(|_| self.is_open()) else { return };
         let x = panel_frame(&state, window).x(session.now_us());
         let is_visible = (-0.5..=state.size.0 + 0.5).contains(&x);
-        let transform =
-            if is_visible { format!("translateX({x:.1}px)") } else { "translateX(-9999px)".to_owned() };
+        let transform = format!("translateX({}px)", format_length(if is_visible { x } else { -9999.0 }));
         let mut dom = self.dom_cache.borrow_mut();
         if let Some(line) = self.cursor_line.cast::<HtmlElement>().filter(|_| dom.cursor_line != transform) {
             set_style(&line, "transform", &transform);
@@ -347,7 +346,7 @@ impl SpacetimeCanvas {
     fn update_bracket(&self, window: TimeWindow, dom: &mut DomCache) {
         let Some(bracket) = self.bracket.cast::<Element>() else { return };
         let (from, until) = (self.playhead.x(window.from_us), self.playhead.x(window.until_us));
-        let key = format!("{from:.1} {until:.1}");
+        let key = format!("{} {}", format_length(from), format_length(until));
         if dom.bracket == key && bracket.first_element_child().is_some_and(|child| child.has_attribute("x")) {
             return;
         }
@@ -887,20 +886,21 @@ fn position_bracket_part(part: &Element, from: f64, until: f64, playhead: &Playh
     };
     let width = until - from;
     match part.get_attribute("data-grip").as_deref() {
-        Some("from") => set("x", format!("{:.1}", from - 6.0)),
-        Some("until") => set("x", format!("{:.1}", until - 4.0)),
+        Some("from") => set("x", format_length(from - 6.0)),
+        Some("until") => set("x", format_length(until - 4.0)),
         Some("whole") => {
-            set("x", format!("{from:.1}"));
-            set("width", format!("{width:.1}"));
+            set("x", format_length(from));
+            set("width", format_length(width));
         }
         _ if part.tag_name() == "rect" => {
-            set("x", format!("{from:.1}"));
-            set("width", format!("{width:.1}"));
+            set("x", format_length(from));
+            set("width", format_length(width));
         }
         _ => {
             let (left, right) = playhead.ends();
             let top = part.get_attribute("data-top").unwrap_or_default();
-            set("d", format!("M{from:.1} {top}v8H{left:.1}v5M{until:.1} {top}v8H{right:.1}v5"));
+            let [from, until, left, right] = [from, until, left, right].map(format_length);
+            set("d", format!("M{from} {top}v8H{left}v5M{until} {top}v8H{right}v5"));
         }
     }
 }

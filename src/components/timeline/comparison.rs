@@ -9,7 +9,7 @@ use super::margins;
 use crate::prelude::*;
 
 /// Height of the row, in pixels.
-const HEIGHT: f64 = 22.0;
+const HEIGHT: u32 = 22;
 
 /// Renders the row for `comparison`, labelled `name`. `last_shared_step` is the last step common to both
 /// runs.
@@ -29,17 +29,17 @@ pub(crate) fn comparison_row(
         marks::density(comparison, &scale).into_iter().enumerate().filter(|(_, fraction)| *fraction > 0.0)
     {
         let x = scale.left + index as f64 * COLUMN_WIDTH_PX + COLUMN_WIDTH_PX / 2.0;
-        path.push_str(&format!("M{x:.1} {HEIGHT}v-{:.1}", 2.0 + fraction * 16.0));
+        path.push_str(&format!("M{} {HEIGHT}v-{}", format_length(x), format_length(2.0 + fraction * 16.0)));
     }
     let divergence = last_shared_step.map(|step| {
         let at_us = main.run().index().get(step as usize).map_or_else(|| main.end_us(), |entry| entry.at_us);
         let label = fill!(strings::DIVERGENCE_MARK, lang, step = format_thousands(step));
         html! {
-            <g class="divergence"><title>{ label }</title><path d={format!("M{:.1} 0v{HEIGHT}", scale.x(at_us))} /></g>
+            <g class="divergence"><title>{ label }</title><path d={format!("M{} 0v{HEIGHT}", format_length(scale.x(at_us)))} /></g>
         }
     });
     html! {
-        <svg class="comparison-row" viewBox={format!("0 0 {} {HEIGHT}", width.max(1.0))} width={width.to_string()} height={HEIGHT.to_string()} aria-hidden="true">
+        <svg class="comparison-row" viewBox={format!("0 0 {} {HEIGHT}", format_length(width.max(1.0)))} width={format_length(width)} height={HEIGHT.to_string()} aria-hidden="true">
             <path class="density" d={path} />{ divergence }<text x={if left > 24.0 { "24" } else { "8" }} y="11">{ name.to_owned() }</text>
         </svg>
     }

@@ -105,7 +105,7 @@ pub(crate) fn timeline(props: &TimelineProps) -> Html {
                 if layout.is_full {
                     { render_branches(lines, &scale, layout) }{ render_density(&session, &scale, layout) }
                     if !layout.has_spacetime { { render_ticks(&scale, layout) } }
-                    <text class="run" x="24" y={px(layout.bar_top + 11.0)}>{ strings::TIMELINE_RUN.get(props.lang) }</text>
+                    <text class="run" x="24" y={format_length(layout.bar_top + 11.0)}>{ strings::TIMELINE_RUN.get(props.lang) }</text>
                 }
                 { render_bar(&session, &scale, layout, &marks) }
                 { for marks.iter().map(|mark| render_mark(mark, layout)) }
@@ -236,15 +236,15 @@ fn release_handler(props: &TimelineProps) -> Callback<PointerEvent> {
 /// Renders the bracket around the space-time window, with lines to that diagram's edges. [`SpacetimeCanvas`]
 /// positions them.
 fn render_bracket(spacetime: &SpacetimeCanvas, layout: Layout) -> Html {
-    let (top, height) = (px(layout.bar_top - 4.0), px(BAR_HEIGHT_PX + 8.0));
+    let (top, height) = (format_length(layout.bar_top - 4.0), format_length(BAR_HEIGHT_PX + 8.0));
     let bottom = layout.bar_top + BAR_HEIGHT_PX + 4.0;
     html! {
         <g class="bracket" ref={spacetime.bracket.clone()}>
             <rect y={top} {height} width="0" />
-            <path data-top={px(bottom)} />
-            <rect data-grip="whole" y={px(bottom)} height="14" width="0" />
-            <rect data-grip="from" y={px(bottom)} height="14" width="10" />
-            <rect data-grip="until" y={px(bottom)} height="14" width="10" />
+            <path data-top={format_length(bottom)} />
+            <rect data-grip="whole" y={format_length(bottom)} height="14" width="0" />
+            <rect data-grip="from" y={format_length(bottom)} height="14" width="10" />
+            <rect data-grip="until" y={format_length(bottom)} height="14" width="10" />
         </g>
     }
 }
@@ -272,8 +272,8 @@ fn render_branches(lines: Vec<BranchLine>, scale: &Scale, layout: Layout) -> Htm
         html! {
             <g data-branch={line.id.0.to_string()}>
                 <path d={path}><title>{ line.label.clone() }</title></path>
-                <circle cx={px(line.to)} cy={px(y)} r="2" />
-                <text x={px(x)} y={px(y + 4.0)} text-anchor={anchor}>{ line.label }</text>
+                <circle cx={format_length(line.to)} cy={format_length(y)} r="2" />
+                <text x={format_length(x)} y={format_length(y + 4.0)} text-anchor={anchor}>{ line.label }</text>
             </g>
         }
     });
@@ -299,7 +299,7 @@ fn render_ticks(scale: &Scale, layout: Layout) -> Html {
         // A centred label at the very end would be clipped.
         let is_last = scale.left + scale.width - scale.x(at_us) < 24.0;
         let (label_x, anchor) = match is_last {
-            true => (px(scale.left + scale.width + 16.0), "end"),
+            true => (format_length(scale.left + scale.width + 16.0), "end"),
             false => (x.clone(), "middle"),
         };
         html! {
@@ -316,8 +316,8 @@ fn render_bar(session: &Session, scale: &Scale, layout: Layout, marks: &[Timelin
     let end = scale.x(session.end_us());
     html! {
         <g class="bar">
-            <rect class="timeline-track" x={px(scale.left)} y={px(layout.bar_top)} width={px(scale.width)} height={px(BAR_HEIGHT_PX)} />
-            <rect class="played" x={px(scale.left)} y={px(layout.bar_top)} width={px(end - scale.left)} height={px(BAR_HEIGHT_PX)} />
+            <rect class="timeline-track" x={format_length(scale.left)} y={format_length(layout.bar_top)} width={format_length(scale.width)} height={format_length(BAR_HEIGHT_PX)} />
+            <rect class="played" x={format_length(scale.left)} y={format_length(layout.bar_top)} width={format_length(end - scale.left)} height={format_length(BAR_HEIGHT_PX)} />
             { for marks::epoch_spans(session, scale).iter().map(|span| render_epoch(span, layout, marks)) }
         </g>
     }
@@ -331,9 +331,9 @@ fn render_epoch(span: &EpochSpan, layout: Layout, marks: &[TimelineMark]) -> Htm
     let (fill, color) = (css_var(ColorToken::Epoch(span.epoch)), css_var(ColorToken::EpochInk(span.epoch)));
     html! {
         <g>
-            <rect x={px(span.from)} y={px(layout.bar_top)} width={px(width)} height={px(BAR_HEIGHT_PX)} {fill} stroke={color.clone()} />
+            <rect x={format_length(span.from)} y={format_length(layout.bar_top)} width={format_length(width)} height={format_length(BAR_HEIGHT_PX)} {fill} stroke={color.clone()} />
             if let Some(x) = marks::label_x(span, marks) {
-                <text class="epoch-label" x={px(x)} y={px(layout.bar_top + 11.0)} fill={color}>{ &span.label }</text>
+                <text class="epoch-label" x={format_length(x)} y={format_length(layout.bar_top + 11.0)} fill={color}>{ &span.label }</text>
             }
         </g>
     }
@@ -362,10 +362,6 @@ fn render_mark(mark: &TimelineMark, layout: Layout) -> Html {
 
 /// A star of radius 6 around the origin.
 const STAR_PATH: &str = "M0-6 1.5-2.1 5.7-1.9 2.4.8 3.5 4.9 0 2.6-3.5 4.9-2.4.8-5.7-1.9-1.5-2.1Z";
-
-fn px(length: f64) -> String {
-    format!("{length:.1}")
-}
 
 fn css_var(color: ColorToken) -> String {
     format!("var({})", css_variable(color))

@@ -167,7 +167,7 @@ impl WidgetPainter<'_> {
         let value = if capacity >= 8.0 { round } else { smallest };
         let to_coins = |amount: u64| {
             let coins = (amount as f64 / value as f64).round();
-            if amount == 0 { 0 } else { coins.clamp(1.0, capacity) as usize }
+            if amount == 0 { 0 } else { coins.max(1.0).min(capacity) as usize }
         };
         let (stored, moving) = (to_coins(amount), to_coins(pending.unsigned_abs()));
         let solid = if pending < 0 { stored.saturating_sub(moving) } else { stored };

@@ -42,7 +42,7 @@ impl Diagram<'_> {
             widgets.pen().circle(center, inner, body);
         }
         let size =
-            |fraction: f64, max: f32| ((fraction * inner) as f32).round().clamp(font::CAPTION.size, max);
+            |fraction: f64, max: f32| ((fraction * inner) as f32).round().max(font::CAPTION.size).min(max);
         let (name_font, subtitle_font) = (TextStyle::sans(size(0.5, 28.0)), TextStyle::sans(size(0.4, 15.0)));
         let has_subtitle = inner >= 15.0 && !style.subtitle.is_empty();
         let subtitle_height = if has_subtitle { 1.15 * f64::from(subtitle_font.size) } else { 0.0 };

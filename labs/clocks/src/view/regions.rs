@@ -38,10 +38,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, selected: Pla
     let (first, last) = (NodeId::server(1), NodeId::server(layout.processes as u16));
     // Above the first timeline, the borders bend to leave space for every title.
     let top = |index: usize| {
-        offset(first, index).clamp(
-            [0.0, 0.16, 0.6, 1.0][index] * layout.length,
-            [0.0, 0.38, 0.84, 1.0][index] * layout.length,
-        )
+        offset(first, index)
+            .max([0.0, 0.16, 0.6, 1.0][index] * layout.length)
+            .min([0.0, 0.38, 0.84, 1.0][index] * layout.length)
     };
     let edge = |index| {
         let mut points: Vec<Point> = match layout.is_vertical {

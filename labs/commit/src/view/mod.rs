@@ -58,7 +58,7 @@ impl Layout {
         area.take_top(if is_short { 8.0 } else { 16.0 });
         // Acceptors that stand above each other need room for their messages.
         let least = if acceptors > 0 && !is_wide { (0.35 * area.height).clamp(92.0, 112.0) } else { 86.0 };
-        let mut top = area.take_top((0.29 * area.height).clamp(least, 116.0));
+        let mut top = area.take_top((0.29 * area.height).max(least).min(116.0));
         // The banks and the messages each give up half of the switches' room.
         let height = (0.66 * area.height).min(area.height - 48.0).min(200.0) - switches / 2.0;
         area.take_bottom(switches);

@@ -38,7 +38,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     area.take_top(6.0);
     let (row, shortest) =
         (area.centered(pitch * nodes.len() as f64, area.height), (0.66 * area.height).min(128.0));
-    let width = (pitch - 100.0).clamp(0.86 * pitch.min(100.0), 120.0);
+    let width = (pitch - 100.0).max(0.86 * pitch.min(100.0)).min(120.0);
     let spacing = (row.width - width) / nodes.len().saturating_sub(1).max(1) as f64;
     for (index, &node) in nodes.iter().enumerate() {
         let number = history.numbers.get(&node.id).copied();

@@ -100,7 +100,7 @@ impl LabView for LockModel {
             && (area.width >= 400.0 || !params.variant.uses_service());
         if params.variant != Variant::None && (has_height || is_compact) {
             let height =
-                if is_compact { 84.0 } else { (spare - needed).clamp(MIN_TIMELINE_HEIGHT, max_timeline) };
+                if is_compact { 84.0 } else { (spare - needed).max(MIN_TIMELINE_HEIGHT).min(max_timeline) };
             diagram.part("timeline", |diagram| {
                 timeline::draw(world, history, diagram, area.take_bottom(height));
             });

@@ -185,7 +185,9 @@ fn draw_proposer(
     }
     let tallies = match content.height >= 70.0 {
         true => content.take_bottom((0.42 * content.height).min(60.0)).inset(2.0, 2.0),
-        false => content.take_right((content.width - 84.0).clamp(0.0, 0.56 * content.width)).inset(2.0, 0.0),
+        false => {
+            content.take_right((content.width - 84.0).max(0.0).min(0.56 * content.width)).inset(2.0, 0.0)
+        }
     };
     // An empty cup would make no sense beside logs of commands.
     if value.is_some() || matches!(view.storage(id), StoredValues::Value(_)) {

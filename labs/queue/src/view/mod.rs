@@ -264,7 +264,7 @@ fn route_messages(world: World<'_>, diagram: &mut Diagram<'_>, brokers: &[Rect],
             let (start, end) = (other.at(0.15, 1.0), rect.at(0.6, 0.0));
             if !is_wide {
                 let [start, end] = [other, rect].map(|rect| match rect.x < x {
-                    true => Point::new(x, broker.y.clamp(rect.y, rect.bottom())),
+                    true => Point::new(x, broker.y.max(rect.y).min(rect.bottom())),
                     false => rect.at(0.0, 0.5),
                 });
                 diagram.route(id, node.id, [start, Point::new(x, start.y), Point::new(x, end.y), end]);

@@ -114,7 +114,8 @@ impl LabView for QuorumModel {
             }
         }
         let height = (area.height - 2.0 * LABEL_HEIGHT - 0.3 * area.height)
-            .clamp(if params.keys > 1 { 116.0 } else { 98.0 }, 150.0);
+            .max(if params.keys > 1 { 116.0 } else { 98.0 })
+            .min(150.0);
         draw_replicas(world, history, diagram, area.centered(area.width - 12.0, height));
     }
 

@@ -89,7 +89,8 @@ impl LabView for RecoveryModel {
         let clients = area.take_top(if has_buildings { 34.0 } else { 24.0 });
         area.take_top(if has_buildings { (0.11 * area.height).clamp(24.0, 42.0) } else { 20.0 });
         let least = if has_logs { 114.0 } else { 96.0 };
-        let row = area.take_top(if has_buildings { (0.33 * area.height).clamp(least, 130.0) } else { 64.0 });
+        let row =
+            area.take_top(if has_buildings { (0.33 * area.height).max(least).min(130.0) } else { 64.0 });
         let row = row.centered(280.0 * count as f64, row.height);
         area.take_top(if is_short { 4.0 } else { 12.0 });
 

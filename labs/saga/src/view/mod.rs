@@ -111,8 +111,11 @@ impl LabView for SagaModel {
         // A named step may need two lines.
         let has_names = services.iter().any(|node| step_names::of(diagram.settings(), node.id) != [None; 2]);
         let min_height = if has_names { 116.0 } else { 96.0 };
-        let mut top =
-            area.take_top(if is_event_driven { 84.0 } else { (0.32 * area.height).clamp(min_height, 150.0) });
+        let mut top = area.take_top(if is_event_driven {
+            84.0
+        } else {
+            (0.32 * area.height).max(min_height).min(150.0)
+        });
         // Messages travel between the two rows, which gets whatever height the ledgers can spare.
         let spacing = if is_short { (area.height - 170.0).clamp(44.0, 76.0) } else { 76.0 };
         let mut row = area.take_bottom((area.height - spacing).min(if is_travel { 210.0 } else { 136.0 }));

@@ -1,6 +1,6 @@
 //! Decides which marks can share a canvas path, and formats fonts.
 
-use faultscope_scene::{Mark, Shape, Style, TextStyle, Weight};
+use faultscope_scene::{Mark, Shape, Style, TextStyle, Weight, format_length};
 
 /// A filled disc or diamond that can be batched with others of its size and style.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -62,7 +62,7 @@ pub fn font_key(text_style: TextStyle) -> (u32, u16, u8) {
 pub fn css_font(text_style: TextStyle, font_stack: &str) -> String {
     let weight = if text_style.weight == Weight::Bold { "600" } else { "400" };
     let slant = if text_style.is_italic { "italic " } else { "" };
-    format!("{slant}{weight} {}px {font_stack}", text_style.size)
+    format!("{slant}{weight} {}px {font_stack}", format_length(text_style.size.into()))
 }
 
 #[cfg(test)]

@@ -49,7 +49,7 @@ pub fn corner(
         PopoverSide::Above => (at.x - width / 2.0, at.y - clearance.y - height),
     };
     let clamp = |position: f64, length: f64, extent: f64| {
-        position.clamp(EDGE_MARGIN_PX, (extent - EDGE_MARGIN_PX - length).max(EDGE_MARGIN_PX))
+        position.min(extent - EDGE_MARGIN_PX - length).max(EDGE_MARGIN_PX)
     };
     Point::new(clamp(x, width, scene.width), clamp(y, height, scene.height))
 }
@@ -63,7 +63,7 @@ pub fn fits(side: PopoverSide, at: Point, clearance: Point, size: (f64, f64), sc
 
 /// Returns the distance from a point to a rectangle, or 0 inside it.
 fn distance(rect: Rect, at: Point) -> f64 {
-    let nearest = Point::new(at.x.clamp(rect.x, rect.right()), at.y.clamp(rect.y, rect.bottom()));
+    let nearest = Point::new(at.x.max(rect.x).min(rect.right()), at.y.max(rect.y).min(rect.bottom()));
     nearest.distance(at)
 }
 

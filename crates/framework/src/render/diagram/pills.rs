@@ -219,7 +219,7 @@ impl Flight {
     pub(super) fn progress(&self, elapsed: f64, is_stopped: bool) -> f64 {
         let (first, last) = self.track;
         if is_stopped {
-            elapsed.clamp(self.between.0, self.between.1)
+            elapsed.max(self.between.0).min(self.between.1)
         } else {
             first + elapsed * (last - first)
         }

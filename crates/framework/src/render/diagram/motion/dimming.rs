@@ -36,7 +36,7 @@ impl Dimming {
         let limit = (elapsed / FADE) as f32;
         for (class, (_, shown)) in &mut self.0 {
             if let Some(&(old_target, old_shown)) = old.0.get(class) {
-                *shown = old_target.clamp(old_shown - limit, old_shown + limit);
+                *shown = old_target.max(old_shown - limit).min(old_shown + limit);
             }
         }
     }
