@@ -153,7 +153,7 @@ impl Controller {
     pub(super) fn stop_animation(&mut self) {
         if self.player.is_animating() {
             self.player.stop();
-            self.on_lesson_step_reached();
+            (self.lesson_code.on_lesson_step_reached)(self);
         }
     }
 
@@ -162,7 +162,7 @@ impl Controller {
         if !self.are_beats_playing() {
             self.announce_summary();
         }
-        self.on_lesson_step_reached();
+        (self.lesson_code.on_lesson_step_reached)(self);
         // The intent that skipped the animation must see the state of the step's goal.
         (self.lesson_code.sync_lesson)(self);
     }

@@ -90,7 +90,8 @@ impl Controller {
             let is_stale = has_new_remark || !is_frame || self.run.is_edited;
             has_new_remark |= (figure.update_view)(self, is_stale);
         }
-        let has_new_sentence = self.follow_beats() || self.follow_beat_clip() || has_new_remark;
+        let has_new_sentence =
+            (self.lesson_code.follow_beats)(self) || self.follow_beat_clip() || has_new_remark;
         let is_edited = std::mem::take(&mut self.run.is_edited) || self.linked_panels() != before.panels;
         // Movements outlast playback only if it ends by itself.
         let is_interrupted = before.is_moving || self.run.read().cursor_position() != before.cursor;
