@@ -22,6 +22,19 @@ use crate::prelude::*;
 /// enlarging it. Every lab shows all of its data at this size.
 const PRESENTATION_LAYOUT_SIZE: (f64, f64) = (740.0, 460.0);
 
+type SvgWriter = fn(&Scene, Theme, &SvgOptions<'_>) -> String;
+
+thread_local! {
+    static SVG_WRITER: Cell<Option<SvgWriter>> = const { Cell::new(None) };
+}
+
+/// Enables [`DiagramCanvas::svg`]. The chunks of the panels and of embeds call this, so that the first picture does not
+/// wait for the writer's code.
+pub(crate) fn install_svg_writer() {
+    // The optimiser would otherwise see that the pointer has only one value, and call the writer directly.
+    SVG_WRITER.set(std::hint::black_box(Some(svg)));
+}
+
 /// Display options for one paint.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PaintOptions {
@@ -276,11 +289,14 @@ impl DiagramCanvas {
         serde_json::Value::Object(targets).to_string()
     }
 
-    /// Returns the current scene as SVG.
+    /// Returns the current scene as SVG, or nothing before the first paint or [`install_svg_writer`].
     pub(crate) fn svg(&self, use_css_variables: bool) -> String {
         let scene = &self.surface.borrow().scene;
         let options =
             SvgOptions { language: self.lang.get().code(), use_css_variables, ..SvgOptions::default() };
-        if scene.is_empty() { String::new() } else { svg(scene, self.theme.get(), &options) }
+        match SVG_WRITER.get() {
+            Some(write) if !scene.is_empty() => write(scene, self.theme.get(), &options),
+            _ => String::new(),
+        }
     }
 }

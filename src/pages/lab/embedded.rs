@@ -8,6 +8,7 @@ use wasm_split_helpers::wasm_split;
 
 use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
+use crate::components::diagram::canvas::install_svg_writer;
 use crate::components::error_card::LoadFailure;
 use crate::components::icons::icon;
 use crate::components::panels::assumption_warning;
@@ -29,6 +30,7 @@ static SCRIPT_API: ScriptApi = ScriptApi { execute: script_api::execute, state: 
 
 #[wasm_split(embed, fallible)]
 fn load_script_api() -> Result<&'static ScriptApi, ChunkLoadError> {
+    install_svg_writer();
     Ok(&SCRIPT_API)
 }
 

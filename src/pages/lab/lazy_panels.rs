@@ -7,6 +7,7 @@ use faultscope_lesson::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
 
 use crate::components::binary_card::{BinaryCard, BinaryProps};
+use crate::components::diagram::canvas::install_svg_writer;
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
@@ -72,6 +73,7 @@ thread_local! {
 
 #[wasm_split(panels, fallible)]
 fn load_panels_chunk() -> Result<Renderer, ChunkLoadError> {
+    install_svg_writer();
     Ok(render_panel)
 }
 
