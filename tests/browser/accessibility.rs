@@ -313,7 +313,7 @@ fn diagram_colors(page: &mut Page) -> Vec<String> {
 }
 
 fn diagram_honors_forced_colors() {
-    let mut page = open_at(raft(), 60, View::DESKTOP);
+    let mut page = open_at(raft(), 60, View::WITH_PIXELS);
     let normal = diagram_colors(&mut page);
     let epoch_color = "220,235,255";
     assert!(

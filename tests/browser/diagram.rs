@@ -160,7 +160,7 @@ fn menu_offers_a_timeout_and_unfolds_the_rest() {
 
 /// Prints the frame times of the largest diagram. They depend on the machine, so they are not asserted.
 fn animates_1000_nodes_and_2000_messages() {
-    let mut page = Page::open("#bench:diagram", View::DESKTOP);
+    let mut page = Page::open("#bench:diagram", View::WITH_PIXELS);
     page.fast_forward_until("document.querySelector('.bench output')?.textContent.includes('median')");
     let read_report = |page: &mut Page| page.eval("document.querySelector('.bench output').textContent");
     let first = read_report(&mut page).as_str().unwrap().to_owned();

@@ -36,7 +36,7 @@ fn colors_and_font_follow_the_page() {
         "<body style='color: #102030; font-family: monospace; --faultscope-node-1: #800040'>
          <aside style='background: rgb(0 0 255 / 0.2)'>{FIGURE}</aside>"
     );
-    let mut page = open(&fixture, &html, View::DESKTOP);
+    let mut page = open(&fixture, &html, View::WITH_PIXELS);
     page.eval(
         "window.style = () => getComputedStyle(frame().document.body);
          window.paints = (...color) => {

@@ -19,7 +19,7 @@ const IS_PAINTED_JS: &str =
     (document.querySelector('.diagram-canvas'))";
 
 fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
-    let mut page = Page::open_run("", View::DESKTOP);
+    let mut page = Page::open_run("", View::WITH_PIXELS);
     page.click(&format!("a[href^='#{}']:not(.featured-run, .primary)", lab.id));
     wait_for_lab(&mut page, lab.id);
     assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));

@@ -103,7 +103,7 @@ fn missing_canvas_falls_back_to_list() {
 }
 
 fn restored_canvas_context_is_repainted() {
-    let mut page = open_lab_with_script("", View::DESKTOP);
+    let mut page = open_lab_with_script("", View::WITH_PIXELS);
     wait_for_lab(&mut page, "raft");
     let is_painted_js = "(() => {
         const canvas = document.querySelector('.diagram-canvas');

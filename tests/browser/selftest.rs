@@ -19,6 +19,7 @@ checks![
     Once(touch_events_are_delivered),
     Once(move_and_wheel_events_are_delivered),
     Once(view_settings_are_emulated),
+    Once(only_rasterized_canvases_can_be_read),
     Once(screenshots_use_device_pixels),
     Once(concurrent_pages_all_render),
     Once(pages_do_not_share_storage),
@@ -234,11 +235,26 @@ fn view_settings_are_emulated() {
     page.finish();
 }
 
+fn only_rasterized_canvases_can_be_read() {
+    let fixture = Fixture::new("<p>hello");
+    let mut page = fixture.open(View::WITH_PIXELS);
+    let alpha_js = "try {
+        const context = document.body.appendChild(document.createElement('canvas')).getContext('2d');
+        context.save();
+        context.fillRect(0, 0, 1, 1);
+        context.getImageData(0, 0, 1, 1).data[3];
+    } catch (error) { error.message }";
+    assert_eq!(page.eval(alpha_js), 255);
+    page.eval("harness.hasPixels = false");
+    assert_eq!(page.eval(alpha_js), "reading a canvas needs a view with `has_pixels`");
+    page.finish();
+}
+
 fn screenshots_use_device_pixels() {
     let fixture = Fixture::new(
         "<meta name=viewport content='width=device-width'><div style='height:2000px'>tall</div>",
     );
-    let mut page = fixture.open(View::PHONE);
+    let mut page = fixture.open(View { has_pixels: true, ..View::PHONE });
     assert_eq!(png_size(&page.viewport_png()), (780, 1688));
     assert_eq!(png_size(&page.full_page_png()), (780, 4000));
     let file = fixture.folder.join("pictures").join("window.png");

@@ -71,7 +71,7 @@ fn check_every_view(page_name: &str, url_suffix: &str) {
     for (index, visit) in visits.enumerate() {
         let (first_name, first_view) = &visit[0];
         let open = if index == 0 { Page::open_in_new_context } else { Page::open };
-        let mut page = open(url_suffix, *first_view);
+        let mut page = open(url_suffix, View { has_pixels: screenshot_dir.is_some(), ..*first_view });
         for (name, view) in visit {
             page.set_view(*view);
             if url_suffix.is_empty() {

@@ -19,6 +19,19 @@ try { localStorage.setItem('faultscope.inspect', 'yes'); } catch { /* This frame
     }, { capture: true, passive: true });
   }
 
+  // Rasterising is half of the cost of playback. The painter starts each frame with `save`, so an empty clip there makes
+  // Chromium discard its drawing. The canvases of exports are not in the document.
+  const { prototype } = CanvasRenderingContext2D, { save, getImageData } = prototype;
+  const isDiscarded = ({ canvas }) => canvas.isConnected && !harness.hasPixels;
+  prototype.save = function () {
+    save.call(this);
+    if (isDiscarded(this)) this.clip(new Path2D());
+  };
+  prototype.getImageData = function (...args) {
+    if (isDiscarded(this)) throw new Error('reading a canvas needs a view with `has_pixels`');
+    return Reflect.apply(getImageData, this, args);
+  };
+
   // Summarises the state that outlives a lab page: storage, and the globals that tests define.
   const sharedState = () => JSON.stringify([
     localStorage, sessionStorage, Object.keys(window).filter((name) => !name.startsWith('faultscope')),

@@ -91,6 +91,7 @@ impl Page {
         let mut page = Self::new(Tab::acquire(view, true), built_site().origin());
         if page.tab.has_app && page.tab.view.is_some_and(|old| old.language == view.language) {
             page.set_view(view);
+            page.eval(&pixels_js(view));
             // The home page discards all of the previous lab page's state.
             page.set_hash("");
             page.wait_for("document.querySelector('.app.home-page')");
@@ -160,7 +161,7 @@ impl Page {
             self.console = Console::new(self.console.origin().to_owned(), true);
         }
         self.set_view(view);
-        self.tab.set_init_script(&format!("{INIT_JS}{script}"));
+        self.tab.set_init_script(&format!("{INIT_JS}{}{script}", pixels_js(view)));
         self.navigate(url);
         self.wait_for("document.readyState === 'complete' && location.href !== 'about:blank'");
     }
@@ -184,7 +185,7 @@ impl Page {
         if self.tab.view.replace(view) == Some(view) {
             return;
         }
-        let View { width, height, scale, theme, language, touch, reduced_motion } = view;
+        let View { width, height, scale, theme, language, touch, reduced_motion, .. } = view;
         let metrics = json!({
             "width": width, "height": height, "deviceScaleFactor": scale, "mobile": touch, "dontSetVisibleSize": true,
         });
@@ -569,6 +570,7 @@ impl Page {
     }
 
     fn capture(&mut self, params: Value) -> Vec<u8> {
+        assert_eq!(self.eval("harness.hasPixels"), true, "a screenshot needs a view with `has_pixels`");
         let response = self.send("Page.captureScreenshot", params);
         let data = response["data"].as_str().unwrap_or_default();
         BASE64.decode(data.as_bytes()).unwrap_or_else(|error| panic!("invalid screenshot data: {error}"))
@@ -602,6 +604,11 @@ impl Drop for FinishGuard {
 fn hang_detector() -> impl Fn() -> bool {
     let start = Instant::now();
     move || start.elapsed() > HANG_TIMEOUT
+}
+
+/// Returns a statement that tells `init.js` whether to rasterise canvases.
+fn pixels_js(view: View) -> String {
+    format!("harness.hasPixels = {};", view.has_pixels || is_exhaustive())
 }
 
 fn mouse_event(kind: &str, at: (f64, f64), buttons: u32) -> Value {

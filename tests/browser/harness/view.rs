@@ -30,6 +30,9 @@ pub(crate) struct View {
     pub(crate) touch: bool,
     /// Whether `prefers-reduced-motion` is set.
     pub(crate) reduced_motion: bool,
+    /// Whether the page's canvases are rasterised, which a test needs to read their pixels or to take a screenshot.
+    /// It applies when the page is opened.
+    pub(crate) has_pixels: bool,
 }
 
 impl View {
@@ -42,7 +45,11 @@ impl View {
         language: Language::English,
         touch: false,
         reduced_motion: false,
+        has_pixels: false,
     };
+
+    /// A desktop browser whose pixels can be read.
+    pub(crate) const WITH_PIXELS: Self = Self { has_pixels: true, ..Self::DESKTOP };
 
     /// A desktop browser that is tall enough for the space-time diagram to start expanded.
     pub(crate) const TALL: Self = Self { height: 900, ..Self::DESKTOP };
