@@ -36,7 +36,8 @@ impl Drop for TempDir {
     }
 }
 
-/// Copies a directory recursively.
+/// Copies a directory recursively. SVG files, which are most of the site, become hard links if both directories are on
+/// one file system, so a test must not write to them.
 pub(crate) fn copy_dir(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
     for entry in fs::read_dir(from).unwrap() {
@@ -44,7 +45,8 @@ pub(crate) fn copy_dir(from: &Path, to: &Path) {
         let target = to.join(entry.file_name());
         if entry.path().is_dir() {
             copy_dir(&entry.path(), &target);
-        } else {
+        } else if target.extension() != Some("svg".as_ref()) || fs::hard_link(entry.path(), &target).is_err()
+        {
             fs::copy(entry.path(), target).unwrap();
         }
     }
