@@ -57,9 +57,10 @@ impl Block<'_> {
     /// Returns the first line that the lab refuses.
     pub fn open(&self, lab: &'static Lab, script: Script) -> Result<Embed, BlockError> {
         let mut session = run::open(self, lab, &script)?;
-        let (mut scope, mut bindings) = (Scope::of(&session), Vec::new());
+        let (mut scope, mut bindings) = (Scope::default(), Vec::new());
         for line in self.scene_lines() {
             let text = format!("{} {}", line.keyword, line.value);
+            scope.update_names(&session);
             let instruction = Instruction::parse(&text, line.number, Place::Lesson, &mut scope)?;
             instruction.validate(&session, &[])?;
             instruction.execute(&mut Prologue(&mut session), &mut bindings)?;

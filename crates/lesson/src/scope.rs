@@ -46,6 +46,11 @@ impl Scope {
         Self { nodes: session.node_names(), ..Self::default() }
     }
 
+    /// Reads the run's names again, because a lab names a server only once it has joined.
+    pub fn update_names(&mut self, session: &Session) {
+        self.nodes = session.node_names();
+    }
+
     /// Returns the id of the node that a word of a line such as `focus` names, or else the word.
     pub(crate) fn word(&self, word: &str) -> String {
         let node = self.nodes.node(word).filter(|_| !self.lab_words.contains(&word));

@@ -182,6 +182,7 @@ impl FigurePage {
 
     /// Follows an instruction of the language of moves.
     fn follow(&mut self, text: &str) -> Result<(), LessonError> {
+        self.context.scope.update_names(&self.screen.page.session());
         let instruction = Instruction::parse(text, 0, Place::Play, &mut self.context.scope)?;
         let (session, mut bindings) = (self.screen.page.session().fork(), self.context.bindings.clone());
         instruction.validate(&session, &self.buttons().0)?;

@@ -112,13 +112,14 @@ impl Context {
         Self {
             start: session.cursor_position(),
             start_actions: session.state().actions_applied(),
-            scope: Scope::of(session),
+            scope: Scope::default(),
             bindings: Bindings::new(),
         }
     }
 
     /// Tests conditions on the steps from the start to the session's cursor.
     pub(super) fn holds(&mut self, session: &Session, text: &str) -> Result<bool, Failure> {
+        self.scope.update_names(session);
         // A check has no other way to ask about several things at one step.
         let conditions = if matches!(text.split(' ').next(), Some("once" | "never" | "")) {
             vec![Condition::parse(text, Topic::Span, &mut self.scope)?]
