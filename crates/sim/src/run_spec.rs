@@ -328,7 +328,7 @@ fn add_name(spec: &mut RunSpec, node: NodeId, name: &str) -> Result<(), ParseErr
         return Err(ParseErrorKind::TooManySettings(MAX_SETTINGS));
     }
     if name.len() > MAX_VALUE_WORD_LEN || !is_setting_value(name) {
-        return Err(ParseErrorKind::BadArguments("NODE=short-lower-case-name"));
+        return Err(ParseErrorKind::BadArguments("n1=short+name, n1=_004f_slo (Oslo)"));
     }
     spec.names.push((node, name.to_owned()));
     Ok(())
