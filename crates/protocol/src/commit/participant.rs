@@ -10,6 +10,8 @@
 //! | After YES, never decide alone: keep the locks and ask (blocking) | [`Participant::on_decision_timeout`] |
 //! | After a crash, lock again for each prepared transaction and ask | [`Participant::recover`] |
 //!
+//! PREPARE carries the transaction's work, so a participant holds nothing before it, and needs no timeout for it.
+//!
 //! `fx` collects the node's effects; a message that follows a forced write waits until the write is durable.
 //! `is_enabled` is true unless the user has disabled that rule. The [`hooks`] are for 3PC, Paxos Commit and the other
 //! extensions: in plain 2PC, `hooks::send` just sends, and nothing is intercepted or replaced.

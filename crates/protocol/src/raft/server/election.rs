@@ -10,7 +10,7 @@
 //! | Refuse a candidate whose log is less up to date | [`Server::is_less_up_to_date`] |
 //! | With votes from a majority, become leader | [`Server::become_leader_if_elected`] |
 //! | On hearing from the term's leader, follow it | [`Server::on_leader_contact`] |
-//! | On seeing a higher term, become a follower | [`Server::observe_term`] in `server.rs` |
+//! | On seeing a higher term, become a follower | [`Server::observe_term`] in `../server.rs` |
 //!
 //! `fx` collects the server's effects. `is_enabled` is true unless the user has disabled that rule. Setting `is_dirty`
 //! makes [`Server::send`] write the persistent state first.
@@ -155,7 +155,7 @@ impl Server {
 
     // Winning or losing.
 
-    /// Counts a vote for this candidate in its current term.
+    /// Counts a vote for this candidate in its current term. The caller has already stepped down for a higher one.
     pub(super) fn on_vote_reply(
         &mut self,
         from: NodeId,
