@@ -193,7 +193,9 @@ impl InstructionKind {
             "assert" => scope.state_predicate(required("assert PREDICATE")?).map(Self::Assert),
             "wait" if argument.is_empty() && place != Place::Lesson => Ok(Self::WaitForRest),
             "wait" => {
-                let wait_us = parse_duration_us(argument).filter(|&us| us <= MAX_UNTIL_US);
+                // Nobody who writes `wait 1` means a microsecond.
+                let wait_us = parse_duration_us(argument)
+                    .filter(|&us| us <= MAX_UNTIL_US && argument.ends_with(['s', 'm']));
                 wait_us.map(Self::Wait).ok_or(Syntax("wait 1us … wait 60s"))
             }
             _ => Err(place.unknown_verb(verb)),

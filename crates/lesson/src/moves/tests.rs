@@ -32,6 +32,7 @@ fn malformed_misplaced_and_misspelt_instructions_are_errors() {
         (Place::Play, "do crash.$L", "as L"),
         (Place::Play, "drop Ball and idle", "drop TYPE"),
         (Place::Play, "wait 61s", "60s"),
+        (Place::Play, "wait 1", "60s"),
         (Place::Lesson, "wait", "60s"),
         (Place::Lesson, "assert idle and not note caught", "until EVENT"),
         (Place::Lesson, "press heal", "“press”"),
