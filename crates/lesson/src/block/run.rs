@@ -54,6 +54,9 @@ impl Block<'_> {
             return Err(line.refusal(strings::BLOCK_OTHER_KIND, line.value));
         }
         let spec = base_spec(self, lab, &Script::default())?;
+        if let Some((node, name)) = spec.names.first() {
+            return Err(self.source.refusal(strings::BLOCK_OTHER_KIND, &format!("{node}={name}")));
+        }
         let mut builder = Builder { lab, block: self, spec, given: Vec::new(), has_setup: false };
         builder.apply_settings()?;
         Ok(builder.spec)
