@@ -151,6 +151,7 @@ impl Condition {
             }
             Test::Made(made) => {
                 made.validate(session)?;
+                session.check_recipient(&made.prefix).map_err(LessonErrorKind::Name)?;
                 let prefixes =
                     [&made.prefix].into_iter().chain(&made.before).filter(|it| !it.starts_with("join"));
                 let mut nodes = prefixes

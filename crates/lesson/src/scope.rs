@@ -142,7 +142,10 @@ impl ActionTemplate {
 
     /// Checks that the run has everything that the action names.
     pub(crate) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
-        session.check_action(&self.example()?).map_err(LessonErrorKind::Name)
+        session
+            .check_action(&self.example()?)
+            .and(session.check_recipient(&self.0))
+            .map_err(LessonErrorKind::Name)
     }
 }
 

@@ -67,6 +67,20 @@ fn move_must_have_its_target() {
 }
 
 #[test]
+fn command_for_another_role_is_an_error() {
+    const ERROR: &str = "n1 does not take the command “refuse”; give it to one of: n2, n3";
+    assert_blocks(
+        "recipients.md",
+        &[
+            ("lab commit|control do do.n1.refuse as Go", ERROR),
+            ("lab commit|control transfer|check assert not made do.n1.refuse", ERROR),
+            ("lab commit|control do do.n2.refuse as Go", ""),
+            ("run commit:2pc;r1;s1;@5000do.n1.refuse", ""),
+        ],
+    );
+}
+
+#[test]
 fn condition_that_can_never_hold_is_an_error() {
     assert_blocks(
         "never.md",

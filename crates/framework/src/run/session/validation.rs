@@ -5,12 +5,15 @@
 
 use faultscope_core::NodeId;
 use faultscope_lab::config_builder::validate_action;
+use faultscope_lab::i18n::fill;
 use faultscope_lab::open_error::OpenError;
+use faultscope_lab::schema::CommandTarget;
 use faultscope_sim::{Action, ParseCommandError, ParseErrorKind};
 
 use super::Session;
 use crate::run::names::NameError;
 use crate::run::predicate::{Predicate, Query, Vocabulary};
+use crate::strings;
 
 impl Session {
     /// Returns what the run has, including the servers that its actions add.
@@ -93,6 +96,36 @@ impl Session {
     /// Returns the first unknown node, zone, command or argument.
     pub fn check_action(&self, action: &Action) -> Result<(), NameError> {
         Ok(self.validate_later_action(action)?)
+    }
+
+    /// Checks the recipient in an action's text that starts with `do.NODE.COMMAND`. Any other text is valid.
+    ///
+    /// # Errors
+    /// Fails if the command is only for nodes of other roles.
+    pub fn check_recipient(&self, action: &str) -> Result<(), NameError> {
+        let ["do", word, command, ..] = Vec::from_iter(action.split('.'))[..] else { return Ok(()) };
+        let (mut recipients, mut is_misdirected) = (Vec::new(), false);
+        for node in &self.run().config().nodes {
+            let mut schemas = self.variant.commands().iter().filter(|schema| schema.name == command);
+            let is_recipient = schemas.any(|schema| match schema.target {
+                CommandTarget::Role(role) | CommandTarget::ClientRole(role) => {
+                    node.role == role && node.id.is_client() == schema.target.is_client()
+                }
+                // Many protocols also take a client's command at a server.
+                CommandTarget::Client | CommandTarget::Server | CommandTarget::JoiningServer => true,
+            });
+            if is_recipient {
+                recipients.push(node.id.to_string());
+            } else {
+                is_misdirected |= node.id.to_string() == word;
+            }
+        }
+        if !is_misdirected || recipients.is_empty() {
+            return Ok(());
+        }
+        Err(NameError::new(&|lang| {
+            fill!(strings::WRONG_RECIPIENT, lang, word, command, known = recipients.join(", "))
+        }))
     }
 
     fn validate_later_action(&self, action: &Action) -> Result<(), OpenError> {
