@@ -56,9 +56,9 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
         <section class={panes::class(Pane::EventLog)} aria-label={strings::LOG.get(lang)}>
             { filter_header(&session, &filter, &is_search_open, props) }
             <div class="log" ref={list} {onscroll} onkeydown={arrow_key_handler(&props.on_intent)}>
-                <svg class="gap" width="1" height={visible.above.to_string()} aria-hidden="true" />
+                <svg class="gap" width="1" height={format_length(visible.above)} aria-hidden="true" />
                 <ol>{ for visible.lines.iter().map(|row| render_line(row, &session, &highlight, props.lang, &props.on_intent)) }</ol>
-                <svg class="gap" width="1" height={visible.below.to_string()} aria-hidden="true" />
+                <svg class="gap" width="1" height={format_length(visible.below)} aria-hidden="true" />
                 if visible.lines.is_empty() { <p class="note" role="status">{ empty_message(&session, &filter, lang) }</p> }
             </div>
         </section>

@@ -110,7 +110,7 @@ fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
         in_flight = format_thousands(kind.in_flight)
     );
     let segment = |class: &'static str, from: f64, width: f64| {
-        (width > 0.0).then(|| html! { <rect {class} x={format!("{from:.1}")} y="1" width={format!("{width:.1}")} height="6" /> })
+        (width > 0.0).then(|| html! { <rect {class} x={format_length(from)} y="1" width={format_length(width)} height="6" /> })
     };
     html! {
         <svg class={format!("kind-{}", kind.color)} viewBox="0 0 64 8" width="64" height="8" role="img" aria-label={label.clone()}>
@@ -162,7 +162,7 @@ fn histogram(latencies: &LatencyHistogram, lang: Lang) -> Html {
     let mut path = String::new();
     for (index, count) in bins.into_iter().enumerate().filter(|(_, count)| *count > 0) {
         let height = 2.0 + f64::from(count) / f64::from(max_count) * 22.0;
-        path.push_str(&format!("M{:.1} 28v-{height:.1}", index as f64 * 6.0 + 3.0));
+        path.push_str(&format!("M{} 28v-{}", index * 6 + 3, format_length(height)));
     }
     let label = fill!(strings::LATENCIES, lang, low = format_duration(low), high = format_duration(high));
     html! {

@@ -256,7 +256,7 @@ impl SpacetimeCanvas {
         canvas.set_width((width * scale).round() as u32);
         canvas.set_height((height * scale).round() as u32);
         for (name, length) in [("width", width), ("height", height)] {
-            set_style(&canvas, name, &format!("{length}px"));
+            set_style(&canvas, name, &format!("{}px", format_length(length)));
         }
     }
 
@@ -459,7 +459,7 @@ impl SpacetimeCanvas {
         match (step, state.message_at(at)) {
             (Some(step), _) if is_on_lane => step_intents(&handle.read(), step),
             (_, Some(id)) => state.message_intents(&handle.read(), id),
-            _ => vec![Intent::SeekTime(frame.time(at.x.clamp(0.0, frame.width)))],
+            _ => vec![Intent::SeekTime(frame.time(at.x.max(0.0).min(frame.width)))],
         }
     }
 
@@ -497,7 +497,7 @@ impl SpacetimeCanvas {
                 return false;
             }
             let at_us =
-                panel_frame(&state, window).time(x.clamp(0.0, state.size.0)).min(handle.read().end_us());
+                panel_frame(&state, window).time(x.max(0.0).min(state.size.0)).min(handle.read().end_us());
             let nodes = state.dragged_nodes.clone();
             if let Some(frontier) = &mut state.frontier {
                 frontier.set_time(&nodes, at_us);

@@ -240,7 +240,7 @@ impl SpaceTime {
         for placed in rows {
             let Some(element) = name else { return };
             if let Some(element) = element.dyn_ref::<HtmlElement>() {
-                canvas::set_style(element, "height", &format!("{}px", placed.height));
+                canvas::set_style(element, "height", &format!("{}px", format_length(placed.height)));
             }
             name = element.next_element_sibling();
         }

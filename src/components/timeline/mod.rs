@@ -93,14 +93,14 @@ pub(crate) fn timeline(props: &TimelineProps) -> Html {
     let layout =
         Layout::new(props.class, !props.is_standalone && !props.spacetime.is_collapsed(), lines.len());
     let marks = marks::marks(&session, &scale, props.lang);
-    let view_box = format!("0 0 {} {}", props.width.max(1.0), layout.height);
+    let view_box = format!("0 0 {} {}", format_length(props.width.max(1.0)), format_length(layout.height));
     html! {
         <div class="timeline" role="slider" tabindex="0" aria-label={strings::TIMELINE.get(props.lang)}
             aria-valuemin="0" aria-valuemax={session.len().to_string()} aria-valuenow={session.step().to_string()}
             aria-valuetext={describe_cursor(&session, &marks, props.lang)}
             onkeydown={key_handler(&session, &marks, &props.on_intent)} onpointerup={release_handler(props)} onpointercancel={release_handler(props)}
             onpointerdown={drag_handler(props, scale, true)} onpointermove={drag_handler(props, scale, false)}>
-            <svg viewBox={view_box} height={layout.height.to_string()} width={props.width.to_string()} aria-hidden="true">
+            <svg viewBox={view_box} height={format_length(layout.height)} width={format_length(props.width)} aria-hidden="true">
                 { defs() }
                 if layout.is_full {
                     { render_branches(lines, &scale, layout) }{ render_density(&session, &scale, layout) }
@@ -111,8 +111,8 @@ pub(crate) fn timeline(props: &TimelineProps) -> Html {
                 { for marks.iter().map(|mark| render_mark(mark, layout)) }
                 if layout.has_spacetime { { render_bracket(&props.spacetime, layout) } }
                 <g ref={props.playhead.marker.clone()} class="playhead">
-                    <path d={format!("M0 {}v{}", layout.bar_top - 6.0, BAR_HEIGHT_PX + 12.0)} />
-                    <path class="head" d={format!("M-5 {}h10l-5 7z", layout.bar_top - 9.0)} />
+                    <path d={format!("M0 {}v{}", format_length(layout.bar_top - 6.0), format_length(BAR_HEIGHT_PX + 12.0))} />
+                    <path class="head" d={format!("M-5 {}h10l-5 7z", format_length(layout.bar_top - 9.0))} />
                 </g>
             </svg>
         </div>
@@ -266,7 +266,7 @@ fn render_branches(lines: Vec<BranchLine>, scale: &Scale, layout: Layout) -> Htm
     let right = scale.left + scale.width;
     let lines = lines.into_iter().enumerate().map(|(index, line)| {
         let y = layout.bar_top - BRANCH_OFFSETS_PX.0 - BRANCH_OFFSETS_PX.1 * (last - index) as f64;
-        let path = format!("M{:.1} {}V{y}H{:.1}", line.from, layout.bar_top, line.to);
+        let path = format!("M{} {}V{}H{}", format_length(line.from), format_length(layout.bar_top), format_length(y), format_length(line.to));
         let label_overflows = line.to + 8.0 + 6.5 * line.label.chars().count() as f64 > right;
         let (x, anchor) = if label_overflows { (line.to - 8.0, "end") } else { (line.to + 8.0, "start") };
         html! {
@@ -281,12 +281,16 @@ fn render_branches(lines: Vec<BranchLine>, scale: &Scale, layout: Layout) -> Htm
 }
 
 fn render_density(session: &Session, scale: &Scale, layout: Layout) -> Html {
-    let baseline = layout.bar_top - 2.0;
+    let baseline = format_length(layout.bar_top - 2.0);
     let mut path = String::new();
     for (index, fraction) in marks::density(session, scale).into_iter().enumerate() {
         if fraction > 0.0 {
             let x = scale.left + index as f64 * COLUMN_WIDTH_PX + COLUMN_WIDTH_PX / 2.0;
-            path.push_str(&format!("M{x:.1} {baseline}v-{:.1}", 1.0 + fraction * 7.0));
+            path.push_str(&format!(
+                "M{} {baseline}v-{}",
+                format_length(x),
+                format_length(1.0 + fraction * 7.0)
+            ));
         }
     }
     html! { <path class="density" d={path} /> }
@@ -295,7 +299,7 @@ fn render_density(session: &Session, scale: &Scale, layout: Layout) -> Html {
 fn render_ticks(scale: &Scale, layout: Layout) -> Html {
     let (top, text) = (layout.bar_top + BAR_HEIGHT_PX, layout.bar_top + BAR_HEIGHT_PX + 24.0);
     let tick = |at_us: u64| {
-        let x = format!("{:.1}", scale.x(at_us));
+        let x = format_length(scale.x(at_us));
         // A centred label at the very end would be clipped.
         let is_last = scale.left + scale.width - scale.x(at_us) < 24.0;
         let (label_x, anchor) = match is_last {
@@ -304,8 +308,8 @@ fn render_ticks(scale: &Scale, layout: Layout) -> Html {
         };
         html! {
             <g key={at_us}>
-                <path d={format!("M{x} {}v5", top + 4.0)} />
-                <text x={label_x} y={text.to_string()} text-anchor={anchor}>{ format_tick(at_us, scale) }</text>
+                <path d={format!("M{x} {}v5", format_length(top + 4.0))} />
+                <text x={label_x} y={format_length(text)} text-anchor={anchor}>{ format_tick(at_us, scale) }</text>
             </g>
         }
     };
@@ -340,7 +344,7 @@ fn render_epoch(span: &EpochSpan, layout: Layout, marks: &[TimelineMark]) -> Htm
 }
 
 fn render_mark(mark: &TimelineMark, layout: Layout) -> Html {
-    let transform = format!("translate({:.1} {:.1})", mark.x, layout.bar_center());
+    let transform = format!("translate({} {})", format_length(mark.x), format_length(layout.bar_center()));
     let (class, shape) = match mark.kind {
         MarkKind::Crash => ("crash", html! { <rect x="-4" y="-7" width="8" height="14" /> }),
         MarkKind::Cut => ("cut", html! { <path d="M0-11v22" /> }),

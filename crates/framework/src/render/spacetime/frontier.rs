@@ -165,7 +165,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &
     let color = if cut_state.is_consistent() { ColorToken::Ok } else { ColorToken::Danger };
     let area = canvas.area();
     let crossed = canvas.rows.iter().filter_map(|placement| {
-        let x = canvas.x(frontier.time_at(*placement.row.nodes.first()?)).clamp(area.x, area.right());
+        let x = canvas.x(frontier.time_at(*placement.row.nodes.first()?)).max(area.x).min(area.right());
         Some((x, canvas.top + placement.top, placement.height))
     });
     // A stepped line cannot be mistaken for a message.
