@@ -283,11 +283,11 @@ fn draw_charts(world: World<'_>, history: &BalanceHistory, diagram: &mut Diagram
                 .count()
                 == 1
         };
-        let name = world
+        let node = world
             .node(id)
             .filter(is_only)
             .map_or_else(|| id.to_string(), |node| role_name(node).get(lang).to_owned());
-        fill!(if is_crash { strings::CRASHED } else { strings::RESTARTED }, wording, name)
+        fill!(if is_crash { strings::CRASHED } else { strings::RESTARTED }, wording, node)
     };
     let has_labels = rect.height >= 80.0;
     let labels: Vec<String> =
