@@ -6,14 +6,14 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString, describe_action, fill};
-use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, Status, World};
+use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, World};
 
 use super::condition::{MOVED, Span};
 use super::goal_parser::targets;
 use super::is_free_action;
 use super::miss::Miss;
 use super::model::{Goal, Offer};
-use super::moves::Actor;
+use super::moves::{Actor, has_effect};
 use super::placeholders::{self, Placeholder};
 use super::player::Player;
 use super::scope::{Bindings, parse_predicate};
@@ -589,45 +589,5 @@ fn is_on_diagram(action: &Action) -> bool {
         Action::Partition { from, to, one_way } => to.is_empty() && (!one_way || from.len() == 1),
         Action::Zone { .. } | Action::HealPartition(_) => false,
         _ => DIAGRAM_VERBS.contains(&action.verb()),
-    }
-}
-
-/// Returns whether the action would have an effect in `world`.
-pub(crate) fn has_effect(action: &Action, world: &World) -> bool {
-    let status = |id: &NodeId| world.node(*id).map_or(Status::Absent, |node| node.status);
-    match action {
-        Action::Crash { node, .. } => matches!(status(node), Status::Up | Status::Paused),
-        Action::Restart(node) => status(node) == Status::Down,
-        Action::Pause(node) | Action::Command { node, .. } => status(node) == Status::Up,
-        Action::Fire { node, index } => world
-            .node(*node)
-            .is_some_and(|it| it.status == Status::Up && (*index as usize) < it.timers().len()),
-        Action::Partition { from, to, one_way } => {
-            let is_across = |id: &NodeId| if to.is_empty() { !from.contains(id) } else { to.contains(id) };
-            let is_open = |a, b| !world.is_partitioned(a, b) || !(*one_way || world.is_partitioned(b, a));
-            let mut others = world.nodes().map(|node| node.id).filter(is_across);
-            others.any(|other| from.iter().any(|&id| is_open(id, other)))
-        }
-        Action::Resume(node) => status(node) == Status::Paused,
-        Action::Heal => !world.partitions().is_empty(),
-        Action::HealPartition(id) => world.partitions().iter().any(|partition| partition.id == *id),
-        Action::FinishWrite(node) => world.node(*node).is_some_and(|it| it.pending_writes().next().is_some()),
-        Action::Release(id)
-        | Action::Drop(id)
-        | Action::Hold(id)
-        | Action::Deliver(id)
-        | Action::Delay { message: id, .. }
-        | Action::Duplicate(id) => {
-            let mut messages = world.messages_in_flight();
-            messages.find(|it| it.message_id() == *id).is_some_and(|it| match action {
-                Action::Release(_) => it.held,
-                Action::Hold(_) => !it.held,
-                _ => true,
-            })
-        }
-        Action::Zone { zone, node_action } => {
-            world.nodes_in_zone(*zone).any(|node| has_effect(&node_action.for_node(node.id), world))
-        }
-        _ => true,
     }
 }

@@ -8,14 +8,14 @@ mod actor;
 
 use std::fmt;
 
+use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::VARIANT_KEY;
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::units::{format_scaled, parse_duration_us};
-use faultscope_sim::{Action, MessageId, World};
+use faultscope_sim::{Action, MessageId, Status, World};
 
 pub use self::actor::{Actor, first_match};
-use crate::exercise::has_effect;
 use crate::scope::{ActionTemplate, PredicateTemplate, bind};
 pub use crate::scope::{Bindings, Scope};
 use crate::settings::{SIZE_KEY, find_setting, read_value, size_setting, unknown_setting};
@@ -267,6 +267,46 @@ impl fmt::Display for Instruction {
 
 fn split_word(text: &str) -> (&str, &str) {
     text.split_once(char::is_whitespace).map_or((text, ""), |(word, rest)| (word, rest.trim()))
+}
+
+/// Returns whether the action would have an effect in `world`.
+pub(crate) fn has_effect(action: &Action, world: &World) -> bool {
+    let status = |id: &NodeId| world.node(*id).map_or(Status::Absent, |node| node.status);
+    match action {
+        Action::Crash { node, .. } => matches!(status(node), Status::Up | Status::Paused),
+        Action::Restart(node) => status(node) == Status::Down,
+        Action::Pause(node) | Action::Command { node, .. } => status(node) == Status::Up,
+        Action::Fire { node, index } => world
+            .node(*node)
+            .is_some_and(|it| it.status == Status::Up && (*index as usize) < it.timers().len()),
+        Action::Partition { from, to, one_way } => {
+            let is_across = |id: &NodeId| if to.is_empty() { !from.contains(id) } else { to.contains(id) };
+            let is_open = |a, b| !world.is_partitioned(a, b) || !(*one_way || world.is_partitioned(b, a));
+            let mut others = world.nodes().map(|node| node.id).filter(is_across);
+            others.any(|other| from.iter().any(|&id| is_open(id, other)))
+        }
+        Action::Resume(node) => status(node) == Status::Paused,
+        Action::Heal => !world.partitions().is_empty(),
+        Action::HealPartition(id) => world.partitions().iter().any(|partition| partition.id == *id),
+        Action::FinishWrite(node) => world.node(*node).is_some_and(|it| it.pending_writes().next().is_some()),
+        Action::Release(id)
+        | Action::Drop(id)
+        | Action::Hold(id)
+        | Action::Deliver(id)
+        | Action::Delay { message: id, .. }
+        | Action::Duplicate(id) => {
+            let mut messages = world.messages_in_flight();
+            messages.find(|it| it.message_id() == *id).is_some_and(|it| match action {
+                Action::Release(_) => it.held,
+                Action::Hold(_) => !it.held,
+                _ => true,
+            })
+        }
+        Action::Zone { zone, node_action } => {
+            world.nodes_in_zone(*zone).any(|node| has_effect(&node_action.for_node(node.id), world))
+        }
+        _ => true,
+    }
 }
 
 /// Returns whether an action picks a timer, message, partition or write, which only playing the run can find.

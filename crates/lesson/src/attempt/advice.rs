@@ -5,7 +5,8 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_sim::{Action, Status};
 
-use crate::exercise::{ButtonGroup, Exercise, has_effect};
+use crate::exercise::{ButtonGroup, Exercise};
+use crate::moves::has_effect;
 use crate::{is_free_action, strings};
 
 /// The number of groups of buttons above which advice does not name them.

@@ -11,8 +11,9 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_sim::{Action, ActionTime, Run, ScheduledAction, Step, StepKind};
 
 use super::cues::Cues;
-use crate::exercise::{Exercise, has_effect};
+use crate::exercise::Exercise;
 use crate::is_free_action;
+use crate::moves::has_effect;
 
 /// The number of steps simulated between checks for the end of a simulation.
 pub(super) const CHUNK_STEPS: u64 = 128;

@@ -13,7 +13,7 @@ use faultscope_sim::{Action, Property, ScheduledAction, Status, World};
 
 use super::forecast::Forecast;
 use super::script::Script;
-use crate::exercise::has_effect;
+use crate::moves::has_effect;
 use crate::strings;
 
 /// The maximum number of actions that a sentence lists.

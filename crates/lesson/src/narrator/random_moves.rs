@@ -7,8 +7,7 @@ use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, KeyedRandom, Status};
 
 use super::script::Script;
-use crate::exercise::has_effect;
-use crate::moves::{Instruction, InstructionKind};
+use crate::moves::{Instruction, InstructionKind, has_effect};
 
 /// Returns the uses of the lab's controls: each button and option, and the ends of each slider.
 pub(super) fn control_moves(script: &Script, session: &Session) -> Vec<Instruction> {

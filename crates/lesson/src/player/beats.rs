@@ -7,9 +7,8 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use super::check_placeholders;
-use crate::exercise::has_effect;
 use crate::model::{Beat, LessonStep, Spotlight};
-use crate::moves::Instruction;
+use crate::moves::{Instruction, has_effect};
 use crate::placeholders::Placeholder;
 use crate::sentence::{MarkedText, Role, append_sentence, reading_us};
 use crate::step_focus::Named;
