@@ -144,14 +144,18 @@ fn fenced_blocks_of_each_highlighter_are_upgraded() {
 
 fn errors_are_shown_in_place() {
     let fixture = EmbedFixture::new();
-    fs::write(fixture.folder.path().join("never.lesson"), LESSON.replace("any.role = leader", "time >= 99s"))
+    fs::write(fixture.folder.path().join("never.lesson"), LESSON.replace(" as L", " and time >= 99s as L"))
         .unwrap();
     let source = |text: String| format!("<fault-scope><pre>\n{}</pre></fault-scope>", escape(&text));
     let cases = [
         (source(LESSON.replace("until", "untl")), "line 6: unexpected keyword".to_owned()),
         (source(LESSON.replace("servers=3", "srevers=3")), "line 2: ".to_owned()),
+        (source(LESSON.replace("any.role = leader", "time >= 99s")), "line 6: unexpected “as”".to_owned()),
         (source("raft\nstrat 1s".to_owned()), "line 2: unknown keyword “strat”".to_owned()),
-        ("<fault-scope lesson-src=never.lesson></fault-scope>".to_owned(), "line 6: “time >= 99s".to_owned()),
+        (
+            "<fault-scope lesson-src=never.lesson></fault-scope>".to_owned(),
+            "line 6: “any.role = leader and time >= 99s".to_owned(),
+        ),
         (
             "<fault-scope lesson-src=no.lesson></fault-scope>".to_owned(),
             format!("{}no.lesson", fixture.site.url()),
