@@ -215,8 +215,8 @@ fn abandoned_compensation_leaves_the_order_compensating() {
 #[test]
 fn names_of_steps_are_told_as_written() {
     let name = "Ask Service 1 {n3}";
-    let script = script(&format!("services;n2=bank;steps={}", encode(name)));
-    let reports = check::try_moves(&LAB, &script, "orchestrated", "do do.n2.places.0", Lang::En).unwrap();
+    let script = script(&format!("services;n3=bank;steps={}", encode(&format!("First,{name}"))));
+    let reports = check::try_moves(&LAB, &script, "orchestrated", "do do.n3.places.0", Lang::En).unwrap();
     let told = reports.last().unwrap().remarks[0].text();
     assert_eq!(told, format!("You told bank to reject its step ({name}) of any new order."));
 }
