@@ -526,6 +526,16 @@ impl CommandTarget {
     pub const fn is_client(self) -> bool {
         matches!(self, Self::Client | Self::ClientRole(_))
     }
+
+    /// Returns whether an existing node with this role is a target. Without clients, their commands go to servers.
+    pub fn includes(self, node: NodeId, role: u8, has_clients: bool) -> bool {
+        match self {
+            Self::Client => node.is_client() == has_clients,
+            Self::Server => !node.is_client(),
+            Self::ClientRole(own) | Self::Role(own) => own == role && node.is_client() == self.is_client(),
+            Self::JoiningServer => false,
+        }
+    }
 }
 
 /// One command of a variant. A `command` block of a lab's `.i18n` file compiles to one of these constants.

@@ -91,19 +91,13 @@ fn CommandForm(props: &CommandFormProps) -> Html {
 
 /// Returns the nodes that can receive a command, with their status. A server that has yet to join is `Absent`.
 fn eligible_recipients(session: &Session, recipient: CommandTarget) -> Vec<(NodeId, Status)> {
-    let world = session.world();
-    let all = |nodes: &mut dyn Iterator<Item = &Node>| nodes.map(|node| (node.id, node.status)).collect();
-    match recipient {
-        // Without clients, commands go directly to servers.
-        CommandTarget::Client if world.clients().next().is_none() => all(&mut world.servers()),
-        CommandTarget::Client => all(&mut world.clients()),
-        CommandTarget::Server => all(&mut world.servers()),
-        CommandTarget::ClientRole(role) => all(&mut world.clients().filter(|node| node.role() == role)),
-        CommandTarget::Role(role) => all(&mut world.servers().filter(|node| node.role() == role)),
-        CommandTarget::JoiningServer => {
-            next_server(session).map(|id| (id, Status::Absent)).into_iter().collect()
-        }
+    if recipient == CommandTarget::JoiningServer {
+        return next_server(session).map(|id| (id, Status::Absent)).into_iter().collect();
     }
+    let world = session.world();
+    let has_clients = world.clients().next().is_some();
+    let nodes = world.nodes().filter(|node| recipient.includes(node.id, node.role(), has_clients));
+    nodes.map(|node| (node.id, node.status)).collect()
 }
 
 /// Returns the id of the next server to join, or `None` if the cluster is full.

@@ -274,17 +274,15 @@ fn draw_command(
     config: &SimConfig,
     preferred: Option<NodeId>,
 ) -> Option<Action> {
-    let nodes = |is_client: bool, role: Option<u8>| -> Vec<NodeId> {
-        let specs = config.nodes.iter().filter(|spec| spec.id.is_client() == is_client && spec.may_fail());
-        specs.filter(|spec| role.is_none_or(|role| spec.role == role)).map(|spec| spec.id).collect()
+    let has_clients = !config.clients.is_empty();
+    let nodes = |target: CommandTarget| -> Vec<NodeId> {
+        let specs = config
+            .nodes
+            .iter()
+            .filter(|spec| spec.may_fail() && target.includes(spec.id, spec.role, has_clients));
+        specs.map(|spec| spec.id).collect()
     };
-    let targets = match schema.target {
-        CommandTarget::Client => nodes(!config.clients.is_empty(), None),
-        CommandTarget::Server => nodes(false, None),
-        CommandTarget::ClientRole(role) => nodes(true, Some(role)),
-        CommandTarget::Role(role) => nodes(false, Some(role)),
-        CommandTarget::JoiningServer => Vec::new(),
-    };
+    let targets = nodes(schema.target);
     let node = preferred.filter(|node| targets.contains(node)).or_else(|| draws.choose(&targets))?;
     let mut tokens = vec![schema.name.to_owned()];
     for argument in schema.arguments {
@@ -296,8 +294,8 @@ fn draw_command(
                 .in_range(min..max.min(default.saturating_mul(2).max(MAX_COUNT)).max(min) + 1)
                 .to_string(),
             ArgumentKind::Choice(options) => draws.choose(options)?.to_owned(),
-            ArgumentKind::Server => draws.choose(&nodes(false, None))?.to_string(),
-            ArgumentKind::Role(role) => draws.choose(&nodes(false, Some(role)))?.to_string(),
+            ArgumentKind::Server => draws.choose(&nodes(CommandTarget::Server))?.to_string(),
+            ArgumentKind::Role(role) => draws.choose(&nodes(CommandTarget::Role(role)))?.to_string(),
         });
     }
     Some(Action::Command { node, tokens })

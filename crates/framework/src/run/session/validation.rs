@@ -108,8 +108,8 @@ impl Session {
         for node in &self.run().config().nodes {
             let mut schemas = self.variant.commands().iter().filter(|schema| schema.name == command);
             let is_recipient = schemas.any(|schema| match schema.target {
-                CommandTarget::Role(role) | CommandTarget::ClientRole(role) => {
-                    node.role == role && node.id.is_client() == schema.target.is_client()
+                CommandTarget::Role(_) | CommandTarget::ClientRole(_) => {
+                    schema.target.includes(node.id, node.role, true)
                 }
                 // Many protocols also take a client's command at a server.
                 CommandTarget::Client | CommandTarget::Server | CommandTarget::JoiningServer => true,
