@@ -107,7 +107,7 @@ macro_rules! tests {
             }
             narrator {
                 fast any gallery_block_opens,
-                fast any body_fields_are_words_of_the_protocol,
+                fast any misspelt_body_fields_and_values_are_rejected,
                 slow any recorded_moves_get_their_sentences,
                 slow any every_variant_has_three_challenges,
                 slow any random_moves_get_the_labs_own_sentences,

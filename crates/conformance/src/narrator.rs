@@ -96,7 +96,7 @@ pub fn recorded_moves_get_their_sentences(lab: &'static Lab) {
 
 /// Every field and value of a `body.FIELD` in the narrator is rejected with another letter. If one is not, derive `Shaped`
 /// for the field's type.
-pub fn body_fields_are_words_of_the_protocol(lab: &'static Lab) {
+pub fn misspelt_body_fields_and_values_are_rejected(lab: &'static Lab) {
     let path = lab_dir(lab).join(format!("lessons/{}.narrator", lab.id));
     let text = std::fs::read_to_string(&path).expect("the narrator should be readable");
     let mut accepted = Vec::new();
