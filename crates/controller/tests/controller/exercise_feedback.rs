@@ -92,7 +92,15 @@ fn watch(page: &mut Page) -> Result<(), String> {
     let (start_ms, start) = (page.now_ms, page.session().cursor_position());
     let (mut effect_ms, mut step, mut looks) = (start_ms, start.step, appearances(&page.session()));
     let mut recording = MoveRecording::new(page);
+    let (mut narration, mut narrated_step) = (String::new(), None);
     while matches!(page.controller.attempt_state(), Some(AttemptState::Playing | AttemptState::Waiting(..))) {
+        // Only the view computes the move's story. Its sentence stays empty until the first event.
+        if narration.is_empty() && narrated_step.replace(step) != Some(step) {
+            narration = page.controller.exercise_view().unwrap().report.summary;
+            if narration.contains('{') {
+                return Err(format!("a placeholder is not filled: {narration}"));
+            }
+        }
         assert!(page.frame(), "a playing attempt should request frames");
         let session = page.session();
         if session.cursor_position() == start && page.now_ms - start_ms > RESPONSE_MS {
