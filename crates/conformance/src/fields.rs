@@ -1,7 +1,7 @@
 //! The catalogue declares the fields that runs have, so that predicates accept those and no others.
 
 use faultscope_framework::run::predicate::Predicate;
-use faultscope_lab::fields::{FieldOwner, FieldSchema, FieldType};
+use faultscope_lab::fields::{FieldOwners, FieldSchema, FieldType};
 use faultscope_sim::Status;
 use serde_json::Map;
 
@@ -44,24 +44,35 @@ pub fn fields_and_notes_are_declared(lab: &'static Lab) {
         let (id, notes) = (variant.info().id, variant.note_names());
         // Most fields still have the value that was last checked.
         let mut checked: BTreeMap<Option<NodeId>, Map<String, Value>> = BTreeMap::new();
-        let mut check = |node: Option<NodeId>, mut fields: Map<String, Value>| {
+        let mut check = |node: Option<NodeId>, role: u8, mut fields: Map<String, Value>| {
             let known = checked.entry(node).or_default();
             fields.retain(|key, value| known.get(key) != Some(&*value));
             known.extend(fields.clone());
-            let owner = match node {
-                None => FieldOwner::Run,
-                Some(node) if node.is_client() => FieldOwner::Clients,
-                Some(_) => FieldOwner::Servers,
+            let (kind, all) = match node {
+                None => ("run", FieldOwners::RUN),
+                Some(node) if node.is_client() => ("clients", FieldOwners::CLIENTS),
+                Some(_) => ("servers", FieldOwners::SERVERS),
             };
-            let schema = FieldSchema::new(variant.fields(), &[owner]);
-            find_undeclared(&schema, &format!("{id}: {owner:?}"), &Value::Object(fields), &mut found);
+            let own = node.map_or(all, |node| FieldOwners::role(node.is_client(), role));
+            // A node may show another role's field as `null`.
+            let (nulls, values): (Map<_, _>, Map<_, _>) =
+                fields.into_iter().partition(|(_, value)| value.is_null());
+            for (owners, fields) in [(all, nulls), (own, values)] {
+                let schema = FieldSchema::new(variant.fields(), owners);
+                find_undeclared(
+                    &schema,
+                    &format!("{id}: role {role}: {kind}"),
+                    &Value::Object(fields),
+                    &mut found,
+                );
+            }
         };
         session.run().replay(1, session.len(), |state, step| {
             assert!(step.notes.iter().all(|note| notes.contains(&note.name())), "{id}: {:?}", step.notes);
             if step.number % interval == 0 || step.kind == StepKind::Crash {
-                check(None, variant.summary(state, session.settings()));
+                check(None, 0, variant.summary(state, session.settings()));
                 for node in state.world.nodes().filter(|node| node.status != Status::Absent) {
-                    check(Some(node.id), variant.state(node));
+                    check(Some(node.id), node.role(), variant.state(node));
                 }
             }
         });
@@ -69,7 +80,22 @@ pub fn fields_and_notes_are_declared(lab: &'static Lab) {
     assert!(found.is_empty(), "add these to the catalogue's `fields` blocks: {found:?}");
 }
 
-/// Every declared field and value is valid before the first step, and none is with another letter.
+/// Asserts that `NODE.path = value` is valid for `owners`, and for another node only if its own role declares it too.
+fn assert_valid_by_role(session: &Session, owners: FieldOwners, path: &str, value: &str) {
+    let value: Value = serde_json::from_str(value).unwrap_or_else(|_| value.into());
+    for node in &session.run().config().nodes {
+        let role = FieldOwners::role(node.id.is_client(), node.role);
+        let state = FieldSchema::new(session.variant().fields(), role);
+        let field = path.split('.').try_fold(state, |schema, key| schema.get(key));
+        let is_declared = owners.intersects(role) || field.is_some_and(|field| field.accepts(&value));
+        let text = format!("{}.{path} = {value}", node.id);
+        let is_valid = Predicate::parse(&text).is_ok_and(|it| session.check_predicate(&it, None).is_ok());
+        assert_eq!(is_valid, is_declared, "{text}");
+    }
+}
+
+/// Every declared field and value is valid before the first step, and none is with another letter or at a node whose
+/// role lacks it.
 pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
     for variant in variants(lab) {
         let session = open_at_start(lab, &qualified_name(lab, variant)).expect("the run should open");
@@ -78,7 +104,7 @@ pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
                 .is_ok_and(|it| session.check_predicate(&it, Some(NodeId::server(1))).is_ok())
         };
         for group in variant.fields() {
-            let owner = if group.owner == FieldOwner::Run { "run" } else { "n1" };
+            let owner = if group.owners == FieldOwners::RUN { "run" } else { "n1" };
             let values = match group.value_type {
                 FieldType::Number => "1",
                 FieldType::Boolean => "true",
@@ -90,6 +116,9 @@ pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
                 let path = path.replace("NODE", "n1").replace("INDEX", "last").replace("NUMBER", "1");
                 assert!(!is_valid(&format!("{owner}.q{path} = null")), "q{path}");
                 for value in values.split(',') {
+                    if group.owners != FieldOwners::RUN {
+                        assert_valid_by_role(&session, group.owners, &path, value);
+                    }
                     if matches!(group.value_type, FieldType::Choice(_)) {
                         assert!(is_valid(&format!("{owner}.{path} = {value:?}")), "{path} = {value}");
                         assert!(!is_valid(&format!("{owner}.{path} = \"{value}q\"")), "{path} = {value}q");

@@ -308,7 +308,8 @@ impl Generator {
         let mut items = format!("{}{}{}{}", self.texts, self.functions, self.rule_check, self.commands);
         if !self.fields.is_empty() {
             items += &format!(
-                "pub(crate) const FIELDS: &[faultscope_lab::fields::FieldGroup] = &[\n{}];\n",
+                "#[allow(unused_qualifications)]\n\
+                 pub(crate) const FIELDS: &[faultscope_lab::fields::FieldGroup] = &[\n{}];\n",
                 self.fields
             );
         }
@@ -405,7 +406,7 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
             &["en:", "zh:", "type", "default", "param", "at-most", "help", "option", "from", "unlisted"]
         }
         "command" => &["en:", "zh:", "target", "takes", "repeats", "unlisted"],
-        "fields" => &["number", "boolean", "node", "text", "choice", "any", "from"],
+        "fields" => &["number", "boolean", "node", "text", "choice", "any", "from", "target"],
         "argument" => &["en:", "zh:", "type", "default", "options", "ids"],
         "experiment" => &["en:", "zh:", "question", "method", "source"],
         "scope" => &["modelled", "omitted"],

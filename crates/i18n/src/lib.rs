@@ -162,8 +162,11 @@
 //! Each line has a type and paths. The other types are `boolean`, `text` and `any`, which is any JSON. Every field may also
 //! be `null` or missing. In a path, `INDEX` stands for a position in a list, `NODE` for a node's id, `KEY` for any key, and
 //! `NUMBER` for the digits that end a word. A hyphen also stands for a dot or a space within a key, so `cNUMBER-NUMBER`
-//! fits `c1.2`. Avoid `KEY` and `any`, under which no misspelling is found. `from NAME` adds the lines of the same
-//! block in `NAME.i18n`.
+//! fits `c1.2`. Avoid `KEY` and `any`, under which no misspelling is found. `from NAME` adds the lines of the first
+//! such block in `NAME.i18n`.
+//!
+//! A `target` line, as in a command, limits a block to some roles: `target Role(protocol::COORDINATOR)`, or `ClientRole` for
+//! clients. A node has the fields and values of every block that applies to it.
 //!
 //! # Properties, evidence and rules
 //!

@@ -5,15 +5,52 @@
 use faultscope_core::NodeId;
 use serde_json::Value;
 
-/// What has a field.
+use crate::schema::CommandTarget;
+
+/// What has a field: a set of servers' roles, clients' roles and the run. Roles from 7 up count as one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FieldOwner {
-    /// The [state](crate::view::LabView::STATE) of a server.
-    Servers,
-    /// The state of a client.
-    Clients,
+pub struct FieldOwners(u32);
+
+impl FieldOwners {
+    /// The [state](crate::view::LabView::STATE) of every server.
+    pub const SERVERS: Self = Self(0xff);
+    /// The state of every client.
+    pub const CLIENTS: Self = Self(0xff00);
+    /// The state of every node.
+    pub const NODES: Self = Self(0xffff);
     /// The run's [summary](crate::view::LabView::summary).
-    Run,
+    pub const RUN: Self = Self(0x1_0000);
+
+    /// Returns the clients or the servers of one role.
+    pub const fn role(is_client: bool, role: u8) -> Self {
+        let first: u32 = if is_client { 0x100 } else { 1 };
+        Self(first << if role < 7 { role } else { 7 })
+    }
+
+    /// Returns those of the owners that a catalogue's `target` line names.
+    ///
+    /// # Panics
+    /// Panics if a target is not one of their roles. In a catalogue, that is a compile error.
+    #[must_use]
+    pub const fn only(self, targets: &[CommandTarget]) -> Self {
+        let [target, rest @ ..] = targets else { return Self(0) };
+        let named = match *target {
+            CommandTarget::Role(role) | CommandTarget::ClientRole(role) => {
+                Self::role(target.is_client(), role)
+            }
+            _ => Self(0),
+        };
+        assert!(
+            self.intersects(named),
+            "expected Role in `fields servers`, or ClientRole in `fields clients`"
+        );
+        Self(named.0 | self.only(rest).0)
+    }
+
+    /// Returns whether the sets have an owner in common.
+    pub const fn intersects(self, other: Self) -> bool {
+        self.0 & other.0 != 0
+    }
 }
 
 /// The values that a field can have, besides `null`.
@@ -33,11 +70,11 @@ pub enum FieldType {
     Any,
 }
 
-/// Fields with the same owner and type.
+/// Fields with the same owners and type.
 #[derive(Clone, Copy, Debug)]
 pub struct FieldGroup {
     /// What has the fields.
-    pub owner: FieldOwner,
+    pub owners: FieldOwners,
     /// Their type. A field that is in several groups can have the type of any.
     pub value_type: FieldType,
     /// Their paths, separated by spaces, such as `term next_index.NODE`. In a path, `INDEX` stands for a position in a
@@ -73,9 +110,9 @@ pub struct FieldSchema {
 
 impl FieldSchema {
     /// Returns the schema of a whole state that belongs to any of `owners`.
-    pub fn new(groups: &[FieldGroup], owners: &[FieldOwner]) -> Self {
+    pub fn new(groups: &[FieldGroup], owners: FieldOwners) -> Self {
         let mut paths = Vec::new();
-        for group in groups.iter().filter(|group| owners.contains(&group.owner)) {
+        for group in groups.iter().filter(|group| owners.intersects(group.owners)) {
             for path in group.paths.split(' ') {
                 paths.push((path, group.value_type));
             }

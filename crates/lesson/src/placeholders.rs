@@ -82,7 +82,7 @@ pub(super) fn check_literal(text: &str, session: &Session) -> Result<(), NameErr
     }
     let names = session.authors_names();
     for (at, _) in text.match_indices('.').take(MAX_NODE_NAME_CHARS) {
-        let query = Query::parse(&format!("{PLACEHOLDER}{}", &text[at..]), &names, &|_| None);
+        let query = Query::parse(&format!("NODE{}", &text[at..]), &names, &|_| Some(PLACEHOLDER));
         if query.is_some_and(|query| session.check_query(&query).is_ok()) {
             return Err(NameError::unknown_node(&text[..at], &names));
         }

@@ -131,3 +131,25 @@ fn field_of_another_message_is_invalid_in_a_narrator() {
         &["line 3", "unknown field “entries”"],
     );
 }
+
+#[test]
+fn field_or_value_of_another_role_is_an_error() {
+    assert_blocks(
+        "roles.md",
+        &[
+            ("lab commit|control transfer|check assert never n2.state = committing", "“committing”"),
+            ("lab commit|control transfer|check assert never n2.role = coordinator", "participant"),
+            ("lab commit|control transfer|check assert never n2.incarnation = 9", "unknown field"),
+            ("lab commit|control transfer|check assert never n1.state = blocked", "“blocked”"),
+            ("lab commit|step|  text: Go|recap {n1.locks_blocked}", "unknown field"),
+            ("lab queue|control heal|check assert never c1.phase = fetching", "producing"),
+            ("lab commit|control transfer|check press transfer; assert once n1.state = committing", ""),
+            ("lab commit|control transfer|check assert never any.state = blocked", ""),
+            ("lab commit|step|  until any.role = participant as P|  text: {P.locks_blocked}", ""),
+            (
+                "lab commit|control until any.state = prepared as P; until $P.state = blocked; do heal as Go",
+                "",
+            ),
+        ],
+    );
+}

@@ -9,6 +9,11 @@ const INTEGER_TYPES: &[&str] = &["u8", "u16", "u32", "u64", "usize"];
 const EXPECTED_TYPE: &str =
     "expected type INTEGER-TYPE MIN..=MAX, server or server ROLE, or a line `options ID…`";
 
+/// Returns an expression for each `CommandTarget` of a `target` line.
+pub(super) fn targets(line: &Entry<'_>) -> Vec<String> {
+    line.rest.split(", ").map(|target| format!("{SCHEMA}::CommandTarget::{target}")).collect()
+}
+
 /// Generates the modules `argument`, `command` and `command_name`, or nothing if there are no commands.
 pub(super) fn modules(file: &str, entries: &[Entry<'_>]) -> Result<String, CodegenError> {
     let blocks = |keyword| entries.iter().filter(move |entry| entry.keyword == keyword);
@@ -39,9 +44,7 @@ pub(super) fn modules(file: &str, entries: &[Entry<'_>]) -> Result<String, Codeg
         variants += &format!("{location}{variant}{},\n", braced(fields));
         arms += &format!("{location}{index} => Parsed::{variant}{},\n", braced(values));
 
-        let targets = required_child(entry, "target")?.rest.split(", ");
-        let targets: Vec<String> =
-            targets.map(|target| format!("{SCHEMA}::CommandTarget::{target}")).collect();
+        let targets = targets(required_child(entry, "target")?);
         schemas += &format!(
             "{location}pub(crate) const {constant}: {SCHEMA}::CommandSchema = {SCHEMA}::CommandSchema {{ name: {id:?}, \
              index: {index}, target: {}, arguments: &[{list}], repeats: {},\ntitle: {} }};\n",

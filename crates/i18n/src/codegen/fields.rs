@@ -1,14 +1,16 @@
 //! Generates the entries of `FIELDS` from the `fields` blocks.
 
+use super::command::targets;
 use super::error::CodegenError;
+use super::text::child;
 use crate::Entry;
 
 /// Returns one `FieldGroup` for each line of a block.
 pub(super) fn groups(block: &Entry<'_>) -> Result<String, CodegenError> {
     let owner = match block.rest {
-        "servers" => "Servers",
-        "clients" => "Clients",
-        "run" => "Run",
+        "servers" => "SERVERS",
+        "clients" => "CLIENTS",
+        "run" => "RUN",
         _ => {
             return Err(CodegenError::new(
                 block.line,
@@ -16,8 +18,10 @@ pub(super) fn groups(block: &Entry<'_>) -> Result<String, CodegenError> {
             ));
         }
     };
+    let roles = child(block, "target")
+        .map_or_else(String::new, |line| format!(".only(&[{}])", targets(line).join(", ")));
     let mut groups = String::new();
-    for line in block.children.iter().filter(|line| line.keyword != "from") {
+    for line in block.children.iter().filter(|line| !matches!(line.keyword, "from" | "target")) {
         let text = line.text();
         let (paths, value_type) = match (line.keyword, text.split_once(" = ")) {
             ("choice", Some((paths, options))) => {
@@ -29,7 +33,7 @@ pub(super) fn groups(block: &Entry<'_>) -> Result<String, CodegenError> {
             (name, None) => (text.as_str(), name[..1].to_uppercase() + &name[1..]),
         };
         groups += &format!(
-            "faultscope_lab::fields::FieldGroup {{ owner: faultscope_lab::fields::FieldOwner::{owner}, \
+            "faultscope_lab::fields::FieldGroup {{ owners: faultscope_lab::fields::FieldOwners::{owner}{roles}, \
              value_type: faultscope_lab::fields::FieldType::{value_type}, paths: {paths:?} }},\n"
         );
     }

@@ -1,7 +1,7 @@
 //! Localised strings generated from `multi.i18n`.
 
-use faultscope_protocol::paxos::Backoff;
 use faultscope_protocol::paxos::multi::{Command, Entry, Message, Note, Params, Reply, Value, key_name};
+use faultscope_protocol::paxos::{self as protocol, Backoff};
 
 use crate::strings::labels::ballot_number;
 

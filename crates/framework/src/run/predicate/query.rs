@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_lab::Variant;
-use faultscope_lab::fields::FieldOwner;
+use faultscope_lab::fields::FieldOwners;
 use faultscope_lab::schema::Settings;
 use faultscope_sim::{SimState, Status};
 use serde_json::{Map, Value};
@@ -21,7 +21,12 @@ pub struct Query(QueryKind);
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum QueryKind {
     Time,
-    Field(NodeId, FieldPath),
+    /// A bound name may stand for another node once the run plays.
+    Field {
+        node: NodeId,
+        path: FieldPath,
+        is_bound: bool,
+    },
     Summary(FieldPath),
     Setting(FieldPath),
     Count(FieldTest),
@@ -43,10 +48,15 @@ impl Query {
             [field] if !field.is_quoted => match split_field(&field.text, names)? {
                 (RUN, path) => QueryKind::Summary(FieldPath::parse(path, names).ok()?),
                 (SETTING, key) => QueryKind::Setting(FieldPath::parse(key, names).ok()?),
-                (node, path) => QueryKind::Field(
-                    resolve(node).or_else(|| names.node(node))?,
-                    FieldPath::parse(path, names).ok()?,
-                ),
+                (word, path) => {
+                    let named = names.node(word);
+                    let node = resolve(word).or(named)?;
+                    QueryKind::Field {
+                        node,
+                        path: FieldPath::parse(path, names).ok()?,
+                        is_bound: named != Some(node),
+                    }
+                }
             },
             _ => return None,
         }))
@@ -55,14 +65,15 @@ impl Query {
     pub(crate) fn check(&self, vocabulary: &Vocabulary<'_>) -> Result<(), NameError> {
         match &self.0 {
             QueryKind::Time => Ok(()),
-            QueryKind::Field(node, path) => {
+            QueryKind::Field { node, path, is_bound } => {
                 vocabulary.check_node(*node)?;
-                vocabulary.field_schema(path, vocabulary.owners(*node)).map(drop)
+                let owners = if *is_bound { FieldOwners::NODES } else { vocabulary.owners(*node) };
+                vocabulary.field_schema(path, owners).map(drop)
             }
-            QueryKind::Summary(path) => vocabulary.field_schema(path, &[FieldOwner::Run]).map(drop),
+            QueryKind::Summary(path) => vocabulary.field_schema(path, FieldOwners::RUN).map(drop),
             QueryKind::Setting(path) => vocabulary.setting(path).map(drop),
             QueryKind::Count(test) | QueryKind::Which(test) => {
-                vocabulary.check_field(test, &[FieldOwner::Servers])
+                vocabulary.check_field(test, FieldOwners::SERVERS)
             }
         }
     }
@@ -71,7 +82,7 @@ impl Query {
     pub fn is_time(&self) -> bool {
         match &self.0 {
             QueryKind::Time => true,
-            QueryKind::Field(_, path) | QueryKind::Summary(path) | QueryKind::Setting(path) => {
+            QueryKind::Field { path, .. } | QueryKind::Summary(path) | QueryKind::Setting(path) => {
                 path.keys.last().is_some_and(|key| key != "len")
                     && path.keys.iter().any(|key| key.ends_with("_us"))
             }
@@ -81,7 +92,7 @@ impl Query {
 
     /// Returns the node that the query reads, if it is down or has not started, and so lacks some of its state.
     pub fn stopped_node(&self, state: &SimState) -> Option<NodeId> {
-        let QueryKind::Field(id, _) = self.0 else { return None };
+        let QueryKind::Field { node: id, .. } = self.0 else { return None };
         matches!(state.world.node(id)?.status, Status::Down | Status::Absent).then_some(id)
     }
 
@@ -101,7 +112,7 @@ impl Query {
         };
         match &self.0 {
             QueryKind::Time => Some(state.world.now_us().into()),
-            QueryKind::Field(id, path) => field(*id, path),
+            QueryKind::Field { node: id, path, .. } => field(*id, path),
             QueryKind::Summary(path) => path.value_in(&variant.summary(state, settings)),
             QueryKind::Setting(path) => setting_value(settings, &path.keys),
             QueryKind::Count(test) => Some(matching(test).len().into()),

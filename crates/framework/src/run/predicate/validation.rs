@@ -1,12 +1,12 @@
 //! Rejects a predicate that names something which no run of the protocol can have.
 
 use faultscope_core::NodeId;
-use faultscope_lab::fields::{FieldOwner, FieldSchema, FieldType};
+use faultscope_lab::fields::{FieldOwners, FieldSchema, FieldType};
 use faultscope_lab::i18n::{Lang, excerpt, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::{Setting, SettingKind};
 use faultscope_lab::{Lab, Variant};
-use faultscope_sim::{Property, PropertyKind};
+use faultscope_sim::{Property, PropertyKind, SimConfig};
 use serde_json::Value;
 
 use super::{ConditionKind, FieldPath, FieldTest, NodeSelector, Predicate, PropertyTest};
@@ -18,27 +18,26 @@ pub(crate) struct Vocabulary<'a> {
     pub(crate) lab: &'a Lab,
     pub(crate) variant: &'a dyn Variant,
     pub(crate) properties: &'a [Property],
+    pub(crate) config: &'a SimConfig,
     /// Every node that the run has or may get.
     pub(crate) nodes: Vec<NodeId>,
     /// The author's names for them, which errors suggest.
     pub(crate) names: NodeNames,
-    /// The node that also stands for any `$NAME` that is not bound yet, and so may turn out to be a client.
+    /// The node that also stands for any `$NAME` that is not bound yet, and so may turn out to have any role.
     pub(crate) placeholder: Option<NodeId>,
 }
 
 impl Vocabulary<'_> {
     pub(crate) fn check_predicate(&self, predicate: &Predicate) -> Result<(), NameError> {
-        use FieldOwner::{Run, Servers};
-
         predicate.nodes().try_for_each(|node| self.check_node(node))?;
         predicate.conditions.iter().try_for_each(|condition| match &condition.kind {
             ConditionKind::Field { selector: NodeSelector::Node(id), field } => {
                 self.check_field(field, self.owners(*id))
             }
             ConditionKind::Field { field, .. } | ConditionKind::Count { field, .. } => {
-                self.check_field(field, &[Servers])
+                self.check_field(field, FieldOwners::SERVERS)
             }
-            ConditionKind::Summary(field) => self.check_field(field, &[Run]),
+            ConditionKind::Summary(field) => self.check_field(field, FieldOwners::RUN),
             ConditionKind::Setting(field) => self.check_setting(field),
             ConditionKind::Note { name, .. } => self.check_note(name),
             ConditionKind::Message { name, .. } => self.check_message_type(name),
@@ -53,14 +52,13 @@ impl Vocabulary<'_> {
     }
 
     /// Returns whose fields a node can have.
-    pub(super) fn owners(&self, node: NodeId) -> &'static [FieldOwner] {
-        if node.is_client() {
-            &[FieldOwner::Clients]
-        } else if self.placeholder == Some(node) {
-            &[FieldOwner::Servers, FieldOwner::Clients]
-        } else {
-            &[FieldOwner::Servers]
+    pub(super) fn owners(&self, node: NodeId) -> FieldOwners {
+        if self.placeholder == Some(node) {
+            return FieldOwners::NODES;
         }
+        // A server that joins has role 0.
+        let role = self.config.nodes.iter().find(|spec| spec.id == node).map_or(0, |spec| spec.role);
+        FieldOwners::role(node.is_client(), role)
     }
 
     pub(crate) fn check_node(&self, node: NodeId) -> Result<(), NameError> {
@@ -102,7 +100,7 @@ impl Vocabulary<'_> {
     pub(super) fn field_schema(
         &self,
         path: &FieldPath,
-        owners: &[FieldOwner],
+        owners: FieldOwners,
     ) -> Result<FieldSchema, NameError> {
         let mut schema = FieldSchema::new(self.variant.fields(), owners);
         let mut next = 0;
@@ -110,7 +108,7 @@ impl Vocabulary<'_> {
             let (depth, mut known) = (next, schema.keys());
             next += 1;
             let built_in = match depth {
-                0 if owners != [FieldOwner::Run] => {
+                0 if owners != FieldOwners::RUN => {
                     Some(("status", FieldType::Choice("up,paused,down,absent")))
                 }
                 1.. if !known.is_empty() => Some(("len", FieldType::Number)),
@@ -143,7 +141,7 @@ impl Vocabulary<'_> {
         Ok(schema)
     }
 
-    pub(super) fn check_field(&self, test: &FieldTest, owners: &[FieldOwner]) -> Result<(), NameError> {
+    pub(super) fn check_field(&self, test: &FieldTest, owners: FieldOwners) -> Result<(), NameError> {
         self.check_value(test, &self.field_schema(&test.path, owners)?)
     }
 

@@ -28,6 +28,7 @@ impl Session {
             lab: self.lab,
             variant: self.variant,
             properties: self.properties(),
+            config: self.run().config(),
             nodes,
             names: self.authors_names(),
             placeholder: None,
@@ -36,7 +37,7 @@ impl Session {
 
     /// Returns what the run has, and every server that can join it.
     fn vocabulary(&self) -> Vocabulary<'_> {
-        let mut vocabulary = Vocabulary { placeholder: Some(NodeId::server(1)), ..self.current_vocabulary() };
+        let mut vocabulary = self.current_vocabulary();
         vocabulary.nodes.extend((1..=self.run().config().max_servers as u16).map(NodeId::server));
         vocabulary
     }
@@ -61,8 +62,8 @@ impl Session {
         Ok(action)
     }
 
-    /// Checks a predicate. A field or value that the protocol has is valid even if this run never shows it. The
-    /// `placeholder`, if any, stands for a node that is not known yet, and so may be a client.
+    /// Checks a predicate. A field or value that a node's role has is valid even if this run never shows it. The
+    /// `placeholder`, if any, stands for a node that is not known yet, and so may have any role.
     ///
     /// # Errors
     /// Returns the first unknown node, message type, note, property, setting, field or value.

@@ -4,7 +4,7 @@ mod fields;
 
 use faultscope_core::Message;
 use faultscope_lab::appearance::{NodeAppearance, Outline};
-use faultscope_lab::fields::{FieldGroup, FieldOwner, FieldType};
+use faultscope_lab::fields::{FieldGroup, FieldOwners, FieldType};
 use faultscope_lab::i18n::Wording;
 use faultscope_lab::view::{Formatters, LabView, StateFn};
 
@@ -21,7 +21,7 @@ impl LabView for LargeClusterModel {
     );
     const STATE: StateFn<BenchNode> = fields::state;
     const FIELDS: &'static [FieldGroup] =
-        &[FieldGroup { owner: FieldOwner::Servers, value_type: FieldType::Number, paths: "received" }];
+        &[FieldGroup { owners: FieldOwners::SERVERS, value_type: FieldType::Number, paths: "received" }];
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, _: Wording<'_>) -> NodeAppearance {
         let received = node.machine().map_or(0, |state| state.received);
