@@ -153,3 +153,19 @@ fn field_or_value_of_another_role_is_an_error() {
         ],
     );
 }
+
+#[test]
+fn server_is_absent_until_it_joins() {
+    assert_blocks(
+        "absent.md",
+        &[
+            (
+                "lab ring|control add-server|check assert n4.status = absent; press add-server; assert n4.status = up",
+                "",
+            ),
+            ("lab ring|control add-server|check press add-server; assert not n4.status = absent", ""),
+            ("lab ring|control add-server|check assert n999.status = absent", "no node n999"),
+            ("lab commit|control transfer|check assert n9.status = absent", "no node n9"),
+        ],
+    );
+}

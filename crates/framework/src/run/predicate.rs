@@ -534,7 +534,11 @@ impl EvalContext<'_> {
     fn field(&self, selector: NodeSelector, field: &FieldTest) -> (bool, Option<NodeId>) {
         match selector {
             NodeSelector::Node(id) => {
-                (self.world().node(id).is_some_and(|node| self.node_matches(node, field)), Some(id))
+                let holds = match self.world().node(id) {
+                    Some(node) => self.node_matches(node, field),
+                    None => field.is_about_absence() && field.matches(&field.value),
+                };
+                (holds, Some(id))
             }
             NodeSelector::Any => {
                 let found =
@@ -614,6 +618,11 @@ impl NodeSelector {
 }
 
 impl FieldTest {
+    /// Returns whether it compares `status` with `absent`, which is all that is known of a server before it joins.
+    fn is_about_absence(&self) -> bool {
+        self.path.keys == ["status"] && self.value == "absent"
+    }
+
     fn matches(&self, value: &Value) -> bool {
         let is_node = |node: NodeId| value.as_str().and_then(|id| id.parse().ok()) == Some(node);
         let is_equal = *value == self.value || self.node.is_some_and(is_node);

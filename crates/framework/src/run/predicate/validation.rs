@@ -29,7 +29,18 @@ pub(crate) struct Vocabulary<'a> {
 
 impl Vocabulary<'_> {
     pub(crate) fn check_predicate(&self, predicate: &Predicate) -> Result<(), NameError> {
-        predicate.nodes().try_for_each(|node| self.check_node(node))?;
+        for node in predicate.nodes() {
+            let can_join = !node.is_client() && usize::from(node.number()) <= self.config.max_servers;
+            let tests_absence = predicate.conditions.iter().any(|condition| match &condition.kind {
+                ConditionKind::Field { selector: NodeSelector::Node(id), field } => {
+                    *id == node && field.is_about_absence()
+                }
+                _ => false,
+            });
+            if !(can_join && tests_absence) {
+                self.check_node(node)?;
+            }
+        }
         predicate.conditions.iter().try_for_each(|condition| match &condition.kind {
             ConditionKind::Field { selector: NodeSelector::Node(id), field } => {
                 self.check_field(field, self.owners(*id))

@@ -75,7 +75,7 @@ impl Session {
         Vocabulary { placeholder, ..self.vocabulary() }.check_predicate(predicate)
     }
 
-    /// Checks a predicate that is tested now, and so cannot be about a server that has yet to join.
+    /// Checks a predicate that is tested now, and so can only ask whether a server that has yet to join is `absent`.
     ///
     /// # Errors
     /// Returns the first name or value that the run does not have.
