@@ -8,7 +8,7 @@ use crate::arguments::NarratorArgs;
 use crate::input::read_file;
 use crate::prelude::*;
 
-/// Checks the file's text, and then plays it in each chosen variant, continuing after a problem.
+/// Checks the file's text, and then plays it in each chosen variant, continuing after a failed check.
 pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let to_error = |message: String| CliError::Input(format!("{}: {message}", args.file));
     let script = Script::parse(&read_file(&args.file)?).map_err(|error| to_error(error.to_string()))?;
@@ -19,12 +19,14 @@ pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOut
     if let Some(unknown) = args.variant.iter().find(|id| !known.contains(&id.as_str())) {
         return Err(CliError::Input(unknown_name_message("variant", unknown, &known)));
     }
-    if let Some((last, others)) = check::text_problems(lab, &script).split_last() {
+    let reject = |mistakes: &[String]| {
+        let Some((last, others)) = mistakes.split_last() else { return Ok(()) };
         for mistake in others {
             eprintln!("faultscope: {}: {mistake}", args.file);
         }
-        return Err(to_error(last.clone()));
-    }
+        Err(to_error(last.clone()))
+    };
+    reject(&check::text_problems(lab, &script))?;
     let (mut problems, mut reports) = (Vec::new(), Vec::new());
     let (is_survey, lang) = (args.moves.is_none() && args.random.is_none(), args.lang.into());
     for variant in
@@ -32,7 +34,10 @@ pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOut
     {
         if is_survey {
             let found = check::variant_problems(lab, &script, variant);
-            problems.extend(found.iter().map(|problem| format!("{variant}: {problem}")));
+            problems.extend(found.iter().map(|problem| format!("{variant}: {}", problem.message)));
+            if found.iter().any(|problem| problem.is_invalid) {
+                reject(&problems)?;
+            }
         }
         if args.quiet {
             continue;

@@ -27,7 +27,7 @@ pub fn every_variant_has_three_challenges(lab: &'static Lab) {
     let mut problems = check::text_problems(lab, &script);
     for variant in variants(lab) {
         let found = check::variant_problems(lab, &script, variant.info().id);
-        problems.extend(found.iter().map(|problem| format!("{}: {problem}", qualified_name(lab, variant))));
+        problems.extend(found.iter().map(|it| format!("{}: {}", qualified_name(lab, variant), it.message)));
     }
     assert!(problems.is_empty(), "in lessons/{}.narrator:\n{}", lab.id, problems.join("\n"));
 }

@@ -169,3 +169,22 @@ fn server_is_absent_until_it_joins() {
         ],
     );
 }
+
+#[test]
+fn misspelt_move_or_control_is_invalid_in_a_narrator() {
+    let challenge = "challenge go|en: Go|reach made crash|try|  en: Go";
+    for (entry, error) in [
+        (format!("{challenge}|solve press wirte"), "“wirte”"),
+        (format!("{challenge}|solve until any.trem = 1"), "“trem”"),
+        (format!("{challenge}|  press wirte|solve do crash.n1"), "“wirte”"),
+        ("control partition|before press wirte".to_owned(), "“wirte”"),
+        ("control partition|after do crash.n99".to_owned(), "n99"),
+        ("control partition|label Split".to_owned(), "label “Split”"),
+        ("control split|after do heal".to_owned(), "id “split”"),
+    ] {
+        let text = format!("lab raft\nstart s1;commands=0\n{}", entry.replace('|', "\n  "));
+        let output = invoke(&["narrator", &temp_file("moves.narrator", text.as_bytes()), "--quiet"]);
+        let actual = utf8(&output.stderr);
+        assert!(output.status.code() == Some(2) && actual.contains(error), "{entry}: {actual}");
+    }
+}

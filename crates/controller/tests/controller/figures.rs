@@ -428,9 +428,9 @@ fn the_narrator_check_rejects_what_a_lab_lacks() {
         let mut problems = check::variant_problems(raft(), &script, "basic");
         if entry.ends_with("label Partition") {
             // A challenge presses the button that this entry renames.
-            problems.retain(|problem| !problem.contains("no button has the id “partition”"));
+            problems.retain(|problem| !problem.message.contains("no button has the id “partition”"));
         }
-        assert!(matches!(&problems[..], [only] if only.contains(expected)), "{entry}: {problems:?}");
+        assert!(matches!(&problems[..], [only] if only.message.contains(expected)), "{entry}: {problems:?}");
     }
 }
 

@@ -54,6 +54,25 @@ impl Report {
     }
 }
 
+/// Something wrong with a script in one variant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    /// The description, on one line.
+    pub message: String,
+    /// Whether the script names something that the variant lacks, as opposed to failing a check.
+    pub is_invalid: bool,
+}
+
+impl Problem {
+    fn invalid(message: impl Into<String>) -> Self {
+        Self { message: message.into(), is_invalid: true }
+    }
+
+    fn failed(message: impl Into<String>) -> Self {
+        Self { message: message.into(), is_invalid: false }
+    }
+}
+
 /// A simulated user, who begins at the variant's start.
 #[derive(Clone)]
 struct Visitor<'a> {
@@ -103,11 +122,14 @@ impl<'a> Visitor<'a> {
     }
 
     /// Follows an instruction, and returns a report if it was a move.
-    fn follow(&mut self, instruction: &Instruction) -> Result<Option<Report>, String> {
+    fn follow(&mut self, instruction: &Instruction) -> Result<Option<Report>, Problem> {
         self.moves.push(instruction.to_string());
         self.met.extend(self.story.met_challenges(self.session.step()).map(str::to_owned));
         let mut bindings = self.bindings.clone();
-        instruction.execute(self, &mut bindings).map_err(|error| describe_error(instruction, &error))?;
+        instruction.execute(self, &mut bindings).map_err(|error| Problem {
+            message: describe_error(instruction, &error),
+            is_invalid: matches!(error.kind, LessonErrorKind::Name(_)),
+        })?;
         self.bindings = bindings;
         Ok(self.pending.take())
     }
@@ -135,27 +157,31 @@ impl<'a> Visitor<'a> {
     }
 
     /// Validates each instruction in the run that the earlier ones leave, which may have another variant, and follows it.
-    fn follow_all(&mut self, instructions: &[Instruction]) -> Result<Vec<Report>, String> {
+    fn follow_all(&mut self, instructions: &[Instruction]) -> Result<Vec<Report>, Problem> {
         let mut reports = Vec::new();
         for instruction in instructions {
             let ids = self.script.button_ids(&self.session);
-            instruction.validate(&self.session, &ids).map_err(|error| describe_error(instruction, &error))?;
+            instruction
+                .validate(&self.session, &ids)
+                .map_err(|error| Problem::invalid(describe_error(instruction, &error)))?;
             reports.extend(self.follow(instruction)?);
         }
         Ok(reports)
     }
 
     /// Plays a challenge's solution, and checks that its last move is what meets the challenge.
-    fn solve(mut self, challenge: &Challenge) -> Result<(), String> {
+    fn solve(mut self, challenge: &Challenge) -> Result<(), Problem> {
         let mut reports = self.follow_all(&challenge.solution)?;
         check_one_challenge_per_move(&reports)?;
         let (Some(last), Some((idle, kind))) = (reports.pop(), self.latest) else {
-            return Err("the solution makes no move".to_owned());
+            return Err(Problem::failed("the solution makes no move"));
         };
         if !last.met.contains(&challenge.id) {
             let reason = if self.met.contains(&challenge.id) { "is not needed" } else { "does not meet it" };
             let said = Vec::from_iter(last.remarks.iter().map(Remark::text)).join(" ");
-            return Err(format!("the solution's last move {reason}; the narrator says: {said}"));
+            return Err(Problem::failed(format!(
+                "the solution's last move {reason}; the narrator says: {said}"
+            )));
         }
         // The move is recorded without having been made.
         let (mut log, mut copy) = (MoveLog::default(), working_copy(&idle, true));
@@ -163,7 +189,9 @@ impl<'a> Visitor<'a> {
         let moves = log.leading_to(&idle);
         let forecast = Forecast::new(&mut copy, &moves, idle.step());
         if challenge.reach.iter().any(|conditions| forecast.test(conditions).is_some()) {
-            return Err("waiting has the same outcome as the solution's last move; change the challenge's `solve` or `reach` lines".to_owned());
+            return Err(Problem::failed(
+                "waiting has the same outcome as the solution's last move; change the challenge's `solve` or `reach` lines",
+            ));
         }
         Ok(())
     }
@@ -267,11 +295,11 @@ impl Actor for Visitor<'_> {
 }
 
 /// Checks that no move of a game is the first to meet two challenges.
-fn check_one_challenge_per_move(reports: &[Report]) -> Result<(), String> {
+fn check_one_challenge_per_move(reports: &[Report]) -> Result<(), Problem> {
     for (index, report) in reports.iter().enumerate() {
         let is_new = |id: &&String| reports[..index].iter().all(|earlier| !earlier.met.contains(id));
         if let [first, second, ..] = Vec::from_iter(report.met.iter().filter(is_new))[..] {
-            return Err(format!("“{}” meets both {first} and {second}", report.moves));
+            return Err(Problem::failed(format!("“{}” meets both {first} and {second}", report.moves)));
         }
     }
     Ok(())
@@ -477,13 +505,13 @@ fn with_setting(start: &Session, key: &str, value: String) -> Option<Session> {
 }
 
 /// Checks that the ids of a variant's controls differ, and that its `control` entries name only what it has.
-fn control_problems(script: &Script, start: &Session) -> Vec<String> {
+fn control_problems(script: &Script, start: &Session) -> Vec<Problem> {
     let (mut problems, mut labels) = (Vec::new(), Vec::new());
     let mut ids = vec![CRASH_ID.to_owned(), ISOLATE_ID.to_owned()];
     for session in start_variations(script, start) {
         let own = script.control_ids(&session);
         let repeated = own.iter().enumerate().filter(|(index, id)| own[..*index].contains(id));
-        problems.extend(repeated.map(|(_, id)| format!("two controls have the id “{id}”")));
+        problems.extend(repeated.map(|(_, id)| Problem::failed(format!("two controls have the id “{id}”"))));
         for control in initial_controls(&session).into_iter().chain(reachable_controls(&session)) {
             labels.push(control.label.get(Lang::En));
             ids.push(script.control_id(&session, &control));
@@ -491,7 +519,8 @@ fn control_problems(script: &Script, start: &Session) -> Vec<String> {
     }
     problems.dedup();
     for rule in script.control_rules(start) {
-        let mut report = |what: String| problems.push(format!("line {}: {what}", rule.line));
+        let mut report =
+            |what: String| problems.push(Problem::invalid(format!("line {}: {what}", rule.line)));
         for request in rule.before.iter().chain(&rule.after) {
             if let Err(error) = request.validate(start, &script.button_ids(start)) {
                 report(describe_error(request, &error));
@@ -512,17 +541,18 @@ fn control_problems(script: &Script, start: &Session) -> Vec<String> {
 
 /// Checks that a variant starts without requests, has an opening and three challenges, that each solution meets its
 /// challenge, that waiting instead does not, and that no button or move of a solution meets two.
-/// Returns the problems, each as one line.
-pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Vec<String> {
+pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Vec<Problem> {
     let visitor = match Visitor::new(lab, script, variant, false, Lang::En) {
         Ok(visitor) => visitor,
-        Err(error) => return vec![error],
+        Err(error) => return vec![Problem::invalid(error)],
     };
     let (session, mut problems) = (&visitor.session, control_problems(script, &visitor.session));
     match visitor.clone().has_requests() {
         Ok(false) => {}
-        Ok(true) => problems.push("requests are made by themselves; change “start” or “traffic”".to_owned()),
-        Err(error) => problems.push(format!("traffic: {error}")),
+        Ok(true) => {
+            problems.push(Problem::failed("requests are made by themselves; change “start” or “traffic”"))
+        }
+        Err(error) => problems.push(Problem::failed(format!("traffic: {error}"))),
     }
     let controls = random_moves::control_moves(script, session);
     for press in controls.chunks(1).filter(|it| matches!(it[0].kind, InstructionKind::Press(_))) {
@@ -533,25 +563,29 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
     let hard = challenges.iter().filter(|challenge| challenge.is_hard).count();
     for (kind, count) in [("", challenges.len() - hard), ("hard ", hard)] {
         if count != CHALLENGE_COUNT && (count > 0 || kind.is_empty()) {
-            problems.push(format!("there are {count} {kind}challenges instead of {CHALLENGE_COUNT}"));
+            problems.push(Problem::failed(format!(
+                "there are {count} {kind}challenges instead of {CHALLENGE_COUNT}"
+            )));
         }
     }
     if !script.lines(Role::Opening, session).any(|line| line.conditions.is_empty()) {
-        problems.push("there is no “opening” without conditions".to_owned());
+        problems.push(Problem::failed("there is no “opening” without conditions"));
     }
     let button_ids = script.button_ids(session);
     for (index, challenge) in challenges.iter().enumerate() {
-        let mut report =
-            |what: &str| problems.push(format!("line {}: {}: {what}", challenge.line, challenge.id));
+        let mut report = |problem: Problem| {
+            let message = format!("line {}: {}: {}", challenge.line, challenge.id, problem.message);
+            problems.push(Problem { message, ..problem });
+        };
         if challenges[..index].iter().any(|earlier| earlier.id == challenge.id) {
-            report("an earlier challenge has the same id");
+            report(Problem::failed("an earlier challenge has the same id"));
         }
         if !challenge.suggestions.iter().any(|line| line.conditions.is_empty()) {
-            report("there is no “try” without conditions");
+            report(Problem::failed("there is no “try” without conditions"));
         }
         for id in challenge.suggestions.iter().filter_map(|line| line.button.as_deref()) {
             if let Err(kind) = find_button_id(id, &button_ids) {
-                report(&kind.message(Lang::En));
+                report(Problem::invalid(kind.message(Lang::En)));
             }
         }
         let mut solver = visitor.clone();
@@ -559,7 +593,7 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
             .met
             .extend(challenges.iter().filter(|it| challenge.is_hard && !it.is_hard).map(|it| it.id.clone()));
         if let Err(error) = solver.solve(challenge) {
-            report(&error);
+            report(error);
         }
     }
     problems
@@ -614,7 +648,7 @@ pub fn try_moves(
     let mut visitor = Visitor::new(lab, script, variant, false, lang)?;
     let instructions = Instruction::parse_all(moves, 0, Place::Play, Scope::of(&visitor.session))
         .map_err(|error| error.kind.message(Lang::En))?;
-    visitor.follow_all(&instructions)
+    visitor.follow_all(&instructions).map_err(|problem| problem.message)
 }
 
 /// Returns the numbers of the script's lines that none of the reports has used, in order.

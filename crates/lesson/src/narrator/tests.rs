@@ -184,9 +184,8 @@ fn variant_takes_its_own_start_but_keeps_the_users_settings() {
 fn check_rejects_a_challenge_that_needs_no_move_or_is_missed() {
     let problems = |from, to| {
         let script = Script::parse(&SCRIPT.replace(from, to)).unwrap();
-        [check::text_problems(&LAB, &script), check::variant_problems(&LAB, &script, "again")]
-            .concat()
-            .join("\n")
+        let played = check::variant_problems(&LAB, &script, "again").into_iter().map(|it| it.message);
+        [check::text_problems(&LAB, &script), played.collect()].concat().join("\n")
     };
     assert_eq!(problems("lab ball", "lab ball"), "there are 1 challenges instead of 3");
     for (from, to, expected) in [
