@@ -418,7 +418,12 @@ fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
     // `variant_problems` reports a start that does not open.
     let starts =
         lab.variants.iter().filter_map(|variant| script.open_start(lab, variant.info().id, None).ok());
-    let runs = starts.flat_map(|start| start_variations(script, &start).into_iter().chain(enlarged(&start)));
+    let runs = starts.flat_map(|start| {
+        start_variations(script, &start)
+            .into_iter()
+            .chain(enlarged(&start))
+            .chain(with_tested_numbers(script, &start))
+    });
     let runs = Vec::from_iter(runs.map(|run| (script.button_ids(&run), run)));
     let mut problems = Vec::new();
     for section in &script.sections {
@@ -492,6 +497,22 @@ fn enlarged(start: &Session) -> Option<Session> {
     let key = size_setting(start.variant(), start.settings())?.key;
     let SettingValue::Number(size) = start.settings().get(key)? else { return None };
     with_setting(start, key, (size + 1).to_string())
+}
+
+/// Returns the run of a start for each condition `setting.KEY = NUMBER`, under which a node may have another role.
+fn with_tested_numbers(script: &Script, start: &Session) -> Vec<Session> {
+    let mut changes = Vec::new();
+    for condition in all_lines(script).flat_map(|line| &line.conditions) {
+        if let Test::Now(predicate) = &condition.test
+            && let Some((key, value)) =
+                predicate.as_str().strip_prefix("setting.").and_then(|it| it.split_once(" = "))
+            && value.parse::<u64>().is_ok()
+            && !changes.contains(&(key, value))
+        {
+            changes.push((key, value));
+        }
+    }
+    changes.into_iter().filter_map(|(key, value)| with_setting(start, key, value.to_owned())).collect()
 }
 
 /// Opens the run of a start with another value of a setting, and boots it.
