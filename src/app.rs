@@ -4,6 +4,7 @@ use faultscope_controller::intent::{HistoryInput, ThemeChoice};
 use faultscope_controller::url::{Route, expand_lab_id};
 use gloo::events::{EventListener, EventListenerOptions};
 use web_sys::DragEvent;
+use yew::html::Scope;
 
 use crate::components::binary_card::{BinaryProps, BinaryRequest};
 use crate::components::error_card::{LoadFailure, load_failure_card};
@@ -388,6 +389,7 @@ fn window_listeners(ctx: &Context<App>) -> Vec<EventListener> {
     listeners.push(EventListener::new(&window, "hashchange", move |_| on_url_change.emit(())));
     let retry = ctx.link().callback(|()| Msg::Retry);
     listeners.push(EventListener::new(&window, "online", move |_| retry.emit(())));
+    listeners.push(link_listener(&window, ctx.link().clone()));
     listeners.push(embed::listen(&window, ctx.link().callback(Msg::Intent)));
     listeners.extend(file_drop_listeners(&window, ctx.link().callback(Msg::Import)));
     for query in [preferences::DARK_QUERY, preferences::FORCED_COLORS_QUERY] {
@@ -397,6 +399,27 @@ fn window_listeners(ctx: &Context<App>) -> Vec<EventListener> {
         }
     }
     listeners
+}
+
+/// Writes the displayed run to its history entry before a link is followed, so that Back returns to this moment.
+fn link_listener(window: &web_sys::Window, app: Scope<App>) -> EventListener {
+    EventListener::new_with_options(
+        window,
+        "click",
+        EventListenerOptions::run_in_capture_phase(),
+        move |event| {
+            let target = event.target_dyn_into::<Element>();
+            // A message could arrive after the navigation.
+            if let Some(Ok(Some(_))) =
+                target.map(|target| target.closest("a[href]:not([download], [target])"))
+                && let Some(app) = app.get_component()
+                && let Page::Lab(run) = &app.page
+                && !app.url_writer.is_suspended()
+            {
+                run.0.flush_url(&app.url_writer);
+            }
+        },
+    )
 }
 
 /// Accepts files dropped anywhere on the page, which the browser would otherwise navigate to.

@@ -27,7 +27,7 @@ pub(crate) fn take_requested_lesson() -> Option<String> {
     let root = root()?;
     if let Some((lab, lesson)) = route::current().lesson() {
         request_lesson(lesson);
-        // The lesson gets its own history entry, and going back to this one must not start it again.
+        // The request must not apply again to the next run that is opened.
         route::replace_fragment(lab);
     }
     let lesson = root.get_attribute("data-lesson")?;

@@ -119,6 +119,11 @@ impl UrlWriter {
         replace(entry);
     }
 
+    /// Returns whether the URL names a page that is still loading.
+    pub(crate) fn is_suspended(&self) -> bool {
+        self.is_suspended.get()
+    }
+
     /// Cancels any pending update and ends a suspension.
     pub(crate) fn reset(&self) {
         *self.pending.borrow_mut() = None;

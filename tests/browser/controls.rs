@@ -43,7 +43,8 @@ fn button_applies_its_actions_and_plays(lab: &'static Lab) {
 
 fn narrator_follows_a_move_and_its_challenge_is_remembered() {
     const SENTENCE_JS: &str = "document.querySelector('.narrator').textContent";
-    let link = format!("#{};t300", faultscope_catalogue::lab("raft").unwrap().opening);
+    // The unchanged opening scenario belongs to *Lessons*.
+    let link = format!("#{};loss_ppm=1;t300", faultscope_catalogue::lab("raft").unwrap().opening);
     let mut page = Page::open_with_script(&link, View::DESKTOP, FIRST_VISIT_JS);
     page.wait_for("document.querySelectorAll('.challenges li:not(.met)').length === 3");
     page.click(".direct-controls .suggested");

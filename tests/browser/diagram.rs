@@ -108,7 +108,9 @@ fn swipe_creates_partition(lab: &'static Lab) {
 
 /// Opens Raft in *Play*, paused.
 fn open_play(view: View) -> Page {
-    let mut page = Page::open_with_script(&format!("#{};t300", raft().opening), view, FIRST_VISIT_JS);
+    // The unchanged opening scenario belongs to *Lessons*.
+    let mut page =
+        Page::open_with_script(&format!("#{};loss_ppm=1;t300", raft().opening), view, FIRST_VISIT_JS);
     page.wait_for("document.querySelector('.narrator .narration')");
     page.settle();
     page

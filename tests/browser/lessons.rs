@@ -192,10 +192,10 @@ fn query_parameter_opens_lesson() {
 fn fragment_opens_lesson_by_its_id() {
     let mut page = Page::open("#raft/first-election", View::DESKTOP);
     wait_for_url(&mut page, "lesson_first-election_1", true);
-    page.eval("history.back(), true");
-    page.wait_for("document.querySelector('.lesson-list')");
     page.eval("location.hash = 'ring/hash-mod-n'");
     wait_for_url(&mut page, "lesson_hash-mod-n_1", true);
+    page.eval("history.back(), true");
+    wait_for_url(&mut page, "lesson_first-election_1", true);
     page.eval("location.hash = 'raft/first-elektion'");
     page.wait_for("document.querySelector('.lesson [role=alert]')?.textContent.includes('“first-election”')");
     page.finish();

@@ -144,7 +144,7 @@ fn fast_forward_badge_covers_no_control() {
 fn drawer_handle_covers_no_control() {
     let mut page = Page::open("", View { width: 1024, height: 720, ..View::DESKTOP });
     for lab in LABS {
-        page.eval(&format!("location.hash = '{}'", lab.id));
+        page.eval(&format!("location.hash = '{}'", lab.opening));
         wait_for_lab(&mut page, lab.id);
         page.wait_for(
             "document.querySelector('.direct-controls') && document.querySelector('.inspect-handle')",

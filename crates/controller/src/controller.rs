@@ -73,6 +73,8 @@ pub struct Controller {
     opening: Option<RunSpec>,
     /// Whether the next run to open replaces one that was playing, with another variant, setting or seed.
     resumes_playback: bool,
+    /// Whether the next run to open is the displayed one with such a change, and so stays in its view.
+    is_reopening: bool,
     notice: Option<Notice>,
     live_region: LiveRegion,
     /// The effects of the input being handled.
@@ -162,6 +164,7 @@ impl Controller {
             figure: None,
             opening: None,
             resumes_playback: false,
+            is_reopening: false,
             notice: None,
             live_region: LiveRegion::default(),
             effects: Vec::new(),

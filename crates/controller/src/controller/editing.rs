@@ -240,6 +240,7 @@ impl Controller {
             let replays_moves = self.shows_play_panel() && self.player.is_idle;
             self.resumes_playback =
                 (self.player.is_continuous() || replays_moves) && self.lesson.state.active().is_none();
+            self.is_reopening = true;
             self.effects.push(Effect::ShowRun(SessionHandle::new(session)));
         }
     }

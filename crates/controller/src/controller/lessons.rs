@@ -19,6 +19,7 @@ use crate::effect::Effect;
 use crate::intent::{Intent, LessonIntent, Selection, Tab};
 use crate::lesson::LessonState;
 use crate::strings;
+use crate::url::HistoryEntry;
 use crate::view_mode::ViewMode;
 
 /// A placeholder source for a user's lesson while it loads.
@@ -38,6 +39,8 @@ pub(super) struct CurrentLesson {
     /// The id and text of the lesson that is loading, if it needs no fetching.
     pub(super) available_text: Option<(&'static str, String)>,
     pub(super) exercise: Option<CurrentExercise>,
+    /// Whether the lesson that is loading was requested by a link, which already has a history entry.
+    is_linked: bool,
     /// Whether an overlay has paused the step's beats.
     is_paused_by_overlay: bool,
     /// Whether an embed shows only the current step's exercise.
@@ -275,6 +278,7 @@ impl Controller {
         {
             self.notice = Some(strings::LESSON_HAS_OWN_RUN.fill(lang, &[("run", &run.to_string())]).into());
         }
+        self.lesson.is_linked = true;
         self.load_lesson(source, None);
     }
 
@@ -340,6 +344,9 @@ impl Controller {
         if self.lesson.user_text.is_some() {
             // The current history entry carries the lesson, so going back to it would start it again.
             self.replace_run(session);
+        } else if std::mem::take(&mut self.lesson.is_linked) {
+            self.replace_run(session);
+            self.effects.push(Effect::ReplaceUrl(HistoryEntry::new(&self.run.read())));
         } else {
             self.push_run(session);
         }

@@ -10,29 +10,46 @@ use crate::effect::Effect;
 use crate::input::Environment;
 use crate::intent::{Intent, LessonIntent, Tab};
 use crate::lesson::{LessonState, RECORDER_PARAM};
+use crate::url::HistoryEntry;
 use crate::view_mode::ViewMode;
 
 /// Returns the mode in which a link opens.
 ///
-/// The drawer is open if the link names panels or a comparison, or if the user left it open and the link names no
-/// lesson. Otherwise a lesson or an unmodified lab opens in *Learn*, and any other run in *Play*.
+/// The drawer is open if the link names panels or a comparison, or if the user left it open and the link names a run
+/// without a lesson.
 pub(super) fn initial_mode(session: &Session, requests_lesson: bool, environment: &Environment) -> ViewMode {
-    let panels = session.panels();
-    let is_lesson =
-        requests_lesson || progress::find_link_token(panels).is_some() || session.user_lesson().is_some();
-    if names_panels(session) || session.comparison().is_some() || (environment.prefers_inspect && !is_lesson)
-    {
-        return ViewMode::Inspect;
-    }
-    let is_untouched =
-        is_default_run(session) && session.variant().info().id == session.lab().variants[0].info().id;
-    // The editor and the recorder take the place of the lesson.
-    let is_editing = session.traits().has_editor || panels.iter().any(|panel| panel == RECORDER_PARAM);
-    if is_lesson || is_editing || is_untouched || environment.is_lab_link {
+    let is_lesson = requests_lesson || names_lesson(session);
+    let keeps_drawer = environment.prefers_inspect && !is_lesson && !environment.is_lab_link;
+    if names_panels(session) || session.comparison().is_some() || keeps_drawer {
+        ViewMode::Inspect
+    } else if is_lesson {
         ViewMode::Learn
     } else {
-        ViewMode::Play
+        mode_of_run(session)
     }
+}
+
+fn names_lesson(session: &Session) -> bool {
+    progress::find_link_token(session.panels()).is_some() || session.user_lesson().is_some()
+}
+
+/// Returns *Learn* for an unmodified lab, and *Play* for any other run.
+fn mode_of_run(session: &Session) -> ViewMode {
+    let is_default =
+        is_default_run(session) && session.variant().info().id == session.lab().variants[0].info().id;
+    // The editor and the recorder take the place of the lesson.
+    let is_editing =
+        session.traits().has_editor || session.panels().iter().any(|panel| panel == RECORDER_PARAM);
+    if is_editing || is_default || is_opening(session) { ViewMode::Learn } else { ViewMode::Play }
+}
+
+/// Returns whether a run is the opening scenario, which plays beside the list of lessons.
+fn is_opening(session: &Session) -> bool {
+    let lab = session.lab();
+    let spec = lab.opening.parse::<RunSpec>().ok().filter(|_| moves::is_stock_run(session));
+    // Only a session gives the spec in its canonical form.
+    let opening = spec.and_then(|spec| Session::at_start(lab, &spec).ok());
+    opening.is_some_and(|opening| opening.spec_without_cursor() == session.spec_without_cursor())
 }
 
 /// Returns whether a run is at the beginning of its variant's default, as after a link such as `ring:range`.
@@ -48,15 +65,21 @@ fn names_panels(session: &Session) -> bool {
 }
 
 impl Controller {
-    /// Opens *Play* if the displayed run's link asks for it, or the drawer if it names panels. The projector view stays.
+    /// Opens the view to which the displayed run's link belongs. The projector view stays, and so does the drawer unless
+    /// the link names only a place.
     pub(super) fn open_view_for_link(&mut self) {
         let is_presenting = self.layout.view_mode == ViewMode::Presentation;
+        let is_reopened = std::mem::take(&mut self.is_reopening);
         if self.environment.is_play_link && is_presenting {
             self.layout.view_before_presentation = ViewMode::Play;
         } else if self.environment.is_play_link {
             (self.layout.view_mode, self.layout.tab) = (ViewMode::Play, Tab::Lesson);
         } else if names_panels(&self.run.read()) && !is_presenting {
             self.layout.view_mode = ViewMode::Inspect;
+        } else if self.environment.is_lab_link && !is_presenting {
+            (self.layout.view_mode, self.layout.tab) = (ViewMode::Learn, Tab::Lesson);
+        } else if !is_reopened && matches!(self.layout.view_mode, ViewMode::Learn | ViewMode::Play) {
+            self.layout.view_mode = mode_of_run(&self.run.read());
         }
     }
 
@@ -133,7 +156,14 @@ impl Controller {
             let is_from_learn = self.layout.view_mode == ViewMode::Learn || self.environment.is_lab_link;
             let is_stock = is_from_learn && moves::is_stock_run(&self.run.read());
             let has_lesson = self.lesson.state != LessonState::About;
-            self.moves.pending_start = (is_stock || has_lesson).then_some(PendingStart::Push);
+            self.moves.pending_start = is_stock.then_some(PendingStart::Push);
+            if has_lesson {
+                // The lesson keeps its history entry, which must be written before the lesson closes.
+                let entry = HistoryEntry::new(&self.run.read());
+                self.effects.push(Effect::ReplaceUrl(entry.clone()));
+                self.effects.push(Effect::PushUrl(entry));
+                self.moves.pending_start = Some(PendingStart::Replace);
+            }
         }
         self.layout.view_mode = view_mode;
         if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {

@@ -62,14 +62,52 @@ fn changing_a_setting_keeps_a_run_playing_or_paused() {
 #[test]
 fn going_back_from_a_lesson_returns_to_the_running_lab() {
     let id = faultscope_catalogue::lab("raft").unwrap().lessons[0].id;
-    let mut started = Page::open("raft");
-    started.frame();
-    started.send_lesson(LessonIntent::Open(id));
-    for mut page in [started, Page::open_in("raft", Some(id), Environment::default())] {
-        page.settle();
-        assert!(page.url().contains("lesson_") && page.history_len() == 2, "{}", page.url());
-        page.go_back();
-        assert!(page.is_playing() && !page.has_lesson() && page.url() == "raft");
+    let mut page = Page::open("raft");
+    page.frame();
+    page.send_lesson(LessonIntent::Open(id));
+    page.settle();
+    assert!(page.url().contains("lesson_") && page.history_len() == 2, "{}", page.url());
+    page.go_back();
+    assert!(page.is_playing() && !page.has_lesson() && page.url() == "raft");
+}
+
+#[test]
+fn link_to_a_lesson_adds_no_history_entry_of_its_own() {
+    let mut page = Page::open_in("raft", Some(raft().lessons[0].id), Environment::default());
+    assert!(page.url().contains("lesson_") && page.history_len() == 1, "{}", page.url());
+}
+
+#[test]
+fn back_returns_to_each_place_as_it_was_left() {
+    type Visit = fn(&mut Page, &Lab);
+    let state = |page: &Page| {
+        let position = page.has_lesson().then(|| page.lesson().position());
+        (page.controller.visible_mode(), position, page.session().spec_without_cursor())
+    };
+    let visits: [(ViewMode, Visit); 5] = [
+        (ViewMode::Learn, |page, lab| {
+            page.send_lesson(LessonIntent::Open(lab.lessons[0].id));
+            page.leave_step();
+        }),
+        (ViewMode::Play, |page, _| page.send(Intent::SetViewMode(ViewMode::Play))),
+        (ViewMode::Learn, |page, lab| page.navigate(lab.id)),
+        (ViewMode::Play, |page, lab| {
+            page.navigate(&format!("play:{}", lab.id));
+            page.send(Intent::Act(Action::Pause(NodeId::server(1))));
+        }),
+        (ViewMode::Learn, |page, lab| page.navigate(lab.id)),
+    ];
+    for lab in LABS {
+        let (mut page, mut left) = (Page::open_in(lab.id, None, reduced_motion()), Vec::new());
+        for (mode, visit) in visits {
+            left.push(state(&page));
+            visit(&mut page, lab);
+            assert_eq!(page.controller.visible_mode(), mode, "{}", lab.id);
+        }
+        while let Some(expected) = left.pop() {
+            page.go_back();
+            assert_eq!(state(&page), expected, "{}, entry {}", lab.id, left.len());
+        }
     }
 }
 

@@ -14,7 +14,7 @@ fn mode(page: &Page) -> ViewMode {
 #[test]
 fn drawer_opens_for_panels_comparisons_and_those_who_left_it_open() {
     for (link, lesson, first_visit, with_preference) in [
-        ("raft", None, Learn, Inspect),
+        ("raft", None, Learn, Learn),
         ("raft:basic", None, Learn, Inspect),
         ("raft", Some("first-election"), Learn, Learn),
         ("raft:forget-vote", None, Play, Inspect),
