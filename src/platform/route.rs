@@ -63,19 +63,28 @@ pub(super) fn replace(entry: &HistoryEntry) {
 
 /// Replaces the fragment, given without its `#`, but does not navigate.
 pub(crate) fn replace_fragment(text: &str) {
-    replace(&HistoryEntry { fragment: fragment(text), branches: String::new() });
+    replace_with_state(text, String::new());
+}
+
+/// Like [`replace_fragment`], and stores a text in the history entry.
+pub(crate) fn replace_with_state(text: &str, state: String) {
+    replace(&HistoryEntry { fragment: fragment(text), state });
+}
+
+/// Returns the text stored in the current history entry.
+pub(crate) fn state() -> String {
+    let history = web_sys::window().and_then(|window| window.history().ok());
+    history.and_then(|history| history.state().ok()?.as_string()).unwrap_or_default()
 }
 
 /// Restores the branches stored in the current history entry.
 pub(crate) fn restore_branches(session: &mut Session) {
-    let history = web_sys::window().and_then(|window| window.history().ok());
-    let state = history.and_then(|history| history.state().ok()?.as_string());
-    url::restore_branches(session, &state.unwrap_or_default());
+    url::restore_branches(session, &state());
 }
 
 fn write_history(entry: &HistoryEntry, update: impl FnOnce(&History, &JsValue, &str) -> Result<(), JsValue>) {
     let Some(history) = web_sys::window().and_then(|window| window.history().ok()) else { return };
-    if let Err(error) = update(&history, &entry.branches.as_str().into(), &entry.fragment) {
+    if let Err(error) = update(&history, &entry.state.as_str().into(), &entry.fragment) {
         // A sandboxed frame cannot write history. The run continues, and the share sheet still shows its
         // spec.
         web_sys::console::debug_2(&"failed to update the URL:".into(), &error);

@@ -151,6 +151,27 @@ impl SetupForm {
         self.setup.spec().map_or_else(|| self.link_to(self.editor), |spec| format!("{LINK_PREFIX}{spec}"))
     }
 
+    /// Returns what the fields show and [`link`](Self::link) omits: each key, a tab and the text, ended by a NUL.
+    pub fn unlinked_text(&self) -> String {
+        let (is_linked, mut saved) = (self.setup.spec().is_some(), String::new());
+        for field in &self.panel.fields {
+            let (text, error) = self.content(field);
+            if !is_linked || error.is_some() {
+                saved.extend([field.key, "\t", text, "\0"]);
+            }
+        }
+        saved
+    }
+
+    /// Enters the result of [`unlinked_text`](Self::unlinked_text). Skips unknown fields, which may come from another build.
+    pub fn restore(&mut self, saved: &str) {
+        for (key, text) in saved.split('\0').filter_map(|field| field.split_once('\t')) {
+            if let Some(field) = self.panel.fields.iter().find(|it| it.key == key && it.value != text) {
+                self.enter(Edit { key: field.key, text: text.to_owned() });
+            }
+        }
+    }
+
     /// Returns the fragment of one of the lab's editors.
     pub fn link_to(&self, editor: &Editor) -> String {
         format!("{LINK_PREFIX}{}/{}", self.lab.id, editor.id)

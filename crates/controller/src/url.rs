@@ -18,14 +18,15 @@ const TRAILING_PUNCTUATION: [char; 5] = ['.', ')', '。', '）', '/'];
 pub struct HistoryEntry {
     /// The URL fragment, with its `#`. It holds only the current branch.
     pub fragment: String,
-    /// The inactive branches. They survive a reload and back navigation, but do not carry over to a new tab.
-    pub branches: String,
+    /// What the fragment omits, such as the inactive branches. It survives a reload and back navigation, but does not
+    /// carry over to a new tab.
+    pub state: String,
 }
 
 impl HistoryEntry {
     /// Creates the entry for a run as it is now.
     pub fn new(session: &Session) -> Self {
-        Self { fragment: fragment(&session.displayed_link()), branches: serialize_branches(session) }
+        Self { fragment: fragment(&session.displayed_link()), state: serialize_branches(session) }
     }
 }
 

@@ -133,7 +133,7 @@ impl Component for SetupPage {
         if let Ok(form) = &self.content
             && self.route == route::current()
         {
-            route::replace_fragment(&form.borrow().link());
+            route::replace_with_state(&form.borrow().link(), form.borrow().unlinked_text());
             self.route = route::current();
         }
     }
@@ -143,7 +143,9 @@ impl Component for SetupPage {
 fn load(ctx: &Context<SetupPage>) -> Content {
     let on_end = ctx.link().callback(|failure: Option<_>| failure.map_or(Msg::Reopen, Msg::LoadFailed));
     let lab = loading::lab(lab_id(&ctx.props().fragment)?, on_end)?;
-    Ok(Rc::new(RefCell::new(SetupForm::open(lab, &ctx.props().fragment)?)))
+    let mut form = SetupForm::open(lab, &ctx.props().fragment)?;
+    form.restore(&route::state());
+    Ok(Rc::new(RefCell::new(form)))
 }
 
 fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html {

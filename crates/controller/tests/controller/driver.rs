@@ -46,12 +46,12 @@ fn load(entry: &HistoryEntry) -> SessionHandle {
     let (link, user_lesson) = import::resolve_link(&url::expand_lab_id(link)).unwrap();
     let mut session = catalogue::open_lenient(&link).unwrap();
     session.set_user_lesson(user_lesson.map(Into::into));
-    url::restore_branches(&mut session, &entry.branches);
+    url::restore_branches(&mut session, &entry.state);
     SessionHandle::new(session)
 }
 
 fn entry_for(link: &str) -> HistoryEntry {
-    HistoryEntry { fragment: url::fragment(link), branches: String::new() }
+    HistoryEntry { fragment: url::fragment(link), state: String::new() }
 }
 
 /// What a test does with a page.

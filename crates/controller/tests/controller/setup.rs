@@ -48,6 +48,20 @@ fn every_variant_and_example_opens_and_plays_without_a_notice() {
 }
 
 #[test]
+fn history_entry_restores_server_lists_and_refused_text() {
+    let texts =
+        |form: &SetupForm| Vec::from_iter(form.fields().map(|field| form.content(field).0.to_owned()));
+    for link in ["setup:ring", "setup:ring/servers"] {
+        let mut form = open(link);
+        enter(&mut form, "servers", "10.9.9.8:11211\n10.9.9.9:11211");
+        let mut reopened = open(&form.link());
+        assert_ne!(texts(&reopened), texts(&form), "{link}");
+        reopened.restore(&form.unlinked_text());
+        assert_eq!(texts(&reopened), texts(&form), "{link}");
+    }
+}
+
+#[test]
 fn invalid_links_are_refused() {
     assert!(lab_id("setup:paxos").is_err());
     for fragment in ["setup:raft/ring", "setup:raft:basic;?", "setup:raft:basic;logs=2.1"] {
