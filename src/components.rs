@@ -5,7 +5,7 @@ pub(crate) mod binary_picker;
 pub(crate) mod block_view;
 pub(crate) mod diagram;
 pub(crate) mod error_card;
-pub(crate) mod header_controls;
+pub(crate) mod header;
 pub(crate) mod history_dialog;
 pub(crate) mod history_picker;
 pub(crate) mod icons;

@@ -53,7 +53,6 @@ fn shapes(icon: Icon) -> &'static [Shape] {
         Icon::Cut => &[Line("M8 1v3M8 6v4M8 12v3"), Line("M2 8h3M11 8h3")],
         Icon::Crash => &[Line(CIRCLE), Line("M4.2 8.8l4.6-4.6M5.6 12.2l6.6-6.6")],
         Icon::Pause => &[Line("M6 4v8M10 4v8")],
-        Icon::Presentation => &[Line("M2 3h12v8H2zM8 11v2.5M5.5 13.5h5")],
         Icon::Freeze => {
             &[Line("M8 2v12M2.8 5l10.4 6M2.8 11l10.4-6M6.4 2.6L8 4.2l1.6-1.6M6.4 13.4L8 11.8l1.6 1.6")]
         }
@@ -78,14 +77,12 @@ fn shapes(icon: Icon) -> &'static [Shape] {
             Line("M10.5 3a2 2 0 1 1 0 4a2 2 0 1 1 0-4zM5.5 9a2 2 0 1 1 0 4a2 2 0 1 1 0-4z"),
         ],
         Icon::Share => &[Line("M8 10V2M5 4.5L8 1.8l3 2.7M4.5 7H3v7h10V7h-1.5")],
-        Icon::ThemeSystem => &[Line(CIRCLE), Solid("M8 2.5a5.5 5.5 0 0 0 0 11z")],
-        Icon::ThemeLight | Icon::Thaw => &[
+        Icon::Thaw => &[
             Line("M8 5a3 3 0 1 1 0 6a3 3 0 1 1 0-6z"),
             Line(
                 "M8 1v1.5M8 13.5V15M1 8h1.5M13.5 8H15M3 3l1.1 1.1M11.9 11.9L13 13M3 13l1.1-1.1M11.9 4.1L13 3",
             ),
         ],
-        Icon::ThemeDark => &[Line("M13 9.6A5.6 5.6 0 0 1 6.4 3 5.6 5.6 0 1 0 13 9.6z")],
         Icon::Check => &[Line("M3 8.5l3.5 3.5L13 4.5")],
         Icon::Cross => &[Line("M4 4l8 8M12 4l-8 8")],
         Icon::Pending => &[Dashed(CIRCLE)],
@@ -113,13 +110,7 @@ fn shapes(icon: Icon) -> &'static [Shape] {
             "M3.2 6.8a1.2 1.2 0 1 1 0 2.4a1.2 1.2 0 1 1 0-2.4zM8 6.8a1.2 1.2 0 1 1 0 2.4a1.2 1.2 0 1 1 \
              0-2.4zM12.8 6.8a1.2 1.2 0 1 1 0 2.4a1.2 1.2 0 1 1 0-2.4z",
         )],
-        Icon::Keyboard => {
-            &[Line("M1.5 4h13v8h-13z"), Line("M4 6.6h.1M6.7 6.6h.1M9.3 6.6h.1M12 6.6h.1M5 9.5h6")]
-        }
         Icon::Help => &[Line(CIRCLE_WIDE), Line("M6 6.3a2 2 0 1 1 3 1.7c-.6.4-1 .7-1 1.4M8 11.6v.1")],
-        Icon::Language => {
-            &[Line(CIRCLE_WIDE), Line("M1.5 8h13M8 1.2c-3.6 4-3.6 9.6 0 13.6c3.6-4 3.6-9.6 0-13.6")]
-        }
         Icon::Seed => &[
             Line("M3 3h10v10H3z"),
             Solid(
@@ -128,7 +119,6 @@ fn shapes(icon: Icon) -> &'static [Shape] {
             ),
         ],
         Icon::File => &[Line("M4 1.5h5L12.5 5v9.5H4zM9 1.5V5h3.5")],
-        Icon::Compare => &[Line("M2 3h4.5v10H2zM9.5 3H14v10H9.5z"), Line("M4.2 6v4M11.8 8v2")],
         Icon::Minus => &[Line("M3.5 8h9")],
         Icon::Plus => &[Line("M3.5 8h9M8 3.5v9")],
         Icon::Lesson => &[Line(

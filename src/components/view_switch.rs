@@ -5,27 +5,6 @@ use faultscope_controller::view_mode::ViewMode;
 use crate::components::icons::icon;
 use crate::prelude::*;
 
-const VIEWS: [(Option<ViewMode>, &str, LocalizedText); 3] = [
-    (Some(ViewMode::Learn), "learn", strings::VIEW_LEARN),
-    (None, "practice", strings::VIEW_PRACTICE),
-    (Some(ViewMode::Play), "play", strings::VIEW_PLAY),
-];
-
-/// Renders a button for each view. `None` stands for *Practice*, which is not a mode of the lab page.
-pub(crate) fn view_switch(
-    current: Option<ViewMode>,
-    has_practice: bool,
-    lang: Lang,
-    on_select: &Callback<Option<ViewMode>>,
-) -> Html {
-    let views = VIEWS.iter().filter(|(view, ..)| has_practice || view.is_some());
-    let button = |&(view, id, title): &(Option<ViewMode>, &'static str, LocalizedText)| {
-        let onclick = on_select.reform(move |_: MouseEvent| view);
-        html! { <button type="button" data-view={id} aria-pressed={(view == current).to_string()} {onclick}>{ title.get(lang) }</button> }
-    };
-    html! { <div class="view-switch" role="group" aria-label={strings::VIEW_SWITCH.get(lang)}>{ for views.map(button) }</div> }
-}
-
 /// Renders the handle of the *Inspect* drawer. `closed` is the mode to which closing the drawer returns.
 pub(crate) fn inspect_handle(
     is_open: bool,

@@ -5,7 +5,6 @@ mod featured;
 mod lazy_previews;
 mod open_run;
 mod preview;
-mod search;
 
 use cards::lab_cells;
 use faultscope_catalogue::LAB_SUMMARIES;
@@ -18,7 +17,7 @@ use featured::{featured_runs, start_links};
 use open_run::OpenRun;
 use search::{destination, fetch_index};
 
-use crate::components::header_controls::{home_link, language_switch, theme_switch};
+use crate::components::header::site_header;
 use crate::components::history_picker::history_picker;
 use crate::components::icons::icon;
 use crate::components::lab_link;
@@ -83,12 +82,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
     let count = count_label(results.labs.len(), &query, lang);
     html! {
         <div class="app home-page">
-            <header class="top-bar home-page">
-                { home_link(lang) }
-                <div class="toolbar">
-                    { language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
-                </div>
-            </header>
+            { site_header(lang, props.theme, &props.on_intent) }
             { props.error_card.clone() }
             <main class="home">
                 <div class="hero">

@@ -5,6 +5,7 @@ mod loading;
 pub(crate) mod setup;
 mod skill_list;
 
+use faultscope_catalogue::places::Place;
 use faultscope_catalogue::{self as catalogue, LabSummary};
 use faultscope_controller::practice::{Request, Round};
 use faultscope_controller::url::Route;
@@ -103,7 +104,7 @@ impl Component for PracticePage {
         };
         html! {
             <div class="app practice-page">
-                { header::top_bar(self.lab(), None, props) }
+                { header::top_bar(self.lab(), Place::Practice, props) }
                 { props.error_card.clone() }
                 { content }
             </div>
@@ -114,7 +115,7 @@ impl Component for PracticePage {
         let lang = ctx.props().lang;
         let title = match &self.content {
             Ok((lab, round)) => format!("{} · {}", heading(round, lang), lab.title.get(lang)),
-            _ => strings::VIEW_PRACTICE.get(lang).to_owned(),
+            _ => Place::Practice.title().get(lang).to_owned(),
         };
         gloo::utils::document().set_title(&format!("{title} – Faultscope"));
         self.report_state();

@@ -20,18 +20,7 @@ const DEBOUNCE_MS: u32 = 400;
 
 /// Navigates to a run, as following a link to it does.
 pub(crate) fn navigate(spec: &str) {
-    set_hash(&fragment(spec));
-}
-
-/// Navigates to a run and its branches.
-pub(super) fn navigate_to_entry(entry: &HistoryEntry) {
-    set_hash(&entry.fragment);
-    // The `hashchange` event comes later, and so finds the branches.
-    replace(entry);
-}
-
-fn set_hash(fragment: &str) {
-    if let Err(error) = gloo::utils::window().location().set_hash(fragment) {
+    if let Err(error) = gloo::utils::window().location().set_hash(&fragment(spec)) {
         web_sys::console::debug_2(&"failed to update the URL:".into(), &error);
     }
 }
@@ -57,7 +46,7 @@ pub(crate) fn push(entry: &HistoryEntry) {
 }
 
 /// Replaces the current history entry with a run.
-pub(super) fn replace(entry: &HistoryEntry) {
+fn replace(entry: &HistoryEntry) {
     write_history(entry, |history, state, url| history.replace_state_with_url(state, "", Some(url)));
 }
 

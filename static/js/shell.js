@@ -23,6 +23,8 @@
     main.firstElementChild.append(...text);
     main.parentElement.classList.remove('home-page');
   }
+  const topic = lab && document.querySelector(`.topics [href="#${lab}"]`);
+  if (topic) document.querySelector('.topics summary > span').innerHTML = topic.innerHTML;
   if (dataset.start === 'run') dataset.start = 'lab';
 
   const linkedChunks = () => {

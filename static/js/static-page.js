@@ -1,4 +1,4 @@
-// Marks completed lessons, filters terms, updates figures and switches the language on the static pages.
+// Marks completed lessons, filters terms, updates figures and translates the title on the static pages.
 
 {
   const root = document.documentElement;
@@ -29,16 +29,7 @@
   const updateTitle = () => {
     document.title = root.lang === 'en' ? englishTitle : `${root.dataset.chineseTitle} · Faultscope`;
   };
-  document.querySelector('.language').onclick = () => {
-    root.lang = root.lang === 'en' ? 'zh-CN' : 'en';
-    try {
-      localStorage.setItem('faultscope.language', root.lang === 'en' ? 'en' : 'zh');
-    } catch {
-      // The change still applies, but is not persisted.
-    }
-    updateTitle();
-  };
-  document.querySelector('.print').onclick = () => print();
+  new MutationObserver(updateTitle).observe(root, { attributeFilter: ['lang'] });
   // Refresh when the user navigates back from a lesson.
   addEventListener('pageshow', updateProgress);
   addEventListener('hashchange', unfoldTarget);

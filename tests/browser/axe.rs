@@ -240,10 +240,10 @@ fn sheets_have_no_violations() {
             for button in buttons {
                 audit.page.click(button);
             }
-            audit.page.wait_for("document.querySelector('.sheet, .menu .list')");
+            audit.page.wait_for("document.querySelector('.sheet, .top-bar [open]')");
             audit.check(sheet);
             audit.page.key("Escape");
-            audit.page.wait_for("!document.querySelector('.sheet, .menu .list')");
+            audit.page.wait_for("!document.querySelector('.sheet, .top-bar [open]')");
         }
         audit_actions_and_error_card(&mut audit);
         violations.extend(audit.finish());
@@ -252,7 +252,8 @@ fn sheets_have_no_violations() {
 }
 
 /// The click sequence and name of each sheet or menu that has no keyboard shortcut.
-const CLICK_SEQUENCES: [(&[&str], &str); 4] = [
+const CLICK_SEQUENCES: [(&[&str], &str); 5] = [
+    (&[".topics summary"], "topics"),
     (&[".toolbar-menu .menu-trigger", ".share"], "share"),
     (&[".variant-chip"], "variants"),
     (&[".toolbar-menu .menu-trigger"], "menu"),
@@ -320,11 +321,9 @@ fn learn_and_play_have_no_violations() {
         let mut audit = Audit::new(Page::open_with_script("#raft", view, FIRST_VISIT_JS), view);
         wait_for_lab(&mut audit.page, "raft");
         audit.check("introduction");
-        for control in [".toolbar > .view-switch [data-view=play]", ".tools-btn"] {
-            audit.page.click(control);
-            audit.check(control);
-        }
-        audit.page.click(".toolbar > .view-switch [data-view=learn]");
+        open_place(&mut audit.page, "play");
+        audit.check("Play");
+        open_place(&mut audit.page, "lessons");
         audit.page.click(".intro .primary");
         assert!(advance_lesson_until(&mut audit.page, ".prompt .option"));
         audit.check("a question");

@@ -179,7 +179,7 @@ fn chapters_fit_a_phone() {
 fn chapter_follows_the_theme_and_switches_language() {
     let mut page = open_chapter("raft.html#first-election", View::DESKTOP);
     page.eval("localStorage.setItem('faultscope.theme', 'dark'), scrollTo(0, 0), true");
-    page.click(".language");
+    page.click(".language-switch");
     page.wait_for(
         "location.href.endsWith('/zh/raft.html#first-election') && document.readyState === 'complete'",
     );

@@ -108,7 +108,7 @@ fn glossary_filter_matches_either_language() {
     let url = format!("{}glossary.html", site.url());
     let mut page = Page::open_url(&site.origin(), &url, View::DESKTOP);
     let all_terms = visible(&mut page, "dt");
-    page.eval("document.querySelector('.print').focus()");
+    page.eval("document.querySelector('.toolbar-menu summary').focus()");
     page.key("Tab");
     page.wait_for("document.activeElement.labels?.[0]?.innerText === 'Filter terms'");
     for text in ["two phase COMMIT", "两阶段提交", "２pc"] {

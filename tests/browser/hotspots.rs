@@ -59,7 +59,7 @@ fn finger_switches_a_vote_and_drags_coins() {
 fn finger_moves_a_ring_server_and_reads_a_key() {
     let mut page = Page::open("#ring", View::PHONE);
     wait_for_lab(&mut page, "ring");
-    page.tap("[data-view=play]");
+    open_place(&mut page, "play");
     page.wait_for("document.querySelector('.narrator')?.textContent.includes('clockwise')");
     page.settle();
     let told = |text: &str| format!("document.querySelector('.narrator').textContent.includes('{text}')");

@@ -62,6 +62,23 @@ pub(crate) fn leave_step(page: &mut Page) {
     page.eval("document.querySelector('.lesson-nav .primary').click()");
 }
 
+/// Follows the header's link to a place, which a narrow window has in a menu.
+pub(crate) fn open_place(page: &mut Page, place: &str) {
+    page.wait_for("document.querySelector('.places')");
+    if page.eval("document.querySelector('.places summary').checkVisibility()") == true {
+        page.click(".places summary");
+    }
+    page.click(&format!(".places [data-place={place}]"));
+    wait_for_place(page, place);
+}
+
+/// Waits until the header marks this place and no other.
+pub(crate) fn wait_for_place(page: &mut Page, place: &str) {
+    page.fast_forward_until(&format!(
+        "[...document.querySelectorAll('.places [aria-current]')].map(it => it.dataset.place).join() === '{place}'"
+    ));
+}
+
 /// Opens the header's menu and clicks one of its items.
 pub(crate) fn choose_from_menu(page: &mut Page, item: &str) {
     page.click(".toolbar-menu .menu-trigger");

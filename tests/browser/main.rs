@@ -30,6 +30,7 @@ mod fingerprints;
 mod first_frames;
 mod go;
 mod harness;
+mod header;
 mod history;
 mod home;
 mod hotspots;
@@ -110,6 +111,7 @@ fn main() -> std::process::ExitCode {
         malformed_links::CHECKS,
         missing_browser_features::CHECKS,
         offline::CHECKS,
+        header::CHECKS,
         onboarding::CHECKS,
         panels::CHECKS,
         phone::CHECKS,

@@ -6,7 +6,7 @@ use crate::prelude::*;
 
 checks![
     EveryLab(first_visit_shows_problem_and_start_button),
-    Once(learn_shows_at_most_ten_controls),
+    Once(learn_shows_at_most_five_controls),
     Once(question_takes_the_focus_and_keeps_its_answer),
     Once(tabs_stay_in_place),
     Once(play_keeps_its_tools_behind_a_button),
@@ -44,7 +44,6 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
             page.settle();
             page.wait_for(START_BUTTON_VISIBLE_JS);
         }
-        page.click(".all-lessons > summary");
         let core: Vec<_> =
             lab.lessons.iter().filter(|lesson| lesson.is_core).map(|lesson| lesson.id).collect();
         assert_eq!(page.eval(VISIBLE_LESSONS_JS), json!(core), "{} {lang:?}", lab.id);
@@ -55,32 +54,33 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
     }
 }
 
-/// An expression that names the visible controls, except for glossary links and those of a question or an exercise.
+/// An expression that names the visible controls, except for the header, the list of lessons, glossary links and those of
+/// a question or an exercise.
 const CONTROLS_JS: &str = "[...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex=\"0\"]')]
-    .filter(it => it.checkVisibility() && !it.closest('.term, .prompt, .move-bar, .setting:has(#solution-link)'))
+    .filter(it => it.checkVisibility() && !it.closest('.top-bar, .lesson-list, .term, .prompt, .move-bar, .setting:has(#solution-link)'))
     // These appear only while they have the focus.
     .filter(it => !it.closest('.diagram-list, .skip-link'))
     .map(it => it.ariaLabel ?? it.textContent)";
 
 #[track_caller]
-fn assert_at_most_ten_controls(page: &mut Page) {
+fn assert_at_most_five_controls(page: &mut Page) {
     let controls = page.eval(CONTROLS_JS);
-    assert!((4..=10).contains(&controls.as_array().unwrap().len()), "{controls}");
+    assert!((2..=5).contains(&controls.as_array().unwrap().len()), "{controls}");
 }
 
-fn learn_shows_at_most_ten_controls() {
+fn learn_shows_at_most_five_controls() {
     for view in [View::DESKTOP, View::PHONE] {
         let mut page = Page::open_with_script("#raft", View { reduced_motion: true, ..view }, FIRST_VISIT_JS);
         wait_for_lab(&mut page, "raft");
-        assert_at_most_ten_controls(&mut page);
+        assert_at_most_five_controls(&mut page);
         page.click(".intro .primary");
         for _ in Lesson::parse(faultscope_catalogue::lab("raft").unwrap().lessons[0].text).unwrap().steps {
             skip_transition(&mut page);
-            assert_at_most_ten_controls(&mut page);
+            assert_at_most_five_controls(&mut page);
             leave_step(&mut page);
         }
         page.wait_for("document.querySelector('.lesson-end')");
-        assert_at_most_ten_controls(&mut page);
+        assert_at_most_five_controls(&mut page);
         page.finish();
     }
 }
@@ -106,15 +106,15 @@ fn question_takes_the_focus_and_keeps_its_answer() {
 }
 
 fn tabs_stay_in_place() {
-    let edges_js = "[...document.querySelectorAll('.toolbar > .view-switch button')].map(it => it.getBoundingClientRect().left)";
+    let edges_js = "[...document.querySelectorAll('.places a')].map(it => it.getBoundingClientRect().left)";
     let mut page = Page::open_with_script("#raft", View::DESKTOP, FIRST_VISIT_JS);
     wait_for_lab(&mut page, "raft");
     let edges = page.eval(edges_js);
     for (control, content) in [
         (".intro .primary", ".lesson-nav"),
-        ("[data-view=play]", ".play-panel"),
+        ("[data-place=play]", ".play-panel"),
         (".inspect-handle", ".sidebar"),
-        ("[data-view=practice]", ".question-view"),
+        ("[data-place=practice]", ".question-view"),
     ] {
         page.click(control);
         page.wait_for(&format!("document.querySelector('{content}')"));
@@ -149,16 +149,16 @@ fn play_keeps_its_tools_behind_a_button() {
 
 fn drawer_is_persisted_and_reversible() {
     let mut page = Page::open_with_script("#raft", View::DESKTOP, FIRST_VISIT_JS);
-    page.click(".toolbar > .view-switch [data-view=play]");
+    open_place(&mut page, "play");
     page.click(".inspect-handle");
     page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
     assert_eq!(page.eval("localStorage.getItem('faultscope.inspect')"), "yes");
-    assert_eq!(page.eval("document.querySelector('.view-switch [aria-pressed=true]').dataset.view"), "play");
+    assert_eq!(page.eval("document.querySelector('.places [aria-current]').dataset.place"), "play");
     // The handle keeps the focus.
     page.key("Enter");
     page.wait_for("!document.querySelector('.sidebar') && document.querySelector('.play-panel')");
     assert_eq!(page.eval("localStorage.getItem('faultscope.inspect')"), "no");
-    page.click(".toolbar > .view-switch [data-view=learn]");
+    open_place(&mut page, "lessons");
     page.wait_for("document.querySelector('.intro')?.checkVisibility()");
     page.finish();
 }
@@ -237,7 +237,7 @@ fn first_time_visitor_completes_goal_on_phone() {
     page.fast_forward_until("document.querySelector('.goal-status.ok')");
     page.tap(".lesson-nav .primary");
     page.wait_for("['.lesson-end', '.tools-btn'].every(it => document.querySelector(it)?.checkVisibility())");
-    choose_from_menu(&mut page, ".leave-lesson");
+    open_place(&mut page, "lessons");
     page.wait_for(
         "document.querySelector('.lesson-list [data-lesson=first-election] .pass')?.checkVisibility()",
     );

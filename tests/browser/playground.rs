@@ -234,7 +234,7 @@ fn search_continues_and_keeps_its_result_in_another_view() {
     );
     page.click(".code-find");
     for is_held in [true, false] {
-        page.click(".view-switch [data-view=play]");
+        open_place(&mut page, "play");
         page.wait_for("!document.querySelector('.code-panel')");
         if is_held {
             page.eval("held.resolve(), true");

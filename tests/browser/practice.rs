@@ -68,7 +68,7 @@ fn touch_answers_and_watches_the_replay() {
 fn setup_is_typed_tapped_and_played() {
     let mut page = Page::open("#play:raft", View::DESKTOP);
     wait_for_element(&mut page, ".challenges");
-    page.click(".own-setup");
+    open_place(&mut page, "case");
     wait_for_element(&mut page, ".setup-target");
     wait_for_element(&mut page, "[name=logs]:focus");
     for (text, is_invalid) in [("2 1", true), ("1 2", false)] {
@@ -149,10 +149,9 @@ fn practice_loads_on_demand_and_keeps_the_run() {
     let is_for_questions =
         |url: &String| url.contains("/chunks/practice-") || url.contains("/chunks/questions-");
     assert!(!page.requests().iter().any(is_for_questions));
-    page.click(".toolbar > .view-switch [data-view=practice]");
+    open_place(&mut page, "practice");
     wait_for_element(&mut page, ".figure-picture");
-    page.click(".toolbar > .view-switch [data-view=play]");
-    wait_for_element(&mut page, ".view-play");
+    open_place(&mut page, "play");
     wait_for_step(&mut page, 41);
     assert!(page.requests().iter().any(is_for_questions), "the site should be split into chunks");
     page.finish();

@@ -99,7 +99,7 @@ fn every_view_gives_the_diagram_its_size() {
     let laptop = View { height: 720, ..View::DESKTOP };
     let landscape = View { width: 844, height: 390, ..View::PHONE };
     let mut page = Page::open_with_script("#raft", laptop, FIRST_VISIT_JS);
-    let (learn, play) = ("[data-view=learn]", "[data-view=play]");
+    let (learn, play) = ("[data-place=lessons]", "[data-place=play]");
     let cases = [
         (laptop, vec![(learn, (860, 590)), (play, (860, 580)), (".tools-btn", (860, 520))]),
         (View::DESKTOP, vec![(".inspect-handle", (640, 480))]),

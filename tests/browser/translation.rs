@@ -62,7 +62,7 @@ fn visit(translator: Option<&'static str>) -> Vec<Value> {
     }
     visit.page.set_hash("raft:basic;r1;s42;t60");
     wait_for_step(&mut visit.page, 60);
-    visit.click("[data-view=play]");
+    visit.page.set_hash("play:raft");
     visit.click(".direct-controls button:enabled");
     (0..4).for_each(|_| visit.play(250));
     visit.page.set_hash("practice:ring/join/1");

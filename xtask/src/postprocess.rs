@@ -115,6 +115,7 @@ fn fill_shell(page: &str, fragments: &Fragments) -> Result<String> {
     let help = Tag::Link { relation: "help", file: COURSE_PAGE }.render()?;
     let mut page = html::insert(page, Position::Before, "title", &help)?;
     for (name, markup) in [
+        ("header", &fragments.header),
         ("frames", &fragments.frame_index),
         ("course", &fragments.course_link),
         ("featured", &fragments.featured_runs),

@@ -21,7 +21,7 @@ use crate::{licenses, workspace};
 
 /// What points to other files: links, meta tags, the start-up module and the shell's link to the course.
 const EXTERNAL_REFERENCES: &str = "link, meta[name^='faultscope-']:not([name='faultscope-digest']), \
-    script[type=module], .site-links noscript";
+    script[type=module], .top-bar a[href$='.html'], .site-links noscript";
 
 /// The end of the page's head.
 #[derive(Template)]

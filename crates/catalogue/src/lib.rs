@@ -8,6 +8,7 @@
 
 pub mod bench;
 pub mod binary;
+pub mod places;
 
 use std::pin::Pin;
 use std::sync::Mutex;
@@ -253,7 +254,7 @@ catalogue! {
 /// The ids of the labs that have [`editors`]. Unlike that function, this does not make a page download them.
 pub const SETUP_LABS: [&str; 3] = ["raft", "commit", "ring"];
 
-/// Returns the editors of *Set up your own* for the lab with this id. The first opens the lab's run specs.
+/// Returns the editors of *Your case* for the lab with this id. The first opens the lab's run specs.
 pub fn editors(lab: &str) -> &'static [Editor] {
     let editors = [lab_raft::EDITORS, lab_commit::EDITORS, lab_ring::EDITORS];
     SETUP_LABS.iter().position(|id| *id == lab).map_or(&[], |index| editors[index])

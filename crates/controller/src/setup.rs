@@ -1,4 +1,4 @@
-//! The state of *Set up your own*: the last good setup, and the text that the user is typing.
+//! The state of *Your case*: the last good setup, and the text that the user is typing.
 
 use faultscope_framework::run::names::{parse_spec, resolve_arguments};
 use faultscope_lab::Lab;

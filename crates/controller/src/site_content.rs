@@ -43,6 +43,11 @@ pub fn unit_of(lab: &str) -> Option<&'static CourseUnit> {
     UNITS.iter().find(|unit| unit.labs.contains(&lab))
 }
 
+/// Returns the ids of the labs, in course order.
+pub fn course_labs() -> impl Iterator<Item = &'static str> {
+    UNITS.iter().flat_map(|unit| unit.labs).copied()
+}
+
 /// Returns the id and title of the lab that follows `lab` in the course.
 pub fn next_lab(lab: &str) -> Option<(&'static str, LocalizedText)> {
     let next = UNITS.iter().flat_map(|unit| unit.labs).skip_while(|id| **id != lab).nth(1)?;

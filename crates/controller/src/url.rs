@@ -1,15 +1,16 @@
 //! URLs and history entries. The fragment holds the displayed run's spec, and an empty one means the home page.
 
 use faultscope_catalogue::OPENINGS;
+use faultscope_catalogue::places::{PLAY_PREFIX, Place};
 use faultscope_framework::run::session::{SavedBranch, Session};
 use faultscope_lab::Lab;
+use faultscope_lab::i18n::Lang;
 use faultscope_lesson::import::percent_decode;
+use faultscope_practice::setup;
 
 use crate::intent::{Overlay, Tab};
 use crate::panel_params;
 
-/// The text before a lab's id in a link to its *Play*.
-const PLAY_PREFIX: &str = "play:";
 /// What a sentence may leave at the end of a link.
 const TRAILING_PUNCTUATION: [char; 5] = ['.', ')', '。', '）', '/'];
 
@@ -89,6 +90,14 @@ pub fn play_fragment(lab: &str) -> String {
     format!("#{PLAY_PREFIX}{lab}")
 }
 
+/// Returns the URL of a place of the run's lab. If the run has a setup, *Your case* edits that.
+pub fn place_url(place: Place, session: &Session, lang: Lang) -> String {
+    if place == Place::Case && !session.variant().setup_presets(session.settings()).is_empty() {
+        return fragment(&format!("{}{}", setup::LINK_PREFIX, session.spec_without_cursor()));
+    }
+    place.url(session.lab().id, lang)
+}
+
 /// Returns the link that opens a lab's sheet of experiments at the one with this id.
 pub fn experiment_link(lab: &Lab, id: &str) -> String {
     let index = (0..).zip(lab.experiments).find(|(_, experiment)| experiment.id == id);
@@ -165,6 +174,14 @@ mod tests {
             assert!(run(lab.id).is_lab_link() && !run(&default).is_lab_link());
         }
         assert_eq!(expand_lab_id("nowhere".to_owned()), "nowhere");
+    }
+
+    #[test]
+    fn your_case_edits_the_setup_of_the_run() {
+        let url = |spec| place_url(Place::Case, &faultscope_catalogue::open(spec).unwrap(), Lang::En);
+        assert_eq!(url("raft:basic"), "#setup:raft");
+        assert_eq!(url("raft:basic;r1;s1;logs=1.2_1"), "#setup:raft:basic;r1;s1;logs=1.2_1");
+        assert_eq!(Place::Case.url("paxos", Lang::En), "#paxos");
     }
 
     #[test]

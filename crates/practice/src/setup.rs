@@ -1,4 +1,4 @@
-//! *Set up your own*: the interface through which a lab lets users enter their own case.
+//! *Your case*: the interface through which a lab lets users enter their own case.
 //!
 //! A [`Setup`] is an immutable, valid case with its answers. Every change, typed or tapped, is an [`Edit`] that gives
 //! another setup or an error, so the page can always show the last good one. The page knows no protocol.

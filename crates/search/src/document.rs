@@ -10,7 +10,7 @@ pub enum Kind {
     Lab,
     /// A lesson.
     Lesson,
-    /// An example of *Set up your own*.
+    /// An example of *Your case*.
     Setup,
     /// A lab's practice questions.
     Practice,

@@ -43,6 +43,8 @@ pub struct Fragments {
     pub course_link: String,
     /// The meta tag by which `static/js/first-frame.js` finds the first frames.
     pub frame_index: String,
+    /// The shell's header.
+    pub header: String,
     /// The title and metadata of the home page.
     pub home_tags: String,
     /// The title and metadata of the page that embeds load.

@@ -10,6 +10,7 @@ use rayon::prelude::*;
 use crate::cache::Cache;
 use crate::course::{self, Chapter};
 use crate::essay::Essay;
+use crate::header::Header;
 use crate::labs::{SiteLab, SiteLesson};
 use crate::metadata::{Metadata, Page};
 use crate::strings;
@@ -20,12 +21,11 @@ use crate::text::Link;
 #[template(path = "book/page.html")]
 struct ChapterPage<'a> {
     lab: &'a SiteLab,
-    chapter: &'a Chapter<'a>,
     /// The lab of the next chapter.
     next: Option<&'a SiteLab>,
     essay: &'a Essay,
     lang: Lang,
-    other_lang: Lang,
+    header: String,
     /// The URL of the site's directory, relative to the page.
     root: String,
     head_tags: String,
@@ -36,15 +36,19 @@ struct ChapterPage<'a> {
 /// Returns the pages and their stills, each with its path in the site.
 pub(crate) fn render(labs: &[&SiteLab], metadata: &Metadata, cache: &Cache) -> Result<Vec<(String, String)>> {
     let chapters = course::chapters(labs)?;
+    let topics = &Vec::from_iter(chapters.iter().map(|chapter| chapter.lab));
     let files = chapters.par_iter().enumerate().flat_map(|(index, chapter)| {
         let next = chapters.get(index + 1).map(|next| next.lab);
-        Lang::ALL.into_par_iter().map(move |lang| render_chapter(chapter, next, lang, metadata, cache))
+        Lang::ALL
+            .into_par_iter()
+            .map(move |lang| render_chapter(chapter, topics, next, lang, metadata, cache))
     });
     Ok(files.collect::<Result<Vec<_>>>()?.into_iter().flatten().collect())
 }
 
 fn render_chapter(
     chapter: &Chapter<'_>,
+    topics: &[&SiteLab],
     next: Option<&SiteLab>,
     lang: Lang,
     metadata: &Metadata,
@@ -68,15 +72,16 @@ fn render_chapter(
     })?;
     let page = ChapterPage {
         lab,
-        chapter,
         next,
         essay: &essay,
         lang,
-        other_lang,
+        header: Header { topics, root: &paths::root_from(&path), chapter: Some((lab, lang)) }.render()?,
         root: paths::root_from(&path),
         head_tags,
-        style: fs::read_to_string("static/css/tokens.css")? + &fs::read_to_string("static/css/book.css")?,
-        script: fs::read_to_string("static/js/book.js")?,
+        style: fs::read_to_string("static/css/tokens.css")?
+            + &fs::read_to_string("static/css/book.css")?
+            + &fs::read_to_string("static/css/header.css")?,
+        script: fs::read_to_string("static/js/book.js")? + &fs::read_to_string("static/js/header.js")?,
     };
     let mut files = vec![(path.clone(), page.render()?)];
     let (folder, _) = path.rsplit_once('/').unwrap_or_default();

@@ -11,6 +11,7 @@ mod essay;
 mod first_frames;
 mod gallery;
 mod glossary;
+mod header;
 mod labs;
 mod metadata;
 mod pictures;
@@ -35,6 +36,7 @@ use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
 use crate::cache::Cache;
+use crate::header::Header;
 use crate::labs::SiteLab;
 use crate::metadata::{Metadata, Page};
 use crate::text::Localized;
@@ -85,6 +87,8 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
     let all_labs = Vec::from_iter(faultscope_catalogue::all_labs());
     let all_labs = all_labs.into_par_iter().map(SiteLab::new).collect::<Result<Vec<_>>>()?;
     let labs: Vec<&SiteLab> = all_labs.iter().filter(|lab| !lab.runs_user_code()).collect();
+    let topics = Vec::from_iter(course::chapters(&labs)?.iter().map(|chapter| chapter.lab));
+    let header = |root| Header { topics: &topics, root, chapter: None }.render();
 
     // These are quick, so a mistake in their sources is reported before the pictures are drawn.
     for (page, body) in [
@@ -93,7 +97,7 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
         (static_page::TUTORIALS, tutorials::render(&labs)?),
         (static_page::GALLERY, gallery::render(&all_labs)?),
     ] {
-        write(page.path, page.render(&body, &metadata)?.as_bytes())?;
+        write(page.path, page.render(&header("./")?, &body, &metadata)?.as_bytes())?;
     }
     write(paths::SEARCH_INDEX_FILE, faultscope_glossary::search_index()?.as_str().as_bytes())?;
     write(paths::INTERPRETER_FILE, &faultscope_sandbox::web_module())?;
@@ -117,7 +121,7 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
     if cards {
         card::render_all(&labs, &cache)?.iter().try_for_each(|(path, png)| write(path, png))?;
     }
-    let fragments = render_fragments(&all_labs, &labs, &featured, &pictures, &metadata)?;
+    let fragments = render_fragments(&all_labs, &labs, &featured, &pictures, header("")?, &metadata)?;
     write(paths::FRAGMENTS_FILE, &serde_json::to_vec(&fragments)?)
 }
 
@@ -127,6 +131,7 @@ fn render_fragments(
     listed: &[&SiteLab],
     featured: &[FeaturedRun],
     pictures: &str,
+    header: String,
     metadata: &Metadata,
 ) -> Result<Fragments> {
     let tags = |path, title, description| metadata.head_tags(&Page::bilingual(path, title, description));
@@ -135,6 +140,7 @@ fn render_fragments(
         (lab.id.to_owned(), json!([title.en, title.zh]))
     });
     Ok(Fragments {
+        header,
         featured_runs: shell::FeaturedRuns { runs: featured }.render()?,
         lab_list: shell::LabList::new(listed).render()?,
         course_link: shell::CourseLink.render()?,

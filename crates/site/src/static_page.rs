@@ -8,39 +8,32 @@ use fs_err as fs;
 
 use crate::metadata::{Metadata, Page};
 use crate::strings;
-use crate::text::Localized;
 
 pub(crate) const COURSE: StaticPage = StaticPage {
     path: paths::COURSE_PAGE,
-    label: strings::COURSE,
     title: strings::COURSE_TITLE,
     description: strings::COURSE_DESCRIPTION,
 };
 pub(crate) const GLOSSARY: StaticPage = StaticPage {
     path: "glossary.html",
-    label: strings::GLOSSARY,
     title: strings::GLOSSARY_TITLE,
     description: strings::GLOSSARY_DESCRIPTION,
 };
 pub(crate) const TUTORIALS: StaticPage = StaticPage {
     path: "tutorials.html",
-    label: strings::TUTORIALS,
     title: strings::TUTORIALS_TITLE,
     description: strings::TUTORIALS_DESCRIPTION,
 };
 pub(crate) const GALLERY: StaticPage = StaticPage {
     path: "gallery.html",
-    label: strings::GALLERY,
     title: strings::GALLERY_TITLE,
     description: strings::GALLERY_DESCRIPTION,
 };
 
-/// A page in the navigation bar.
+/// A page that contains both languages.
 pub(crate) struct StaticPage {
     /// The path in the site.
     pub(crate) path: &'static str,
-    /// The page's name in the navigation bar.
-    label: LocalizedText,
     title: LocalizedText,
     description: LocalizedText,
 }
@@ -49,7 +42,7 @@ pub(crate) struct StaticPage {
 #[template(path = "static-page.html")]
 struct Frame<'a> {
     page: &'a StaticPage,
-    navigation: [StaticPage; 4],
+    header: &'a str,
     head_tags: String,
     pre_paint_script: String,
     style: String,
@@ -58,16 +51,17 @@ struct Frame<'a> {
 }
 
 impl StaticPage {
-    /// Returns the whole page, given the HTML of its `main` element.
-    pub(crate) fn render(&self, body: &str, metadata: &Metadata) -> Result<String> {
+    /// Returns the whole page, given the HTML of its header and of its `main` element.
+    pub(crate) fn render(&self, header: &str, body: &str, metadata: &Metadata) -> Result<String> {
         let frame = Frame {
             page: self,
-            navigation: [COURSE, GLOSSARY, TUTORIALS, GALLERY],
+            header,
             head_tags: metadata.head_tags(&Page::bilingual(self.path, self.title, self.description))?,
             pre_paint_script: fs::read_to_string("static/js/pre-paint.js")?,
             style: fs::read_to_string("static/css/static-page.css")?,
             body,
-            script: fs::read_to_string("static/js/static-page.js")?,
+            script: fs::read_to_string("static/js/header.js")?
+                + &fs::read_to_string("static/js/static-page.js")?,
         };
         Ok(frame.render()?)
     }

@@ -14,7 +14,6 @@ use faultscope_lesson::sentence::Sentence;
 use faultscope_lesson::{Question, counterexample_lessons};
 
 use super::about::About;
-use super::course_links::chapter_link;
 use super::exercise::ExercisePanel;
 use super::lesson_end::{end_view, standalone_end_view};
 use super::{PanelProps, about};
@@ -65,9 +64,6 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
         let on_intent = panel.on_intent.clone();
         use_effect_with(title.clone(), move |title| on_intent.emit(Intent::Title(title.clone())));
     }
-    let has_shown_lesson = use_mut_ref(|| false);
-    *has_shown_lesson.borrow_mut() |= lesson_state.lesson().is_some();
-    let has_shown_lesson = *has_shown_lesson.borrow();
     let cx = RenderContext { on_intent: panel.on_intent.clone(), lang };
     let is_animating = lesson_state.lesson().is_some_and(LessonProgress::is_in_transition);
     html! {
@@ -83,7 +79,7 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
             }
             {
                 match lesson_state {
-                    LessonState::About if !props.is_detailed => introduction(lab, has_shown_lesson, &cx),
+                    LessonState::About if !props.is_detailed => introduction(lab, &cx),
                     LessonState::About => html! {
                         <About panel={panel.clone()}>{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, &cx) }{ experiment_list(lab, &cx) }{ record_button(&cx.on_intent, lang) }</About>
                     },
@@ -131,7 +127,7 @@ fn use_question_focus(container: &NodeRef, lesson: Option<&LessonProgress>) {
     let asking = lesson.filter(|lesson| lesson.question().is_some() && !lesson.is_in_transition());
     use_effect_with(asking.map(|lesson| (lesson.position(), lesson.is_revealed())), move |question| {
         let Some((container, (_, is_revealed))) = container.cast::<Element>().zip(*question) else { return };
-        if !is_revealed && !focus::is_within(".sheet, .menu") {
+        if !is_revealed && !focus::is_within(".sheet, .menu, .top-bar [open]") {
             focus::set_within(&container, "#question");
         } else if is_revealed && (focus::is_lost() || focus::is_within(".prompt")) {
             focus::set_within(&container, ".lesson-nav .primary");
@@ -151,7 +147,7 @@ fn use_question_focus(container: &NodeRef, lesson: Option<&LessonProgress>) {
 #[hook]
 fn use_task_focus(position: Option<usize>) {
     use_effect_with(position, |position| {
-        if position.is_some() && !focus::is_within(".sheet, .menu") {
+        if position.is_some() && !focus::is_within(".sheet, .menu, .top-bar [open]") {
             focus::set_by_id("task");
             // Earlier sentences give way to the moves, but the task does not.
             for selector in [".move-bar", "#task"] {
@@ -336,9 +332,8 @@ fn step_controls(lesson: &LessonProgress, main: MainButton, is_playing: bool, cx
     }
 }
 
-/// Renders the lab's problem statement and a button for the first uncompleted lesson. The other lessons are listed on
-/// request, or at once if `lists_lessons` is set.
-fn introduction(lab: &'static Lab, lists_lessons: bool, cx: &RenderContext) -> Html {
+/// Renders the lab's problem statement, a button for the first uncompleted lesson, and the list of lessons.
+fn introduction(lab: &'static Lab, cx: &RenderContext) -> Html {
     html! {
         <div class="intro">
             <h2 tabindex="-1">{ lab.title.get(cx.lang) }</h2>
@@ -347,10 +342,7 @@ fn introduction(lab: &'static Lab, lists_lessons: bool, cx: &RenderContext) -> H
                 <button type="button" class="btn primary" onclick={cx.on_click(LessonIntent::Open(source.id))}>{ strings::BEGIN.get(cx.lang) }</button>
                 <p class="lesson-name">{ source.title.get(cx.lang) }</p>
             }
-            <details class="all-lessons" open={lists_lessons}>
-                <summary>{ strings::ALL_LESSONS.get(cx.lang) }{ icon(Icon::ChevronDown) }</summary>
-                { lesson_list(lab, cx) }
-            </details>
+            { lesson_list(lab, cx) }
         </div>
     }
 }
@@ -416,7 +408,6 @@ fn lesson_list(lab: &'static Lab, cx: &RenderContext) -> Html {
                     <ul>{ for more.iter().copied().map(line) }</ul>
                 </details>
             }
-            { chapter_link(lab, cx.lang) }
         </div>
     }
 }

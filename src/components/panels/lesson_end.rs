@@ -1,5 +1,6 @@
 //! The end of a lesson: its recap, the reader's predictions, a link to their solution, and what to do next.
 
+use faultscope_catalogue::places::Place;
 use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
 use faultscope_controller::view_mode::ViewMode;
@@ -8,10 +9,9 @@ use faultscope_lesson::progress::{LessonProgress, Prediction};
 
 use super::PanelProps;
 use super::copy_field::CopyField;
-use super::course_links::next_lab_link;
+use super::course_links::{chapter_link, next_lab_link};
 use crate::components::icons::icon;
 use crate::components::sentence::unbroken;
-use crate::platform::lab_views;
 use crate::prelude::*;
 use crate::state::progress;
 
@@ -36,8 +36,6 @@ pub(super) fn end_view(
     let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
     // A lab's first skill needs only its first lesson.
     let has_practice = current == Some(0) && !panel.handle.read().traits().has_editor && !host::is_embedded();
-    let handle = panel.handle.clone();
-    let practise = move |_: MouseEvent| lab_views::open_practice(&handle.read());
     let play = panel.on_intent.reform(|_: MouseEvent| Intent::SetViewMode(ViewMode::Play));
     html! {
         <>
@@ -45,8 +43,9 @@ pub(super) fn end_view(
             <div class="lesson-end">
                 <button type="button" class="btn open-play" onclick={play}>{ strings::PLAY_AFTER_LESSON.get(lang) }</button>
                 if has_practice {
-                    <button type="button" class="btn practise-lesson" onclick={practise}>{ strings::PRACTISE_LESSON.get(lang) }</button>
+                    <a class="btn practise-lesson" href={Place::Practice.url(lab.id, lang)}>{ strings::PRACTISE_LESSON.get(lang) }</a>
                 }
+                { chapter_link(lab, lang) }
                 if let Some(link) = next_lab_link(lab, &lesson.lesson().id, lang) {
                     { link }
                 } else if let Some(next) = next {

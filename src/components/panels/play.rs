@@ -9,7 +9,6 @@ use super::copy_field::copy_to_clipboard;
 use super::direct_controls::DirectControls;
 use crate::components::icons::icon;
 use crate::components::sentence::SentenceView;
-use crate::platform::lab_views;
 use crate::prelude::*;
 
 /// Properties of [`PlayPanel`].
@@ -69,7 +68,7 @@ pub(crate) fn PlayPanel(PlayProps { panel, view, drop_preview }: &PlayProps) -> 
                 { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
                 <CopyLink ..panel.clone() />
                 { failure }
-                { setup_button(panel) }
+
             </div>
             if let Some(error) = &view.error {
                 <p class="note" role="alert">{ error }</p>
@@ -77,14 +76,6 @@ pub(crate) fn PlayPanel(PlayProps { panel, view, drop_preview }: &PlayProps) -> 
             { challenge_list(view, panel) }
         </section>
     }
-}
-
-fn setup_button(panel: &PanelProps) -> Option<Html> {
-    let handle = panel.handle.clone();
-    let is_offered =
-        faultscope_catalogue::SETUP_LABS.contains(&handle.read().lab().id) && !host::is_embedded();
-    let onclick = move |_| lab_views::open_setup(&handle.read());
-    is_offered.then(|| html! { <button type="button" class="btn own-setup" {onclick}>{ strings::OWN_SETUP.get(panel.lang) }</button> })
 }
 
 fn traffic_switch(traffic: &Traffic, panel: &PanelProps) -> Html {

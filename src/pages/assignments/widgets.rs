@@ -3,7 +3,7 @@
 use faultscope_assignment::{Place, Points};
 use web_sys::{HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 
-use crate::components::header_controls::{home_link, language_switch, theme_switch};
+use crate::components::header::site_header;
 use crate::page_context::PageProps;
 use crate::prelude::*;
 
@@ -18,24 +18,15 @@ pub(super) fn filter_map<A, B: 'static>(
     callback!([callback], move |input| map(input).into_iter().for_each(|value| callback.emit(value)))
 }
 
-fn top_bar(page: &PageProps, start: Html) -> Html {
-    let PageProps { lang, theme, on_intent, .. } = page;
-    html! {
-        <>
-            <header class="top-bar home-page assignment-top">
-                { start }
-                <div class="toolbar">{ language_switch(*lang, on_intent) }{ theme_switch(*theme, *lang, on_intent) }</div>
-            </header>
-            { page.error_card.clone() }
-        </>
-    }
+fn top_bar(page: &PageProps) -> Html {
+    html! { <>{ site_header(page.lang, page.theme, &page.on_intent) }{ page.error_card.clone() }</> }
 }
 
 /// Renders a page of text and forms.
 pub(super) fn document(page: &PageProps, title: &str, content: Html) -> Html {
     html! {
         <div class="app home-page">
-            { top_bar(page, home_link(page.lang)) }
+            { top_bar(page) }
             <main class="assignments">
                 if page.fragment.contains(':') {
                     { link("label", Place::INDEX, strings::ASSIGNMENTS.get(page.lang)) }
@@ -49,8 +40,15 @@ pub(super) fn document(page: &PageProps, title: &str, content: Html) -> Html {
 
 /// Renders the page around a question. `back` is the fragment of the page that lists it.
 pub(super) fn question_page(page: &PageProps, back: &str, title: &str, question: Html) -> Html {
-    let start = html! { <>{ back_link(back, page.lang) }<div class="breadcrumb"><h1>{ title }</h1></div></> };
-    html! { <div class="app">{ top_bar(page, start) }{ question }</div> }
+    html! {
+        <div class="app">
+            { top_bar(page) }
+            <nav class="assignment-bar for-question" aria-label={strings::ASSIGNMENTS.get(page.lang)}>
+                { back_link(back, page.lang) }<h1>{ title }</h1>
+            </nav>
+            { question }
+        </div>
+    }
 }
 
 pub(super) fn section(title: &str, content: Html) -> Html {

@@ -1,40 +1,22 @@
 //! The *Practice* page's top bar, and the button that copies a question's link.
 
 use faultscope_catalogue::LabSummary;
+use faultscope_catalogue::places::{self, Place};
 use faultscope_controller::url;
-use faultscope_controller::view_mode::ViewMode;
-use faultscope_practice::PracticeLink;
 
-use crate::components::header_controls::{home_link, lab_toolbar};
+use crate::components::header::{Topic, header, place_links};
 use crate::components::panels::copy_field::{CopyField, copy_to_clipboard};
-use crate::components::view_switch::view_switch;
 use crate::page_context::PageProps;
-use crate::platform::lab_views;
 use crate::prelude::*;
 
-/// Renders the top bar of a lab, without the controls that need a run. `current` is `None` for *Practice*.
-pub(super) fn top_bar(
-    lab: Option<&'static LabSummary>,
-    current: Option<ViewMode>,
-    props: &PageProps,
-) -> Html {
-    let (lang, on_intent) = (props.lang, &props.on_intent);
-    let views = lab.map_or_else(Html::default, |lab| {
-        let on_select = Callback::from(move |view: Option<ViewMode>| match view {
-            Some(view) => lab_views::return_to_lab(lab.id, view),
-            None if current.is_some() => route::navigate(&format!("{}{}", PracticeLink::PREFIX, lab.id)),
-            None => {}
-        });
-        view_switch(current, true, lang, &on_select)
-    });
-    let title = lab.map_or(strings::VIEW_PRACTICE, |lab| lab.title);
-    html! {
-        <header class="top-bar lab-bar">
-            { home_link(lang) }
-            <div class="breadcrumb"><h1>{ title.get(lang) }</h1></div>
-            { lab_toolbar(views, Html::default(), props.theme, lang, on_intent) }
-        </header>
-    }
+/// Renders the header for a place of a lab, or for a link that names no lab.
+pub(super) fn top_bar(lab: Option<&'static LabSummary>, place: Place, props: &PageProps) -> Html {
+    let (title, links) = match lab {
+        Some(lab) => (lab.title, place_links(lab.id, Some(place), props.lang)),
+        None => (places::TOPICS, Html::default()),
+    };
+    let topic = Topic { title, place, place_title: place.title(), links };
+    header(Some(topic), Html::default(), props.lang, props.theme, &props.on_intent)
 }
 
 /// Properties of [`QuestionLink`].

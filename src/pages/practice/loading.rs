@@ -1,4 +1,4 @@
-//! What *Practice* and *Set up your own* show until their link has opened.
+//! What *Practice* and *Your case* show until their link has opened.
 
 use faultscope_catalogue as catalogue;
 use faultscope_practice::Text;

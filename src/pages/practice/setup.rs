@@ -1,9 +1,9 @@
-//! The page of *Set up your own*. It shares the layout and the chunk of *Practice*.
+//! The page of *Your case*. It shares the layout and the chunk of *Practice*.
 
 use faultscope_catalogue as catalogue;
+use faultscope_catalogue::places::Place;
 use faultscope_controller::setup::{SetupForm, lab_id};
 use faultscope_controller::url::{self, Route};
-use faultscope_controller::view_mode::ViewMode;
 use faultscope_practice::Text;
 use faultscope_practice::setup::{Drawing, Edit, Field, FieldKind, LINK_PREFIX, Target};
 use faultscope_scene::{SvgOptions, svg};
@@ -36,7 +36,7 @@ pub(crate) enum Msg {
 
 type Content = Result<Rc<RefCell<SetupForm>>, Unopened>;
 
-/// The page of *Set up your own*.
+/// The page of *Your case*.
 pub(crate) struct SetupPage {
     content: Content,
     /// The route as the page left it. Any other comes from a navigation.
@@ -87,7 +87,7 @@ impl Component for SetupPage {
             html! {
                 <div class="error-card" role="alert">
                     <p>{ message.get(lang) }</p>
-                    if let Some(id) = id { <a href={format!("#{LINK_PREFIX}{id}")}>{ strings::OWN_SETUP.get(lang) }</a> }
+                    if let Some(id) = id { <a href={format!("#{LINK_PREFIX}{id}")}>{ Place::Case.title().get(lang) }</a> }
                 </div>
             }
         };
@@ -102,7 +102,7 @@ impl Component for SetupPage {
         let lab = catalogue::LAB_SUMMARIES.iter().find(|lab| Some(lab.id) == id);
         html! {
             <div class="app practice-page">
-                { header::top_bar(lab, Some(ViewMode::Play), props) }
+                { header::top_bar(lab, Place::Case, props) }
                 { props.error_card.clone() }
                 { content }
             </div>
@@ -115,7 +115,7 @@ impl Component for SetupPage {
             return;
         }
         gloo::utils::document()
-            .set_title(&format!("{} – Faultscope", strings::OWN_SETUP.get(ctx.props().lang)));
+            .set_title(&format!("{} – Faultscope", Place::Case.title().get(ctx.props().lang)));
         // The picture has dozens of targets before the fields. On a touch screen, a keyboard would cover it.
         if self.content.is_ok()
             && std::mem::take(&mut self.is_new)

@@ -11,8 +11,6 @@ pub enum Icon {
     Crash,
     /// Two bars.
     Pause,
-    /// A screen on a stand.
-    Presentation,
     /// A snowflake.
     Freeze,
     /// A sun.
@@ -43,12 +41,6 @@ pub enum Icon {
     Settings,
     /// An arrow out of a box.
     Share,
-    /// A half-filled disc.
-    ThemeSystem,
-    /// A sun.
-    ThemeLight,
-    /// A moon.
-    ThemeDark,
     /// A tick, for a property that holds or a correct variant.
     Check,
     /// A cross, for a violated property or a flawed variant.
@@ -89,20 +81,14 @@ pub enum Icon {
     ChevronDown,
     /// Three dots.
     More,
-    /// A keyboard.
-    Keyboard,
     /// A question mark in a ring.
     Help,
-    /// A globe.
-    Language,
     /// A die.
     Seed,
     /// An open book.
     Lesson,
     /// A sheet of paper.
     File,
-    /// Two columns.
-    Compare,
     /// A minus sign.
     Minus,
     /// A plus sign.

@@ -1,4 +1,4 @@
-//! *Set up your own*: links, bad input, and playing a setup.
+//! *Your case*: links, bad input, and playing a setup.
 
 use faultscope_catalogue::{SETUP_LABS, editors, lab};
 use faultscope_controller::setup::{SetupForm, lab_id};

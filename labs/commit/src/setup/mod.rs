@@ -1,4 +1,4 @@
-//! *Set up your own*: every crash point of one round, with who is blocked and how the round ends.
+//! *Your case*: every crash point of one round, with who is blocked and how the round ends.
 
 mod picture;
 pub(crate) mod round;

@@ -1,4 +1,4 @@
-//! Tests the crash points of *Set up your own*.
+//! Tests the crash points of *Your case*.
 
 use faultscope_conformance::testing::{observe, violations_of};
 use faultscope_lab::i18n::{Lang, format_list};

@@ -1,4 +1,4 @@
-//! *Set up your own*: who can win an election, given each server's log, term and vote.
+//! *Your case*: who can win an election, given each server's log, term and vote.
 
 mod case;
 mod election;

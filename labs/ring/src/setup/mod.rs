@@ -1,4 +1,4 @@
-//! The editors of *Set up your own*.
+//! The editors of *Your case*.
 
 pub(crate) mod clients;
 pub(crate) mod positions;

@@ -1,0 +1,64 @@
+//! The header in the app and on the static pages, and the search page to which it leads.
+
+use super::lab_page::wait_for_place;
+use crate::prelude::*;
+
+checks![
+    Once(places_share_one_header_and_back_retraces_them),
+    Once(search_finds_essays_setups_lessons_and_terms, MainPath)
+];
+
+/// An expression for the header's height, the addresses of its places and pages, its topics, and its visible controls.
+const HEADER_JS: &str = "(header => [
+    header.offsetHeight,
+    [...header.querySelectorAll('.places a, .toolbar a:not([hreflang])')].map(it => it.pathname + it.hash),
+    [...header.querySelectorAll('.topics a')].map(it => it.textContent),
+    [...header.querySelectorAll('a, button, summary')].filter(it => it.checkVisibility()).length,
+])(document.querySelector('.top-bar'))";
+
+fn places_share_one_header_and_back_retraces_them() {
+    for (view, controls) in [(View::DESKTOP, 10), (View::PHONE, 4)] {
+        let mut page = Page::open("?lesson=first-election#raft", View { reduced_motion: true, ..view });
+        wait_for_lesson_text(&mut page);
+        let header = page.eval(HEADER_JS);
+        assert_eq!((&header[0], &header[3]), (&json!(48), &json!(controls)));
+        assert_eq!(header[2].as_array().unwrap().len(), LABS.len());
+        for place in ["play", "practice", "case", "read"] {
+            open_place(&mut page, place);
+            assert_eq!(page.eval(HEADER_JS), header, "{place}");
+        }
+        for place in ["case", "practice", "play", "lessons"] {
+            page.eval("history.back(), true");
+            wait_for_place(&mut page, place);
+        }
+        wait_for_lesson_text(&mut page);
+        open_place(&mut page, "play");
+        page.click(".topics summary");
+        page.click(".topics [href='#play:ring']");
+        wait_for_lab(&mut page, "ring");
+        assert_eq!(page.eval("document.querySelector('.top-bar [open]')"), Value::Null);
+        page.finish();
+    }
+}
+
+fn search_finds_essays_setups_lessons_and_terms() {
+    let mut page = Page::open("", View::DESKTOP);
+    page.click(".search-link");
+    page.wait_for("document.querySelector('#find:focus')");
+    for (query, result) in [
+        ("how servers agree", "li:first-child > [href='book/raft.html']"),
+        ("What is Dynamo?", "li:first-child > [href='book/quorum.html']"),
+        ("enter logs", "li:first-child > [href='#setup:raft/logs']"),
+        ("xylophone", ".no-results"),
+        ("hinted handoff", ".search-result p"),
+    ] {
+        page.eval("document.querySelector('#find').select()");
+        page.type_text(query);
+        page.wait_for(&format!("document.querySelector({result:?})"));
+    }
+    page.click(".search-result[href='#quorum/hinted-handoff']");
+    wait_for_url(&mut page, "lesson_hinted-handoff_1", true);
+    page.eval("history.back(), true");
+    page.wait_for("document.querySelector('#find')?.value === 'hinted handoff'");
+    page.finish();
+}
