@@ -11,6 +11,7 @@
 use std::cell::Cell;
 
 use faultscope_catalogue::ChunkLoadError;
+use faultscope_catalogue::places::SEARCH_FRAGMENT;
 use faultscope_framework::run::lesson_link::BLOCK_PREFIX;
 use faultscope_practice::{PracticeLink, setup};
 use wasm_split_helpers::wasm_split;
@@ -22,11 +23,13 @@ use crate::pages::assignments::AssignmentsPage;
 use crate::pages::figure::BlockPage;
 use crate::pages::home::{Home, HomeProps};
 use crate::pages::lazy_practice::load_practice_chunk;
+use crate::pages::search::SearchPage;
 
 /// A page with a chunk of its own, which interprets its URL fragment and sets the document's title.
 #[derive(Clone, Copy)]
 pub(crate) enum LazyPage {
     Bench,
+    Search,
     Practice,
     Assignments,
     Block,
@@ -37,6 +40,7 @@ impl LazyPage {
     pub(crate) fn from_fragment(fragment: &str) -> Option<Self> {
         let prefixes = [
             ("bench:diagram", Self::Bench),
+            (SEARCH_FRAGMENT, Self::Search),
             (PracticeLink::PREFIX, Self::Practice),
             (setup::LINK_PREFIX, Self::Practice),
             ("assignment", Self::Assignments),
@@ -57,6 +61,7 @@ impl LazyPage {
     pub(crate) async fn load(self) -> Result<(), ChunkLoadError> {
         let renderer = match self {
             Self::Bench => load_bench_chunk().await,
+            Self::Search => load_search_chunk().await,
             Self::Practice => load_practice_chunk().await,
             Self::Assignments => load_assignments_chunk().await,
             Self::Block => load_figure_chunk().await,
@@ -70,7 +75,7 @@ type HomeRenderer = fn(HomeProps) -> Html;
 
 thread_local! {
     static HOME: Cell<Option<HomeRenderer>> = const { Cell::new(None) };
-    static PAGES: [Cell<Option<PageRenderer>>; 4] = const { [const { Cell::new(None) }; 4] };
+    static PAGES: [Cell<Option<PageRenderer>>; 5] = const { [const { Cell::new(None) }; 5] };
 }
 
 #[wasm_split(home, fallible)]
@@ -81,6 +86,11 @@ fn load_home_chunk() -> Result<HomeRenderer, ChunkLoadError> {
 #[wasm_split(bench, fallible)]
 fn load_bench_chunk() -> Result<PageRenderer, ChunkLoadError> {
     Ok(|props| html! { <BenchPage ..props /> })
+}
+
+#[wasm_split(search, fallible)]
+fn load_search_chunk() -> Result<PageRenderer, ChunkLoadError> {
+    Ok(|props| html! { <SearchPage key={props.fragment.clone()} ..props.clone() /> })
 }
 
 #[wasm_split(figure, fallible)]

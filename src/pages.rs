@@ -7,3 +7,4 @@ pub(crate) mod lab;
 pub(crate) mod lazy_practice;
 pub(crate) mod lazy_runs;
 pub(crate) mod practice;
+pub(crate) mod search;

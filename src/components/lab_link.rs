@@ -34,11 +34,11 @@ pub(crate) fn lab_link(lab: &'static str, to: Destination, class: &'static str, 
 }
 
 /// Loads the lab and navigates to a destination.
-pub(crate) fn open(destination: Destination, lab: &'static str) {
+fn open(destination: Destination, lab: &'static str) {
     spawn_local(async move {
         // If the lab fails to load, navigating tries again and reports the error.
         let _ = catalogue::load_lab(lab).await;
         destination.lesson(lab).into_iter().for_each(embed::request_lesson);
-        route::navigate(&destination.fragment(lab));
+        route::navigate(lab);
     });
 }

@@ -28,6 +28,7 @@
   if (dataset.start === 'run') dataset.start = 'lab';
 
   const linkedChunks = () => {
+    if (lab === 'search') return [];
     // The pattern takes only what `atob` accepts. See `lesson_link.rs` in the framework.
     const [, block] = /^#block=\d+\.((?:[\w-]{4})*(?:[\w-]{2,3})?)/.exec(location.hash) ?? [];
     if (block) return ['figure', /^(?:lab|run) +([a-z-]+)/m.exec(atob(block.replaceAll('-', '+').replaceAll('_', '/')))?.[1]];

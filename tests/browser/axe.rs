@@ -170,12 +170,13 @@ fn home_page_has_no_violations() {
         let mut audit = Audit::open("", view);
         load_previews(&mut audit.page);
         audit.check("home");
+        audit.page.click(".search-link");
         audit.page.click("#find");
         audit.page.type_text("lease");
         audit.page.wait_for("document.querySelector('.search-result p')");
         audit.check("home, search results");
         audit.page.type_text("zzz");
-        audit.page.wait_for("document.querySelector('.none')");
+        audit.page.wait_for("document.querySelector('.no-results')");
         audit.check("home, no search results");
         audit.navigate("#nowhere:x;r1");
         audit.page.wait_for("document.querySelector('.error-card')");

@@ -8,9 +8,6 @@ checks![
     Once(featured_runs_fill_first_screen_and_open_first_lessons),
     Once(main_buttons_lead_to_play_and_a_lesson_and_headings_appear_once),
     Once(each_family_fills_one_row_and_cards_leave_no_holes),
-    Once(search_filters_labs),
-    Once(search_opens_lessons_and_defines_terms, MainPath),
-    Once(search_ranks_labs_above_lessons),
     Once(glossary_filter_matches_either_language),
     Once(course_and_lessons_link_to_each_other, MainPath),
     Once(course_starts_the_book_on_its_first_screen),
@@ -69,27 +66,6 @@ fn each_family_fills_one_row_and_cards_leave_no_holes() {
         page.wait_for(&format!("innerWidth === {width}"));
         assert_eq!(page.eval(LAYOUT_JS), json!([rows, 0]), "{width} px");
     }
-    page.finish();
-}
-
-fn search_opens_lessons_and_defines_terms() {
-    let mut page = Page::open("", View::DESKTOP);
-    search(&mut page, "hinted handoff");
-    page.wait_for("document.querySelector('.search-result p')?.innerText.length > 20");
-    page.key("Enter");
-    wait_for_lab(&mut page, "quorum");
-    wait_for_lesson(&mut page, "hinted-handoff");
-    page.finish();
-}
-
-fn search_ranks_labs_above_lessons() {
-    let mut page = Page::open("", View::DESKTOP);
-    search(&mut page, "What is Dynamo?");
-    page.wait_for("document.querySelectorAll('.search-results section').length > 1");
-    let title = faultscope_catalogue::lab("quorum").unwrap().title.get(Lang::En);
-    assert_eq!(text_content(&mut page, ".search-result"), title);
-    page.click(".search-result");
-    wait_for_lab(&mut page, "quorum");
     page.finish();
 }
 
@@ -190,40 +166,6 @@ fn app_keeps_the_static_title_and_links_to_chapters() {
     let mut page = Page::open("#ring", View { language: Language::Chinese, ..View::DESKTOP });
     page.wait_for("document.querySelector('.chapter-link')?.getAttribute('href') === './book/zh/ring.html'");
     page.finish();
-}
-
-fn search_filters_labs() {
-    let mut page = Page::open("", View::DESKTOP);
-    let lab_count = LABS.len();
-    page.wait_for(&format!("document.querySelectorAll('a.lab-card').length === {lab_count}"));
-    let mut match_counts = Vec::new();
-    for lab in LABS {
-        let title = lab.title.get(Lang::En);
-        search(&mut page, title);
-        page.wait_for(&format!("document.querySelector('#find').value === {title:?}"));
-        page.settle();
-        let ids = page
-            .eval("[...document.querySelectorAll('a.lab-card')].map(it => it.hash.slice(1).split(':')[0])");
-        let ids: Vec<String> = serde_json::from_value(ids).unwrap();
-        assert!(ids.iter().any(|id| id == lab.id), "{title} finds {ids:?}");
-        match_counts.push(ids.len());
-    }
-    assert!(
-        match_counts.iter().any(|&count| count < lab_count),
-        "some title should filter out labs: {match_counts:?}"
-    );
-    search(&mut page, "xylophone");
-    page.wait_for("document.querySelectorAll('a.lab-card').length === 0");
-    page.click(".none button");
-    page.wait_for(&format!("document.querySelectorAll('a.lab-card').length === {lab_count}"));
-    assert_eq!(page.eval("document.querySelector('#find').value"), "");
-    page.finish();
-}
-
-fn search(page: &mut Page, text: &str) {
-    page.click("#find");
-    page.eval("document.querySelector('#find').select()");
-    page.type_text(text);
 }
 
 fn card_opens_lab_and_logo_returns_home() {

@@ -45,7 +45,7 @@ pub(crate) const BINARY_CHUNK: &str = "binary";
 const EXPERIMENTS_SUFFIX: &str = "_experiments";
 
 /// The UI chunks. Every other chunk is a lab or its experiments.
-const UI_CHUNKS: [&str; 18] = [
+const UI_CHUNKS: [&str; 19] = [
     "home",
     "previews",
     "runs",
@@ -62,6 +62,7 @@ const UI_CHUNKS: [&str; 18] = [
     "figure",
     "chart",
     "bench",
+    "search",
     "practice",
     "assignments",
 ];
@@ -70,8 +71,8 @@ const PRELOADED_CHUNKS: [&str; 5] = ["home", "runs", "panels", "embed", "figure"
 
 /// UI chunks that, like the labs, have their own copy of the code that they share with any chunk but `runs`. Each is
 /// needed for some first picture, and a file shared with other chunks would mostly hold code that it does not use.
-const SELF_CONTAINED_CHUNKS: [&str; 8] =
-    ["home", "previews", "embed", "figure", "chart", "importer", "zlib", BINARY_CHUNK];
+const SELF_CONTAINED_CHUNKS: [&str; 9] =
+    ["home", "previews", "embed", "figure", "chart", "importer", "search", "zlib", BINARY_CHUNK];
 
 /// UI chunks that generate questions. What both need is in one file that no other chunk loads, and like the labs they
 /// have their own copy of other shared code.

@@ -146,6 +146,18 @@ macro_rules! catalogue {
             }
         }
 
+        /// Returns the Markdown of a lab's essay in English and Chinese. The coding lab's is empty.
+        #[cfg(not(target_family = "wasm"))]
+        pub fn chapter_texts(lab: &Lab) -> [&'static str; 2] {
+            match lab.id {
+                $(stringify!($name) => [
+                    include_str!(concat!("../../../labs/", stringify!($name), "/chapter.en.md")),
+                    include_str!(concat!("../../../labs/", stringify!($name), "/chapter.zh.md")),
+                ],)*
+                _ => [""; 2],
+            }
+        }
+
         mod chunks {
             use super::{ChunkLoadError, Experiment, Lab};
             $(

@@ -60,6 +60,38 @@ fn syllabus_terms_lead_to_their_lessons() {
 }
 
 #[test]
+fn every_topic_is_found_by_its_title_and_by_that_of_its_essay() {
+    for lab in faultscope_catalogue::LABS {
+        let find = |query: &str| {
+            let mut best = INDEX.search(query).into_iter().take(3);
+            best.find(|hit| hit.kind == Kind::Lab && hit.lab == lab.id)
+        };
+        let topic = find(lab.id).expect(lab.id);
+        for query in topic.title.into_iter().chain(topic.definition) {
+            assert!(find(query).is_some(), "{}: {query}", lab.id);
+        }
+    }
+    for (query, lab) in [("how servers agree", "raft"), ("raft essay", "raft"), ("read about 2PC", "commit")]
+    {
+        assert_eq!(INDEX.search(query).first().map(|hit| hit.lab), Some(lab), "{query}");
+    }
+}
+
+#[test]
+fn requests_to_enter_a_case_lead_to_its_editor() {
+    for (query, editor) in [
+        ("enter logs", "raft/logs"),
+        ("enter these logs", "raft/logs"),
+        ("输入日志", "raft/logs"),
+        ("my own server list", "ring/servers"),
+        ("crash points", "commit/crash"),
+    ] {
+        let best = INDEX.search(query).into_iter().find(|hit| hit.kind == Kind::Setup);
+        assert_eq!(best.map(|hit| hit.lesson), Some(editor), "{query}");
+    }
+}
+
+#[test]
 fn quiz_leads_to_practice() {
     for query in ["quiz", "practice", "测验", "练习题", "raft quiz"] {
         let results = INDEX.search(query);

@@ -9,6 +9,7 @@ pub mod import;
 pub mod lab_link;
 pub mod panels;
 pub mod panic_report;
+pub mod search;
 pub mod spacetime;
 pub mod theme;
 pub mod timeline;

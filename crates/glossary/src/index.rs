@@ -1,4 +1,4 @@
-//! Builds the index in which the CLI and the home page search for labs, lessons and glossary terms.
+//! Builds the index in which the CLI and the search page find labs, setups, lessons and glossary terms.
 
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::{Correctness, Lab};
@@ -21,6 +21,16 @@ pub fn search_index() -> Result<Index, GlossaryError> {
         index.add(&lab_document(lab));
         for (position, lesson) in lessons.iter().enumerate() {
             index.add(&lesson_document(lab, lesson, &terms, position == 0));
+        }
+        for editor in faultscope_catalogue::editors(lab.id) {
+            let (link, title) = (format!("{}/{}", lab.id, editor.id), translations(editor.title));
+            let target = Target { kind: Kind::Setup, lab: lab.id, lesson: &link, title, ..Target::default() };
+            index.add(&Document {
+                target,
+                names: vec!["your case"],
+                text: title.to_vec(),
+                ..Document::default()
+            });
         }
         for &(title, spec) in faultscope_catalogue::editors(lab.id).iter().flat_map(|editor| editor.examples)
         {
@@ -64,10 +74,22 @@ fn lab_document(lab: &Lab) -> Document<'static> {
         }
     }
     texts.extend(lab.properties.iter().map(|property| property.title));
+    let essay_title = faultscope_catalogue::chapter_texts(lab)
+        .map(|text| text.lines().find_map(|line| line.strip_prefix("# ")).unwrap_or_default());
     Document {
-        target: Target { kind: Kind::Lab, lab: lab.id, title: translations(lab.title), ..Target::default() },
+        target: Target {
+            kind: Kind::Lab,
+            lab: lab.id,
+            title: translations(lab.title),
+            definition: essay_title,
+            ..Target::default()
+        },
         names: [lab.id].into_iter().chain(translations(lab.title)).collect(),
-        topics: lab.keywords.split(',').collect(),
+        topics: lab
+            .keywords
+            .split(',')
+            .chain(essay_title.into_iter().flat_map(|it| it.split_terminator([':', '：'])))
+            .collect(),
         keywords,
         text: texts.into_iter().flat_map(translations).collect(),
     }

@@ -10,7 +10,7 @@ pub enum Kind {
     Lab,
     /// A lesson.
     Lesson,
-    /// An example of *Your case*.
+    /// An editor or an example of *Your case*.
     Setup,
     /// A lab's practice questions.
     Practice,
@@ -38,14 +38,14 @@ pub struct Target<'a> {
     pub kind: Kind,
     /// The lab's id.
     pub lab: &'a str,
-    /// The id of the lesson, or of the lesson that explains the term. Empty if there is none. For a setup, its run spec,
-    /// and for practice, the id of the first skill.
+    /// The id of the lesson, or of the lesson that explains the term. Empty if there is none. For a setup, its run spec
+    /// or `LAB/EDITOR`, and for practice, the id of the first skill.
     pub lesson: &'a str,
     /// Whether the lesson is on its lab's core path.
     pub is_core: bool,
     /// The title in English and Chinese.
     pub title: [&'a str; 2],
-    /// A term's definition in English and Chinese.
+    /// A term's definition, or the title of a lab's essay, in English and Chinese.
     pub definition: [&'a str; 2],
 }
 

@@ -1,6 +1,6 @@
 //! Full-text search over labs, lessons and glossary terms.
 //!
-//! The CLI builds the [`Index`], the site ships it as a text file, and the home page queries it without
+//! The CLI builds the [`Index`], the site ships it as a text file, and the search page queries it without
 //! loading any lab. A query is answered in three stages, each in its own module: typing errors are corrected, the
 //! query is divided into concepts, and documents are scored by the concepts that they contain. Matching ignores case,
 //! punctuation and common English word endings.

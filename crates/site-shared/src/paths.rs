@@ -20,7 +20,7 @@ pub const FRAMES_FOLDER: &str = "frames";
 /// The directory of those first frames that embeds show.
 pub const EMBED_FRAMES_FOLDER: &str = "frames/embeds";
 
-/// The index that the home page searches.
+/// The index of the search page.
 pub const SEARCH_INDEX_FILE: &str = "search-index.txt";
 /// The WebAssembly module of the playground's JavaScript interpreter.
 pub const INTERPRETER_FILE: &str = "quickjs.wasm";

@@ -2,4 +2,3 @@
 
 pub mod cards;
 pub mod preview;
-pub mod search;

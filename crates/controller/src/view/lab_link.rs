@@ -1,8 +1,5 @@
 //! The destinations of links to labs and lessons.
 
-use faultscope_practice::PracticeLink;
-use faultscope_practice::setup::LINK_PREFIX;
-
 use crate::url;
 
 /// The part of a lab that a link opens.
@@ -14,35 +11,21 @@ pub enum Destination {
     FirstLesson,
     /// The lesson with this id.
     Lesson(String),
-    /// The editor of the setup with this run spec.
-    Setup(String),
-    /// The practice questions of the skill with this id.
-    Practice(String),
 }
 
 impl Destination {
     /// Returns the id of the lesson to open, if any. The first lesson is unknown until the lab has loaded.
     pub fn lesson(&self, lab: &str) -> Option<&str> {
         match self {
-            Self::Opening | Self::Setup(_) | Self::Practice(_) => None,
+            Self::Opening => None,
             Self::FirstLesson => faultscope_catalogue::lab(lab)?.lessons.first().map(|lesson| lesson.id),
             Self::Lesson(id) => Some(id),
         }
     }
 
-    /// Returns the URL's fragment, without its `#`.
-    pub fn fragment(&self, lab: &str) -> String {
-        match self {
-            Self::Setup(spec) => format!("{LINK_PREFIX}{spec}"),
-            Self::Practice(skill) => format!("{}{lab}/{skill}", PracticeLink::PREFIX),
-            Self::Opening | Self::FirstLesson | Self::Lesson(_) => lab.to_owned(),
-        }
-    }
-
     /// Returns the relative URL of this destination in a lab.
     pub fn url(&self, lab: &str) -> String {
-        self.lesson(lab).map(|id| format!("?lesson={id}")).unwrap_or_default()
-            + &url::fragment(&self.fragment(lab))
+        self.lesson(lab).map(|id| format!("?lesson={id}")).unwrap_or_default() + &url::fragment(lab)
     }
 }
 

@@ -1,0 +1,49 @@
+//! The addresses of the search page and of its results.
+
+use faultscope_catalogue::places::{Place, SEARCH_FRAGMENT};
+use faultscope_lab::i18n::Lang;
+use faultscope_practice::setup;
+use faultscope_search::{Kind, Target};
+
+use crate::url;
+
+/// Returns the query in the page's decoded fragment.
+pub fn query_of(fragment: &str) -> &str {
+    fragment.split_once(':').map_or("", |(_, query)| query)
+}
+
+/// Returns the fragment of the page for a query, without its `#`.
+pub fn fragment_for(query: &str) -> String {
+    format!("{SEARCH_FRAGMENT}:{query}")
+}
+
+/// Returns the relative URL of a result. A lab's is that of its essay, if the site `has_essays`.
+pub fn result_url(hit: &Target<'_>, has_essays: bool, lang: Lang) -> String {
+    match (hit.kind, hit.lesson) {
+        (Kind::Lab, _) if has_essays => Place::Read.url(hit.lab, lang),
+        (Kind::Setup, link) => url::fragment(&format!("{}{link}", setup::LINK_PREFIX)),
+        (Kind::Practice, skill) => format!("{}/{skill}", Place::Practice.url(hit.lab, lang)),
+        (_, "") => Place::Lessons.url(hit.lab, lang),
+        (_, lesson) => format!("{}/{lesson}", Place::Lessons.url(hit.lab, lang)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn results_lead_to_their_places() {
+        for (kind, lesson, has_essays, expected) in [
+            (Kind::Lab, "", true, "book/zh/ring.html"),
+            (Kind::Lab, "", false, "#ring"),
+            (Kind::Setup, "ring/servers", true, "#setup:ring/servers"),
+            (Kind::Practice, "join", true, "#practice:ring/join"),
+            (Kind::Term, "hash-ring", true, "#ring/hash-ring"),
+        ] {
+            let hit = Target { kind, lab: "ring", lesson, ..Target::default() };
+            assert_eq!(result_url(&hit, has_essays, Lang::Zh), expected);
+        }
+        assert_eq!(query_of(&fragment_for("a: b")), "a: b");
+    }
+}
