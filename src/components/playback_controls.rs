@@ -71,8 +71,11 @@ pub(crate) fn tools_button(is_open: bool, lang: Lang, on_intent: &Callback<Inten
 
 /// Renders the button that starts or pauses playback.
 pub(crate) fn play_button(props: &PlaybackControlsProps) -> Html {
-    let (label, icon_path) =
-        if props.is_playing { (strings::PAUSE, PAUSE_ICON) } else { (strings::PLAY, PLAY_ICON) };
+    let (label, icon_path) = if props.is_playing {
+        (strings::PAUSE, PAUSE_ICON)
+    } else {
+        (if host::is_embedded() { strings::PLAY } else { strings::RESUME_PLAYBACK }, PLAY_ICON)
+    };
     icon_button(props, label, "play", Intent::TogglePlay, icon_path, "Space")
 }
 

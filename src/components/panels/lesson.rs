@@ -314,7 +314,7 @@ fn step_controls(lesson: &LessonProgress, main: MainButton, is_playing: bool, cx
     } else if is_playing {
         (Icon::Pause, strings::PAUSE, strings::PAUSE, toggle.clone())
     } else {
-        (Icon::Play, strings::PLAY, strings::PLAY, toggle.clone())
+        (Icon::Play, strings::RESUME_PLAYBACK, strings::RESUME_PLAYBACK, toggle.clone())
     };
     let (label, onclick, is_enabled) = if offers_play {
         (strings::PLAY, toggle, true)

@@ -88,7 +88,7 @@ impl Component for ReplayView {
         };
         let (glyph, label) = match (player.status(), media_matches(REDUCED_MOTION_QUERY)) {
             (ReplayStatus::Playing, _) => (Icon::Pause, strings::PAUSE),
-            (ReplayStatus::Paused, false) => (Icon::Play, strings::PLAY),
+            (ReplayStatus::Paused, false) => (Icon::Play, strings::RESUME_PLAYBACK),
             (ReplayStatus::Paused, true) => (Icon::Play, strings::QUESTION_SHOW_END),
             (ReplayStatus::Ended, false) => (Icon::Replay, strings::QUESTION_WATCH_AGAIN),
             (ReplayStatus::Ended, true) => (Icon::Replay, strings::QUESTION_SHOW_START),
