@@ -56,6 +56,7 @@ impl Block<'_> {
     /// # Errors
     /// Returns the first line that the lab refuses.
     pub fn open(&self, lab: &'static Lab, script: Script) -> Result<Embed, BlockError> {
+        let script = script.for_figures();
         let mut session = run::open(self, lab, &script)?;
         let (mut scope, mut bindings) = (Scope::default(), Vec::new());
         for line in self.scene_lines() {

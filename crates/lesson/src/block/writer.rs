@@ -20,6 +20,7 @@ use crate::settings::{short_key, write_value};
 /// Returns an error if a block cannot state the setup.
 pub fn write_figure(session: &Session, script: &Script) -> Result<String, BlockError> {
     let (lab, variant) = (session.lab(), session.variant().info().id);
+    let script = &script.clone().for_figures();
     let open = |lines: &[String]| {
         let text = lines.join("\n") + "\ncontrol variant";
         run::open(&Block::parse(&text, vec![lab.id])?, lab, script)

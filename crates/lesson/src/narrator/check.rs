@@ -470,7 +470,7 @@ fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
         for (line, until) in section.controls.iter().filter_map(|it| Some((it.line, it.until.as_ref()?))) {
             check(line, &|run, _| until.validate(run));
         }
-        if let Some(until) = section.start.as_ref().and_then(|start| start.until.as_ref()) {
+        for until in section.start.iter().flat_map(|start| start.figure_until.iter().chain(&start.until)) {
             check(until.line, &|run, ids| until.validate(run, ids).map_err(|error| error.kind));
         }
     }

@@ -54,6 +54,8 @@ pub(super) struct Start {
     pub(super) spec: RunSpec,
     /// The `until` up to which the run is skipped.
     pub(super) until: Option<Instruction>,
+    /// The first of two `until`s, at which a figure starts without the actions.
+    pub(super) figure_until: Option<Instruction>,
 }
 
 /// A goal for free play.
@@ -258,14 +260,17 @@ impl Start {
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
         let spec = format!("lab:variant;r1;{}", block.rest).parse();
         let spec = spec.map_err(|error| block.error(LessonErrorKind::Run(OpenError::Syntax(error))))?;
-        let mut until = None;
+        let (mut until, mut figure_until) = (None, None);
         for entry in &block.children {
             if entry.keyword != "until" {
                 return Err(entry.unknown_keyword(&["until"]));
             }
-            set_once(&mut until, Instruction::parse_entry(entry, &mut Scope::default())?, entry)?;
+            if let Some(first) = until {
+                set_once(&mut figure_until, first, entry)?;
+            }
+            until = Instruction::parse_entry(entry, &mut Scope::default())?;
         }
-        Ok(Self { spec, until: until.flatten() })
+        Ok(Self { spec, until, figure_until })
     }
 }
 

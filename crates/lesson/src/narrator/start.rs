@@ -32,6 +32,17 @@ impl Script {
         Some(RunSpec { lab: self.lab.clone(), variant: variant.to_owned(), ..spec })
     }
 
+    /// Removes the operations on which only *Play* opens, because a figure's reader makes the first request.
+    pub(crate) fn for_figures(mut self) -> Self {
+        for start in self.sections.iter_mut().filter_map(|section| section.start.as_mut()) {
+            if start.figure_until.is_some() {
+                start.until = start.figure_until.take();
+                start.spec.actions.clear();
+            }
+        }
+        self
+    }
+
     /// Like [`Script::start_spec`], for a figure that has the controls with these ids.
     pub(crate) fn figure_spec(&self, variant: &str, ids: &[&str]) -> Option<RunSpec> {
         let mut spec = self.start_spec(variant)?;

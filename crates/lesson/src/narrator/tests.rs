@@ -172,6 +172,15 @@ fn common_noun_gets_an_article() {
 }
 
 #[test]
+fn figure_starts_at_the_first_of_two_untils_without_the_actions() {
+    let text = "lab ball\nstart s1;@2000crash.n3\n  until time >= 1ms\n  until n3.status = down\n";
+    let script = Script::parse(text).unwrap();
+    let starts = [script.clone().for_figures(), script].map(|it| it.open_start(&LAB, "again", None).unwrap());
+    assert_eq!(starts.map(|it| (it.now_us(), it.run().actions().len())), [(1_000, 0), (2_000, 1)]);
+    assert!(Script::parse(&format!("{text}  until idle\n")).is_err());
+}
+
+#[test]
 fn variant_takes_its_own_start_but_keeps_the_users_settings() {
     let script =
         "lab ball\nvariants once\n  start s2;players=4;hold_us=7000\nstart s1;players=5;hold_us=6000\n";
