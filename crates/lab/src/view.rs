@@ -145,7 +145,8 @@ pub trait LabView: LabModel {
         MessageStyle::labeled((Self::FORMATTERS.message)(sent.body, false, wording))
     }
 
-    /// Returns the two to four direct controls. Their number and kinds must not change during a run.
+    /// Returns the two to four direct controls, not counting a final *Heal*. Their number and kinds must not change
+    /// during a run.
     fn controls(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Vec<Control> {
         let _ = (world, settings);
         Vec::new()

@@ -184,6 +184,7 @@ impl LabView for QuorumModel {
             Control::command(strings::SEND_READ, &world, client(2).or(client(1)), "read.1"),
             Control::slider(strings::WRITE_QUORUM_SIZE, setting::WRITE_QUORUM.key, sizes.clone()),
             Control::slider(strings::READ_QUORUM_SIZE, setting::READ_QUORUM.key, sizes),
+            Control::heal(&world),
         ]
     }
 
