@@ -237,6 +237,19 @@ impl<'a> Diagram<'a> {
         self.options.height < 420.0
     }
 
+    /// Takes a row from the top of `area` for a headline, unless the diagram is less than 400 px high. The row stays
+    /// empty while a question masks any part, which the headline might sum up.
+    pub fn optional_headline(&mut self, area: &mut Rect, text: &str, tint: Tint) {
+        if self.options.height < 400.0 {
+            return;
+        }
+        let row = area.take_top(if self.options.height < 520.0 { 22.0 } else { 32.0 });
+        area.take_top(4.0);
+        if self.options.masked_parts.is_empty() {
+            self.widgets(None).exact().headline(row, text, "", tint);
+        }
+    }
+
     /// Returns the language of labels.
     pub fn lang(&self) -> Lang {
         self.options.lang

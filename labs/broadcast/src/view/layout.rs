@@ -12,8 +12,7 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    pub(super) fn new(diagram: &Diagram<'_>, count: usize, has_queues: bool) -> Self {
-        let mut area = diagram.area().inflated(4.0).centered(1_000.0, 620.0);
+    pub(super) fn new(diagram: &Diagram<'_>, mut area: Rect, count: usize, has_queues: bool) -> Self {
         let height = area.height;
         let footer = area.take_bottom(15.0);
         let network = area.take_bottom((0.15 * height).max(58.0));

@@ -30,14 +30,8 @@ impl LabView for BroadcastModel {
     /// Lists the processes that are `behind` with their deliveries and those whose history was `erased`, and counts the messages
     /// that are `held`. Unlike the monitors, this reads memory, which outlives a lost disk.
     fn summary(&self, world: World<'_>, chat: &Chat, _: &Settings) -> Map<String, Value> {
-        let sent =
-            || world.servers().map(|node| query::current_state(node).map_or(0, |process| process.sent));
-        let behind = world.servers().filter(|&node| {
-            let counts = query::current_state(node).map_or(&[][..], |process| &process.queue.delivered[..]);
-            sent().enumerate().any(|(index, sent)| counts.get(index).copied().unwrap_or(0) < sent)
-        });
         merge_fields([json!({
-            "behind": behind.map(|node| node.id).collect::<Vec<_>>(),
+            "behind": behind(world),
             "erased": chat.erased.iter().copied().collect::<Vec<_>>(),
             "held": world.messages_in_flight().filter(|message| message.held).count() as u64,
         })])
@@ -61,7 +55,12 @@ impl LabView for BroadcastModel {
     fn draw(&self, world: World<'_>, chat: &Chat, diagram: &mut Diagram<'_>) {
         let holds_back = self.order != Order::Unordered
             || world.params().is_some_and(|params| params.reliability == Reliability::Uniform);
-        let layout = Layout::new(diagram, world.servers().len(), holds_back);
+        let (mut area, count) =
+            (diagram.area().inflated(4.0).centered(1_000.0, 620.0), world.servers().len());
+        let headline =
+            fill!(strings::VIEW_HEADLINE, diagram.lang(), current = count - behind(world).len(), count);
+        diagram.optional_headline(&mut area, &headline, Tint::Neutral);
+        let layout = Layout::new(diagram, area, count, holds_back);
         let mut left_rows = phone::Rows::new();
         for (index, node) in world.servers().enumerate() {
             let (phone, tray) = (layout.phone(index), layout.queue(index));
@@ -135,6 +134,16 @@ impl LabView for BroadcastModel {
             Control::heal(&world),
         ]
     }
+}
+
+/// Returns the processes that have not delivered every message that was sent.
+fn behind(world: World<'_>) -> Vec<NodeId> {
+    let sent = || world.servers().map(|node| query::current_state(node).map_or(0, |process| process.sent));
+    let behind = world.servers().filter(|&node| {
+        let counts = query::current_state(node).map_or(&[][..], |process| &process.queue.delivered[..]);
+        sent().enumerate().any(|(index, sent)| counts.get(index).copied().unwrap_or(0) < sent)
+    });
+    behind.map(|node| node.id).collect()
 }
 
 /// Names a held or awaited message that its recipient still lacks, and says what a tap does.

@@ -92,6 +92,10 @@ impl LabView for LockModel {
             (true, _) => (158.0, 158.0, 108.0),
             (false, _) => (200.0, 215.0, 84.0),
         };
+        // The timeline matters more than the headline.
+        if area.height - service_height - min_needed >= MIN_TIMELINE_HEIGHT + 26.0 {
+            draw_headline(world, history, diagram, &mut area);
+        }
         let spare = area.height - service_height;
         let has_height = spare - min_needed >= MIN_TIMELINE_HEIGHT;
         // The counter moves up beside the service if that makes room for the timeline, and the znodes still fit.
@@ -226,6 +230,17 @@ impl LabView for LockModel {
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         query::grantees(world).first().map_or(0, |&client| appearance::client_epoch(client))
     }
+}
+
+/// Says whether the counter includes every increment that it has acknowledged.
+fn draw_headline(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, area: &mut Rect) {
+    let counter = world.servers().find_map(query::as_resource);
+    let lost = history.erased_increments + counter.map_or(0, |it| it.acknowledged.saturating_sub(it.counter));
+    let (text, tint) = match lost {
+        0 => (strings::HEADLINE_KEPT, Tint::Ok),
+        _ => (strings::HEADLINE_LOST, Tint::Danger),
+    };
+    diagram.optional_headline(area, &fill!(text, diagram.lang(), lost), tint);
 }
 
 /// Places the clients alternately to the left and right of the counter.

@@ -10,7 +10,7 @@ use faultscope_protocol::mapreduce::{
     partition_for,
 };
 
-use crate::query::{MASTER, as_worker, held_blocks, master, running_tasks};
+use crate::query::{MASTER, as_worker, held_blocks, master, parse_counts, running_tasks};
 use crate::{Step, World};
 
 /// The latest completed attempt of a task.
@@ -243,6 +243,16 @@ impl<'a> Job<'a> {
         sort(&mut lines);
         let is_visible = is_complete || !(self.params.is_enabled(Rule::AtomicRename) || lines.is_empty());
         is_visible.then_some((lines, is_complete))
+    }
+
+    /// Returns the sum of the counts in the output files, or in the cache.
+    pub(super) fn counted_words(&self) -> u64 {
+        let sum = |lines: &[Arc<str>]| parse_counts(lines.iter()).values().sum::<u64>();
+        let counts = (0..).zip(&self.reduces).filter_map(|(part, task)| match self.params.output {
+            OutputDestination::Files => self.final_file(part).map(|(lines, _)| sum(&lines)),
+            OutputDestination::Memory => (task.progress == TaskProgress::Done).then(|| sum(task.output)),
+        });
+        counts.sum()
     }
 
     /// Returns the reduce task that receives `word`. Without pairs, a word's first character is its key.

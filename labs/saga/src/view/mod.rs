@@ -106,6 +106,12 @@ impl LabView for SagaModel {
         let is_travel = query::is_travel(Some(params));
 
         let mut area = diagram.area().centered(1_000.0, if is_travel { 560.0 } else { 380.0 });
+        if is_travel {
+            let applied = focus.map_or(0, |record| applied_steps(world, record));
+            let text = fill!(strings::HEADLINE, diagram.lang(), applied, steps = services.len());
+            let tint = if (1..services.len()).contains(&applied) { Tint::Warn } else { Tint::Neutral };
+            diagram.optional_headline(&mut area, &text, tint);
+        }
         let footer = is_travel.then(|| area.take_bottom(if is_short { 18.0 } else { 24.0 }));
         area.take_bottom(if is_short { 4.0 } else { 10.0 });
         // A named step may need two lines.
@@ -321,6 +327,11 @@ fn is_rolling_back(world: World<'_>, record: &OrderRecord) -> bool {
     }
 }
 
+/// Returns the number of an order's steps that have committed and have not been undone.
+fn applied_steps(world: World<'_>, record: &OrderRecord) -> usize {
+    query::services(world).filter(|(_, service)| service.state(record.order) == Some(State::Done)).count()
+}
+
 /// Returns the text and colour of an order's status, for a header that is `width` pixels wide.
 fn order_state(
     world: World<'_>,
@@ -331,8 +342,7 @@ fn order_state(
 ) -> (String, Tint) {
     let order = record.order;
     let is_confirmed = query::last_outcome(world, order) == Some((order.number, true));
-    let applied =
-        query::services(world).filter(|(_, service)| service.state(order) == Some(State::Done)).count();
+    let applied = applied_steps(world, record);
     let (text, tint) = match (query::is_open(world, order), is_rolling_back(world, record)) {
         (true, true) if params.style == SagaStyle::Tcc => (strings::CANCELLING, Tint::Warn),
         (true, true) => (strings::COMPENSATING, Tint::Warn),
