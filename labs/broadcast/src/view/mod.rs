@@ -167,7 +167,9 @@ fn draw_hint(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
         .min_by_key(|message| (!message.held, message.id));
     let wording = diagram.wording();
     let (lang, is_any_held) = (diagram.lang(), world.messages_in_flight().any(|message| message.held));
-    if !diagram.may_suggest(if is_any_held { "release" } else { "hold" }) {
+    let has_target = is_any_held
+        || world.messages_in_flight().any(|it| !it.waiting && !matches!(it.body, Message::Ack { .. }));
+    if !has_target || !diagram.may_suggest(if is_any_held { "release" } else { "hold" }) {
         return;
     }
     let hint = if is_any_held { strings::VIEW_RELEASE_HINT } else { strings::VIEW_HOLD_HINT }.get(lang);
