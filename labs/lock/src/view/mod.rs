@@ -223,6 +223,7 @@ impl LabView for LockModel {
                 "believers": believers.count() as u64,
             }),
             faults::figures(&world),
+            majority_figures(world, self.protocol),
         ])
     }
 
@@ -230,6 +231,29 @@ impl LabView for LockModel {
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         query::grantees(world).first().map_or(0, |&client| appearance::client_epoch(client))
     }
+}
+
+/// Returns the number of the lock's `servers`, their `majority`, the most that are `available` for one grant, whether
+/// that suffices, and the clients that are `stranded` without a majority.
+fn majority_figures(world: World<'_>, variant: Variant) -> Value {
+    let servers = || world.servers().filter(|node| node.role() != RESOURCE);
+    let answering = |id: NodeId| {
+        servers().filter(move |it| it.status == Status::Up && (it.id == id || world.is_connected(id, it.id)))
+    };
+    // A Redlock client collects the votes itself. Any other needs a server that can.
+    let votes = |client: NodeId| match variant {
+        Variant::Redlock => answering(client).count(),
+        _ => answering(client).map(|server| answering(server.id).count()).max().unwrap_or(0),
+    };
+    let clients = || world.clients().map(|node| node.id);
+    let (majority, available) = (servers().count() / 2 + 1, clients().map(votes).max().unwrap_or(0));
+    json!({
+        "servers": servers().count() as u64,
+        "majority": majority as u64,
+        "available": available as u64,
+        "has_majority": available >= majority,
+        "stranded": Vec::from_iter(clients().filter(|&id| votes(id) < majority)),
+    })
 }
 
 /// Says whether the counter includes every increment that it has acknowledged.
