@@ -1,7 +1,7 @@
 //! The view, whose diagram shows each partition as a belt from the producers to the consumers, above the brokers
 //! that store it.
 //!
-//! Colour identifies the partition. Records flow from left to right, or from top to bottom on a narrow screen.
+//! Colour identifies the partition. Records flow from right to left, or from top to bottom on a narrow screen.
 
 mod appearance;
 mod brokers;
@@ -236,48 +236,48 @@ fn draw_flow(diagram: &mut Diagram<'_>, regions: &NodeRegions, belt: Rect, is_wi
         widgets.pen().line(points[0], points[1], Style::stroke(color, 1.5));
         widgets.arrow(points[1], points[2], color);
     };
-    let [inlet, outlet] = [belt.x - 2.0, belt.right() + 2.0].map(|x| Point::new(x, y));
-    if let Some(producer) = regions.producers.first() {
-        let start = if is_wide {
-            Point::new(producer.right(), y.min(producer.bottom()))
-        } else {
-            producer.at(0.08, 1.0)
-        };
+    let [outlet, inlet] = [belt.x - 2.0, belt.right() + 2.0].map(|x| Point::new(x, y));
+    if let Some(producer) = if is_wide { regions.producers.first() } else { regions.producers.last() } {
+        let start =
+            if is_wide { Point::new(producer.x, y.min(producer.bottom())) } else { producer.at(0.92, 1.0) };
         draw([start, Point::new(start.x, y), inlet]);
     }
-    if let Some(consumer) = regions.consumers.last() {
-        let end =
-            if is_wide { Point::new(consumer.x - 5.0, y) } else { Point::new(outlet.x + 6.0, consumer.y) };
+    if let Some(consumer) = regions.consumers.first() {
+        let end = if is_wide {
+            Point::new(consumer.right() + 5.0, y)
+        } else {
+            Point::new(outlet.x - 6.0, consumer.y)
+        };
         draw([outlet, if is_wide { outlet } else { Point::new(end.x, y) }, end]);
     }
 }
 
 /// Gives messages room to travel, which the gap between two rows of nodes lacks. On a wide screen they run along the
-/// gap between brokers, and on a narrow one through the gutter to the left of the brokers.
+/// gap between brokers, and on a narrow one through the gutter to the right of the brokers.
 fn route_messages(world: World<'_>, diagram: &mut Diagram<'_>, brokers: &[Rect], is_wide: bool) {
     let Some(broker) = brokers.first() else { return };
-    let x = broker.x.midpoint(diagram.area().x) - 6.0;
+    let x = broker.right().midpoint(diagram.area().right()) + 6.0;
     let mut placed: Vec<(NodeId, Rect)> = Vec::new();
     for node in world.servers().chain(world.clients()) {
         let Some(rect) = diagram.placement(node.id).map(|placement| placement.bounds) else { continue };
         for &(id, other) in &placed {
             let (start, end) = (other.at(0.15, 1.0), rect.at(0.6, 0.0));
             if !is_wide {
-                let [start, end] = [other, rect].map(|rect| match rect.x < x {
+                let [start, end] = [other, rect].map(|rect| match rect.right() > x {
                     true => Point::new(x, broker.y.max(rect.y).min(rect.bottom())),
-                    false => rect.at(0.0, 0.5),
+                    false => rect.at(1.0, 0.5),
                 });
                 diagram.route(id, node.id, [start, Point::new(x, start.y), Point::new(x, end.y), end]);
-            } else if node.role() == BROKER && other.x >= rect.x && end.y - start.y < rect.height {
+            } else if node.role() == BROKER && other.x <= rect.x && end.y - start.y < rect.height {
                 diagram.route(
                     id,
                     node.id,
                     [start, Point::new(start.x, end.y), Point::new(end.x, start.y), end],
                 );
-            } else if node.role() == CONSUMER && !id.is_client() && other.x < broker.x {
+            } else if node.role() == CONSUMER && !id.is_client() && other.x > broker.x {
                 // The controller's path runs below the brokers.
-                let corner = Point::new(rect.x, other.bottom());
-                diagram.route(id, node.id, [other.at(1.0, 0.95), corner, corner, rect.at(0.0, 0.95)]);
+                let corner = Point::new(rect.right(), other.bottom());
+                diagram.route(id, node.id, [other.at(0.0, 0.95), corner, corner, rect.at(1.0, 0.95)]);
             } else if node.id.is_client() && brokers.contains(&other) {
                 // The path stays clear of the belt.
                 let side = if rect.x < other.x { 0.0 } else { 1.0 };
@@ -299,10 +299,10 @@ fn wide_regions(
 ) -> NodeRegions {
     area.take_top(0.03 * area.height);
     let (side, gap) = ((0.16 * area.width).clamp(109.0, 140.0), (0.1 * area.width - 36.0).clamp(16.0, 50.0));
-    let mut left = area.take_left(side);
-    area.take_left(gap);
-    let mut group = area.take_right(if consumers > 0 { side + 8.0 } else { 0.0 });
+    let mut right = area.take_right(side);
     area.take_right(gap);
+    let mut group = area.take_left(if consumers > 0 { side + 8.0 } else { 0.0 });
+    area.take_left(gap);
     let mut group = group.take_top(156.0 * consumers as f64);
     if consumers > 1 {
         let title = diagram.localize(strings::CONSUMER_GROUP);
@@ -312,15 +312,15 @@ fn wide_regions(
     }
     let partitions = f64::from(params.partitions);
     let rows = partitions + if params.transactions { 1.0 } else { 0.0 };
-    let controller = left.take_bottom((54.0 + 22.0 * rows).min(0.42 * left.height));
-    left.take_bottom(14.0);
+    let controller = right.take_bottom((54.0 + 22.0 * rows).min(0.42 * right.height));
+    right.take_bottom(14.0);
     let belts = area.take_top(((0.28 + 0.08 * partitions) * area.height).min(140.0 * partitions));
     let spacing = (0.14 * area.height - 22.0).clamp(6.0, 34.0);
     area.take_top(spacing);
     NodeRegions {
         belts,
         controller,
-        producers: layout::lanes(left.take_top(156.0 * producers as f64), producers, 136.0, 12.0),
+        producers: layout::lanes(right.take_top(156.0 * producers as f64), producers, 136.0, 12.0),
         brokers: layout::lanes(
             area.inset(gap / 2.0, 0.0),
             usize::from(params.brokers),
@@ -337,8 +337,8 @@ fn narrow_regions(mut area: Rect, params: &Params, producers: usize, consumers: 
     area.take_top(gap);
     let bottom = area.take_bottom(if consumers > 0 { height.min(58.0) } else { 0.0 });
     area.take_bottom(if consumers > 0 { gap } else { 0.0 });
-    area.take_left(0.3 * area.width - 68.0);
-    area.take_right(14.0);
+    area.take_right(0.3 * area.width - 68.0);
+    area.take_left(14.0);
     let belts = area.take_top(if params.partitions == 1 {
         (0.36 * area.height).clamp(84.0, 120.0)
     } else {
@@ -347,8 +347,8 @@ fn narrow_regions(mut area: Rect, params: &Params, producers: usize, consumers: 
     area.take_top(gap - 3.0);
     NodeRegions {
         belts,
-        controller: top.column(producers, producers + 1, 12.0),
-        producers: (0..producers).map(|index| top.column(index, producers + 1, 12.0)).collect(),
+        controller: top.column(0, producers + 1, 12.0),
+        producers: (1..=producers).map(|index| top.column(index, producers + 1, 12.0)).collect(),
         brokers: layout::lanes(area, usize::from(params.brokers), 90.0, gap - 2.0),
         consumers: (0..consumers).map(|index| bottom.column(index, consumers, 12.0)).collect(),
     }

@@ -1,5 +1,5 @@
-//! A partition as a belt, which carries its leader's log from the producers on the left to the consumers on the right.
-//! The newest record is therefore leftmost, also in the brokers' replicas.
+//! A partition as a belt, which carries its leader's log from the producers on the right to the consumers on the left.
+//! Offsets therefore rise to the right, as in Kafka's documentation.
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Log, Params, TopicPartition};
@@ -12,8 +12,6 @@ use crate::{World, query};
 
 /// The height of a row of labels, in pixels.
 const LABEL_HEIGHT: f64 = 14.0;
-/// The index of offset 0 in a strip. Indices rise to the right, and offsets to the left.
-const ORIGIN: u64 = 1 << 31;
 
 /// For each invariant: the evidence keys of the partition and of the offending record, and a description.
 const VIOLATIONS: [(EvidenceKey, EvidenceKey, LocalizedText); 7] = [
@@ -82,8 +80,7 @@ impl<'a> PartitionView<'a> {
         is_leader: bool,
     ) {
         let window = self.window(rect.width, (rect.width / 9.0).max(22.0));
-        widgets.strip(rect, window, &|index| {
-            let offset = ORIGIN.checked_sub(index)?;
+        widgets.strip(rect, window, &|offset| {
             let chip = self.cell(log, offset, is_leader)?;
             // A leader must not seem to hold the record that it lacks.
             Some(if log.get(offset).is_some() { chip } else { chip.with_state(ChipState::Absent) })
@@ -118,10 +115,9 @@ impl<'a> PartitionView<'a> {
             strip.take_left(30.0);
         }
         let window = self.window(strip.width, (strip.width / 8.0 - 4.0).max(26.0));
-        let cells =
-            || window.indices().filter_map(|index| ORIGIN.checked_sub(index).zip(window.cell(strip, index)));
+        let cells = || window.indices().filter_map(|offset| Some((offset, window.cell(strip, offset)?)));
         // Row by row, which is how the text view reads them.
-        for (offset, cell) in cells() {
+        for (offset, cell) in cells().filter(|(offset, _)| *offset <= self.end()) {
             let label = Rect { x: cell.x, width: cell.width, ..offsets };
             widgets.nested(("offset", offset)).first_fitting(
                 label,
@@ -141,7 +137,7 @@ impl<'a> PartitionView<'a> {
             }
         }
         diagram.part("watermark", |diagram| {
-            let x = window.edge_x(strip, (ORIGIN + 1).saturating_sub(high_watermark));
+            let x = window.edge_x(strip, high_watermark);
             let mut widgets = self.widgets(diagram, "watermark");
             let [from, to] = [watermark.y + 2.0, strip.bottom()].map(|y| Point::new(x, y));
             widgets.pen().line(from, to, Style::stroke(ColorToken::Ink, 2.0));
@@ -158,8 +154,8 @@ impl<'a> PartitionView<'a> {
         // The diagram shows no id for a consumer that is the only one.
         let reader = reader.filter(|_| world.clients().len() > usize::from(params.producers) + 1);
         let reader = reader.map_or_else(|| strings::NEXT.get(lang).to_owned(), |id| wording.value(&id));
-        let (index, lag) = (ORIGIN.saturating_sub(offset), high_watermark.saturating_sub(offset));
-        let x = window.cell(strip, index).map_or(window.edge_x(strip, index), |cell| cell.center().x);
+        let lag = high_watermark.saturating_sub(offset);
+        let x = window.cell(strip, offset).map_or(window.edge_x(strip, offset), |cell| cell.center().x);
         let labels = [
             fill!(strings::READER_OFFSET_LAG, lang, reader, offset, lag),
             fill!(strings::OFFSET_LAG, lang, offset, lag),
@@ -211,11 +207,14 @@ impl<'a> PartitionView<'a> {
         widgets.nested("problem").text(row, &text, font::BODY.end(), color);
     }
 
-    /// Returns the window that starts with the first offset that no replica has.
+    /// Returns the first offset that no replica has.
+    fn end(&self) -> u64 {
+        self.logs.iter().map(|(log, _)| log.end()).max().unwrap_or(0)
+    }
+
+    /// Returns the window over the newest records and the place of the next.
     fn window(&self, width: f64, cell_width: f64) -> StripWindow {
-        let end = self.logs.iter().map(|(log, _)| log.end()).max().unwrap_or(0);
-        let label_width = |index| self.label_width(ORIGIN.saturating_sub(index));
-        StripWindow::fitting(width, cell_width, &|_| ORIGIN.saturating_sub(end), &label_width)
+        StripWindow::newest(0..self.end() + 1, width, cell_width, &|offset| self.label_width(offset))
     }
 
     /// Returns the width of the widest label at an offset in any replica's row, including the offset itself.
