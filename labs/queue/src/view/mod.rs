@@ -20,6 +20,7 @@ use faultscope_sim::ArmedTimer;
 use self::appearance::{broker_appearance, controller_appearance, log_appearance};
 use self::history::QueueHistory;
 use self::partition::PartitionView;
+pub(crate) use self::partition::draw_rollers;
 use super::model::QueueModel;
 use super::strings::{self, command, command_name, setting};
 use super::{MAX_VALUE, Node, World, query};

@@ -248,7 +248,8 @@ impl<'a> PartitionView<'a> {
     }
 }
 
-fn draw_rollers(widgets: &mut WidgetPainter<'_>, rect: Rect, tint: Tint) {
+/// Draws the belt below a row of records.
+pub(crate) fn draw_rollers(widgets: &mut WidgetPainter<'_>, rect: Rect, tint: Tint) {
     let radius = rect.height / 2.0;
     widgets.pen().rect(rect, radius, Style::fill(tint.stroke()));
     for index in 0..=14 {

@@ -104,6 +104,17 @@ fn work_queue_matches_the_nodes() {
 }
 
 #[test]
+fn crash_of_the_broker_leaves_what_was_shown_on_its_disk() {
+    let spec =
+        "queue:work-queue;r1;s1;workers=2;publishes=0;work_us=200000;@50000do.c1.publish.1.5;@300000crash.n1";
+    for (at_us, counts) in
+        [(299_000, "0 ready · 3 unacked · 5 on disk"), (301_000, "5 ready · 0 unacked · 5 on disk")]
+    {
+        assert_shows(&session_at(&LAB, spec, at_us), NodeId::server(1), counts);
+    }
+}
+
+#[test]
 fn long_value_keeps_its_label_when_a_short_one_follows() {
     for (spec, command, labels) in [
         ("queue:acks-all;r1;s1;sends=0;consumers=0", "send", ["#999999", "#1"]),

@@ -7,16 +7,16 @@ mod history;
 
 use faultscope_lab::diagram::layout::Tier;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::queue::work_queue::{BROKER, Message, WORKER, WorkQueueNode};
+use faultscope_protocol::queue::work_queue::{BROKER, Message, Stable, WORKER, WorkQueueNode};
 
 use self::fields::state;
 use self::history::WorkQueueHistory;
 use super::model::WorkQueueModel;
-use super::query::{flushed_count, queued_messages};
+use super::query::queued_messages;
 use super::strings::{self, command};
 use super::{MAX_VALUE, Node, World};
 use crate::strings::{ACK, timer_name};
-use crate::view::{MIN_FLOW_WIDTH, draw_headline, work_progress};
+use crate::view::{MIN_FLOW_WIDTH, draw_headline, draw_rollers, work_progress};
 
 impl LabView for WorkQueueModel {
     type History = WorkQueueHistory;
@@ -101,6 +101,8 @@ impl LabView for WorkQueueModel {
                 diagram.node(node.id, rect, &NodeStyle { icon: Some(Icon::Server), tint, ..style })
             };
             draw_held_messages(node, diagram, inside);
+            let color = if node.id.is_client() { ColorToken::Control } else { worker_tint(node.id).stroke() };
+            diagram.styled_link(broker.id, node.id, Style::stroke(color, 1.5));
         }
     }
 
@@ -252,6 +254,9 @@ fn draw_queue(
     if hidden > 0 {
         widgets.text(caption, &format!("+{hidden}"), font::CAPTION, ColorToken::InkSoft);
     }
+    if strip.height >= 32.0 {
+        draw_rollers(widgets, strip.take_bottom(8.0), Tint::owner(0));
+    }
     strip = strip.inset(0.0, 1.0);
     let visible: Vec<_> = items.iter().take(window.slots as usize).collect();
     let item_at = |slot: u64| visible.get((window.first + window.slots - 1 - slot) as usize);
@@ -274,12 +279,29 @@ fn draw_queue(
             );
         }
     }
-    let [ready, unacked, on_disk] =
-        [items.len().saturating_sub(unacked), unacked, flushed_count(node)].map(|it| it.to_string());
-    widgets.paragraph(
-        rect,
-        &fill!(strings::QUEUE_COUNTS, wording.lang, ready = ready.as_str(), unacked, stored = on_disk),
-        font::BODY,
-        ColorToken::InkSoft,
-    );
+    draw_counts(node, widgets, rect, [items.len().saturating_sub(unacked), unacked], wording.lang);
+}
+
+/// Draws the broker's counts and, if there is room, the messages on its disk. These include any that were
+/// acknowledged since the last write, which a crash brings back.
+fn draw_counts(
+    node: Node<'_>,
+    widgets: &mut WidgetPainter<'_>,
+    mut rect: Rect,
+    [ready, unacked]: [usize; 2],
+    lang: Lang,
+) {
+    let stored: Vec<Chip> = match node.durable() {
+        Some(Stable::Broker(items, _)) => {
+            items.values().map(|item| Chip::new(item.value.to_string(), Tint::Neutral)).collect()
+        }
+        _ => Vec::new(),
+    };
+    let counts = fill!(strings::QUEUE_COUNTS, lang, ready, unacked, stored = stored.len());
+    if !stored.is_empty() && rect.height >= 36.0 && font::BODY.width_of(&counts) <= rect.width {
+        let mut row = rect.take_bottom(20.0);
+        widgets.text(row.take_left(34.0), strings::DISK.get(lang), font::CAPTION, ColorToken::InkSoft);
+        widgets.nested("disk").chips(row, &stored);
+    }
+    widgets.paragraph(rect, &counts, font::BODY, ColorToken::InkSoft);
 }
