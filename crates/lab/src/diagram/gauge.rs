@@ -171,7 +171,7 @@ impl WidgetPainter<'_> {
         };
         let (stored, moving) = (to_coins(amount), to_coins(pending.unsigned_abs()));
         let solid = if pending < 0 { stored.saturating_sub(moving) } else { stored };
-        let gold = Tint::Epoch(2);
+        let gold = Tint::MONEY;
         for index in 0..(solid + moving).min(capacity as usize) {
             let is_moving = index >= solid;
             let fill = if is_moving && pending > 0 { ColorToken::Sheet } else { gold.fill() };

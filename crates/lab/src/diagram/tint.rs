@@ -26,6 +26,9 @@ pub enum Tint {
 }
 
 impl Tint {
+    /// The gold of coins and amounts.
+    pub const MONEY: Self = Self::Epoch(4);
+
     /// Returns the tint of the owner with this zero-based index.
     pub const fn owner(index: usize) -> Self {
         Self::Owner((index % 8) as u8 + 1)

@@ -30,7 +30,7 @@ use super::strings::{self, bank_letter, command, command_name, dollars, setting,
 use super::{Node, World};
 
 /// The colour of money, which matches the coins.
-const MONEY: Tint = Tint::Epoch(2);
+const MONEY: Tint = Tint::MONEY;
 
 /// The rectangles of the diagram's parts.
 struct Layout {

@@ -17,7 +17,7 @@ use super::strings::{self, branch_letter, command, command_name, dollars, eviden
 use super::{Node, World};
 
 /// The colour of money, which matches the coins.
-const MONEY: Tint = Tint::Epoch(2);
+const MONEY: Tint = Tint::MONEY;
 /// The colour of checkpoints and of the messages that take them.
 const CHECKPOINT: Tint = Tint::owner(0);
 /// The time for which a branch is marked after losing an acknowledged request, in microseconds.
