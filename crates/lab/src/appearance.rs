@@ -93,8 +93,6 @@ pub enum LegendSymbol {
     Thick,
     /// A solid disc with a crown.
     Crown,
-    /// A partition as a jagged line, beside the dashed one. It replaces the common entry for partitions.
-    Crack,
     /// Seats that fill up to an outlined majority.
     Seats,
     /// A dashed outline.
@@ -226,7 +224,4 @@ pub struct RenderOptions {
     /// Whether to show only what an operator can observe, for an on-call exercise. The lab then draws no nodes,
     /// and the renderer adds nothing.
     pub is_dashboard: bool,
-    /// The ends of lines that the user has drawn, in fractions of the width and height. A partition is shown along
-    /// the latest one that separates its sides.
-    pub drawn_partitions: Vec<[Point; 2]>,
 }

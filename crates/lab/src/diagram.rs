@@ -186,16 +186,12 @@ pub struct Diagram<'a> {
     pub hotspots: Vec<PlacedHotspot>,
     /// Whether tapping a message holds or releases it.
     pub holds_messages_on_tap: bool,
-    /// Whether a partition that the user did not draw is an outline, because a line would seem to divide the data.
-    pub encloses_partitions: bool,
     /// The senders and receivers of requests that get no response.
     pub unanswered: Vec<(NodeId, NodeId)>,
     /// The areas covered by text and chips, which labels and messages avoid, with the node that owns each.
     pub occupied: Vec<(Rect, Option<NodeId>)>,
     /// The areas set aside for nodes' captions and data, whether or not they are in use.
     pub panels: Vec<(Rect, NodeId)>,
-    /// The bounds of the ellipse on which the servers stand, if the lab has drawn one.
-    pub backdrop: Option<Rect>,
     /// The lab's name for each node that has one, computed on first use.
     names: OnceCell<Vec<(NodeId, String)>>,
 }
@@ -213,11 +209,9 @@ impl<'a> Diagram<'a> {
             message_paths: Vec::new(),
             hotspots: Vec::new(),
             holds_messages_on_tap: false,
-            encloses_partitions: false,
             unanswered: Vec::new(),
             occupied: Vec::new(),
             panels: Vec::new(),
-            backdrop: None,
             names: OnceCell::new(),
         }
     }

@@ -5,7 +5,8 @@ use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, outline, render};
 use faultscope_framework::run::focus::Focus;
 use faultscope_lab::appearance::RenderOptions;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Scene, Shape};
+use faultscope_lab::diagram::parts::groups_of;
+use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Scene, Shape, flatten};
 
 use crate::{lab_of, reference_lab};
 
@@ -159,14 +160,13 @@ fn message_is_named_where_its_route_has_no_room() {
 }
 
 #[test]
-fn partition_of_neighbors_cracks_the_disc_and_stops_their_messages_there() {
+fn partition_stops_messages_at_its_border() {
     let spec = "raft:basic;r1;s1;clients=1;latency_us=10000-10000;disk_us=0-0;@1000cut.n5;@10000fire.n5.0";
     let scene = diagram_at(&session_at(lab_of(spec), spec, 15_500), DESKTOP);
-    let [crack] = scene.layer(Layer::Partitions) else { panic!("there should be one shape") };
-    assert_eq!(crack.style.dash, None);
+    let [border] = scene.layer(Layer::Partitions) else { panic!("there should be one shape") };
     let is_cross = |mark: &&Mark| matches!(mark.shape, Shape::Glyph { .. });
     let crosses = scene.layer(Layer::Labels).iter().filter(is_cross);
-    let distances: Vec<f64> = crosses.map(|cross| crack.distance(cross.bounds().center())).collect();
+    let distances: Vec<f64> = crosses.map(|cross| border.distance(cross.bounds().center())).collect();
     assert!(distances.len() == 4 && distances.iter().all(|&distance| distance < 8.0), "{distances:?}");
 }
 
@@ -218,4 +218,33 @@ fn outline_is_not_covered_by_a_leader() {
     let mut discs = marks_of(&scene, leader)
         .filter(|it| it.layer == Layer::Nodes && matches!(it.shape, Shape::Circle { .. }));
     assert!(discs.all(|disc| disc.bounds().width + 4.0 < ring.width));
+}
+
+/// Every side of one or two servers is cut off while they campaign, after the leader and its client.
+#[test]
+fn partitions_look_alike_and_cross_no_log_tally_or_crown() {
+    for (one, other) in (2..=5).flat_map(|one| (one..=5).map(move |other| (one, other))) {
+        let side = if one == other { format!("n{one}") } else { format!("n{one}_n{other}") };
+        let spec = format!(
+            "raft:basic;r1;s1;clients=1;commands=0;@300000do.c1.write.x.1;@400000cut.n1_c1;@400000cut.{side};\
+             @410000do.c1.write.x.2"
+        );
+        let session = session_at(reference_lab(), &spec, 900_000);
+        let parts = groups_of(&session.variant().parts(), &["logs", "seats", "crown"].map(str::to_owned));
+        for size in [DESKTOP, (390.0, 400.0)] {
+            let scene = diagram_at(&session, size);
+            let [first, second] = scene.layer(Layer::Partitions) else { panic!("{spec}: not two shapes") };
+            assert_eq!(first.style, second.style);
+            for border in [first, second] {
+                let Shape::Path(segments) = &border.shape else { panic!("{spec}: not a path") };
+                flatten(segments, |from, to| {
+                    let is_crossed = |mark: &&Mark| {
+                        mark.groups & parts != 0
+                            && (0..16).any(|step| mark.distance(from.lerp(to, f64::from(step) / 16.0)) == 0.0)
+                    };
+                    assert_eq!(scene.marks().find(is_crossed), None, "{spec} at {size:?}");
+                });
+            }
+        }
+    }
 }

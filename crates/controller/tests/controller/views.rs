@@ -108,13 +108,13 @@ fn drawer_opens_for_a_link_that_is_followed_within_the_page() {
 }
 
 #[test]
-fn legend_shows_a_jagged_partition_only_where_one_is_drawn() {
-    for (id, lines) in [("raft", 2), ("commit", 1)] {
+fn legend_has_one_entry_for_partitions() {
+    for id in ["raft", "commit"] {
         let lab = faultscope_catalogue::lab(id).unwrap();
         let entries =
             legend(lab, lab.variants[0], &Settings::defaults(&lab.variants[0].settings()), Lang::En);
         let samples = entries.iter().filter(|entry| entry.description.starts_with("A network partition"));
-        assert_eq!(samples.map(|entry| entry.scene.marks().count()).collect::<Vec<_>>(), [lines], "{id}");
+        assert_eq!(samples.count(), 1, "{id}");
     }
 }
 

@@ -1,7 +1,6 @@
 //! Renders the main diagram. The lab draws its nodes and data with [`faultscope_lab::diagram`]; this module adds links
 //! and partitions, applies a lesson's focus, adds its note, the messages and the selection, and scales the result.
 
-mod crack;
 mod dimming;
 mod enclosure;
 mod halos;
@@ -139,7 +138,7 @@ pub fn render_with_hotspots(
     if !options.is_dashboard {
         diagram.add_missing_names();
         links::draw(&mut diagram, world);
-        barriers = partitions::draw(&mut diagram, world);
+        barriers = partitions::draw(&mut diagram, world, &focus.hidden_nodes);
     }
     dimming::conceal(&mut diagram, focus);
     if options.is_text_view {

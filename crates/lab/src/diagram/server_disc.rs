@@ -57,8 +57,7 @@ impl Diagram<'_> {
         }
     }
 
-    /// Draws the faint ellipse that passes through the centres of a cluster's servers. Draw it first. A partition
-    /// breaks it along a crack.
+    /// Draws the faint ellipse that passes through the centres of a cluster's servers. Draw it first.
     pub fn backdrop(&mut self, ellipse: Rect) {
         /// The distance of a control point from the end of a quarter circle of radius 1.
         const KAPPA: f64 = 0.5523;
@@ -70,7 +69,6 @@ impl Diagram<'_> {
             outline.push(Segment::Cubic(at(from + to * KAPPA), at(to + from * KAPPA), at(to)));
             from = to;
         }
-        self.backdrop = Some(ellipse);
         self.widgets(None).behind().named("backdrop").pen().path(outline, Style::fill(ColorToken::Paper));
     }
 }

@@ -122,8 +122,6 @@ impl LabView for IncidentModel {
             layout.shrink_hosts();
         }
         chart::draw(history, diagram, layout.chart);
-        // A line between the nodes would run on through the chart.
-        diagram.encloses_partitions = true;
         panels::draw_customers(world, diagram, &layout);
         if let Some(console) = params.console {
             diagram.node(console, layout.console, &diagram.node_style(console, NodeShape::Box));

@@ -132,8 +132,6 @@ impl LabView for QueueModel {
                 draw_flow(diagram, &regions, belt, is_wide);
             }
         });
-        // A line between the nodes would seem to divide the belt.
-        diagram.encloses_partitions = true;
         for (id, &rect) in params.brokers().zip(&regions.brokers) {
             brokers::draw(world, &views, diagram, id, rect);
         }

@@ -82,7 +82,6 @@ impl LabView for RingModel {
         // No server has a view before the first has booted.
         let Some(mut cluster) = Cluster::new(world, history) else { return diagram.peers() };
         cluster.trace(diagram);
-        diagram.encloses_partitions = true;
         draw_cluster(&cluster, diagram);
         if let Some(gestures) = Gestures::new(&cluster, diagram) {
             gestures.offer_menus(diagram);

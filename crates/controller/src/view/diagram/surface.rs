@@ -59,8 +59,6 @@ pub struct Surface {
     /// The pointer, from its first movement over the diagram until it is released or leaves.
     pointer: Option<Pointer>,
     hovered: HitTarget,
-    /// The lines along which the user has cut the network, in fractions of the size.
-    drawn_partitions: Vec<[Point; 2]>,
 }
 
 /// An item of the diagram that has a button in the text view.
@@ -93,7 +91,6 @@ impl Surface {
             pointer: self.pointer.map(|it| it.at).filter(|_| hovered.is_some() || self.is_dragging()),
             dragged: if let Gesture::Node(node, _) = self.gesture { Some(node) } else { None },
             accepts_gestures: self.accepts_drags,
-            drawn_partitions: self.drawn_partitions.clone(),
             ..options
         };
         (self.scene, self.hotspots) = render_with_hotspots(std::mem::take(&mut self.scene), frame, &options);
@@ -243,8 +240,6 @@ impl Surface {
         SurfaceEvent::Input(match std::mem::take(&mut self.gesture) {
             Gesture::Press(press) => self.tap(press, pointer.now_ms),
             Gesture::Line(from) if from.distance(to) >= MIN_LINE_LENGTH_PX => {
-                let Scene { width, height, .. } = self.scene;
-                self.drawn_partitions.push([from, to].map(|end| Point::new(end.x / width, end.y / height)));
                 Input::Cut(actions::partition_along(from, to, &node_centers(&self.scene)))
             }
             Gesture::Node(node, from) => self

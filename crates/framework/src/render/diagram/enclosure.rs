@@ -1,200 +1,180 @@
-//! The outline around one side of a partition whose nodes no straight line separates from the others.
+//! The area around one side of a partition.
 //!
-//! Groups of nodes that lie apart are joined by corridors along their links, so that a side is always one shape.
+//! It is the convex hull of that side's nodes and panels, without the surroundings of all others. Where the two sides are
+//! close, its border runs midway between them. The area is sampled on a grid, and its border is traced by marching squares.
 
-use faultscope_lab::diagram::{Diagram, NodePlacement};
-use faultscope_scene::{Pen, Point, Rect, Segment, Style, edge_distance};
+use faultscope_scene::{Point, Rect, Segment, edge_distance, unit_vector};
 
-use super::route::Route;
+/// The number of sides of the hull.
+const HULL_SIDES: u8 = 32;
+/// The distance that the border keeps from the other side if there is room, in pixels.
+const CLEARANCE: f64 = 10.0;
+/// The smallest distance between two samples, in pixels.
+const MIN_PITCH: f64 = 4.0;
+/// The number of samples beyond which they lie further apart, which bounds the frame time.
+const MAX_SAMPLES: f64 = 8_000.0;
+/// The distance from a straight line within which a point of the border is left out, in pixels.
+const TOLERANCE: f64 = 0.15;
 
-/// The largest number of groups that are joined, which bounds the frame time.
-const MAX_JOINED_GROUPS: usize = 12;
-/// The radius of a corner, in pixels.
-const CORNER: f64 = 10.0;
-/// The smallest and the largest distance from the middle of a corridor to its sides, in pixels.
-const HALF_WIDTHS: (f64, f64) = (6.0, 18.0);
-/// The number of straight pieces of a corridor.
-const CORRIDOR_PIECES: u8 = 8;
-/// The distance between the points at which an edge is tested, in pixels.
-const SAMPLE_PITCH: f64 = 3.0;
-
-/// The union of some rectangles and of the corridors between them.
-pub(super) struct Enclosure {
-    /// The rectangle around each group of nodes, and across the gaps between adjacent groups.
-    pub(super) groups: Vec<Rect>,
-    corridors: Vec<Corridor>,
-    view: Rect,
+/// The space that a node or a panel takes: all points within `radius` pixels of `core`.
+#[derive(Clone, Copy)]
+pub(super) struct Footprint {
+    core: Rect,
+    radius: f64,
 }
 
-struct Corridor {
-    /// The points along its middle.
-    spine: Vec<Point>,
-    half_width: f64,
+impl Footprint {
+    pub(super) fn new(bounds: Rect, is_round: bool) -> Self {
+        let radius = (bounds.width.min(bounds.height) / 2.0).min(if is_round { f64::MAX } else { 8.0 });
+        Self { core: bounds.inflated(-radius), radius }
+    }
+
+    pub(super) fn bounds(&self) -> Rect {
+        self.core.inflated(self.radius)
+    }
+
+    /// Returns the distance to `point`, in pixels. It is negative inside, down to `-radius`.
+    fn distance(&self, point: Point) -> f64 {
+        let Self { core, radius } = *self;
+        let nearest =
+            Point::new(point.x.max(core.x).min(core.right()), point.y.max(core.y).min(core.bottom()));
+        point.distance(nearest) - radius
+    }
+
+    /// Returns the largest dot product of one of its points with a unit vector.
+    fn reach(&self, normal: Point) -> f64 {
+        let corner = self.core.at(f64::from(normal.x > 0.0), f64::from(normal.y > 0.0));
+        dot(corner, normal) + self.radius
+    }
+}
+
+fn dot(a: Point, b: Point) -> f64 {
+    a.x * b.x + a.y * b.y
+}
+
+/// An area, which may have holes and several pieces.
+pub(super) struct Enclosure {
+    origin: Point,
+    /// The distance between two samples, in pixels.
+    pitch: f64,
+    columns: usize,
+    /// How far each sample lies within the area, in pixels, row by row. Only its sign is exact far from the border. The
+    /// outermost samples are negative.
+    depths: Vec<f64>,
 }
 
 impl Enclosure {
-    /// Encloses the nodes of `side`, and their panels where those overlap no other node.
-    pub(super) fn around(diagram: &Diagram<'_>, side: &[NodePlacement]) -> Self {
-        let view = diagram.scene.viewport().inset(2.0, 2.0);
-        let outsiders = diagram.placements.iter().filter(|placement| !side.contains(placement));
-        let outsiders: Vec<Rect> = outsiders.map(|outsider| outsider.bounds).collect();
-        let is_crowded = |rect: Rect| outsiders.iter().any(|outsider| outsider.intersects(rect));
-        let (mut groups, mut corridors): (Vec<Rect>, _) = (Vec::new(), Vec::new());
-        for (index, body) in side.iter().enumerate() {
-            let panels = diagram.panels.iter().filter(|(_, owner)| *owner == body.id);
-            let with_panels = panels.fold(body.bounds, |bounds, (panel, _)| bounds.union(*panel));
-            let enclosed = if is_crowded(with_panels) { body.bounds } else { with_panels };
-            let outline = enclosed.inflated(5.0).intersection(view).unwrap_or(body.bounds);
-            let can_merge = |known: &&mut Rect| {
-                let merged = known.union(outline);
-                merged.area() < 2.0 * (known.area() + outline.area()) && !is_crowded(merged)
-            };
-            if let Some(known) = groups.iter_mut().find(can_merge) {
-                *known = known.union(outline);
+    /// Encloses `inside` with a `margin` in pixels, but nothing of `outside` or beyond `frame`.
+    pub(super) fn new(inside: &[Footprint], outside: &[Footprint], margin: f64, frame: Rect) -> Self {
+        let bounds = inside.iter().map(Footprint::bounds).reduce(Rect::union);
+        let bounds = bounds.and_then(|it| it.inflated(margin).intersection(frame)).unwrap_or_default();
+        let pitch = (bounds.area() / MAX_SAMPLES).sqrt().max(MIN_PITCH);
+        let [columns, rows] = [bounds.width, bounds.height].map(|length| (length / pitch) as usize + 3);
+        let origin = bounds.inflated(pitch / 2.0).at(0.0, 0.0);
+        let mut area = Self { origin, pitch, columns, depths: vec![0.0; columns * rows] };
+        let hull = Vec::from_iter((0..HULL_SIDES).map(|side| {
+            let normal = unit_vector(f64::from(side) / f64::from(HULL_SIDES));
+            let reach = inside.iter().map(|it| it.reach(normal)).fold(f64::MIN, f64::max);
+            (normal, (reach + margin).min(Footprint::new(bounds, false).reach(normal)))
+        }));
+        let (to_inside, to_outside) = (area.distances(inside), area.distances(outside));
+        let mut in_hull = 0.0_f64;
+        for (index, (own, other)) in to_inside.into_iter().zip(to_outside).enumerate() {
+            // The depth changes by at most one pitch from sample to sample, so most need not be measured.
+            in_hull = if in_hull.abs() > 3.0 * pitch && !index.is_multiple_of(columns) {
+                in_hull - pitch.copysign(in_hull)
             } else {
-                let bridge =
-                    groups.iter().find_map(|known| bridge(*known, outline).filter(|it| !is_crowded(*it)));
-                if bridge.is_none() && groups.len() < MAX_JOINED_GROUPS {
-                    corridors.extend(Corridor::best(diagram, body, &side[..index], &outsiders));
+                let at = area.point(index);
+                hull.iter().map(|&(normal, reach)| reach - dot(at, normal)).fold(f64::MAX, f64::min)
+            };
+            area.depths[index] = in_hull.min(other - own.min(CLEARANCE));
+        }
+        area
+    }
+
+    fn point(&self, index: usize) -> Point {
+        self.origin + Point::new((index % self.columns) as f64, (index / self.columns) as f64) * self.pitch
+    }
+
+    /// Returns the column and row of the sample that is nearest to `point`.
+    fn cell(&self, point: Point) -> (usize, usize) {
+        let nearest = |offset: f64, count: usize| ((offset / self.pitch + 0.5) as usize).min(count - 1);
+        let offset = point - self.origin;
+        (nearest(offset.x, self.columns), nearest(offset.y, self.depths.len() / self.columns))
+    }
+
+    /// Returns the distance from each sample to the nearest footprint, in pixels, up to one that cannot affect the border.
+    fn distances(&self, footprints: &[Footprint]) -> Vec<f64> {
+        let limit = CLEARANCE + self.pitch;
+        let mut distances = vec![limit; self.depths.len()];
+        for footprint in footprints {
+            let near = footprint.bounds().inflated(limit);
+            let ((left, top), (right, bottom)) = (self.cell(near.at(0.0, 0.0)), self.cell(near.at(1.0, 1.0)));
+            for row in top..=bottom {
+                for column in left..=right {
+                    let index = row * self.columns + column;
+                    distances[index] = distances[index].min(footprint.distance(self.point(index)));
                 }
-                groups.push(outline);
-                groups.extend(bridge);
             }
         }
-        Self { groups, corridors, view }
+        distances
     }
 
     pub(super) fn contains(&self, point: Point) -> bool {
-        self.depths(point).any(|depth| depth >= 0.0)
+        let (column, row) = self.cell(point);
+        self.depths[row * self.columns + column] > 0.0
     }
 
-    /// Returns how far `point` lies within each group and then each corridor, in pixels. It is negative outside.
-    fn depths(&self, point: Point) -> impl Iterator<Item = f64> {
-        let in_groups =
-            self.groups.iter().map(move |group| -distance_to(group.inflated(-CORNER), point) + CORNER);
-        in_groups
-            .chain(self.corridors.iter().map(move |corridor| corridor.half_width - corridor.distance(point)))
-    }
-
-    pub(super) fn draw(&self, pen: &mut Pen<'_>, style: Style) {
-        if self.groups.len() == 1 || self.groups.len() > MAX_JOINED_GROUPS {
-            for group in &self.groups {
-                pen.rect(*group, CORNER, style);
-            }
-            return;
-        }
-        let mut segments = Vec::new();
-        for (part, group) in self.groups.iter().enumerate() {
-            self.trace(&mut segments, part, &rounded_outline(*group));
-        }
-        for (part, corridor) in (self.groups.len()..).zip(&self.corridors) {
-            self.trace(&mut segments, part, &corridor.side(1.0, self.view));
-            self.trace(&mut segments, part, &corridor.side(-1.0, self.view));
-        }
-        pen.path(segments, style);
-    }
-
-    /// Adds the pieces of a polyline, which bounds the part with the given index, that lie within no other part.
-    fn trace(&self, segments: &mut Vec<Segment>, part: usize, points: &[Point]) {
-        // Where the edges of two parts coincide, only the first is drawn.
-        let covers =
-            |(other, depth): (usize, f64)| other != part && depth > if other < part { -0.5 } else { 0.5 };
-        let mut is_drawing = false;
-        for (from, to) in points.iter().zip(&points[1..]) {
-            let samples = (from.distance(*to) / SAMPLE_PITCH) as u32 + 1;
-            let at = |sample: u32| from.lerp(*to, f64::from(sample) / f64::from(samples));
-            for sample in 0..=samples {
-                let is_visible = !self.depths(at(sample)).enumerate().any(covers);
-                match (is_drawing, is_visible) {
-                    (false, true) => segments.push(Segment::Move(at(sample))),
-                    (true, false) => segments.push(Segment::Line(at(sample))),
-                    (true, true) if sample == samples => segments.push(Segment::Line(*to)),
-                    _ => {}
-                }
-                is_drawing = is_visible;
-            }
-        }
-    }
-}
-
-impl Corridor {
-    /// Returns the shortest corridor from `body` to one of `others`, preferring those that touch no outsider.
-    fn best(
-        diagram: &Diagram<'_>,
-        body: &NodePlacement,
-        others: &[NodePlacement],
-        outsiders: &[Rect],
-    ) -> Option<Self> {
-        let mut best = ((true, f64::INFINITY), None);
-        for other in others.iter().rev().take(MAX_JOINED_GROUPS) {
-            let Some(route) = Route::between(diagram, body.id, other.id) else { continue };
-            let mut spine = vec![body.bounds.center()];
-            spine.extend(
-                (0..=CORRIDOR_PIECES).map(|piece| route.at(f64::from(piece) / f64::from(CORRIDOR_PIECES))),
-            );
-            spine.push(other.bounds.center());
-            let mut room = [body.bounds, other.bounds]
-                .iter()
-                .fold(HALF_WIDTHS.1, |room, end| room.min(end.width.min(end.height) / 2.0));
-            for point in &spine {
-                room = outsiders.iter().fold(room, |room, outsider| room.min(distance_to(*outsider, *point)));
-            }
-            let cost = (room < HALF_WIDTHS.0, route.span());
-            if cost < best.0 {
-                best = (cost, Some(Self { spine, half_width: room.max(HALF_WIDTHS.0) }));
-            }
-        }
-        best.1
-    }
-
-    /// Returns the distance from the middle of the corridor to `point`.
-    fn distance(&self, point: Point) -> f64 {
-        let pieces = self.spine.iter().zip(&self.spine[1..]);
-        pieces.fold(f64::INFINITY, |nearest, (from, to)| nearest.min(edge_distance(*from, *to, point)))
-    }
-
-    /// Returns the points along the side of the corridor that `sign`, 1 or -1, selects, kept within `view`.
-    fn side(&self, sign: f64, view: Rect) -> Vec<Point> {
-        let last = self.spine.len() - 1;
-        let beside = |index: usize| {
-            let direction = self.spine[index.saturating_sub(1)].direction(self.spine[(index + 1).min(last)]);
-            nearest_point(view, self.spine[index] + direction.perpendicular() * (sign * self.half_width))
+    /// Returns the border as closed polylines. Those of holes run the other way round, so that it can be filled.
+    pub(super) fn border(&self) -> Vec<Segment> {
+        let is_inside = |index: usize| self.depths[index] > 0.0;
+        // The sides of a sample are numbered clockwise from the left.
+        let beside = |index: usize, side: usize| {
+            [index - 1, index - self.columns, index + 1, index + self.columns][side]
         };
-        (0..=last).map(beside).collect()
+        let crossing = |(inner, side): (usize, usize)| {
+            let (outer, depth) = (beside(inner, side), self.depths[inner]);
+            self.point(inner).lerp(self.point(outer), depth / (depth - self.depths[outer]))
+        };
+        let following = |(inner, side): (usize, usize)| match beside(inner, (side + 1) % 4) {
+            ahead if !is_inside(ahead) => (inner, (side + 1) % 4),
+            ahead if !is_inside(beside(ahead, side)) => (ahead, side),
+            ahead => (beside(ahead, side), (side + 3) % 4),
+        };
+        let (mut segments, mut is_traced) = (Vec::new(), vec![false; self.depths.len()]);
+        for start in (1..self.depths.len()).filter(|&index| is_inside(index) && !is_inside(index - 1)) {
+            if is_traced[start] {
+                continue;
+            }
+            let (mut corner, mut edge) = (crossing((start, 0)), following((start, 0)));
+            segments.push(Segment::Move(corner));
+            while edge != (start, 0) {
+                is_traced[edge.0] |= edge.1 == 0;
+                let at = crossing(edge);
+                edge = following(edge);
+                if edge_distance(corner, crossing(edge), at) > TOLERANCE {
+                    corner = at;
+                    segments.push(Segment::Line(at));
+                }
+            }
+            segments.push(Segment::Close);
+        }
+        segments
     }
 }
 
-/// Returns the rectangle that fills the gap between two adjacent rectangles and overlaps their corners.
-fn bridge(one: Rect, other: Rect) -> Option<Rect> {
-    const MAX_GAP: f64 = 20.0;
-    const REACH: f64 = MAX_GAP + 2.0 * CORNER;
-    let across = |x: f64, y: f64| {
-        let grown =
-            |rect: Rect| Rect::from_center(rect.center(), rect.width + 2.0 * x, rect.height + 2.0 * y);
-        grown(one)
-            .intersection(grown(other))?
-            .intersection(one.union(other))
-            .filter(|it| it.width.min(it.height) >= REACH)
-    };
-    across(REACH, 0.0).or_else(|| across(0.0, REACH)).filter(|_| one.inflated(MAX_GAP).intersects(other))
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-/// Returns the distance from a rectangle to `point`, or 0 within it.
-fn distance_to(rect: Rect, point: Point) -> f64 {
-    point.distance(nearest_point(rect, point))
-}
-
-fn nearest_point(rect: Rect, point: Point) -> Point {
-    Point::new(point.x.max(rect.x).min(rect.right()), point.y.max(rect.y).min(rect.bottom()))
-}
-
-/// Returns a closed polyline that follows a rectangle with rounded corners, clockwise from its left side.
-fn rounded_outline(rect: Rect) -> Vec<Point> {
-    let inner = rect.inflated(-CORNER);
-    let mut points = Vec::new();
-    for (x, y, turn) in [(0.0, 0.0, 0.75), (1.0, 0.0, 0.0), (1.0, 1.0, 0.25), (0.0, 1.0, 0.5)] {
-        points.extend((0..=3).map(|third| inner.at(x, y).polar(CORNER, turn + f64::from(third) / 12.0)));
+    #[test]
+    fn node_between_the_members_of_a_side_is_a_hole() {
+        let centers = [100.0, 200.0, 300.0].map(|x| Point::new(x, 100.0));
+        let [left, middle, right] = centers.map(|at| Footprint::new(Rect::from_center(at, 40.0, 40.0), true));
+        let frame = Rect::new(0.0, 0.0, 400.0, 200.0);
+        let area = Enclosure::new(&[left, right], &[middle], 18.0, frame);
+        assert_eq!(centers.map(|at| area.contains(at)), [true, false, true]);
+        assert_eq!(area.border().iter().filter(|it| matches!(it, Segment::Close)).count(), 2);
+        assert_eq!(Enclosure::new(&[], &[middle], 18.0, frame).border(), []);
     }
-    points.push(points[0]);
-    points
 }

@@ -52,15 +52,11 @@ enum CommonSymbol {
 
 /// Builds the legend of one of a lab's variants.
 pub fn legend(lab: &Lab, variant: &dyn Variant, settings: &Settings, lang: Lang) -> Vec<LegendEntry> {
-    let drawn = || lab.legend.iter().filter(|(symbol, _)| variant.draws_symbol(*symbol, settings));
-    let lab_symbols = drawn().map(|&(symbol, text)| {
+    let drawn = lab.legend.iter().filter(|(symbol, _)| variant.draws_symbol(*symbol, settings));
+    let lab_symbols = drawn.map(|&(symbol, text)| {
         (draw_lab_symbol(symbol), variant.legend_text(symbol, settings).unwrap_or(text))
     });
-    let has_crack = drawn().any(|(symbol, _)| matches!(symbol, LegendSymbol::Crack));
-    let common = COMMON_SYMBOLS
-        .iter()
-        .filter(|(common, _)| !(has_crack && matches!(common, CommonSymbol::Partition)))
-        .map(|(common, text)| (draw_common_symbol(*common), *text));
+    let common = COMMON_SYMBOLS.iter().map(|(common, text)| (draw_common_symbol(*common), *text));
     lab_symbols
         .chain(common)
         .map(|(scene, text)| LegendEntry { scene, description: text.get(lang).to_owned() })
@@ -121,11 +117,6 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
             widgets.pen().circle(area.at(0.5, 0.65), 12.0, solid(tint));
             widgets.crown(area.at(0.5, 0.65), 13.0, tint);
         }
-        LegendSymbol::Crack => {
-            let corners = [(0.3, 0.0), (0.38, 0.25), (0.22, 0.5), (0.38, 0.75), (0.3, 1.0)];
-            widgets.pen().polyline(&corners.map(|(x, y)| area.at(x, y)), false, partitions::crack_stroke());
-            widgets.pen().line(area.at(0.7, 0.0), area.at(0.7, 1.0), partitions::stroke());
-        }
         LegendSymbol::Seats => {
             let seats = Seats::in_row(area, 3, 0.5);
             widgets.majority(&seats, 0..2, tint, false);
@@ -183,7 +174,7 @@ fn draw_common_symbol(common: CommonSymbol) -> Scene {
             return scene;
         }
         CommonSymbol::Partition => {
-            pen.line(area.at(0.5, 0.0), area.at(0.5, 1.0), partitions::stroke());
+            pen.rect(area, 12.0, partitions::wash()).rect(area, 12.0, partitions::stroke());
             return scene;
         }
         CommonSymbol::Down => (Status::Down, Icon::Cross, ColorToken::Danger),

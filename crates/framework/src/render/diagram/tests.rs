@@ -133,19 +133,3 @@ fn lost_message_is_named_while_paused_at_its_loss() {
         }
     }
 }
-
-#[test]
-fn partition_lies_where_the_user_drew_it() {
-    let mut session = open("ball:again;r1;s1;@1000cut.n1").unwrap();
-    session.advance(2_000, 1_000);
-    let options = RenderOptions { width: 1_000.0, height: 500.0, ..RenderOptions::default() };
-    let line = |drawn_partitions| {
-        let scene = render(&session, &RenderOptions { drawn_partitions, ..options.clone() });
-        scene.layer(Layer::Partitions)[0].clone()
-    };
-    let below_n1 = render(&session, &options).body_of(HitTarget::Node(1)).unwrap().at(0.5, 1.2);
-    let level = |y: f64| [Point::new(0.1, y / 500.0), Point::new(0.9, y / 500.0)];
-    assert!(line(Vec::new()).distance(below_n1) > 0.0);
-    assert_eq!(line(vec![level(below_n1.y)]).distance(below_n1), 0.0);
-    assert_eq!(line(vec![level(1.0)]), line(Vec::new()), "a line between other sides should be ignored");
-}

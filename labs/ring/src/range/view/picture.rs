@@ -137,7 +137,6 @@ impl<'a> Picture<'a> {
 
     pub(super) fn draw(&self, diagram: &mut Diagram<'_>) {
         let mut area = diagram.area();
-        diagram.encloses_partitions = true;
         let is_full = area.height >= MIN_FULL_HEIGHT;
         let lower = area.take_bottom(if is_full { 0.4 * area.height } else { 96.0 });
         self.draw_ranges(diagram, area);
