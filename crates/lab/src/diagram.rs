@@ -80,6 +80,9 @@ pub struct MessageStyle {
     /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot. A
     /// request with a payload is a larger one, so that a stream shows each request.
     pub is_background: bool,
+    /// Whether it is sent to several nodes at once, with a label and a payload. So that all look alike whatever their routes, a
+    /// wide diagram always shows both, and a narrow one only the payload.
+    pub is_broadcast: bool,
     /// The colour of the message, such as that of its term. If it is neutral, the payload's is used.
     pub tint: Tint,
 }

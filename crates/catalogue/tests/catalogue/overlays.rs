@@ -29,17 +29,25 @@ fn count_tails(scene: &Scene) -> usize {
 }
 
 #[test]
-fn broadcast_has_one_label_that_stays_with_its_message() {
-    let mut session = session_at(reference_lab(), ELECTION, 11_000);
-    let scene = diagram_at(&session, DESKTOP);
-    let bearers = labeled(&scene, "RequestVote");
-    let [HitTarget::Message(id)] = bearers[..] else { panic!("{bearers:?}") };
-    assert_eq!(count_tails(&scene), 4);
-    for now_us in (11_000..session.world().message_in_flight(id).unwrap().arrives_us).step_by(500) {
-        session.advance(now_us, 1_000);
-        let scene = diagram_at(&session, DESKTOP);
-        assert_eq!(labeled(&scene, "RequestVote"), bearers, "at {now_us} µs");
-        assert!(labeled(&scene, "vote").len() <= 1, "at {now_us} µs");
+fn parallel_messages_look_alike() {
+    let transfer = "commit:2pc;r1;s7;participants=3;clients=1;transfers=0;@10000do.c1.transfer.20.n2.n3.n4";
+    for (spec, name, size, texts) in [
+        (ELECTION, "RequestVote", DESKTOP, 1),
+        (ELECTION, "RequestVote", (390.0, 400.0), 1),
+        (transfer, "Prepare", DESKTOP, 2),
+        (transfer, "Prepare", (390.0, 400.0), 1),
+    ] {
+        let (mut session, mut seen) = (session_at(lab_of(spec), spec, 0), 0);
+        for now_us in (11_000..35_000).step_by(1_000) {
+            session.advance(now_us, 1_000);
+            let scene = diagram_at(&session, size);
+            for message in session.world().messages_in_flight().filter(|it| it.body.name() == name) {
+                let marks = scene.marks().filter(|mark| mark.hit_target == HitTarget::Message(message.id));
+                assert_eq!(texts_of(marks).len(), texts, "{name} at {now_us} µs, {size:?}");
+                seen += 1;
+            }
+        }
+        assert!(seen > 0, "no {name} was sent");
     }
 }
 
@@ -74,7 +82,7 @@ fn beat_shows_no_message_before_it_has_left() {
 
 #[test]
 fn pointing_labels_a_message_without_moving_it() {
-    let session = session_at(reference_lab(), ELECTION, 13_000);
+    let session = session_at(reference_lab(), &ELECTION.replace("servers=5", "servers=7"), 13_000);
     let (options, plain) = (render_options(&session, DESKTOP), diagram_at(&session, DESKTOP));
     for message in session.world().messages_in_flight() {
         let (id, target) = (Some(message.id), HitTarget::Message(message.id));

@@ -323,7 +323,8 @@ impl LabView for CommitModel {
             | Message::Execute { changes, .. }
                 if query::has_money(world) =>
             {
-                style.with_payload(amount(changes.iter().map(|change| change.amount).sum()))
+                MessageStyle { is_broadcast: true, ..style }
+                    .with_payload(amount(changes.iter().map(|change| change.amount).sum()))
             }
             Message::Yes { .. } => MessageStyle::default().with_payload(Chip::new(style.label, Tint::Ok)),
             Message::No { .. } => MessageStyle::default().with_payload(Chip::new(style.label, Tint::Danger)),

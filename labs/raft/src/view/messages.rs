@@ -37,7 +37,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
             let is_stored = recipient.is_some_and(|server| {
                 server.leader_id == Some(from) && server.log.get(last_index) == entries.last()
             });
-            MessageStyle { is_background: is_stored, ..named().with_payload(chip) }
+            MessageStyle { is_background: is_stored, is_broadcast: true, ..named().with_payload(chip) }
         }
         Message::AppendEntries { term, leader_commit, .. }
         | Message::Heartbeat { term, leader_commit, .. } => {

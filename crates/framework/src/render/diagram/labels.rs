@@ -1,9 +1,9 @@
 //! Chooses the messages that are labelled.
 //!
-//! Messages that say the same thing and share a sender or a recipient, such as a broadcast or the replies to it, get
-//! one label between them. If they differ only in their payloads, one has the label and the others their payloads
-//! alone. In a beat, this applies to all messages of a type. But if a lesson names their type, up to four such messages
-//! are all labelled, so that they look alike.
+//! Up to four parallel messages, such as a broadcast or the replies to it, are all labelled, so that they look alike.
+//! Otherwise, messages that say the same thing and share a sender or a recipient get one label between them. If they
+//! differ only in their payloads, one has the label and the others their payloads alone. In a beat, this applies to all
+//! messages of a type.
 //!
 //! The choice depends only on the messages in flight. So that a label does not hop, it goes to the oldest message,
 //! which no later one can displace, and within a broadcast to the last to arrive of those that have room for it.
@@ -14,7 +14,7 @@ use faultscope_core::NodeId;
 
 /// The largest number of labels, unless there are more types.
 const MAX_LABELS: usize = 8;
-/// The largest number of parallel messages of a named type that are all labelled.
+/// The largest number of parallel messages that are all labelled.
 const MAX_ALIKE: usize = 4;
 /// The number of foreground messages above which they have no tails, and each type has only one label.
 pub(super) const MAX_UNCROWDED: usize = 24;
@@ -95,9 +95,12 @@ pub(super) fn choose(candidates: &[Candidate], is_beat: bool) -> Vec<Label> {
     for (&one, group) in rivals.iter().zip(&groups) {
         let alike = || candidates.iter().filter(|other| other.kind == one.kind);
         // A duplicate shares the label of its original.
+        let is_apart = |other: &Candidate| {
+            other.id != one.id && (one.is_named || (other.from, other.to) != (one.from, one.to))
+        };
         let is_parallel =
-            |other: &Candidate| other.is_sibling_of(one) && (other.id != one.id || other.index == one.index);
-        if one.is_named && alike().count() <= MAX_ALIKE && alike().all(is_parallel) {
+            |other: &Candidate| other.index == one.index || other.is_sibling_of(one) && is_apart(other);
+        if alike().count() <= MAX_ALIKE && alike().all(is_parallel) {
             chosen.push((one, false));
             continue;
         }
@@ -169,8 +172,9 @@ mod tests {
         }
     }
 
-    fn broadcast() -> [Candidate; 3] {
-        [request(1, 1, 2, 10), request(2, 1, 3, 30), request(3, 1, 4, 20)]
+    fn broadcast() -> [Candidate; 5] {
+        [(1, 10), (2, 30), (3, 20), (4, 5), (5, 5)]
+            .map(|(id, ends_us)| request(id, 1, id as u16 + 1, ends_us))
     }
 
     fn labeled(candidates: &[Candidate], is_beat: bool) -> Vec<usize> {
@@ -178,10 +182,10 @@ mod tests {
     }
 
     #[test]
-    fn broadcast_keeps_one_label_until_all_have_arrived() {
-        for now_us in [0, 15, 25] {
+    fn broadcast_shares_a_label_only_while_it_is_large() {
+        for (now_us, expected) in [(0, &[2][..]), (5, &[1, 2, 3]), (25, &[2])] {
             let in_flight = Vec::from_iter(broadcast().into_iter().filter(|it| it.ends_us > now_us));
-            assert_eq!(labeled(&in_flight, false), [2]);
+            assert_eq!(labeled(&in_flight, false), expected);
         }
     }
 
@@ -195,7 +199,7 @@ mod tests {
     #[test]
     fn later_reply_does_not_take_the_label() {
         let reply = |id: u64| Candidate { sent_us: id, is_reply: true, ..request(id, id as u16, 9, 10 * id) };
-        assert_eq!(labeled(&[1, 2, 3].map(reply), false), [1]);
+        assert_eq!(labeled(&[1, 2, 3, 4, 5].map(reply), false), [1]);
     }
 
     #[test]

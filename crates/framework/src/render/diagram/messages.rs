@@ -278,7 +278,8 @@ fn place_labels(diagram: &mut Diagram<'_>, focus: &Focus, prominent: &[&Traveler
     {
         let Some(traveler) = prominent.iter().find(|traveler| traveler.index == index) else { continue };
         let (message, route, mut style) = (traveler.message, traveler.route, traveler.style.clone());
-        if is_payload_only {
+        let is_named = is_required && focus.watches(message.body.name());
+        if is_payload_only || style.is_broadcast && !is_named && !diagram.is_wide() {
             style.label.clear();
         }
         let plan = |forms| {
@@ -287,8 +288,10 @@ fn place_labels(diagram: &mut Diagram<'_>, focus: &Focus, prominent: &[&Traveler
             })
         };
         // A type that the text names keeps its label, even if that has to stand beside the route.
-        let is_named = is_required && focus.watches(message.body.name());
-        let Some(flight) = is_named.then(|| plan(1)).flatten().or_else(|| plan(ALL_FORMS)) else { continue };
+        let keeps_form = is_named || style.is_broadcast;
+        let Some(flight) = keeps_form.then(|| plan(1)).flatten().or_else(|| plan(ALL_FORMS)) else {
+            continue;
+        };
         let progress = flight.progress(traveler.progress, message.outcome == DeliveryOutcome::Partitioned);
         if let Some(bounds) = flight.place(diagram, &style, progress) {
             diagram.occupied.push((bounds, None));
