@@ -1,5 +1,5 @@
 //! The diagram that the Raft lab and the playground's Raft challenge share: servers on a disc in the colour of their
-//! term, each with its role, votes and entries.
+//! term, each with its role and votes, and a table of their logs.
 //!
 //! It is drawn from the plain values in a [`Cluster`], and knows no protocol.
 

@@ -62,11 +62,11 @@ fn tapped_client_writes_and_the_text_view_has_the_log() {
         let entries =
             ["entry 1 is x=1 from term 1 (committed)", "entry 2 is x=2 from term 1 (not known to be"];
         assert_listed(&screen, leader, &["term 1, Leader", entries[0], entries[1]]);
-        for value in 2..7 {
+        for value in 2..10 {
             hear(&mut screen, &[&format!("write x = {value}."), "commits it"]);
             screen.tap(screen.center(CLIENT));
         }
-        assert_listed(&screen, leader, &["entries before", "entry 6 is x=6 from term 1 (committed)"]);
+        assert_listed(&screen, leader, &["entries before", "entry 9 is x=9 from term 1 (committed)"]);
     }
 }
 

@@ -1,7 +1,6 @@
-//! Places the servers on an ellipse, a panel for each one's role and log, and the clients.
+//! Places the servers on an ellipse, a panel for each one's role and tally, the clients, and the table of logs.
 //!
-//! The layout depends only on the size of the diagram and of the cluster, so nothing moves during a run. Where the
-//! panels are too small for logs, or the logs are to be compared, those form a table instead.
+//! The layout depends only on the size of the diagram and of the cluster, so nothing moves during a run.
 
 use faultscope_lab::diagram::Seats;
 use faultscope_lab::diagram::layout::largest_part_outside;
@@ -10,8 +9,8 @@ use faultscope_lab::prelude::*;
 use super::values::Cluster;
 
 const MAX_RADIUS: f64 = 52.0;
-/// The width and height of the smallest panel, which holds two entries of a log.
-const MIN_PANEL: (f64, f64) = (66.0, 20.0);
+/// The width and height of the smallest panel, which holds a role.
+const MIN_PANEL: (f64, f64) = (66.0, 15.0);
 /// The most servers that have panels. Among more, a panel could be taken for a neighbour's.
 const MAX_PANELS: usize = 12;
 /// The space between a server and the panel beside it.
@@ -21,7 +20,7 @@ pub(super) const OVERHANG: f64 = 9.0;
 /// The height of the table's title, and of its row of indexes.
 pub(super) const HEADING_HEIGHT: f64 = 14.0;
 /// The sizes of a client, from one with two lines of caption to a bare disc.
-const CLIENT_SIZES: [(f64, f64); 4] = [(120.0, 84.0), (88.0, 68.0), (60.0, 50.0), (BARE_CLIENT, BARE_CLIENT)];
+const CLIENT_SIZES: [(f64, f64); 3] = [(120.0, 84.0), (88.0, 64.0), (BARE_CLIENT, BARE_CLIENT)];
 /// The diameter of a client without a caption.
 pub(super) const BARE_CLIENT: f64 = 28.0;
 /// The places of the clients, in fractions of the free width and height, grouped by region. The second region lies
@@ -37,7 +36,7 @@ const CLIENT_PLACES: [&[(f64, f64)]; 4] = [
 #[derive(Clone, Copy)]
 pub(super) struct Place {
     pub(super) center: Point,
-    /// The space for the role, log and remark, which overlaps nothing else. It may be empty.
+    /// The space for the role, tally and remark, which overlaps nothing else. It may be empty.
     pub(super) panel: Rect,
     /// The alignment that keeps the panel's content next to the server.
     pub(super) anchor: Anchor,
@@ -51,7 +50,7 @@ pub(super) struct Layout {
     pub(super) radius: f64,
     pub(super) servers: Vec<Place>,
     pub(super) clients: Vec<Rect>,
-    /// The area of the table of logs, or `None` if each log is in its server's panel.
+    /// The area of the table of logs, or `None` if no logs are shown.
     pub(super) table: Option<Rect>,
 }
 
@@ -65,28 +64,31 @@ struct Contents {
 }
 
 impl Layout {
-    pub(super) fn new(cluster: &Cluster<'_>, mut area: Rect) -> Self {
+    pub(super) fn new(cluster: &Cluster<'_>, diagram: &Diagram<'_>) -> Self {
+        let mut area = diagram.area();
         let count = cluster.servers.len();
         let contents = Contents {
             directions: directions(cluster.initial_servers.min(count), count),
             seats: cluster.max_seats,
             clients: cluster.clients.len(),
         };
-        let beside = (!cluster.table.is_preferred).then(|| contents.fit(area, None, 25.0)).flatten();
-        if let Some(layout) = beside {
-            return layout;
-        }
         let headings = if cluster.table.title.is_empty() { 1.0 } else { 2.0 };
-        let table_height = cluster.table.rows.len() as f64 * 24.0 + headings * HEADING_HEIGHT;
+        let pitch = (area.height / 21.0).clamp(16.5, 24.0);
+        let table_height = cluster.table.rows.len() as f64 * pitch + headings * HEADING_HEIGHT;
         // The names, the initial entries and one new entry get a column each. Long logs must not stand side by side.
         let initial_width = (cluster.table.initial_entries + 2) as f64 * 27.0;
         let height_share = if initial_width > area.width / 2.0 { 0.42 } else { 0.34 };
-        let table_width = (0.3 * area.width).clamp(190.0, 280.0).max(initial_width.min(0.48 * area.width));
-        let table = Some(match area.width >= 490.0 {
-            true => area.take_right(table_width).inset(4.0, 0.0),
-            false => area.take_bottom(table_height.min(height_share * area.height)),
-        });
-        area.take_bottom(4.0);
+        let table_width = (0.33 * area.width).clamp(210.0, 300.0).max(initial_width.min(0.48 * area.width));
+        let is_large = cluster.table.initial_entries > 0 || cluster.table.rows.len() > 5;
+        let width_below = if is_large { area.width } else { 304.0 };
+        let table =
+            (cluster.table.is_needed && !diagram.is_hidden("logs")).then(|| match area.width >= 490.0 {
+                true => area.take_right(table_width).take_right(table_width - 14.0),
+                false => area
+                    .take_bottom(table_height.min(height_share * area.height))
+                    .centered(width_below, table_height),
+            });
+        area.take_bottom(6.0);
         contents.fit(area, table, 14.0).unwrap_or_else(|| {
             // The servers leave no corner free, so the clients get a row above them.
             let mut row = area.take_top(if contents.clients > 0 { BARE_CLIENT } else { 0.0 });
@@ -98,9 +100,9 @@ impl Layout {
         })
     }
 
-    /// Returns the height of a row of log entries or seats in a panel.
+    /// Returns the height of a title or a row of seats in a panel.
     pub(super) fn row_height(&self) -> f64 {
-        (0.46 * self.radius).clamp(MIN_PANEL.1, 26.0)
+        (0.46 * self.radius).clamp(20.0, 26.0)
     }
 }
 
@@ -120,29 +122,38 @@ fn directions(initial: usize, count: usize) -> Vec<Point> {
 impl Contents {
     /// Returns the layout with the largest servers, of at least `min_radius`, in which everything has room.
     fn fit(&self, area: Rect, table: Option<Rect>, min_radius: f64) -> Option<Layout> {
-        let height_in_radii = match table {
-            Some(_) => 9.8,
-            None if self.directions.len() == 1 => 5.0,
-            None => 10.8,
-        };
-        let largest = (area.width / 8.7).min(area.height / height_in_radii).min(MAX_RADIUS);
+        let is_few = self.directions.len() <= 5;
+        let by_height = if self.directions.len() == 1 { area.height / 5.0 } else { 8.0 + area.height / 14.0 };
+        let largest = (area.width / 10.5).min(by_height).min(MAX_RADIUS);
         let radii = std::iter::successors(Some(largest), |radius| Some(0.95 * radius));
         radii.take_while(|&radius| radius >= min_radius).find_map(|radius| {
             let mut layout = self.arrange(area, table, radius);
-            // Small seats have no names, so they may come close to a neighbour's.
+            // Small seats have no names, so they may come close to a neighbour's. Among few servers, no two arcs face each other.
             let extent = Seats::extent(Point::default(), radius, self.seats);
-            let spacing = if radius < 20.0 { radius - extent.y } else { -2.0 * extent.y };
+            let spacing = if radius < 20.0 {
+                radius - extent.y
+            } else if is_few {
+                radius - extent.y + 2.0 * GAP
+            } else {
+                -2.0 * extent.y
+            };
             let is_apart = layout.servers.iter().enumerate().all(|(index, one)| {
                 layout.servers[..index].iter().all(|other| one.center.distance(other.center) >= spacing)
             });
             is_apart.then_some(())?;
+            let mut fixed = self.bodies(&layout);
             let mut taken = self.add_panels(&mut layout, area);
-            (table.is_some() || layout.servers.iter().all(|place| place.panel.area() > 0.0)).then_some(())?;
             let top = taken.iter().fold(area.bottom(), |top, rect| top.min(rect.y)).max(area.y);
             let mut frame = area.centered(layout.ellipse.width + 2.0 * radius + 300.0, area.height);
             frame.take_top(top - area.y);
+            frame = frame.union(frame.translated(Point::new(0.0, -OVERHANG / 2.0)));
             for _ in 0..self.clients {
-                let place = client_place(frame, &taken)?;
+                let place = client_place(frame, &taken).or_else(|| client_place(frame, &fixed))?;
+                for server in &mut layout.servers {
+                    let rest = largest_part_outside(server.panel, place);
+                    server.panel = if is_usable(rest) { rest } else { Rect::default() };
+                }
+                fixed.push(place);
                 layout.clients.push(place);
                 taken.push(place);
             }
@@ -153,10 +164,11 @@ impl Contents {
     /// Places the servers as far apart as `area` allows, leaving space for panels at the sides or else below.
     fn arrange(&self, area: Rect, table: Option<Rect>, radius: f64) -> Layout {
         let side = (0.17 * area.width).clamp(104.0, 150.0);
-        let (side, below) = match area.width - 2.0 * side >= (0.7 * area.height).min(420.0) {
+        let (side, below) = match area.width - 2.0 * side >= (0.9 * area.height).min(420.0) {
             true => (side + GAP, 0.0),
-            false if table.is_some() => (0.0, (0.3 * (area.height - 200.0)).clamp(0.0, 60.0)),
-            false => (0.0, (0.3 * (area.height - 250.0)).clamp(24.0, 60.0)),
+            // The lowest two of five have room beside them.
+            false if self.directions.len() == 5 && area.height < 400.0 && area.width >= 350.0 => (0.0, 0.0),
+            false => (0.0, (0.3 * (area.height - 200.0)).clamp(0.0, 60.0)),
         };
         let seats = Seats::extent(Point::default(), radius, self.seats);
         // The extra space is for the rays of a victory.
@@ -167,8 +179,9 @@ impl Contents {
         let max_x = ((area.width / 2.0 - margin) / reach_x).min(area.width / 2.0);
         let max_y =
             ((area.height - above - radius - below) / (1.0 + reach_y)).min((area.height - above) / 2.0);
-        // A small ring needs all the width that it can get.
-        let half_width = max_x.min(max_y * if max_y < 110.0 { 1.5 } else { 1.12 }).max(1.0);
+        // A small, crowded ring needs all the width that it can get.
+        let half_width =
+            max_x.min(max_y * if max_y < 110.0 && self.directions.len() > 5 { 1.5 } else { 1.15 }).max(1.0);
         let half_height = max_y.min(max_x * if side > 0.0 { 1.04 } else { 1.12 }).max(1.0);
         let height = above + ((1.0 + reach_y) * half_height + radius + below).max(2.0 * half_height);
         let middle = area.centered(area.width, height).at(0.5, 0.0) + Point::new(0.0, above + half_height);
@@ -186,13 +199,20 @@ impl Contents {
         }
     }
 
+    /// Returns the areas of the servers and of the seats above them.
+    fn bodies(&self, layout: &Layout) -> Vec<Rect> {
+        let radius = layout.radius;
+        let areas = |center| {
+            [Rect::from_center(center, 2.0 * radius, 2.0 * radius), Seats::extent(center, radius, self.seats)]
+        };
+        layout.servers.iter().flat_map(|place| areas(place.center)).collect()
+    }
+
     /// Gives each server the best free panel: beside it, beside its seats, or below it. Returns all areas in use.
     fn add_panels(&self, layout: &mut Layout, area: Rect) -> Vec<Rect> {
         let (radius, row) = (layout.radius, layout.row_height());
-        let disc = |place: &Place| Rect::from_center(place.center, 2.0 * radius, 2.0 * radius);
-        let bodies =
-            layout.servers.iter().map(|place| [disc(place), Seats::extent(place.center, radius, self.seats)]);
-        let mut taken: Vec<Rect> = bodies.flatten().collect();
+        let area = Rect::from_center(area.center(), area.width + OVERHANG, area.height);
+        let mut taken = self.bodies(layout);
         // The lowest server chooses first, so that a panel is cut short at its end and not at its title.
         let mut order: Vec<(i32, usize)> =
             layout.servers.iter().map(|place| -place.center.y as i32).zip(0..).collect();
@@ -203,23 +223,31 @@ impl Contents {
         for (_, index) in order {
             let (place, direction) = (&mut layout.servers[index], self.directions[index]);
             let (x, anchor) = match direction.x < -0.01 {
-                true => (place.center.x - radius - GAP - 150.0, Anchor::End),
+                true => (place.center.x - radius - GAP - 132.0, Anchor::End),
                 false => (place.center.x + radius + GAP, Anchor::Start),
             };
-            let beside = Rect::new(x, place.center.y - row, 150.0, 4.0 * row);
-            let below = Rect::new(place.center.x - 66.0, place.center.y + radius + 2.0, 132.0, 4.0 * row);
+            let beside = Rect::new(x, place.center.y - row, 132.0, 3.2 * row);
+            let below = Rect::new(place.center.x - 66.0, place.center.y + radius + 2.0, 132.0, 3.2 * row);
             // Below an upper server, a panel would be in the way of its messages.
             let alternative = match direction.y < -0.6 {
-                true => (beside.translated(Point::new(0.0, -1.7 * row)), anchor),
+                true => {
+                    // The seats take part of its width.
+                    let raised = beside.translated(Point::new(0.0, -1.7 * row));
+                    let outwards = if anchor == Anchor::End { -0.6 } else { 0.6 };
+                    (raised.union(raised.translated(Point::new(outwards * radius, 0.0))), anchor)
+                }
                 false => (Rect { x: below.moved_into(area).x, ..below }, Anchor::Middle),
             };
             let mut best = 0.0;
-            for (rect, anchor) in [(beside, anchor), alternative] {
+            let one_row = (Rect { height: row, ..alternative.0 }, alternative.1);
+            for (rect, anchor) in [(beside, anchor), alternative, one_row] {
                 let rect = rect.intersection(area).unwrap_or_default();
-                let panel = taken.iter().fold(rect, |rect, other| largest_part_outside(rect, *other));
-                // Width counts for more, because the narrowest panel decides how many entries all logs show.
+                // The border of a partition must be able to pass between them.
+                let panel =
+                    taken.iter().fold(rect, |rect, other| largest_part_outside(rect, other.inflated(3.0)));
+                // Width counts for more, because seats need it for their names.
                 let score = panel.width.min(104.0) * panel.width.min(104.0) * panel.height.min(3.0 * row);
-                if panel.width >= MIN_PANEL.0 && panel.height >= MIN_PANEL.1 && score > 1.3 * best {
+                if is_usable(panel) && score > 1.1 * best {
                     (best, place.panel, place.anchor) = (score, panel, anchor);
                 }
             }
@@ -228,6 +256,10 @@ impl Contents {
         taken.retain(|rect| rect.area() > 0.0);
         taken
     }
+}
+
+fn is_usable(panel: Rect) -> bool {
+    panel.width >= MIN_PANEL.0 && panel.height >= MIN_PANEL.1
 }
 
 /// Returns the largest free place in the first region of [`CLIENT_PLACES`] that has one.

@@ -22,13 +22,11 @@ const ZONE_RIM_LINES: u8 = 32;
 struct Picture<'a> {
     cluster: &'a Cluster<'a>,
     layout: Layout,
-    logs: Logs<'a>,
 }
 
 /// Draws a cluster. Returns, for each server, the unused part of its panel and the alignment of text in it.
 pub fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anchor)> {
-    let layout = Layout::new(cluster, diagram.area());
-    let picture = Picture { cluster, logs: Logs::new(cluster, &layout, diagram), layout };
+    let picture = Picture { cluster, layout: Layout::new(cluster, diagram) };
     picture.draw_disc(diagram);
     let tallies = cluster.servers.iter().filter_map(|server| Some((server.id, server.tally.as_ref()?)));
     let victory = tallies.filter(|(_, tally)| tally.is_victory).max_by_key(|(_, tally)| tally.succeeded_us);
@@ -43,11 +41,11 @@ pub fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anch
         unplaced.extend(remark.map(|remark| (*id, diagram.wording().value(id), remark)));
     }
     if let Some(table) = picture.layout.table {
-        picture.logs.draw_table(diagram, table);
+        Logs::new(cluster, table, diagram).draw_table(diagram, table);
     }
     picture.name_zones(diagram);
+    picture.caption_bare_clients(diagram, &mut unplaced);
     picture.draw_unplaced(diagram, &unplaced);
-    picture.caption_bare_clients(diagram);
     // A partition or the border of a zone runs through the middle of the disc, and the seats show the same count.
     if let Some((_, tally)) = victory
         && diagram.source.world.partitions().is_empty()
@@ -185,7 +183,7 @@ impl<'a> Picture<'a> {
         let mut style = diagram.node_style(id, NodeShape::Disc);
         if let Some(term) = server.term {
             style.subtitle = fill!(strings::TERM, diagram.lang(), term);
-            if font::CAPTION.width_of(&style.subtitle) > 1.44 * radius {
+            if font::CAPTION.width_of(&style.subtitle) > 1.52 * radius {
                 style.subtitle = format!("T{term}");
             }
         }
@@ -210,8 +208,8 @@ impl<'a> Picture<'a> {
             }
             _ => server.role.and_then(|role| self.title(diagram, role, style.tint)),
         };
-        // Partitions pass around the seats, whose rounded outline leaves the corners of their extent free.
-        diagram.panel(id, Seats::extent(center, radius, self.cluster.max_seats).inflated(-2.0));
+        // Partitions pass around the seats and the crown.
+        diagram.panel(id, Seats::extent(center, radius, self.cluster.max_seats).inflated(1.5));
         let leftover = self.draw_panel(diagram, position, title);
         if let Some(tally) = leftover.tally {
             let seats = Seats::above(center, radius, tally.seat_count());
@@ -296,8 +294,8 @@ impl<'a> Picture<'a> {
         diagram.custom_name(id).filter(|name| (disc_width..width).contains(&font::CAPTION.width_of(name)))
     }
 
-    /// Draws a server's name, title, log, count of replicas and remark, from the top. If space is short, the title is left
-    /// out first and the log last.
+    /// Draws a server's name, title, count of replicas and remark, from the top. If space is short, the title is left
+    /// out first.
     fn draw_panel(
         &self,
         diagram: &mut Diagram<'_>,
@@ -309,15 +307,13 @@ impl<'a> Picture<'a> {
         let (id, tally, remark) = (*id, tally.as_ref(), remark.as_ref());
         let replicas = tally.filter(|tally| !tally.is_vote);
         let (mut panel, row) = (place.panel, self.layout.row_height());
-        diagram.panel(id, Rect { height: panel.height.min(2.0 * row), ..panel });
+        diagram.panel(id, panel);
         let mut spare = panel.height;
         let mut claim = |is_wanted: bool, min: f64, max: f64| {
             let height = if is_wanted && spare >= min { spare.min(max) } else { 0.0 };
             spare -= height;
             height
         };
-        let has_log = self.logs.window.is_some() && self.layout.table.is_none();
-        let log_height = claim(has_log, 0.0, row);
         let name = self.name_for_panel(diagram, id, panel.width);
         let name_height = claim(name.is_some(), 13.0, 15.0);
         let seats_height = claim(replicas.is_some(), MIN_SEATS_HEIGHT, row + 6.0);
@@ -328,7 +324,7 @@ impl<'a> Picture<'a> {
         let remark_height = claim(remark.is_some_and(has_width), 13.0, REMARK_HEIGHT);
         let title_height =
             leader_height + claim(true, 15.0, if place.anchor == Anchor::Middle { 0.8 * row } else { row });
-        if !has_log && place.anchor != Anchor::Middle {
+        if place.anchor != Anchor::Middle {
             // The title is level with the server.
             panel.take_top((place.center.y - name_height.midpoint(title_height) - panel.y).min(spare));
         }
@@ -361,9 +357,6 @@ impl<'a> Picture<'a> {
         } else if let Some((text, ..)) = title {
             diagram.part("roles", |diagram| diagram.describe(id, || text.to_owned()));
         }
-        if has_log {
-            self.logs.draw(diagram, position, panel.take_top(log_height).inset(0.0, 0.5), alignment);
-        }
         if let Some(tally) = replicas.filter(|_| seats_height > 0.0) {
             let mut rect = panel.take_top(seats_height).inset(1.5, 0.0);
             rect.take_top(3.0);
@@ -383,10 +376,19 @@ impl<'a> Picture<'a> {
         }
     }
 
-    /// Writes the request of each client that has no caption beside it, if there is room. Violations are listed already.
-    fn caption_bare_clients(&self, diagram: &mut Diagram<'_>) {
+    /// Writes the request of each client that has no caption beside it, or else adds it to `unplaced`.
+    /// Violations are listed already.
+    fn caption_bare_clients(
+        &self,
+        diagram: &mut Diagram<'_>,
+        unplaced: &mut Vec<(NodeId, String, &'a Remark)>,
+    ) {
         for ((id, remark), disc) in self.cluster.clients.iter().zip(&self.layout.clients) {
-            let Some(remark) = remark.as_ref().filter(|it| it.tint != Tint::Danger) else { continue };
+            let Some(remark) =
+                remark.as_ref().filter(|it| it.tint != Tint::Danger && disc.height <= BARE_CLIENT)
+            else {
+                continue;
+            };
             let text = remark.text(f64::INFINITY);
             let rect = Rect::new(
                 disc.right() + 3.0,
@@ -394,8 +396,13 @@ impl<'a> Picture<'a> {
                 font::CAPTION.width_of(text),
                 REMARK_HEIGHT,
             );
-            if disc.height <= BARE_CLIENT && diagram.is_free(rect) {
+            let above = Rect { x: disc.x, y: disc.y - REMARK_HEIGHT - 1.0, ..rect };
+            let below = Rect { y: disc.bottom() + 1.0, ..above };
+            let raised = Rect { y: disc.y - REMARK_HEIGHT / 2.0, ..rect };
+            if let Some(rect) = [rect, raised, above, below].into_iter().find(|rect| diagram.is_free(*rect)) {
                 diagram.widgets(*id).named("remark").text(rect, text, font::CAPTION, remark.tint.text());
+            } else {
+                unplaced.push((*id, diagram.wording().value(id), remark));
             }
         }
     }
@@ -451,6 +458,12 @@ impl<'a> Picture<'a> {
                 let mut rect = Rect::from_center(ellipse.at(0.5, level), width, height);
                 if diagram.is_free(rect) {
                     diagram.part("majority", |diagram| {
+                        // The paths of messages pass behind the count.
+                        diagram.widgets(None).named("plate").pen().rect(
+                            rect,
+                            8.0,
+                            Style::fill(ColorToken::Paper),
+                        );
                         for (text, font) in lines() {
                             let line = rect.take_top(height_of(font));
                             diagram.widgets(None).named(text).text(line, text, font.middle(), color);

@@ -23,10 +23,10 @@ pub struct Cluster<'a> {
     pub pinned_index: Option<u64>,
 }
 
-/// The table of logs, which replaces the logs beside the servers.
+/// The table of logs.
 pub struct Table<'a> {
-    /// Whether it is used even if the logs fit beside the servers.
-    pub is_preferred: bool,
+    /// Whether the run can have entries. Otherwise the servers get its space.
+    pub is_needed: bool,
     /// The length of the longest log at the start. The table grows, and its cells narrow, to show all of it.
     pub initial_entries: usize,
     /// The text above it, which may be empty. A table with a title is drawn even before the first entry.

@@ -48,7 +48,7 @@ impl Diagram<'_> {
         let subtitle_height = if has_subtitle { 1.15 * f64::from(subtitle_font.size) } else { 0.0 };
         let height = 1.15 * f64::from(name_font.size) + subtitle_height;
         let mut lines = Rect::from_center(center, 2.0 * inner.max(11.0), height);
-        let subtitle = lines.take_bottom(subtitle_height).inset(0.1 * inner, 0.0);
+        let subtitle = lines.take_bottom(subtitle_height).inset(0.05 * inner, 0.0);
         let name_font = if inner < 12.0 { name_font } else { name_font.bold() };
         widgets.disc_label(lines, id, name.as_deref(), name_font.middle(), name_color);
         widgets.text(subtitle, &style.subtitle, subtitle_font.middle(), subtitle_color);

@@ -83,7 +83,7 @@ pub(super) fn draw(world: World<'_>, history: &Observations, diagram: &mut Diagr
         max_seats: servers.len(),
         clients: &clients,
         table: Table {
-            is_preferred: params.part != RaftPart::Elections,
+            is_needed: params.part != RaftPart::Elections,
             initial_entries: 0,
             title: &title,
             rows,

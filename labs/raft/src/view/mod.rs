@@ -1,4 +1,4 @@
-//! The view, whose diagram shows servers on a disc in the colour of their term, each with its timer, role and log.
+//! The view, whose diagram shows servers on a disc in the colour of their term, and a table of their logs.
 //!
 //! A lesson can name these parts:
 //!

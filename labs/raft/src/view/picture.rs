@@ -2,7 +2,7 @@
 
 use faultscope_lab::prelude::*;
 use faultscope_lab_shared::raft_diagram::{self, Cluster, Electorate, Log, Role, Table, Timer};
-use faultscope_protocol::raft::{InitialState, MemberSet, Params, Raft, Rule, Server};
+use faultscope_protocol::raft::{InitialState, MemberSet, Params, Raft, Server};
 
 use super::appearance::shown_role;
 use super::history::{CommittedEntry, ElectionTimer, RaftHistory, Subject};
@@ -25,7 +25,7 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
         max_seats: if params.allows_membership_changes() { 2 * servers.len() } else { servers.len() },
         clients: &clients,
         table: Table {
-            is_preferred: compares_logs(&params),
+            is_needed: true,
             initial_entries: initial_entries(&params),
             title: "",
             rows: (0..servers.len()).collect(),
@@ -46,15 +46,6 @@ fn initial_entries(params: &Params) -> usize {
         .map(|state| state.entry_terms.partition_point(|&term| term > 0))
         .max()
         .unwrap_or(0)
-}
-
-/// Returns whether a variant or setup is about the contents of logs at particular indexes.
-fn compares_logs(params: &Params) -> bool {
-    params.allows_membership_changes()
-        || initial_entries(params) > 0
-        || params.snapshot_after > 0
-        || !params.is_enabled(Rule::Leaders4)
-        || !params.is_enabled(Rule::UpToDate)
 }
 
 fn server(

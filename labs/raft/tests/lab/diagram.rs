@@ -229,7 +229,8 @@ fn entry_turns_solid_when_its_own_server_knows_of_the_commit() {
         let session = session_at(&LAB, &format!("{SETTLED}{faults}"), at_us);
         for size in SIZES {
             let scene = diagram_at(&session, size);
-            let first_cell = |id| marks_in(&session, &scene, id, "logs")[0].style.dash.is_none();
+            // A row starts with its server's name.
+            let first_cell = |id| marks_in(&session, &scene, id, "logs")[1].style.dash.is_none();
             let drawn: Vec<bool> = session.world().servers().map(|node| first_cell(node.id)).collect();
             assert_eq!(drawn, is_solid, "{faults} at {at_us} µs, {size:?}");
         }
@@ -237,7 +238,7 @@ fn entry_turns_solid_when_its_own_server_knows_of_the_commit() {
 }
 
 #[test]
-fn logs_appear_with_their_first_entry_and_form_a_table_where_indexes_matter() {
+fn logs_appear_with_their_first_entry_and_form_a_table() {
     let session = session_at(&LAB, SETTLED, 90_000);
     assert!(marks_in(&session, &diagram_at(&session, DESKTOP), N1, "logs").is_empty());
     let session = session_at(&LAB, counterexample(&LAB, "commit-by-counting"), 300_000);
@@ -311,7 +312,7 @@ fn replica_on_a_crashed_server_keeps_its_seat_when_the_write_commits() {
     let is_shown_as_committed = (0..session.len()).any(|step| {
         session.seek_step(step);
         let scene = diagram_at(&session, DESKTOP);
-        marks_in(&session, &scene, N1, "logs").first().is_some_and(|cell| cell.style.dash.is_none())
+        marks_in(&session, &scene, N1, "logs").get(1).is_some_and(|cell| cell.style.dash.is_none())
     });
     assert!(is_shown_as_committed);
     assert_shows(&session, N1, "y=8");
@@ -395,4 +396,17 @@ fn figure_shows_each_result_on_its_side_of_a_partition() {
         |mark: &&Mark| matches!(&mark.shape, Shape::Text(it) if it.content.contains("cannot commit"));
     let remark = scene.marks().find(is_remark).unwrap();
     assert!(remark.shape.bounds().bottom() < 120.0, "the remark should be level with n1");
+}
+
+/// Terms 1 and 9 have the same colour.
+#[test]
+fn entries_show_their_index_and_term() {
+    let fires = Vec::from_iter((0..8).map(|it| format!("@{}fire.n2.0;", 200_000 + 100 * it))).concat();
+    let session = session_at(&LAB, &format!("{SETTLED};{fires}@300000do.n2.write.x.2"), 400_000);
+    for size in SIZES.into_iter().chain(PHONE_SIZES) {
+        let texts = texts_at(&session, size).join(" ");
+        for row in ["index 1 2", "n1 1 x=1 9 x=2", "n5 1 x=1 9 x=2"] {
+            assert!(texts.contains(row), "{row} at {size:?} in {texts}");
+        }
+    }
 }
