@@ -255,12 +255,16 @@ impl Ownership {
         })
     }
 
-    /// Returns the owners that the same keys would have on the same servers under `hash(key) mod N`.
+    /// Returns the owners that the same keys would have on the same servers under `hash(key) mod N`. On a ring
+    /// that the user has set up, the hash of a key is its position, so that the result can be checked by hand.
     pub(super) fn keys_under_mod_n(&self, params: &Params) -> &KeyTable {
         self.keys_under_mod_n.get_or_init(|| {
             let scheme = PlacementScheme { hashed_keys: true, ..PlacementScheme::new(Algorithm::ModN) };
             let owners = |known: &KeyOwners| {
-                let hash = scheme.position(&params.key_name(known.key), 0);
+                let hash = match params.layout.is_empty() {
+                    true => scheme.position(&params.key_name(known.key), 0),
+                    false => params.layout.size.position_of(self.before.position(known.key)).into(),
+                };
                 let owner =
                     |nodes: &[NodeId]| nodes.get(hash.checked_rem(nodes.len() as u64)? as usize).copied();
                 let (before, after) = (owner(self.members_before())?, owner(self.members_after())?);

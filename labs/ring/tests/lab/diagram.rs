@@ -522,3 +522,15 @@ fn figure_on_a_phone_shows_shares_and_phases() {
         assert!(texts.iter().any(|text| text == expected), "{expected} in {texts:?}");
     }
 }
+
+#[test]
+fn mod_n_is_computed_from_the_typed_keys() {
+    // "owl" is at position 18, which leaves 0 and then 2.
+    for (keys, moved) in [("12.24.36.48.60.72", 0), ("1.2.3.4.5.6", 4), ("12;key_words=owl", 1)] {
+        let spec = format!(
+            "ring:ring;r1;s1;positions=10_40_75_30;joining=1;key_positions={keys};@10000join.n4;@20000do.n4.join"
+        );
+        let texts = texts(&session_at(&LAB, &spec, 500_000));
+        assert!(texts.contains(&format!("Hash mod N would move {moved}")), "{keys}: {texts:?}");
+    }
+}
