@@ -154,11 +154,12 @@ impl<'a> Cluster<'a> {
         self.params.layout.size.0
     }
 
+    /// Returns the position at which a hash value is drawn, however many bits the algorithm's hashes have.
     pub(super) fn position_of(&self, hash: u64) -> u32 {
-        self.params.layout.size.position_of(hash)
+        self.params.layout.size.position_of(hash << (u64::BITS - self.ownership.ring_bits()))
     }
 
-    /// Returns whether positions are numbered. Lessons explain the ring without numbers.
+    /// Returns whether positions are the subject, because the user can choose them or has done so.
     pub(super) fn shows_positions(&self, diagram: &Diagram<'_>) -> bool {
         self.has_free_positions() && (diagram.accepts_gestures() || !self.planned.tokens.is_empty())
     }

@@ -328,7 +328,7 @@ impl RingGeometry {
         free
     }
 
-    /// Draws a label `depth` pixels inside the ring, as near to the angle `turn` as it fits.
+    /// Draws a label `depth` pixels inside the ring, as near to the angle `turn` as it fits. Returns whether it does.
     fn draw_inner_label(
         self,
         diagram: &mut Diagram<'_>,
@@ -336,7 +336,7 @@ impl RingGeometry {
         depth: f64,
         text: &str,
         style: (TextStyle, ColorToken),
-    ) {
+    ) -> bool {
         let (width, height) = (style.0.width_of(text), 1.2 * f64::from(style.0.size));
         let place = |(extra, shift): (f64, f64)| {
             let outwards = self.center.direction(self.center.polar(1.0, turn + self.turns(shift)));
@@ -346,11 +346,11 @@ impl RingGeometry {
         let nearby = [(0.0, 0.0), (0.0, -14.0), (0.0, 14.0), (16.0, 0.0), (16.0, -28.0), (16.0, 28.0)];
         let is_inside =
             |rect: &Rect| rect.corners().iter().all(|corner| corner.distance(self.center) < self.radius);
-        if let Some(rect) =
-            nearby.into_iter().map(place).find(|rect| is_inside(rect) && diagram.is_free(*rect))
-        {
+        let free = nearby.into_iter().map(place).find(|rect| is_inside(rect) && diagram.is_free(*rect));
+        if let Some(rect) = free {
             diagram.widgets(None).text(rect, text, style.0.middle(), style.1);
         }
+        free.is_some()
     }
 
     /// Returns the flattest curve inside the ring to the node at `to` that avoids all others, which would seem to be involved.
@@ -397,19 +397,39 @@ impl RingGeometry {
         let depth = self.width + 10.0;
         let (radius, accent) = (self.radius - depth, Style::stroke(ColorToken::Accent, 1.5));
         let start = self.center.polar(radius, turn);
-        let style = (if self.radius < 150.0 { font::BODY } else { NOTE_FONT }, ColorToken::Accent);
+        let style = (if self.radius < 150.0 { font::TITLE } else { NOTE_FONT }, ColorToken::Accent);
         diagram.part("hash", |diagram| {
             let mut widgets = diagram.widgets(None).behind();
             if is_on_ring {
                 widgets.pen().line(self.center.towards(start, 28.0), start, accent.dashed(2.0, 4.0));
             }
             widgets.pen().circle(start, 3.5, Style::fill(ColorToken::Accent));
-            if is_on_ring && self.radius >= 100.0 {
-                let hash = fill!(strings::HASH_OF, diagram.lang(), key = lookup.name);
-                // A long label moves back until it ends before the arrow starts.
-                let reach = 0.75 * style.0.width_of(&hash) * self.center.direction(start).y.abs();
-                let before = turn - self.turns(reach.max(if self.radius < 150.0 { 42.0 } else { 46.0 }));
-                self.draw_inner_label(diagram, before, depth + 8.0, &hash, style);
+            widgets.reserve(Rect::from_center(start, 7.0, 7.0));
+            let number = cluster.position_of(lookup.position);
+            // Positions are rounded, so a key can have the number of a server that it has passed.
+            let has_passed = points
+                .iter()
+                .any(|it| it.position < lookup.position && cluster.position_of(it.position) == number);
+            let position = match is_on_ring && has_passed {
+                true => fill!(strings::JUST_PAST, diagram.lang(), number),
+                false => number.to_string(),
+            };
+            let hash = fill!(strings::HASH_OF, diagram.lang(), key = lookup.name, position = &position);
+            // A long label moves back until it ends before the arrow starts.
+            let reach = 0.75 * style.0.width_of(&hash) * self.center.direction(start).y.abs();
+            let labels = [
+                (&hash, reach.max(46.0), depth + 8.0),
+                (&position, 22.0, self.width),
+                (&position, 0.0, depth + 6.0),
+                (&position, -24.0, self.width),
+                (&position, 0.0, depth + 34.0),
+                (&position, 52.0, self.width),
+                (&position, -52.0, self.width),
+            ];
+            for &(text, before, depth) in &labels[usize::from(!is_on_ring || self.radius < 150.0)..] {
+                if self.draw_inner_label(diagram, turn - self.turns(before), depth, text, style) {
+                    break;
+                }
             }
         });
         diagram.part("clockwise", |diagram| {
@@ -614,11 +634,11 @@ pub(super) fn draw(
         diagram
             .part("servers", |diagram| draw_status(cluster, diagram, geometry, disc.server, drag.as_ref()));
     }
-    if cluster.shows_positions(diagram) {
-        diagram.part("ring", |diagram| geometry.draw_zero(diagram));
-    }
     if let Some(lookup) = &cluster.lookup {
         geometry.draw_lookup(cluster, diagram, lookup, &places);
+    }
+    if is_on_ring || cluster.shows_positions(diagram) {
+        diagram.part("ring", |diagram| geometry.draw_zero(diagram));
     }
     if diagram.is_lit("replicas") {
         diagram.part("replicas", |diagram| geometry.draw_replicas(cluster, diagram, &places));

@@ -236,7 +236,7 @@ impl Ownership {
         position as f64 / (1_u128 << self.ring_bits()) as f64
     }
 
-    fn ring_bits(&self) -> u32 {
+    pub(super) fn ring_bits(&self) -> u32 {
         self.before.placement().scheme().algorithm.ring_bits().unwrap_or(u64::BITS)
     }
 

@@ -192,7 +192,8 @@ impl NodePositions {
     pub(super) fn draw(&self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, radius: f64) {
         for disc in &self.discs {
             let mut style = server_style(cluster, diagram, disc.server, NodeShape::Disc);
-            if cluster.shows_positions(diagram) && cluster.planned.members.contains(&disc.server) {
+            let is_numbered = disc.turn.is_some() || cluster.shows_positions(diagram);
+            if is_numbered && cluster.planned.members.contains(&disc.server) {
                 style.subtitle = cluster.planned_position(disc.server).to_string();
             }
             if has_names_beside(cluster, diagram)

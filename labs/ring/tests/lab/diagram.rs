@@ -534,3 +534,35 @@ fn mod_n_is_computed_from_the_typed_keys() {
         assert!(texts.contains(&format!("Hash mod N would move {moved}")), "{keys}: {texts:?}");
     }
 }
+
+#[test]
+fn lookup_shows_its_position_among_those_of_the_servers() {
+    for (variant, servers) in [("ring", 3), ("ring", 6), ("ketama", 3)] {
+        let base =
+            JOIN.replace(":ring", &format!(":{variant}")).replace("nodes=3", &format!("nodes={servers}"));
+        let base = if variant == "ring" { base } else { base.replace("virtual_nodes=1;", "") };
+        let mut positions = Vec::new();
+        for key in KEY_NAMES {
+            let session = session_at(&LAB, &format!("{base};look_up={key}"), 10_000);
+            let position =
+                session.variant().summary(session.state(), session.settings())["lookup_position"].to_string();
+            for size in [(870.0, 588.0), (390.0, 400.0)] {
+                let scene = scene(&session, size, Lang::En);
+                let traced =
+                    texts_of(scene.marks().filter(|mark| mark.style.fill == Some(ColorToken::Accent)));
+                let context = format!("{key} on {servers} of {variant} at {size:?}");
+                assert!(
+                    traced.iter().any(|text| text.rsplit(' ').next() == Some(position.as_str())),
+                    "{context}"
+                );
+                let texts = texts_of(scene.marks());
+                for expected in KEY_NAMES.into_iter().chain(["28", "60", "84"]).filter(|_| variant == "ring")
+                {
+                    assert!(texts.iter().any(|text| text == expected), "{expected}, {context}");
+                }
+            }
+            positions.push(position);
+        }
+        assert!(positions.iter().any(|position| *position != positions[0]), "{variant}: {positions:?}");
+    }
+}
