@@ -45,9 +45,10 @@ pub(super) fn draw(
     let is_locked = locks > 0;
     let lock_color = if is_blocked { ColorToken::Warn } else { ColorToken::InkSoft };
     let mut widgets = diagram.widgets(node.id);
-    let has_coins = inside.width >= 66.0 && inside.height >= 40.0;
+    let has_coins = inside.width >= 66.0 && inside.height >= 28.0;
     let column = has_coins.then(|| inside.take_left((0.36 * inside.width).min(70.0)));
-    let stack = column.map(|column| column.centered(56.0, column.height - 4.0));
+    let stack =
+        column.map(|column| column.centered(column.height.min(56.0), (column.height - 4.0).max(36.0)));
     if let Some(stack) = stack {
         widgets.coins(stack, balance.unsigned_abs(), if is_pending { amount } else { 0 }, money.full_stack());
         if is_locked {
@@ -82,7 +83,7 @@ pub(super) fn draw(
         let caption = fill!(strings::IN_ACCOUNTS, lang, count = money.accounts);
         widgets.first_fitting(text.take_top(16.0), &[&caption], small, ColorToken::Quiet);
     }
-    let mut row = text.take_top(Chip::HEIGHT.min(text.height - if has_coins { 0.0 } else { 10.0 }));
+    let mut row = text.take_top((text.height - if has_coins { 0.0 } else { 10.0 }).clamp(14.0, Chip::HEIGHT));
     if is_pending || is_wrong {
         let chip = Chip::new(fitted(signed_dollars(amount)), MONEY).with_state(if is_wrong {
             ChipState::Lost
