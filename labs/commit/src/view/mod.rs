@@ -374,8 +374,8 @@ impl LabView for CommitModel {
         let refused_transfer = command_at(NodeId::server(3), command_name::REFUSE).zip(transfer.clone());
         vec![
             Control::button(start, transfer),
-            Control::button(refuse, refused_transfer.into_iter().flat_map(<[Action; 2]>::from)),
             Control::crash(strings::CONTROL_CRASH, &world, Some(NodeId::server(1))),
+            Control::button(refuse, refused_transfer.into_iter().flat_map(<[Action; 2]>::from)),
             Control::heal(&world),
         ]
     }
