@@ -70,6 +70,8 @@ pub enum ItemShape {
     Chip,
     /// A rounded shape, for a node.
     Node,
+    /// A building with a roof, as in the diagrams of banks.
+    Bank,
 }
 
 /// A labelled object. Its tint is decoration: it must not carry a fact that the text lacks.
@@ -107,6 +109,11 @@ impl Item {
     /// Creates a node.
     pub fn node(text: impl Localize, tint: Tint) -> Self {
         Self::new(text.to_text(), ItemShape::Node, tint)
+    }
+
+    /// Creates a bank.
+    pub fn bank(text: impl Localize) -> Self {
+        Self::new(text.to_text(), ItemShape::Bank, Tint::MONEY)
     }
 
     /// Sets [`Self::is_down`].

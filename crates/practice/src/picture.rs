@@ -195,12 +195,13 @@ impl Painter {
         let (font, padding) = match item.shape {
             ItemShape::Plain => (font, 0.0),
             ItemShape::Chip => (font, 0.7 * em),
-            ItemShape::Node => (font.bold(), em),
+            ItemShape::Node | ItemShape::Bank => (font.bold(), em),
         };
         let text = if item.is_down { &text!(strings::ITEM_DOWN, item = item.text) } else { &item.text };
         let block = Block::new(text.get(self.lang), font, max_width - padding);
         let least = match item.shape {
             ItemShape::Node => 2.6 * em,
+            ItemShape::Bank => 3.4 * em,
             ItemShape::Chip => 2.0 * em,
             ItemShape::Plain => 0.0,
         };
@@ -229,8 +230,14 @@ impl Painter {
             ItemShape::Node => 14.0,
             _ => 4.0,
         };
-        if item.shape != ItemShape::Plain {
-            self.picture.scene.pen(Layer::Nodes, HitTarget::None).rect(area, corner, style);
+        let mut pen = self.picture.scene.pen(Layer::Nodes, HitTarget::None);
+        if item.shape == ItemShape::Bank {
+            let mut walls = area;
+            let (roof, base) = (walls.take_top(0.26 * area.height), walls.take_bottom(0.14 * area.height));
+            pen.rect(walls.inset(3.0, 0.0), 0.0, style.with_fill(ColorToken::Sheet)).rect(base, 0.0, style);
+            pen.polyline(&[roof.at(0.0, 1.0), roof.at(0.5, 0.0), roof.at(1.0, 1.0)], true, style);
+        } else if item.shape != ItemShape::Plain {
+            pen.rect(area, corner, style);
         }
         self.write(block, center, ink);
         self.picture.choices.extend(item.choice.map(|index| (index, area)));

@@ -3,7 +3,7 @@
 use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Message, TransactionId};
 
-use super::{COORDINATOR, Run, bank_ids, begin, boot, finish, node_item, strings};
+use super::{COORDINATOR, Run, bank_ids, begin, boot, finish, strings};
 
 pub(super) const SKILL: Skill =
     Skill { id: "cost", title: strings::COST, lesson: "two-phase-commit", propose };
@@ -51,7 +51,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         let vote =
             |id| traffic.votes.get(&(bank, id)).cloned().unwrap_or_else(|| Item::plain(strings::UNINVOLVED));
         let [first, second] = transactions.map(vote);
-        vec![vec![node_item(&run, bank)], vec![first], vec![second]]
+        vec![vec![Item::bank(run.name(bank))], vec![first], vec![second]]
     };
     let [first, second] =
         transactions.map(|id| text!(strings::VOTE_ON, transaction = format!("T{}", id.serial)));

@@ -72,7 +72,3 @@ fn finish(run: &mut Run) -> Result<(), Rejection> {
 fn machine(run: &Run, id: NodeId) -> Option<&Commit> {
     run.world().node(id)?.machine()
 }
-
-fn node_item(run: &Run, id: NodeId) -> Item {
-    Item::node(run.name(id), Tint::Neutral)
-}

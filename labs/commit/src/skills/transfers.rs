@@ -3,7 +3,7 @@
 use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Commit, Message};
 
-use super::{Run, bank_ids, boot, finish, machine, node_item, strings};
+use super::{Run, bank_ids, boot, finish, machine, strings};
 
 pub(super) const SKILL: Skill =
     Skill { id: "transfers", title: strings::TRANSFERS, lesson: "two-phase-commit", propose };
@@ -13,8 +13,8 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let mut run = boot(generator, "2pc;clients=1;latency_us=10000-10000", &banks)?;
     let (start, mut accounts) = (run.position(), Table::default());
     for &bank in &banks {
-        let money = Item::chip(format!("${}", balance(&run, bank)?), Tint::Neutral);
-        accounts.rows.push(vec![vec![node_item(&run, bank)], vec![money]]);
+        let money = Item::chip(format!("${}", balance(&run, bank)?), Tint::MONEY);
+        accounts.rows.push(vec![vec![Item::bank(run.name(bank))], vec![money]]);
     }
     let count = 2 + generator.case(2) as usize;
     generator.rate(count > 2);
