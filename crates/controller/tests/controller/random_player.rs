@@ -5,6 +5,7 @@
 
 mod balances;
 mod game;
+mod hints;
 mod lab_rules;
 mod moves;
 mod picture;

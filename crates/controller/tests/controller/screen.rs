@@ -6,11 +6,11 @@ use faultscope_scene::{HitTarget, Point};
 
 use crate::prelude::*;
 
-/// The sizes of the diagram in *Play* at 1280 × 720 and at 390 × 844.
+/// The sizes of the diagram in *Play* at 1280 × 720 and at 390 × 664.
 pub(crate) const DESKTOP: (f64, f64) = (870.0, 588.0);
-pub(crate) const PHONE: (f64, f64) = (390.0, 444.0);
-/// The size on that phone if the lab's controls take two rows.
-pub(crate) const SHORT_PHONE: (f64, f64) = (390.0, 400.0);
+pub(crate) const PHONE: (f64, f64) = (390.0, 400.0);
+/// The size at 360 × 640.
+pub(crate) const SHORT_PHONE: (f64, f64) = (360.0, 376.0);
 
 /// What a test does with a screen.
 pub(crate) trait ScreenExt {

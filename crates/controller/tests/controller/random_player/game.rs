@@ -13,7 +13,7 @@ use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_sim::StepKind;
 
 use super::moves::{Move, UNDO, VARIANT};
-use super::{lab_rules, picture, wording};
+use super::{hints, lab_rules, picture, wording};
 use crate::driver::narrator_text;
 use crate::prelude::*;
 use crate::screen::{DESKTOP, PHONE, SHORT_PHONE};
@@ -276,7 +276,13 @@ impl Game {
     fn check_rest(&mut self) {
         let (scene, view) =
             (&self.screen.surface.scene, self.screen.page.controller.text_view(self.screen.size));
-        let problems = [picture::problems(scene), picture::omissions(scene, &view)].concat();
+        let hint = self.script.hint(&self.screen.page.session(), Lang::En).unwrap_or_default();
+        let problems = [
+            picture::problems(scene),
+            picture::omissions(scene, &view),
+            hints::problems(&hint, &self.screen),
+        ]
+        .concat();
         problems.into_iter().for_each(|problem| self.report(problem));
     }
 
