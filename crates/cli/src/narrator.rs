@@ -56,6 +56,9 @@ pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOut
     if args.random.is_some() {
         let general = reports.iter().filter(|report| report.is_general()).count();
         writeln!(out, "moves without a sentence of the lab's own: {general} of {}", reports.len())?;
+        let [unchanged, long] =
+            [Report::is_unchanged, Report::is_long].map(|test| reports.iter().filter(|it| test(it)).count());
+        writeln!(out, "large sentences: {unchanged} unchanged, {long} too long")?;
     }
     let unused: Vec<String> =
         check::unused_lines(&script, &reports).iter().map(ToString::to_string).collect();
@@ -71,17 +74,19 @@ pub(crate) fn execute(args: &NarratorArgs, out: &mut dyn Write) -> Result<CliOut
 
 fn print_report(report: &Report, out: &mut dyn Write) -> std::io::Result<()> {
     writeln!(out, "  {}", if report.moves.is_empty() { "(opening)" } else { report.moves.as_str() })?;
-    for remark in &report.remarks {
+    let remarks = report.remarks.iter().map(|it| ("", it));
+    for (size, remark) in remarks.chain(report.answer.iter().map(|it| ("LARGE ", it))) {
         let kind = match remark.kind {
             RemarkKind::Opening => "opening",
             RemarkKind::Move => "move",
             RemarkKind::Event(_) => "event",
             RemarkKind::Situation => "situation",
+            RemarkKind::Unchanged => "unchanged",
             RemarkKind::Suggestion => "try",
             RemarkKind::Refusal => "unavailable",
         };
         let line = remark.line.map_or_else(|| "general".to_owned(), |line| line.to_string());
-        writeln!(out, "    {kind} ({line}): {}", remark.text())?;
+        writeln!(out, "    {size}{kind} ({line}): {}", remark.text())?;
     }
     if !report.met.is_empty() {
         writeln!(out, "    meets: {}", report.met.join(" "))?;

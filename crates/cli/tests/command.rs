@@ -938,6 +938,7 @@ fn narrator_files_are_checked_and_their_sentences_printed() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs/raft/lessons/raft.narrator");
     let text = stdout_of(&["narrator", file, "--variant", "basic", "--moves", "press crash-leader"]);
     assert!(text.contains("You crashed the leader") && text.contains("meets: replace-leader"), "{text}");
+    assert!(text.lines().any(|line| line.contains("LARGE event") && line.contains("wins term 2")), "{text}");
     let output =
         invoke(&["narrator", &temp_file("empty.narrator", b"lab raft\nstart s1;commands=0"), "--quiet"]);
     assert_eq!(output.status.code(), Some(1));

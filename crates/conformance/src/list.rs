@@ -111,6 +111,7 @@ macro_rules! tests {
                 slow any recorded_moves_get_their_sentences,
                 slow any every_variant_has_three_challenges,
                 slow any random_moves_get_the_labs_own_sentences,
+                slow built_in play_opens_on_a_finished_operation,
                 slow any hard_challenges_are_not_met_by_chance,
             }
             opening {

@@ -1,6 +1,8 @@
 //! Tests of each lab's narrator and challenges.
 
+use faultscope_framework::run::buttons;
 use faultscope_lesson::block::Block;
+use faultscope_lesson::narrator::check::Report;
 use faultscope_lesson::narrator::{Remark, RemarkKind, Script, check};
 
 use crate::prelude::*;
@@ -33,6 +35,7 @@ pub fn every_variant_has_three_challenges(lab: &'static Lab) {
 }
 
 /// At least 95% of the moves that act are followed by a sentence of the lab's own, and every sentence is complete.
+/// At most 10% of the large sentences only repeat the situation, and at most 5% are too long.
 pub fn random_moves_get_the_labs_own_sentences(lab: &'static Lab) {
     let (script, mut reports) = (script(lab), Vec::new());
     for (index, variant) in variants(lab).enumerate() {
@@ -49,9 +52,35 @@ pub fn random_moves_get_the_labs_own_sentences(lab: &'static Lab) {
         assert!(is_complete && text.ends_with(['.', '。']), "{}: {text}", report.moves);
     }
     reports.retain(|report| report.remarks.iter().all(|remark| remark.kind != RemarkKind::Refusal));
-    let general: Vec<&str> =
-        reports.iter().filter(|it| it.is_general()).map(|it| it.moves.as_str()).collect();
-    assert!(20 * general.len() <= reports.len(), "of {} moves, these have none: {general:#?}", reports.len());
+    let limit = |what: &str, percent: usize, test: fn(&Report) -> bool| {
+        let found = reports.iter().filter(|it| test(it));
+        let found = Vec::from_iter(found.map(|it| (&it.moves, it.answer.as_ref().map(Remark::text))));
+        assert!(100 * found.len() <= percent * reports.len(), "{what}, of {}: {found:#?}", reports.len());
+    };
+    limit("general", 5, Report::is_general);
+    limit("unchanged", 10, Report::is_unchanged);
+    limit("too long", 5, Report::is_long);
+}
+
+/// If a button makes a request that gets a reply, the lab's start has a finished one.
+pub fn play_opens_on_a_finished_operation(lab: &'static Lab) {
+    const MAX_STEPS: u64 = 500;
+    let has_reply = |session: &Session, steps: u64| {
+        session.run().index().iter().take(steps as usize).any(|it| it.kind == StepKind::Reply)
+    };
+    let variant = lab.variants[0].info().id;
+    let start = script(lab).open_start(lab, variant, None).expect("the start should open");
+    if has_reply(&start, start.step()) {
+        return;
+    }
+    for (index, id) in script(lab).control_ids(&start).iter().enumerate() {
+        let mut pressed = start.fork();
+        pressed
+            .apply_actions(&buttons::actions(&start, start.state(), index))
+            .expect("the button should act");
+        pressed.play_ahead(u64::MAX, MAX_STEPS);
+        assert!(!has_reply(&pressed, pressed.len()), "{variant} starts before any request, such as {id}");
+    }
 }
 
 /// Ten random moves meet a hard challenge in fewer than a tenth of the games.
@@ -80,6 +109,7 @@ pub fn hard_challenges_are_not_met_by_chance(lab: &'static Lab) {
 }
 
 /// Each line of `narrations.txt` is `VARIANT | MOVES | WORDS`. What is said after the last move must contain the words.
+/// After `LARGE: `, the large sentence must.
 pub fn recorded_moves_get_their_sentences(lab: &'static Lab) {
     let script = script(lab);
     for line in data_lines(lab, "narrations.txt") {
@@ -88,8 +118,10 @@ pub fn recorded_moves_get_their_sentences(lab: &'static Lab) {
         };
         let reports = check::try_moves(lab, &script, variant, moves, Lang::En)
             .unwrap_or_else(|error| panic!("{line}: {error}"));
-        let said =
-            Vec::from_iter(reports.last().into_iter().flat_map(|it| &it.remarks).map(Remark::text)).join(" ");
+        let last = reports.last().unwrap_or_else(|| panic!("{line}: there is no move"));
+        let (words, others) =
+            words.strip_prefix("LARGE: ").map_or((words, &last.remarks[..]), |it| (it, &[][..]));
+        let said = Vec::from_iter(others.iter().chain(&last.answer).map(Remark::text)).join(" ");
         assert!(said.contains(words), "{line}: {said}");
     }
 }

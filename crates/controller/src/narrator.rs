@@ -7,11 +7,14 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::{Variant, VariantInfo};
 use faultscope_lesson::LessonError;
-use faultscope_lesson::narrator::{Remark, Script, Story, StoryKey, Traffic};
+use faultscope_lesson::narrator::{Remark, RemarkKind, Script, Story, StoryKey, Traffic};
 
 use crate::notice::{NoticeAction, counterexample_actions};
 use crate::progress::CompletedLessons;
 use crate::strings;
+
+/// The number of suggestions in a row that the user ignores before they stop.
+const MAX_IGNORED_SUGGESTIONS: u8 = 2;
 
 /// Returns the path of a lab's narrator file within the site.
 pub fn script_path(lab: &str) -> String {
@@ -21,7 +24,9 @@ pub fn script_path(lab: &str) -> String {
 /// What the panel shows.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NarratorView {
-    /// What the user did, the events so far, and the situation, oldest first.
+    /// The large sentence: the latest move while it plays and then its result, or why it was refused.
+    pub sentence: Option<Remark>,
+    /// The history of that move: what the user did, the events so far, and the situation, oldest first.
     pub remarks: Vec<Remark>,
     /// Whether the run has come to rest, so that no further event will be told.
     pub is_finished: bool,
@@ -45,6 +50,14 @@ pub struct NarratorView {
     pub next_variant: Option<(&'static str, &'static str)>,
     /// Why the lab's own sentences and challenges are missing, if they are.
     pub error: Option<String>,
+}
+
+impl NarratorView {
+    /// Returns the advice, unless the large sentence gives it.
+    pub fn aside(&self) -> Option<&str> {
+        let (Advice::Suggestion(text) | Advice::Refusal(text)) = self.advice.as_ref()?;
+        self.sentence.as_ref().is_none_or(|it| it.kind != RemarkKind::Refusal).then_some(text.as_str())
+    }
 }
 
 /// A sentence about the user's next move.
@@ -73,6 +86,8 @@ pub(crate) struct Narrator {
     error: Option<ScriptError>,
     /// The challenges that the user has met, in any lab.
     pub(crate) met: CompletedLessons,
+    /// The number of suggestions since the user last pressed a suggested button or met a challenge.
+    pub(crate) ignored_suggestions: u8,
     story: Option<(StoryKey, Story)>,
     pub(crate) view: Rc<NarratorView>,
 }
@@ -91,12 +106,19 @@ impl Narrator {
             .and_then(|it| Script::parse(it).map_err(ScriptError::Invalid));
         let (script, error) =
             script.map_or_else(|error| (Script::default(), Some(error)), |script| (script, None));
-        Self { script, error, met, story: None, view: Rc::default() }
+        Self { error, met, ..Self::with_script(script) }
     }
 
     /// Creates the narrator of a figure, which records no progress.
     pub(crate) fn with_script(script: Script) -> Self {
-        Self { script, error: None, met: CompletedLessons::default(), story: None, view: Rc::default() }
+        Self {
+            script,
+            error: None,
+            met: CompletedLessons::default(),
+            ignored_suggestions: 0,
+            story: None,
+            view: Rc::default(),
+        }
     }
 
     /// Returns the story that the view tells, if there is one.
@@ -126,13 +148,16 @@ impl Narrator {
             .get_or_insert_with(|| (key, Story::new(script, log, session, &|id| self.met.contains(lab, id))));
         for id in story.met_challenges(session.step()) {
             self.met.insert(lab, id);
+            self.ignored_suggestions = 0;
         }
         let is_met = |id: &str| self.met.contains(lab, id);
+        let is_omission = matches!(refusal, Some(Refusal::Omission(_)));
         let refusal = refusal.and_then(|refusal| match refusal {
             Refusal::Press(index) => Some(script.refusal(session, *index, lang)?.text()),
             Refusal::Gesture(reason) | Refusal::Omission(reason) => Some(reason.clone()),
         });
-        let suggestion = story.suggestion(script, session, &is_met, lang).filter(|_| refusal.is_none());
+        let is_welcome = refusal.is_none() && self.ignored_suggestions < MAX_IGNORED_SUGGESTIONS;
+        let suggestion = story.suggestion(script, session, &is_met, lang).filter(|_| is_welcome);
         let is_waiting = !is_playing && story.next_stop(session).is_some();
         let advice = suggestion.as_ref().map(|(remark, _)| remark.text());
         let advice = advice.or_else(|| is_waiting.then(|| strings::RESUME_TO_SEE.get(lang).to_owned()));
@@ -142,8 +167,13 @@ impl Narrator {
             script.challenges(session).find(|challenge| Some(challenge.id.as_str()) == just_met);
         let challenges = script.offered_challenges(session, &is_met);
         let are_all_met = !challenges.is_empty() && challenges.iter().all(|challenge| is_met(&challenge.id));
+        let remarks = story.remarks(script, session, lang);
         let view = NarratorView {
-            remarks: story.remarks(script, session, lang),
+            sentence: match &refusal {
+                Some(reason) if !is_omission => Some(Remark::refusal(reason)),
+                _ => story.answer(&remarks, script, session, lang),
+            },
+            remarks,
             is_finished: story.next_stop(session).is_none(),
             advice: refusal.map(Advice::Refusal).or(advice.map(Advice::Suggestion)),
             achievement: achievement

@@ -8,6 +8,7 @@
 //! is a [`Story`], which says nothing before the cursor has reached it. A situation is never forecast: it is chosen from the
 //! state at the cursor.
 
+mod answer;
 mod body;
 pub mod check;
 mod condition;
@@ -23,10 +24,11 @@ mod start;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, VARIANT_KEY, applied_actions};
+use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_sim::SimState;
 
 use self::condition::{Context, Line, Role};
 pub use self::control::to_id;
@@ -43,8 +45,8 @@ use crate::strings;
 
 /// The number of latest moves whose effects can meet a challenge.
 const JUDGED_MOVES: usize = 3;
-/// The length of a sentence that fits a figure's bar, in characters.
-const MAX_CAPTION_CHARS: usize = 130;
+/// The number of words that can be read before a move's first consequence.
+const MAX_BRIEF_WORDS: usize = 11;
 
 /// What a [`Story`] depends on, besides the script, the move log and the run. It stays valid while this is equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,6 +78,8 @@ pub enum RemarkKind {
     Event(u64),
     /// Describes the state at the cursor.
     Situation,
+    /// Says that the situation is as before the move, for want of anything else.
+    Unchanged,
     /// Proposes a move.
     Suggestion,
     /// Says why a move is impossible.
@@ -117,6 +121,11 @@ impl Remark {
         Self { kind, line, is_superseded: false, text }
     }
 
+    /// Wraps a finished sentence that says why a move is impossible.
+    pub fn refusal(reason: &str) -> Self {
+        Self { kind: RemarkKind::Refusal, line: None, is_superseded: false, text: MarkedText::plain(reason) }
+    }
+
     /// Returns the sentence without its presentation.
     pub fn text(&self) -> String {
         self.text.text()
@@ -146,21 +155,40 @@ impl Voice<'_> {
     }
 }
 
+/// The clauses that say what the user did.
+#[derive(Clone, Debug)]
+struct Acknowledgement {
+    /// For the history, with what a replay has changed.
+    full: LocalizedString,
+    /// About the move alone.
+    own: LocalizedString,
+    /// For the time in which the move plays.
+    brief: LocalizedString,
+    /// The line of the script that has `own`, if any.
+    line: Option<usize>,
+    /// Whether `own` says more than the move's general name.
+    has_reason: bool,
+    /// Whether `own` gives the result too.
+    is_outcome: bool,
+    /// Whether the move came with the run.
+    is_linked: bool,
+}
+
 /// What follows from one move, or the opening before the first.
 #[derive(Clone, Debug)]
 pub struct Story {
-    /// What the user did, and the line of the script that says so. `None` before the first move.
-    acknowledgement: Option<(LocalizedString, Option<usize>)>,
+    /// `None` before the first move.
+    acknowledgement: Option<Acknowledgement>,
     /// The id of the button that made the move, if any.
     button: Option<String>,
-    /// The key of the setting that the move changed, if any.
-    changed_key: Option<&'static str>,
-    /// The event that sums up the move, which need not be among those to tell.
-    outcome: Option<Event>,
     /// The events to tell, in order.
     events: Vec<Event>,
     /// The position from which the run rests, or only repeats itself.
     rest: CursorPosition,
+    /// The line of the situation there, if any.
+    rest_line: Option<usize>,
+    /// Whether its words differ from those of the situation before the move.
+    is_situation_new: bool,
     /// The id of each challenge that the moves meet, and the step at which they do.
     successes: Vec<(String, u64)>,
 }
@@ -195,21 +223,30 @@ impl Story {
             judge(&forecast, &mut open);
         }
         let changed = forecast.changed_requests(script.start_actions(session));
-        let (events, outcome) = event::choose(script, &forecast, session, changed.last());
+        let events = event::choose(script, &forecast, session, changed.last());
         let told_step = events.iter().map(Event::last_step).fold(forecast.move_step(), u64::max);
-        let acknowledgement = forecast.made().map(|made| match linked {
-            Some(_) => (general::describe_linked_move(&forecast, made, log.is_own_setup), None),
-            None => acknowledge(script, &forecast, made, !events.is_empty(), changed.len()),
+        let is_own_setup = linked.is_some().then_some(log.is_own_setup);
+        let acknowledgement = forecast.made().map(|made| {
+            acknowledge(script, &forecast, made, is_own_setup, !events.is_empty(), changed.len())
         });
-        let (button, changed_key) = match forecast.made().map(|made| &made.kind) {
+        let button = match forecast.made().map(|made| &made.kind) {
             Some(MoveKind::Actions(_, label)) => {
-                (label.map(|it| script.control_id(session, &Control::button(it, []))), None)
+                label.map(|it| script.control_id(session, &Control::button(it, [])))
             }
-            Some(MoveKind::Change(key, _)) => (None, Some(*key)),
-            _ => (None, None),
+            _ => None,
         };
-        let rest = forecast.session().position_after(rest_step(script, &forecast, told_step));
-        Self { acknowledgement, button, changed_key, outcome, events, rest, successes }
+        let ended = forecast.session();
+        let rest = ended.position_after(rest_step(script, &forecast, told_step));
+        let at_rest = situation_in(script, &Evaluator::new(ended), &ended.run().state_after(rest.step));
+        let is_situation_new =
+            own.first().and_then(|made| earlier_situation(script, &forecast, made)) != at_rest;
+        let rest_line = at_rest.map(|(line, _)| line);
+        Self { acknowledgement, button, events, rest, rest_line, is_situation_new, successes }
+    }
+
+    /// Returns the position from which the result is told.
+    pub const fn rest_position(&self) -> CursorPosition {
+        self.rest
     }
 
     /// Returns the next position at which there is more to say, or `None` once the run has come to rest.
@@ -229,7 +266,7 @@ impl Story {
         let written = |kind, role| Some(voice.first_remark(kind, script.lines(role, session))?.0);
         let general = |kind, clause: &str| Remark::new(kind, None, &session.template(clause, lang), voice);
         let mut remarks = vec![match &self.acknowledgement {
-            Some((clause, line)) => Remark::new(RemarkKind::Move, *line, clause.get(lang), voice),
+            Some(made) => made.remark(&made.full, voice),
             None => written(RemarkKind::Opening, Role::Opening)
                 .unwrap_or_else(|| general(RemarkKind::Opening, session.lab().description.clause(lang))),
         }];
@@ -286,40 +323,9 @@ impl Story {
             .map(Remark::text)
     }
 
-    /// Returns the one sentence that a figure shows at the session's cursor. That is the latest, except that the situation of a
-    /// run without faults gives way to what the move has achieved.
-    pub fn caption(&self, script: &Script, session: &Session, lang: Lang) -> String {
-        let (remarks, voice) = (self.remarks(script, session, lang), Voice { script, session, lang });
-        let (Some(first), Some(last)) = (remarks.first(), self.latest_remark(&remarks, |_| true)) else {
-            return String::new();
-        };
-        let is_healthy_rest =
-            self.next_stop(session).is_none() && session.world().repair_actions().is_empty();
-        if let Some(outcome) =
-            self.outcome.as_ref().filter(|it| is_healthy_rest && it.step() <= session.step())
-        {
-            let clause = outcome.clause(session.step(), session, lang);
-            return Remark::new(RemarkKind::Event(outcome.step()), outcome.line, &clause, voice).text();
-        }
-        let fits = |remark: &Remark| remark.text().chars().count() <= MAX_CAPTION_CHARS;
-        // A change without consequences is best described by itself, unless the situation quotes the new value.
-        let prefers_first = match self.changed_key.filter(|_| is_healthy_rest && self.events.is_empty()) {
-            Some(VARIANT_KEY) if !fits(first) => {
-                let opening = voice.first_remark(RemarkKind::Opening, script.lines(Role::Opening, session));
-                return opening.map_or_else(|| last.text(), |(remark, _)| remark.text());
-            }
-            Some(key) => {
-                let situation =
-                    script.lines(Role::Situation, session).find(|it| Some(it.number) == last.line);
-                fits(first) && situation.is_none_or(|it| !it.text.get(lang).contains(&format!(".{key}}}")))
-            }
-            None => last.kind == RemarkKind::Opening && !fits(last),
-        };
-        if prefers_first { first.text() } else { last.text() }
-    }
-
     /// Returns a move towards the first unmet challenge that has one at the cursor, and the index of the control that it
-    /// needs, if any. There is none before the run rests, and it is never the button that the user has just pressed.
+    /// needs, if any. There is none before the run rests or after a move that violates a property, and it is never the button
+    /// that the user has just pressed.
     pub fn suggestion(
         &self,
         script: &Script,
@@ -327,7 +333,8 @@ impl Story {
         is_met: &dyn Fn(&str) -> bool,
         lang: Lang,
     ) -> Option<(Remark, Option<usize>)> {
-        if self.next_stop(session).is_some() {
+        let has_violated = self.acknowledgement.is_some() && self.events.iter().any(|it| it.is_violation);
+        if has_violated || self.next_stop(session).is_some() {
             return None;
         }
         let is_under_way = |id: &str| self.successes.iter().any(|(met, _)| met == id);
@@ -423,26 +430,73 @@ fn working_copy(session: &Session, drops_future: bool) -> Session {
     copy
 }
 
-/// Returns the script's words for a move with its line, or else general ones.
+fn is_brief(clause: &LocalizedString) -> bool {
+    clause.en.split(' ').count() <= MAX_BRIEF_WORDS
+}
+
+/// Returns the script's words for a move, or else general ones. `is_own_setup` is `None` unless the move came with the run.
 fn acknowledge(
     script: &Script,
     forecast: &Forecast<'_>,
     made: &Move,
+    is_own_setup: Option<bool>,
     has_events: bool,
     changed_requests: usize,
-) -> (LocalizedString, Option<usize>) {
+) -> Acknowledgement {
     let session = forecast.session();
     let state = session.run().state_after(forecast.move_step());
-    let mut lines =
-        script.lines(Role::Move, session).filter(|_| general::has_changed_anything(forecast, made));
+    // The general words would quote a setup's command.
+    let has_command = general::has_command(made.actions());
+    let is_users = is_own_setup.is_none_or(|is_own| is_own && has_command);
+    let mut lines = script
+        .lines(Role::Move, session)
+        .filter(|_| is_users && general::has_changed_anything(forecast, made));
     let evaluator = Evaluator::new(session);
     let written = lines.find_map(|line| {
-        let clause = Context::of_move(&evaluator, &state, forecast.before(), made).apply(line)?;
-        Some((clause, Some(line.number)))
+        Some((Context::of_move(&evaluator, &state, forecast.before(), made).apply(line)?, line))
     });
-    let (clause, line) =
-        written.unwrap_or_else(|| (general::describe_move(script, forecast, made, has_events), None));
-    (general::mention_replay(clause, script, session, made, changed_requests), line)
+    let (own, line) = match (written, is_own_setup) {
+        (Some((clause, line)), _) => (clause, Some(line)),
+        (None, Some(is_own)) => (general::describe_linked_move(forecast, made, is_own), None),
+        (None, None) => (general::describe_move(script, forecast, made, has_events), None),
+    };
+    let name = LocalizedString::from_fn(&|lang| general::describe_kind(script, forecast, &made.kind, lang));
+    let (is_outcome, is_linked) = (line.is_some_and(|it| it.is_outcome), is_own_setup.is_some());
+    Acknowledgement {
+        full: general::mention_replay(own.clone(), script, session, made, changed_requests),
+        has_reason: own != name,
+        brief: if is_brief(&own) || is_outcome || is_linked || has_command { own.clone() } else { name },
+        own,
+        line: line.map(|it| it.number),
+        is_outcome,
+        is_linked,
+    }
+}
+
+/// Returns the line and the clause of the first situation that holds in `state`.
+fn situation_in(
+    script: &Script,
+    evaluator: &Evaluator<'_>,
+    state: &SimState,
+) -> Option<(usize, LocalizedString)> {
+    let mut lines = script.lines(Role::Situation, evaluator.session);
+    lines.find_map(|line| Some((line.number, Context::new(evaluator, state).apply(line)?)))
+}
+
+/// Returns the situation just before a move, if that is known.
+fn earlier_situation(
+    script: &Script,
+    forecast: &Forecast<'_>,
+    made: &Move,
+) -> Option<(usize, LocalizedString)> {
+    match made.kind {
+        MoveKind::Actions(..) => situation_in(script, &Evaluator::new(forecast.session()), forecast.before()),
+        MoveKind::Change(..) => {
+            let previous = working_copy(forecast.session().before_reopening()?, false);
+            situation_in(script, &Evaluator::new(&previous), previous.state())
+        }
+        MoveKind::Reschedule | MoveKind::Undo(..) => None,
+    }
 }
 
 /// Returns the first step, from `told_step` on, at which the run is in the situation in which the move's effects end. If
@@ -450,11 +504,7 @@ fn acknowledge(
 fn rest_step(script: &Script, forecast: &Forecast<'_>, told_step: u64) -> u64 {
     let session = forecast.session();
     let evaluator = Evaluator::new(session);
-    let situation = |step| {
-        let state = session.run().state_after(step);
-        let mut lines = script.lines(Role::Situation, session);
-        lines.position(|line| Context::new(&evaluator, &state).apply(line).is_some())
-    };
+    let situation = |step| Some(situation_in(script, &evaluator, &session.run().state_after(step))?.0);
     let (mut early, mut late) = (told_step, session.step());
     let last = situation(late);
     if early >= late || situation(early) == last {

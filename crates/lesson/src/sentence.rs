@@ -146,7 +146,7 @@ pub fn reading_us(text: &str) -> u64 {
 }
 
 /// Returns whether a character is Chinese, which includes full-width punctuation.
-const fn is_chinese(character: char) -> bool {
+pub(crate) const fn is_chinese(character: char) -> bool {
     character >= '\u{2E80}'
 }
 

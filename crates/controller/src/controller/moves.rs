@@ -9,13 +9,14 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
 use faultscope_lesson::narrator::Script;
+use faultscope_lesson::sentence::reading_us;
 use faultscope_sim::RunSpec;
 
 use super::figure::{FigureState, MoveProgress};
 use super::{Controller, SelectionState};
 use crate::effect::Effect;
 use crate::intent::{Overlay, Selection};
-use crate::narrator::{Narrator, NarratorView, Refusal};
+use crate::narrator::{Advice, Narrator, NarratorView, Refusal};
 use crate::reopen::{self, ReopenedRun};
 
 /// The least and the most real time from a move to its first consequence, in microseconds.
@@ -37,6 +38,8 @@ pub(super) struct UserMoves {
     pub(super) pending_start: Option<PendingStart>,
     /// The step, and whether playback ran, when the narrator last spoke. Nothing else changes its words within a frame.
     narrated: Option<(u64, bool)>,
+    /// The real time for which the latest move has played, in microseconds.
+    pub(super) played_us: u64,
 }
 
 /// What becomes of the history entry of a run that is not the user's own.
@@ -199,11 +202,11 @@ impl Controller {
         if moves.narrated.replace(now) == Some(now) && is_frame && narrator.story().is_some() {
             return false;
         }
-        // The reason for refusing a gesture may have ended with the effects of the move before it.
+        // A refusal must not hide the result of the move before it.
         let has_come_to_rest = is_frame
             && !narrator.view.is_finished
             && narrator.story().is_some_and(|it| it.next_stop(&session).is_none());
-        moves.refusal.take_if(|it| has_come_to_rest && matches!(it, Refusal::Gesture(_)));
+        moves.refusal.take_if(|it| has_come_to_rest && !matches!(it, Refusal::Omission(_)));
         let met = narrator.met.clone();
         let has_changed =
             narrator.update(&session, &moves.log, moves.refusal.as_ref(), is_playing, self.environment.lang);
@@ -231,6 +234,13 @@ impl Controller {
         };
         if self.player.playback.passage_end(&session) != Some(stop) {
             let (min_us, max_us) = if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
+            // The move must have been read before its result replaces it.
+            let view = self.narrator_view();
+            let replaced =
+                view.sentence.as_ref().filter(|_| self.figure.is_none() && stop >= story.rest_position());
+            let unread_us =
+                replaced.map_or(0, |it| reading_us(&it.text()).saturating_sub(self.moves.played_us));
+            let min_us = min_us.max(unread_us).min(max_us);
             self.player
                 .playback
                 .set_passage(CursorTransition::towards(&session, stop, min_us, max_us), &session);
@@ -261,6 +271,14 @@ impl Controller {
         if std::mem::take(&mut self.selection.is_carried) {
             self.selection.in_picture.clear();
         }
+        if let Some(narrator) = &mut self.narrator.narrator
+            && matches!(kind, Some(MoveKind::Actions(..)))
+            && narrator.view.is_finished
+            && matches!(narrator.view.advice, Some(Advice::Suggestion(_)))
+        {
+            narrator.ignored_suggestions = narrator.ignored_suggestions.saturating_add(1);
+        }
+        self.moves.played_us = 0;
         self.moves.log.record(kind, &self.run.read());
         (self.moves.refusal, self.moves.pending_start) = (None, None);
         self.forget_story();
@@ -287,6 +305,11 @@ impl Controller {
             buttons::actions(session, session.state(), index)
         });
         self.act_and_play(&actions, Some(label));
+        if let Some(narrator) =
+            self.narrator.narrator.as_mut().filter(|it| it.view.suggested_control == Some(index))
+        {
+            narrator.ignored_suggestions = 0;
+        }
     }
 
     /// Closes the selection's menu. Its popover would cover a move's effects, and a phone's sheet the narrator.

@@ -186,6 +186,7 @@ impl Controller {
             return Cause::Frame { is_refresh_due: !self.is_planning() };
         }
         self.plan_next_stop();
+        self.moves.played_us += real_us;
         let outcome =
             if self.waits_for_menu() { TickOutcome::Advanced } else { self.advance_playback(real_us) };
         if let Some(figure) = self.figure.as_ref().filter(|_| outcome != TickOutcome::Idle) {

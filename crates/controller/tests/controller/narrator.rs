@@ -640,3 +640,42 @@ fn another_variant_crashes_its_own_leader_or_nobody() {
         assert_eq!(Vec::from_iter(replayed), expected);
     }
 }
+
+/// Makes a move, and returns each large sentence until the narrator has finished. Each must have had time to be read.
+fn large_sentences(page: &mut Page, intent: Intent) -> Vec<String> {
+    let text = |page: &Page| page.controller.narrator_view().sentence.as_ref().unwrap().text();
+    page.send(intent);
+    let (mut texts, mut since_ms) = (vec![text(page)], page.now_ms);
+    while !page.controller.narrator_view().is_finished && page.frame() {
+        let last = texts.last().unwrap();
+        if *last != text(page) {
+            let reading_ms = faultscope_lesson::sentence::reading_us(last) as f64 / 1_000.0;
+            assert!(page.now_ms - since_ms >= reading_ms, "{last}");
+            texts.push(text(page));
+            since_ms = page.now_ms;
+        }
+    }
+    texts
+}
+
+#[test]
+fn large_sentence_is_the_move_and_then_its_result_which_stays() {
+    let mut page = play("raft");
+    let texts = large_sentences(&mut page, Intent::Press(CRASH_LEADER));
+    assert!(
+        matches!(&texts[..], [made, result] if made.starts_with("You crashed") && result.contains("wins term 2")),
+        "{texts:?}"
+    );
+    page.listen(5);
+    assert_eq!(page.controller.narrator_view().sentence.as_ref().unwrap().text(), texts[1]);
+    assert!(large_sentences(&mut play("raft"), Intent::Press(HEAL))[0].contains("nothing to heal"));
+}
+
+#[test]
+fn suggestions_stop_after_two_are_ignored() {
+    let mut page = play("raft");
+    for (number, is_suggested) in [(4, true), (5, false)] {
+        large_sentences(&mut page, Intent::Act(Action::crash(NodeId::server(number))));
+        assert_eq!(page.controller.narrator_view().aside().is_some(), is_suggested);
+    }
+}

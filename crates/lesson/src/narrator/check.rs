@@ -42,11 +42,23 @@ pub struct Report {
     pub moves: String,
     /// The sentences, in order.
     pub remarks: Vec<Remark>,
+    /// The large sentence.
+    pub answer: Option<Remark>,
     /// The ids of the challenges that the move meets.
     pub met: Vec<String>,
 }
 
 impl Report {
+    /// Returns whether the large sentence only repeats the situation before the move.
+    pub fn is_unchanged(&self) -> bool {
+        self.answer.as_ref().is_some_and(|it| it.kind == RemarkKind::Unchanged)
+    }
+
+    /// Returns whether the large sentence does not [fit](Remark::fits).
+    pub fn is_long(&self) -> bool {
+        self.answer.as_ref().is_some_and(|it| !it.fits())
+    }
+
     /// Returns whether the script has nothing to say about what came of the move.
     pub fn is_general(&self) -> bool {
         let is_outcome = |it: &&Remark| !matches!(it.kind, RemarkKind::Move | RemarkKind::Suggestion);
@@ -152,8 +164,9 @@ impl<'a> Visitor<'a> {
         let met: Vec<String> = story.met_challenges(u64::MAX).map(str::to_owned).collect();
         let is_met = |id: &str| self.has_met(id) || met.iter().any(|met| met == id);
         let mut remarks = story.remarks(self.script, &rested, self.lang);
+        let answer = story.answer(&remarks, self.script, &rested, self.lang);
         remarks.extend(story.suggestion(self.script, &rested, &is_met, self.lang).map(|(remark, _)| remark));
-        Report { moves: std::mem::take(&mut self.moves).join("; "), remarks, met }
+        Report { moves: std::mem::take(&mut self.moves).join("; "), remarks, answer, met }
     }
 
     /// Validates each instruction in the run that the earlier ones leave, which may have another variant, and follows it.
@@ -260,7 +273,7 @@ impl Actor for Visitor<'_> {
         let Some(ready) = self.script.press_position(&self.session, index) else {
             let remarks = Vec::from_iter(self.script.refusal(&self.session, index, self.lang));
             let moves = std::mem::take(&mut self.moves).join("; ");
-            self.pending = Some(Report { moves, remarks, met: Vec::new() });
+            self.pending = Some(Report { moves, answer: remarks.first().cloned(), remarks, met: Vec::new() });
             return Ok(());
         };
         play_to(&mut self.session, ready.step);
@@ -282,6 +295,7 @@ impl Actor for Visitor<'_> {
         };
         let mut session = open(retargeted_spec(&self.session, &opened))?;
         session.advance(self.session.now_us(), MAX_UNTIL_STEPS);
+        session.inherit_undo(&self.session, false);
         let kind = MoveKind::change(key, &self.session);
         let before = std::mem::replace(&mut self.session, session);
         self.record(before, kind);
@@ -571,13 +585,17 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
     match visitor.clone().has_requests() {
         Ok(false) => {}
         Ok(true) => {
-            problems.push(Problem::failed("requests are made by themselves; change “start” or “traffic”"))
+            problems.push(Problem::failed("requests are made by themselves; change “start” or “traffic”"));
         }
         Err(error) => problems.push(Problem::failed(format!("traffic: {error}"))),
     }
     let controls = random_moves::control_moves(script, session);
     for press in controls.chunks(1).filter(|it| matches!(it[0].kind, InstructionKind::Press(_))) {
         let reports = visitor.clone().follow_all(press);
+        let stale = reports.iter().flatten().filter(|it| it.is_unchanged());
+        problems.extend(stale.map(|it| {
+            Problem::failed(format!("“{}” is answered only by the situation before it", it.moves))
+        }));
         problems.extend(reports.and_then(|reports| check_one_challenge_per_move(&reports)).err());
     }
     let challenges: Vec<&Challenge> = script.challenges(session).collect();

@@ -54,7 +54,7 @@ pub(super) struct Line {
     pub(super) alternative: Option<Alternative>,
     /// The id of the button that a suggestion needs, or that a refusal explains.
     pub(super) button: Option<String>,
-    /// Whether its event sums up a move, so that a figure ends with it.
+    /// Whether it gives a move's result, and so is preferred to the situation.
     pub(super) is_outcome: bool,
 }
 

@@ -1,5 +1,6 @@
 //! Finds the events that follow a move, merges equal ones, and chooses those that are told.
 
+use std::cmp::Reverse;
 use std::ops::Range;
 
 use faultscope_core::NodeId;
@@ -16,7 +17,7 @@ use super::general;
 use super::script::Script;
 use crate::{placeholders, strings};
 
-/// The maximum number of events that are told after a move.
+/// The maximum number of events that are told after a move, besides its outcome.
 const MAX_EVENTS: usize = 3;
 /// The time within which equal events merge, in latencies. A later one is a repetition, and is not told.
 const MERGED_LATENCIES: u64 = 3;
@@ -48,6 +49,8 @@ pub(super) struct Event {
     /// The position after the first occurrence.
     pub(super) position: CursorPosition,
     pub(super) is_violation: bool,
+    /// Whether it is the last of the move's consequences that the script marks as an `outcome`.
+    pub(super) is_outcome: bool,
     /// The clause, which still has the placeholders of [`EVENT_NODES`].
     text: LocalizedString,
     /// What is put before the clause. There is at most one, because two would be hard to read.
@@ -119,15 +122,13 @@ fn role_of(key: &str) -> Option<usize> {
 /// Returns the events to tell, in order: the move's first consequence, and the most important others: violations, further
 /// consequences, and then those whose lines come first.
 /// `present` is the user's session, whose cursor may be beyond the forecast. The events of `changed`, a replayed request
-/// with another outcome, displace all but violations.
-///
-/// Also returns the last event that the script marks as an `outcome`, if any. A violation takes its place.
+/// with another outcome, displace all but violations and the outcome.
 pub(super) fn choose(
     script: &Script,
     forecast: &Forecast<'_>,
     present: &Session,
     changed: Option<&Request>,
-) -> (Vec<Event>, Option<Event>) {
+) -> Vec<Event> {
     let session = forecast.session();
     let lines: Vec<&Line> =
         script.lines(Role::Event, session).chain(script.lines(Role::Scope, session)).collect();
@@ -153,6 +154,7 @@ pub(super) fn choose(
                 line: None,
                 position: run.position_after(step),
                 is_violation: true,
+                is_outcome: false,
                 text: general::describe_violation(run, property),
                 prefix: None,
                 occurrences: Vec::new(),
@@ -165,10 +167,13 @@ pub(super) fn choose(
     let is_unrelated = |event: &Event| {
         unrelated.iter().any(|it| (it.line, it.position.now_us) == (event.line, event.position.now_us))
     };
-    let is_outcome = |event: &&Event| lines.iter().any(|it| it.is_outcome && Some(it.number) == event.line);
-    let is_consequence = |event: &&Event| !is_unrelated(event) && event.prefix != Some(Prefix::Replay);
-    let outcome = events.iter().filter(is_outcome).filter(is_consequence).max_by_key(|it| it.step());
-    let outcome = outcome.map(|outcome| events.iter().rfind(|it| it.is_violation).unwrap_or(outcome).clone());
+    let is_marked = |event: &Event| lines.iter().any(|it| it.is_outcome && Some(it.number) == event.line);
+    let outcomes = events
+        .iter_mut()
+        .filter(|it| is_marked(it) && !is_unrelated(it) && it.prefix != Some(Prefix::Replay));
+    if let Some(last) = outcomes.max_by_key(|it| (it.step(), Reverse(it.line))) {
+        last.is_outcome = true;
+    }
     let first = (0..events.len()).min_by_key(|&index| (is_unrelated(&events[index]), events[index].step()));
     let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
     sort_by_key(&mut ranked, |(index, event)| {
@@ -179,10 +184,11 @@ pub(super) fn choose(
     if !reasons.is_empty() {
         sort_by_key(&mut ranked, |(_, event)| !event.is_violation);
     }
-    ranked.truncate(MAX_EVENTS - reasons.len());
+    let untold = ranked.split_off(ranked.len().min(MAX_EVENTS - reasons.len()));
+    ranked.extend(untold.into_iter().find(|(_, event)| event.is_outcome));
     ranked.extend(reasons.into_iter().enumerate());
     sort_by_key(&mut ranked, |(index, event)| (event.step(), *index));
-    (ranked.into_iter().map(|(_, event)| event).collect(), outcome)
+    ranked.into_iter().map(|(_, event)| event).collect()
 }
 
 /// Returns the events before the move that tell how a replayed request ended: the most important one while it was open, and
@@ -313,6 +319,7 @@ fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Node
         line: Some(line.number),
         position,
         is_violation: false,
+        is_outcome: false,
         text,
         prefix: None,
         occurrences: vec![(step.number, nodes)],

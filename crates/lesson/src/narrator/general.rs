@@ -43,10 +43,25 @@ pub(super) fn describe_move(
         let action = describe_kind(script, forecast, &made.kind, lang);
         match meaning {
             Some(template) => fill!(template, lang, action),
+            None if matches!(made.kind, MoveKind::Change(VARIANT_KEY, _)) => {
+                add_idea(action, forecast.session(), lang)
+            }
             None if has_events => action,
             None => describe_timer(&action, forecast, made, lang).unwrap_or(action),
         }
     })
+}
+
+/// Adds the idea of the session's variant to the clause `action`.
+fn add_idea(action: String, session: &Session, lang: Lang) -> String {
+    // The description of a coding task is its specification.
+    if session.traits().has_editor {
+        return action;
+    }
+    // Later sentences of a description are about products, and would crowd the panel.
+    let description = session.variant().info().description.clause(lang);
+    let idea = description.split(". ").flat_map(|it| it.split('。')).next().unwrap_or_default();
+    fill!(strings::NARRATOR_WITH_IDEA, lang, action, idea = session.template(idea, lang))
 }
 
 /// Adds what a timer sent to the clause `action`, if the move fired one that was handled at once.
@@ -147,9 +162,12 @@ pub(super) fn describe_linked_move(
     })
 }
 
-fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang: Lang) -> String {
-    let has_command =
-        |actions: &[ScheduledAction]| actions.iter().any(|it| matches!(it.action, Action::Command { .. }));
+pub(super) fn has_command(actions: &[ScheduledAction]) -> bool {
+    actions.iter().any(|it| matches!(it.action, Action::Command { .. }))
+}
+
+/// Returns a clause that only names a move.
+pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang: Lang) -> String {
     let template = |label: &LocalizedText| forecast.session().template(label.get(lang), lang);
     match kind {
         MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
@@ -201,17 +219,8 @@ fn list_actions(forecast: &Forecast<'_>, actions: &[ScheduledAction], lang: Lang
 fn describe_change(key: &str, session: &Session, lang: Lang) -> String {
     let Some(setting) = session.schema().iter().find(|setting| setting.key == key && key != VARIANT_KEY)
     else {
-        let info = session.variant().info();
-        let action =
-            fill!(strings::NARRATOR_SWITCHED, lang, title = session.template(info.title.get(lang), lang));
-        // The description of a coding task is its specification.
-        if session.traits().has_editor {
-            return action;
-        }
-        // Later sentences of a description are about products, and would crowd the panel.
-        let mut sentences = info.description.clause(lang).split(". ").flat_map(|it| it.split('。'));
-        let idea = session.template(sentences.next().unwrap_or_default(), lang);
-        return fill!(strings::NARRATOR_WITH_IDEA, lang, action, idea);
+        let title = session.template(session.variant().info().title.get(lang), lang);
+        return fill!(strings::NARRATOR_SWITCHED, lang, title);
     };
     let title = session.template(setting.title.get(lang), lang);
     match session.settings().get(key).and_then(|value| describe_value(setting, value, lang)) {

@@ -281,7 +281,7 @@ impl Line {
         for entry in &block.children {
             if has_button && entry.keyword == "press" {
                 set_once(&mut button, entry.expect_argument("press ID")?.to_owned(), entry)?;
-            } else if role == Role::Event && entry.keyword == "outcome" {
+            } else if matches!(role, Role::Event | Role::Move) && entry.keyword == "outcome" {
                 is_outcome = true;
             } else if entry.keyword == "say" {
                 accept_shared_sentence(entry, &mut translations)?;

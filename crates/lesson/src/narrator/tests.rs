@@ -279,3 +279,21 @@ fn misspelt_timer_is_reported() {
     let script = Script::parse("lab ball\nstart s1;players=3\nevent timer thorw\n  en: Now\n").unwrap();
     assert_eq!(check::text_problems(&LAB, &script), ["line 3: unknown timer “thorw”; did you mean “throw”?"]);
 }
+
+#[test]
+fn large_sentence_is_the_result_of_the_latest_move() {
+    const DOWN: &str = "situation any.status = down\n  en: Somebody is down\n";
+    for (lines, moves, expected) in [
+        ("", "do crash.n3", "You crashed n3. Somebody is down."),
+        ("event lost Ball\n  en: Lost\n", "do crash.n3", "Somebody is down."),
+        ("event lost Ball\n  outcome\n  en: Lost\n", "do crash.n3", "Lost."),
+        ("move made crash\n  outcome\n  en: Gone\n", "do crash.n3", "Gone."),
+        ("event lost Ball\n  en: Lost\n", "do crash.n3; do crash.n2", "Lost."),
+        ("", "do crash.n3; do crash.n2", "You crashed n2. As before: Somebody is down."),
+    ] {
+        let report = last_report(&format!("lab ball\nstart s1;players=3\n{lines}{DOWN}"), "again", moves);
+        assert_eq!(report.is_unchanged(), expected.contains("As before"));
+        assert_eq!(report.answer.unwrap().text(), expected);
+    }
+    assert_eq!([130, 131].map(|length| Remark::refusal(&"x".repeat(length)).fits()), [true, false]);
+}

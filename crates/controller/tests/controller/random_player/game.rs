@@ -265,7 +265,7 @@ impl Game {
         if !Rc::ptr_eq(&view, &self.checked_view) {
             let advice =
                 view.advice.iter().map(|(Advice::Suggestion(text) | Advice::Refusal(text))| text.clone());
-            let sentences = view.remarks.iter().map(Remark::text).chain(advice);
+            let sentences = view.remarks.iter().chain(&view.sentence).map(Remark::text).chain(advice);
             problems.extend(sentences.filter_map(|text| wording::problem(&text, &session, self.lang)));
         }
         drop(session);

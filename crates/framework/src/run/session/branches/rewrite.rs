@@ -78,6 +78,14 @@ impl Session {
         };
     }
 
+    /// Returns the session before the latest edit, if that changed the variant, a setting or the seed.
+    pub fn before_reopening(&self) -> Option<&Self> {
+        match self.tree.undo.last()? {
+            Edit::Reopened(previous) => Some(previous),
+            _ => None,
+        }
+    }
+
     fn limit_reopenings(&mut self, count: usize) {
         match self.tree.undo.first_mut() {
             Some(Edit::Reopened(earlier)) if count > 0 => Arc::make_mut(earlier).limit_reopenings(count - 1),

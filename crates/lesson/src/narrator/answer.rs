@@ -1,0 +1,103 @@
+//! Chooses the one sentence that answers a move.
+
+use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{Lang, LocalizedString};
+
+use super::{Acknowledgement, Remark, RemarkKind, Script, Story, Voice, is_brief};
+use crate::sentence::{Role, is_chinese};
+use crate::strings;
+
+/// The length of a sentence that fits a figure's bar, or three lines on a phone, in Latin characters.
+const MAX_COLUMNS: usize = 130;
+
+impl Remark {
+    /// Returns whether the sentence has at most 130 characters. A Chinese one counts twice.
+    pub fn fits(&self) -> bool {
+        let text = self.text();
+        text.chars().count() + text.matches(is_chinese).count() <= MAX_COLUMNS
+    }
+
+    /// Puts `first` before this sentence, if both fit.
+    fn after(&self, first: &Self, lang: Lang) -> Option<Self> {
+        let mut text = first.text.clone();
+        text.0.extend((lang == Lang::En).then(|| (Role::Plain, " ".to_owned())));
+        text.0.extend_from_slice(&self.text.0);
+        Some(Self { text, ..*self }).filter(Self::fits)
+    }
+}
+
+impl Acknowledgement {
+    pub(super) fn remark(&self, clause: &LocalizedString, voice: Voice<'_>) -> Remark {
+        Remark::new(RemarkKind::Move, self.line, clause.get(voice.lang), voice)
+    }
+}
+
+impl Story {
+    /// Returns the move in a few words, or `None` before the first.
+    pub fn brief_move(&self, script: &Script, session: &Session, lang: Lang) -> Option<Remark> {
+        self.acknowledgement.as_ref().map(|made| made.remark(&made.brief, Voice { script, session, lang }))
+    }
+
+    /// Returns the large sentence of *Play*, given the [remarks](Self::remarks) at the session's cursor: the opening, the move
+    /// while it plays, and then its result. `docs/reference/narrator.md` has the order of preference.
+    pub fn answer(
+        &self,
+        remarks: &[Remark],
+        script: &Script,
+        session: &Session,
+        lang: Lang,
+    ) -> Option<Remark> {
+        let Some(made) = &self.acknowledgement else {
+            return remarks.last().filter(|it| it.fits()).or_else(|| remarks.first()).cloned();
+        };
+        if self.next_stop(session).is_some() {
+            return self.brief_move(script, session, lang);
+        }
+        let situation = remarks.last().filter(|it| it.kind == RemarkKind::Situation && it.line.is_some());
+        // The run has moved on from the result.
+        if situation.is_some_and(|it| it.line != self.rest_line) {
+            return situation.cloned();
+        }
+        let violation = self.events.iter().filter(|it| it.is_violation).min_by_key(|it| it.line);
+        if let Some(event) = violation.or_else(|| self.events.iter().find(|it| it.is_outcome)) {
+            let key = (RemarkKind::Event(event.step()), event.line);
+            return remarks.iter().find(|it| (it.kind, it.line) == key).cloned();
+        }
+        let action = made.remark(&made.own, Voice { script, session, lang });
+        let event = self.latest_remark(remarks, |kind| matches!(kind, RemarkKind::Event(_)));
+        Some(match (situation, event) {
+            _ if made.is_outcome => action,
+            (Some(situation), _) if self.is_situation_new => {
+                let is_move_unread = event.is_none() && !made.is_linked;
+                situation.after(&action, lang).filter(|_| is_move_unread).unwrap_or_else(|| situation.clone())
+            }
+            (_, Some(event)) => event.clone(),
+            (Some(situation), None) => {
+                let mut old = Remark { kind: RemarkKind::Unchanged, ..situation.clone() };
+                let space = if lang == Lang::En { " " } else { "" };
+                old.text.0.insert(0, (Role::Plain, strings::NARRATOR_AS_BEFORE.get(lang).to_owned() + space));
+                match old.after(&action, lang) {
+                    both if !made.has_reason => both.unwrap_or(old),
+                    // A few words seldom say why nothing has changed.
+                    Some(both) if is_brief(&made.own) => Remark { text: both.text, ..action },
+                    _ => action,
+                }
+            }
+            (None, None) => remarks.last()?.after(&action, lang).unwrap_or(action),
+        })
+    }
+
+    /// Returns the sentence of a figure, which has no history and so tells each event. It ends with the [answer](Self::answer),
+    /// except that a new situation follows a violation, or an outcome under a fault.
+    pub fn caption(&self, script: &Script, session: &Session, lang: Lang) -> String {
+        let remarks = self.remarks(script, session, lang);
+        let has_outcome = self.acknowledgement.as_ref().is_none_or(|made| made.is_outcome)
+            || self.events.iter().any(|it| it.is_outcome) && session.world().repair_actions().is_empty();
+        let remark = if self.next_stop(session).is_some() || self.is_situation_new && !has_outcome {
+            self.latest_remark(&remarks, |_| true).cloned()
+        } else {
+            self.answer(&remarks, script, session, lang)
+        };
+        remark.as_ref().map(Remark::text).unwrap_or_default()
+    }
+}
