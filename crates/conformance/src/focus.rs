@@ -95,7 +95,7 @@ pub fn every_node_has_room_for_a_note(lab: &'static Lab) {
     let (mut session, nodes) = opening(lab);
     for (size, &id) in SIZES.into_iter().flat_map(|size| nodes.iter().map(move |id| (size, id))) {
         let text = LocalizedString::from_fn(&|_| WORDS.to_owned());
-        let note = Some(FocusNote { node: Some(id), part: None, text });
+        let note = Some(FocusNote { node: Some(id), part: None, text, is_label: false });
         let scene = draw(&mut session, Focus { lit_nodes: vec![id], note, ..Focus::default() }, size);
         let is_note = |mark: &&Mark| matches!(&mark.shape, Shape::Text(text) if text.content == WORDS);
         let color = scene.marks().find(is_note).and_then(|mark| mark.style.fill);

@@ -24,6 +24,7 @@ mod start;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
+use faultscope_framework::run::focus::FocusNote;
 use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::{Control, ControlKind};
@@ -253,6 +254,13 @@ impl Story {
     pub fn next_stop(&self, session: &Session) -> Option<CursorPosition> {
         let stops = self.events.iter().map(|event| event.position).chain([self.rest]);
         stops.filter(|_| self.acknowledgement.is_some()).find(|stop| stop.step > session.step())
+    }
+
+    /// Returns the label of the latest event at the session's cursor, until the run rests.
+    pub fn label(&self, session: &Session) -> Option<&FocusNote> {
+        self.next_stop(session)?;
+        let step = self.events.iter().map(Event::step).rfind(|&step| step <= session.step())?;
+        self.events.iter().filter(|it| it.step() == step).find_map(|it| it.label.as_ref())
     }
 
     /// Returns whether any event has been told at the session's cursor.

@@ -70,7 +70,8 @@ impl Spotlight {
         }
         if let Some((anchor, text)) = &self.note {
             let Named { mut nodes, mut parts, .. } = Named::resolve(anchor, session, bindings);
-            focus.note = Some(FocusNote { node: nodes.pop(), part: parts.pop(), text: fill(text) });
+            focus.note =
+                Some(FocusNote { node: nodes.pop(), part: parts.pop(), text: fill(text), is_label: false });
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use faultscope_framework::run::buttons;
+use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
 use faultscope_framework::run::pacing::{CursorTransition, FastForward};
 use faultscope_framework::run::session::Session;
@@ -214,6 +215,18 @@ impl Controller {
             self.effects.push(Effect::StoreMetChallenges(narrator.met.clone()));
         }
         has_changed
+    }
+
+    /// Puts the label of the narrator's latest event into the picture. A figure tells its events in sentences instead.
+    pub(super) fn update_label(&self) {
+        let story = self.narrator().and_then(Narrator::story).filter(|_| self.figure.is_none());
+        let session = self.run.read();
+        let label = story.and_then(|it| it.label(&session));
+        if label != session.focus().note.as_ref().filter(|it| it.is_label) {
+            let focus = Focus { note: label.cloned(), ..session.focus().clone() };
+            drop(session);
+            self.run.handle.write(|session| session.set_focus(focus));
+        }
     }
 
     /// Makes playback reach the narrator's next sentence soon. A user who has chosen a speed gets exactly that.

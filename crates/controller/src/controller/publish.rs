@@ -86,6 +86,7 @@ impl Controller {
             cause != Cause::Load && !before.is_loading_link && self.stop_at_question(before.cursor);
         let is_frame = matches!(cause, Cause::Frame { .. } | Cause::IdleFrame);
         let mut has_new_remark = self.update_narrator(is_frame);
+        self.update_label();
         if let Some(figure) = &self.figure {
             let is_stale = has_new_remark || !is_frame || self.run.is_edited;
             has_new_remark |= (figure.update_view)(self, is_stale);

@@ -679,3 +679,15 @@ fn suggestions_stop_after_two_are_ignored() {
         assert_eq!(page.controller.narrator_view().aside().is_some(), is_suggested);
     }
 }
+
+#[test]
+fn step_on_the_way_is_a_label_in_the_picture() {
+    let mut page = play("raft");
+    page.send(Intent::Press(CRASH_LEADER));
+    page.wait_until(|page| page.said().contains("times out"));
+    let step = page.session().step();
+    page.wait_until(|page| page.controller.narrator_view().is_finished);
+    assert_eq!(page.session().focus().note, None);
+    page.send(Intent::SeekStep(step));
+    assert!(page.diagram().contains("times out"));
+}

@@ -46,6 +46,8 @@ pub struct FocusNote {
     pub part: Option<String>,
     /// The words.
     pub text: LocalizedString,
+    /// Whether it labels a passing event. It then stands close to its subject, and is left out rather than cover anything.
+    pub is_label: bool,
 }
 
 impl Focus {

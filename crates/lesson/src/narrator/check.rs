@@ -30,6 +30,8 @@ pub const CHALLENGE_COUNT: usize = 3;
 /// The number of moves in a random game.
 pub const GAME_MOVES: u64 = 10;
 
+/// The maximum number of words in an event's English label.
+const MAX_LABEL_WORDS: usize = 4;
 /// The virtual time for which a start without traffic must have no request, in microseconds.
 const QUIET_US: u64 = 3_000_000;
 /// The maximum number of steps for which that is checked.
@@ -367,6 +369,13 @@ pub fn text_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
         }
         if Lang::ALL.iter().any(|&lang| line.text.get(lang).ends_with(['.', ';', '!', '。', '；', '！'])) {
             report("remove the final punctuation, which the narrator adds");
+        }
+        if let Some(label) = &line.label
+            && (label.en.split(' ').count() > MAX_LABEL_WORDS
+                || label.en.contains('{')
+                || label.zh.contains('{'))
+        {
+            report(&format!("a label has at most {MAX_LABEL_WORDS} words, and no placeholder"));
         }
         if line.text.get(Lang::En).starts_with(|ch: char| ch.is_ascii_lowercase()) {
             report("start the sentence with a capital letter");

@@ -56,6 +56,8 @@ pub(super) struct Line {
     pub(super) button: Option<String>,
     /// Whether it gives a move's result, and so is preferred to the situation.
     pub(super) is_outcome: bool,
+    /// The words that stand for its event in the picture.
+    pub(super) label: Option<LocalizedString>,
 }
 
 /// What a step must do for an event's line to apply. The name `any` matches every note, message, outcome or timer.

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
+use faultscope_framework::run::focus::FocusNote;
 use faultscope_framework::run::move_log::{MoveKind, Request, VARIANT_KEY};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_list};
@@ -51,6 +52,8 @@ pub(super) struct Event {
     pub(super) is_violation: bool,
     /// Whether it is the last of the move's consequences that the script marks as an `outcome`.
     pub(super) is_outcome: bool,
+    /// Its words in the picture, beside the node of the first occurrence.
+    pub(super) label: Option<FocusNote>,
     /// The clause, which still has the placeholders of [`EVENT_NODES`].
     text: LocalizedString,
     /// What is put before the clause. There is at most one, because two would be hard to read.
@@ -155,6 +158,7 @@ pub(super) fn choose(
                 position: run.position_after(step),
                 is_violation: true,
                 is_outcome: false,
+                label: None,
                 text: general::describe_violation(run, property),
                 prefix: None,
                 occurrences: Vec::new(),
@@ -320,6 +324,7 @@ fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Node
         position,
         is_violation: false,
         is_outcome: false,
+        label: line.label.clone().map(|text| FocusNote { node: nodes[0], part: None, text, is_label: true }),
         text,
         prefix: None,
         occurrences: vec![(step.number, nodes)],

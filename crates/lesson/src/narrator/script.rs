@@ -277,12 +277,15 @@ impl Start {
 impl Line {
     fn parse(block: &Entry<'_>, role: Role) -> Result<Self, LessonError> {
         let (mut translations, mut button, mut is_outcome) = (Translations::default(), None, false);
+        let mut label = None;
         let has_button = matches!(role, Role::Suggestion | Role::Refusal);
         for entry in &block.children {
             if has_button && entry.keyword == "press" {
                 set_once(&mut button, entry.expect_argument("press ID")?.to_owned(), entry)?;
             } else if matches!(role, Role::Event | Role::Move) && entry.keyword == "outcome" {
                 is_outcome = true;
+            } else if role == Role::Event && entry.keyword == "label" {
+                set_once(&mut label, parse_label(entry)?, entry)?;
             } else if entry.keyword == "say" {
                 accept_shared_sentence(entry, &mut translations)?;
             } else if !translations.accept(entry)? {
@@ -307,8 +310,17 @@ impl Line {
             alternative: None,
             button,
             is_outcome,
+            label,
         })
     }
+}
+
+/// Parses an event's label, which has both languages on one line, as in a catalogue.
+fn parse_label(entry: &Entry<'_>) -> Result<LocalizedString, LessonError> {
+    const SYNTAX: &str = "label  en: WORDS  zh: WORDS";
+    let texts = entry.expect_argument(SYNTAX)?.strip_prefix("en: ").and_then(|it| it.split_once(" zh: "));
+    let (en, zh) = texts.ok_or_else(|| entry.error(LessonErrorKind::Syntax(SYNTAX)))?;
+    Ok(LocalizedString { en: en.trim().to_owned(), zh: zh.trim().to_owned() })
 }
 
 /// Adds the texts of the shared sentence that a `say` line names.

@@ -209,6 +209,7 @@ fn check_rejects_a_challenge_that_needs_no_move_or_is_missed() {
         ("variants once", "variants twice", "line 10: there is no variant “twice”"),
         ("goes round", "goes round.", "line 4: remove the final punctuation"),
         ("lost Ball", "breaks gravity", "“gravity”"),
+        ("lost Ball", "lost Ball\n  label  en: lost at {TO}  zh: 丢失", "no placeholder"),
         ("lost Ball", "lost Bal", "“Bal”"),
         ("was $MOVED.has_ball", "was $MOVED.has_bal", "“has_bal”"),
         ("once note caught", "once note cought", "“cought”"),

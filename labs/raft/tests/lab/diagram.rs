@@ -168,7 +168,7 @@ fn note_on_the_deciding_seat_covers_no_seat() {
     assert!(lacks_one_vote);
     for size in SIZES.into_iter().chain(PHONE_SIZES) {
         let text = LocalizedString::from_fn(&|_| "one more to win".to_owned());
-        let note = FocusNote { node: Some(N1), part: Some("deciding".to_owned()), text };
+        let note = FocusNote { node: Some(N1), part: Some("deciding".to_owned()), text, is_label: false };
         let scene = diagram_of_beat(&session, "seats", Some(note), size);
         let is_text = |mark: &&Mark| matches!(mark.shape, Shape::Text(_));
         let lines: Vec<&Mark> = scene.layer(Layer::Selection).iter().filter(is_text).collect();

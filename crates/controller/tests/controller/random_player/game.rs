@@ -7,7 +7,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 
 use faultscope_controller::narrator::{Advice, NarratorView};
-use faultscope_framework::render::diagram::render;
+use faultscope_framework::render::diagram::{Frame, render_into};
+use faultscope_framework::run::focus::Focus;
 use faultscope_lesson::narrator::{Remark, RemarkKind, Script};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_sim::StepKind;
@@ -137,7 +138,14 @@ impl Game {
 
     /// Describes how the runs or the frames of two sessions differ, if they do.
     fn difference(&self, one: &Session, other: &Session) -> Option<String> {
-        let [first, second] = [one, other].map(|session| render(session, &self.screen.options(session)));
+        // An event's label belongs to the narrator, not to the run.
+        let [first, second] = [one, other].map(|session| {
+            render_into(
+                Scene::default(),
+                Frame { focus: Focus::NONE, ..session.into() },
+                &self.screen.options(session),
+            )
+        });
         (one.spec_without_cursor() != other.spec_without_cursor() || first != second).then(|| {
             let marks = first.marks().zip(second.marks()).find(|(one, other)| one != other);
             format!("{} at {} µs, not {} µs; {marks:?}", one.spec(), one.now_us(), other.now_us())

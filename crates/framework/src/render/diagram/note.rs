@@ -1,6 +1,8 @@
-//! Draws a beat's note: a few teal words in a free place, with a thin line to their subject.
+//! Draws a beat's note or an event's label: a few teal words in a free place, with a thin line to their subject.
 //!
 //! The note is placed before the messages are drawn, so that it stands still while they pass under it.
+
+use std::ops::Range;
 
 use faultscope_lab::diagram::{Diagram, font, parts};
 use faultscope_scene::{Anchor, ColorToken, HitTarget, Layer, Mark, Point, Rect, Segment, Shape, Style};
@@ -21,6 +23,8 @@ const MIN_DISTANCE: u16 = 28;
 const MAX_CLEAR_DISTANCE: u16 = 150;
 /// The distance beyond which no place is sought, in pixels.
 const MAX_DISTANCE: u16 = 400;
+/// The distances of a label from its subject, in pixels.
+const LABEL_DISTANCES: Range<u16> = 6..72;
 /// The space at both ends of the line, in pixels.
 const LINE_GAP: f64 = 4.0;
 /// The length below which the line would look like a stray stroke, in pixels.
@@ -32,14 +36,16 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
     let wide = font::NOTE.wrap(content, MAX_WIDTH);
     let narrow = font::NOTE.wrap(content, (0.65 * size_of_lines(&wide).0).max(MIN_WIDTH));
     let subject = subject_of(diagram, note);
-    let Some((bounds, lines)) = place(diagram, &subject, &wide, &narrow) else { return };
+    let Some((bounds, lines)) = place(diagram, &subject, &wide, &narrow, note.is_label) else { return };
     let (anchor, start, end) = line_from(bounds, &subject);
     diagram.occupied.push((bounds, None));
     let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::None);
     // Beside its subject, the line leaves the text horizontally.
     let bend = if anchor == Anchor::Middle { start } else { Point::new(start.lerp(end, 0.6).x, start.y) };
     let line = vec![Segment::Move(start), Segment::Cubic(bend, bend.lerp(end, 0.5), end)];
-    pen.path(line, Style::stroke(ColorToken::Accent, 1.0).rounded());
+    if !note.is_label || start.distance(end) >= MIN_LINE_LENGTH {
+        pen.path(line, Style::stroke(ColorToken::Accent, 1.0).rounded());
+    }
     let x = match anchor {
         Anchor::Start => bounds.x,
         Anchor::Middle => bounds.center().x,
@@ -83,6 +89,7 @@ fn place<'a>(
     subject: &[&Mark],
     wide: &'a [String],
     narrow: &'a [String],
+    is_label: bool,
 ) -> Option<(Rect, &'a [String])> {
     let extent = subject.iter().map(|mark| mark.bounds()).reduce(Rect::union)?;
     let visible = diagram.scene.marks().filter(|mark| mark.style.is_visible() && !is_background(mark));
@@ -106,16 +113,20 @@ fn place<'a>(
         }
         let (_, start, end) = line_from(*place, subject);
         let mut points = (0..=16).map(|step| start.lerp(end, f64::from(step) / 16.0));
-        start.distance(end) >= MIN_LINE_LENGTH
+        (is_label || start.distance(end) >= MIN_LINE_LENGTH)
             && !points.any(|point| texts.iter().any(|text| text.contains(point)))
     };
     // Messages fly between the nodes, so the outside is tried first.
     let outwards = diagram.middle_of_nodes().turn_to(extent.center());
     let find = |lines: &'a [String], limit: u16, is_good: &dyn Fn(&Rect) -> bool| {
         let (size, view) = (size_of_lines(lines), diagram.scene.viewport());
-        let found = places::around(extent, size, view, outwards, MIN_DISTANCE..limit).find(is_good);
+        let nearest = if is_label { LABEL_DISTANCES.start } else { MIN_DISTANCE };
+        let found = places::around(extent, size, view, outwards, nearest..limit).find(is_good);
         found.map(|bounds| (bounds, lines))
     };
+    if is_label {
+        return [wide, narrow].into_iter().find_map(|lines| find(lines, LABEL_DISTANCES.end, &is_clear));
+    }
     let avoids_lit = |place: &Rect| avoids(place, &|mark| !mark.style.is_dimmed());
     let avoids_subject = |place: &Rect| is_legible(place) && !place.intersects(extent);
     find(wide, MAX_CLEAR_DISTANCE, &is_clear)
