@@ -233,6 +233,7 @@ impl Controller {
             Input::ScriptApiFailed(message) => self.lesson.state = LessonState::Failed(message),
         }
         self.prepare_play();
+        self.continue_press();
         self.cancel_interrupted_loading();
         self.publish(&before, cause);
     }

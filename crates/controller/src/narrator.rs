@@ -132,13 +132,14 @@ impl Narrator {
     }
 
     /// Brings the view to the session's cursor, and notes the challenges that have been met by then. Returns whether the view
-    /// has changed. Only the first call after a move simulates.
+    /// has changed. Only the first call after a move simulates. There is no result while a press `has_next_move` to make.
     pub(crate) fn update(
         &mut self,
         session: &Session,
         log: &MoveLog,
         refusal: Option<&Refusal>,
         is_playing: bool,
+        has_next_move: bool,
         lang: Lang,
     ) -> bool {
         let (lab, script, key) = (session.lab(), &self.script, StoryKey::new(log, session));
@@ -156,9 +157,11 @@ impl Narrator {
             Refusal::Press(index) => Some(script.refusal(session, *index, lang)?.text()),
             Refusal::Gesture(reason) | Refusal::Omission(reason) => Some(reason.clone()),
         });
-        let is_welcome = refusal.is_none() && self.ignored_suggestions < MAX_IGNORED_SUGGESTIONS;
+        let is_finished = !has_next_move && story.next_stop(session).is_none();
+        let is_welcome =
+            is_finished && refusal.is_none() && self.ignored_suggestions < MAX_IGNORED_SUGGESTIONS;
         let suggestion = story.suggestion(script, session, &is_met, lang).filter(|_| is_welcome);
-        let is_waiting = !is_playing && story.next_stop(session).is_some();
+        let is_waiting = !is_playing && !is_finished;
         let advice = suggestion.as_ref().map(|(remark, _)| remark.text());
         let advice = advice.or_else(|| is_waiting.then(|| strings::RESUME_TO_SEE.get(lang).to_owned()));
         // The list may be out of view, or already show the harder challenges.
@@ -171,10 +174,13 @@ impl Narrator {
         let view = NarratorView {
             sentence: match &refusal {
                 Some(reason) if !is_omission => Some(Remark::refusal(reason)),
+                _ if has_next_move => {
+                    story.brief_move(script, session, lang).or_else(|| remarks.first().cloned())
+                }
                 _ => story.answer(&remarks, script, session, lang),
             },
             remarks,
-            is_finished: story.next_stop(session).is_none(),
+            is_finished,
             advice: refusal.map(Advice::Refusal).or(advice.map(Advice::Suggestion)),
             achievement: achievement
                 .map(|it| fill!(strings::CHALLENGE_MET, lang, title = it.title_in(session, lang))),

@@ -17,7 +17,6 @@ mod exercise;
 mod experiment;
 mod figure;
 mod lines;
-mod plan;
 mod run;
 mod writer;
 
@@ -35,11 +34,10 @@ pub use self::exercise::exercise_step;
 pub use self::experiment::{ExperimentPlan, TRIALS_KEY};
 pub use self::figure::{Figure, ShownControl};
 pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
-pub use self::plan::PlannedMove;
 pub use self::run::SEED_KEY;
 pub use self::writer::write_figure;
 use super::moves::{Actor, Instruction, Place, Scope};
-use super::narrator::{Script, Story};
+use super::narrator::{Script, Story, plan};
 use crate::LessonErrorKind;
 
 /// What a block shows.

@@ -17,6 +17,7 @@ mod evaluator;
 mod event;
 mod forecast;
 mod general;
+pub(super) mod plan;
 mod random_moves;
 mod retarget;
 mod script;
@@ -36,6 +37,7 @@ pub use self::control::to_id;
 use self::evaluator::Evaluator;
 use self::event::Event;
 use self::forecast::Forecast;
+pub use self::plan::PlannedMove;
 pub use self::retarget::retargeted_spec;
 pub use self::script::{Challenge, Script};
 pub use self::start::Traffic;
@@ -214,13 +216,13 @@ impl Story {
         };
         // Rescheduled actions arrive one by one, and each would repeat this work.
         let judged = own.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
-        for (index, earlier) in judged.enumerate().skip(1).filter(|(_, it)| it.kind.has_effects()) {
+        for (index, earlier) in judged.enumerate().skip(1).filter(|(_, it)| is_chosen(it)) {
             if open.iter().flat_map(|challenge| &challenge.reach).any(|it| forecast::may_apply(it, earlier)) {
                 judge(&Forecast::new(&mut copy, &own[index..], session.step()), &mut open);
             }
         }
         let forecast = Forecast::new(&mut copy, &moves, session.step());
-        if own.first().is_some_and(|it| it.kind.has_effects()) {
+        if own.first().is_some_and(|it| is_chosen(it)) {
             judge(&forecast, &mut open);
         }
         let changed = forecast.changed_requests(script.start_actions(session));
@@ -388,7 +390,7 @@ impl Script {
 
     /// Returns the position at which a press of the button at `index` acts, or `None` if it is refused. That is the cursor's,
     /// or else the first at which the button can act, unless the script has a condition under which it cannot.
-    pub fn press_position(&self, session: &Session, index: usize) -> Option<CursorPosition> {
+    fn press_position(&self, session: &Session, index: usize) -> Option<CursorPosition> {
         let number = self.refusal(session, index, Lang::En).and_then(|it| it.line);
         let is_explained = self
             .lines(Role::Refusal, session)
@@ -438,6 +440,11 @@ fn working_copy(session: &Session, drops_future: bool) -> Session {
     copy
 }
 
+/// Returns whether a move has effects, and is not a request that a fault's button has added.
+fn is_chosen(made: &Move) -> bool {
+    made.kind.has_effects() && !matches!(made.kind, MoveKind::Actions(_, Some(strings::NARRATOR_AUTOMATIC)))
+}
+
 fn is_brief(clause: &LocalizedString) -> bool {
     clause.en.split(' ').count() <= MAX_BRIEF_WORDS
 }
@@ -455,7 +462,7 @@ fn acknowledge(
     let state = session.run().state_after(forecast.move_step());
     // The general words would quote a setup's command.
     let has_command = general::has_command(made.actions());
-    let is_users = is_own_setup.is_none_or(|is_own| is_own && has_command);
+    let is_users = is_chosen(made) && is_own_setup.is_none_or(|is_own| is_own && has_command);
     let mut lines = script
         .lines(Role::Move, session)
         .filter(|_| is_users && general::has_changed_anything(forecast, made));

@@ -136,7 +136,7 @@ impl Controller {
 
     /// Drops what playback knew about the run before it was edited, records the move that edited it, if any, and
     /// announces the step at the cursor.
-    fn after_edit(&mut self, kind: Option<MoveKind>) {
+    pub(super) fn after_edit(&mut self, kind: Option<MoveKind>) {
         self.record_move(kind);
         if self.player.is_searching() {
             self.player.stop();
@@ -147,7 +147,7 @@ impl Controller {
         }
     }
 
-    fn report_rejection(&mut self, error: &OpenError) {
+    pub(super) fn report_rejection(&mut self, error: &OpenError) {
         let lang = self.environment.lang;
         self.notice = Some(format!("{}: {}", strings::ACTION_REJECTED.get(lang), error.message(lang)).into());
     }

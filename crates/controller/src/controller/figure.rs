@@ -12,8 +12,8 @@ use faultscope_lab::appearance::FigurePhase;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lab::open_error::OpenError;
-use faultscope_lesson::block::{Figure, PlannedMove, ShownControl};
-use faultscope_lesson::narrator::{Story, StoryKey};
+use faultscope_lesson::block::{Figure, ShownControl};
+use faultscope_lesson::narrator::{PlannedMove, Story, StoryKey};
 use faultscope_sim::ScheduledAction;
 
 use super::Controller;
@@ -395,7 +395,7 @@ impl Controller {
     }
 }
 
-/// Returns the sentence on the run at index `side`, unless that would say that the reader made an automatic request.
+/// Returns the sentence on the run at index `side`.
 fn caption(
     story: &Story,
     figure: &Figure,
@@ -403,9 +403,6 @@ fn caption(
     (progress, side): (&MoveProgress, usize),
     lang: Lang,
 ) -> String {
-    if progress.is_automatic[side] && !story.has_told_event(session) && story.next_stop(session).is_some() {
-        return strings::AUTOMATIC_REQUEST.get(lang).to_owned();
-    }
     let (script, has_next_move) = (&figure.script, !progress.plans[side].is_empty());
     let awaits_event =
         !story.has_told_event(session) && (has_next_move || story.next_stop(session).is_some());

@@ -2,14 +2,13 @@
 
 use std::rc::Rc;
 
-use faultscope_framework::run::buttons;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
 use faultscope_framework::run::pacing::{CursorTransition, FastForward};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
-use faultscope_lesson::narrator::Script;
+use faultscope_lesson::narrator::{PlannedMove, Script};
 use faultscope_lesson::sentence::reading_us;
 use faultscope_sim::RunSpec;
 
@@ -33,6 +32,8 @@ pub(super) struct UserMoves {
     next_log: Option<MoveLog>,
     /// The key of the setting whose slider or text field the user has used, with no other request since.
     pub(super) adjusted: Option<&'static str>,
+    /// The moves that the latest press has yet to make. Any other edit cancels them.
+    plan: Vec<PlannedMove>,
     /// The latest attempt, if it was impossible.
     pub(super) refusal: Option<Refusal>,
     /// How the displayed run gives way to the lab's start, once the narrator's file has arrived.
@@ -60,6 +61,11 @@ pub(super) struct LabNarrator {
 }
 
 impl UserMoves {
+    /// Returns whether a request is playing only to bring about the moment of a fault.
+    fn awaits_fault(&self) -> bool {
+        self.plan.iter().any(|it| it.is_chosen)
+    }
+
     /// Keeps the moves for `next`, which is about to be displayed and repeats their actions from the start.
     pub(super) fn carry_over(&mut self, change: Option<MoveKind>, next: &Session) {
         self.next_log = Some(self.log.restarted(change, next));
@@ -128,6 +134,7 @@ impl Controller {
     pub(super) fn prepare_play(&mut self) {
         if !self.shows_play_panel() {
             self.moves.pending_start = None;
+            self.moves.plan.clear();
             return;
         }
         let lab = self.run.read().lab();
@@ -209,8 +216,14 @@ impl Controller {
             && narrator.story().is_some_and(|it| it.next_stop(&session).is_none());
         moves.refusal.take_if(|it| has_come_to_rest && !matches!(it, Refusal::Omission(_)));
         let met = narrator.met.clone();
-        let has_changed =
-            narrator.update(&session, &moves.log, moves.refusal.as_ref(), is_playing, self.environment.lang);
+        let has_changed = narrator.update(
+            &session,
+            &moves.log,
+            moves.refusal.as_ref(),
+            is_playing,
+            !moves.plan.is_empty(),
+            self.environment.lang,
+        );
         if narrator.met != met && self.figure.is_none() {
             self.effects.push(Effect::StoreMetChallenges(narrator.met.clone()));
         }
@@ -219,7 +232,10 @@ impl Controller {
 
     /// Puts the label of the narrator's latest event into the picture. A figure tells its events in sentences instead.
     pub(super) fn update_label(&self) {
-        let story = self.narrator().and_then(Narrator::story).filter(|_| self.figure.is_none());
+        let story = self
+            .narrator()
+            .and_then(Narrator::story)
+            .filter(|_| self.figure.is_none() && !self.moves.awaits_fault());
         let session = self.run.read();
         let label = story.and_then(|it| it.label(&session));
         if label != session.focus().note.as_ref().filter(|it| it.is_label) {
@@ -237,20 +253,21 @@ impl Controller {
         let is_automatic = self.player.is_continuous() && self.player.is_paced();
         let story =
             self.narrator.narrator.as_ref().and_then(Narrator::story).filter(|_| is_automatic && is_current);
+        let planned = self.moves.plan.first().map(|next| next.position);
         let stops = self
             .figure
             .iter()
             .flat_map(FigureState::stops)
-            .chain(story.and_then(|it| it.next_stop(&session)));
+            .chain(planned)
+            .chain(story.and_then(|it| it.next_stop(&session)).filter(|_| !self.moves.awaits_fault()));
         let Some((story, stop)) = story.zip(stops.min_by_key(|stop| (stop.now_us, stop.step))) else {
             return;
         };
         if self.player.playback.passage_end(&session) != Some(stop) {
             let (min_us, max_us) = if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
             // The move must have been read before its result replaces it.
-            let view = self.narrator_view();
-            let replaced =
-                view.sentence.as_ref().filter(|_| self.figure.is_none() && stop >= story.rest_position());
+            let (view, last_stop) = (self.narrator_view(), planned.unwrap_or(story.rest_position()));
+            let replaced = view.sentence.as_ref().filter(|_| self.figure.is_none() && stop == last_stop);
             let unread_us =
                 replaced.map_or(0, |it| reading_us(&it.text()).saturating_sub(self.moves.played_us));
             let min_us = min_us.max(unread_us).min(max_us);
@@ -292,36 +309,63 @@ impl Controller {
             narrator.ignored_suggestions = narrator.ignored_suggestions.saturating_add(1);
         }
         self.moves.played_us = 0;
+        self.moves.plan.clear();
         self.moves.log.record(kind, &self.run.read());
         (self.moves.refusal, self.moves.pending_start) = (None, None);
         self.forget_story();
     }
 
     /// Presses the button at `index` among the lab's controls. If it cannot act yet but soon can, the cursor skips to that
-    /// moment.
+    /// moment. In *Play*, a fault also makes the requests that it needs.
     pub(super) fn press(&mut self, index: usize) {
         let (general, session) = (Script::default(), self.run.read());
-        let controls = session.variant().controls(session.world(), session.settings());
-        let Some(label) = controls.get(index).map(|control| control.label) else { return };
         let script = self.script().unwrap_or(&general);
-        let Some(ready) = script.press_position(&session, index) else {
+        let mut plan = match self.figure {
+            Some(_) => Vec::from_iter(script.plain_press(&session, index)),
+            None => script.plan_press(&session, index, self.narrator_view().is_finished),
+        };
+        if plan.is_empty() {
             let reason = script.refusal(&session, index, self.environment.lang);
             drop(session);
             return match self.script() {
                 Some(_) => self.moves.refusal = Some(Refusal::Press(index)),
                 None => self.notice = reason.map(|reason| reason.text().into()),
             };
-        };
+        }
         drop(session);
-        let actions = self.run.edit(|session| {
-            session.go_to(ready, u64::MAX);
-            buttons::actions(session, session.state(), index)
-        });
-        self.act_and_play(&actions, Some(label));
+        let first = plan.remove(0);
+        self.run.edit(|session| session.go_to(first.position, u64::MAX));
+        self.act_and_play(&first.actions, first.label);
+        self.moves.plan = plan;
         if let Some(narrator) =
             self.narrator.narrator.as_mut().filter(|it| it.view.suggested_control == Some(index))
         {
             narrator.ignored_suggestions = 0;
+        }
+    }
+
+    /// Makes the next move of the latest press once the cursor has reached it. One undo takes back the whole press.
+    pub(super) fn continue_press(&mut self) {
+        let now = self.run.read().cursor_position();
+        // Playback may run out of events just before the move's time.
+        let is_due = |next: &PlannedMove| {
+            now.step >= next.position.step && (now.now_us >= next.position.now_us || self.player.is_idle)
+        };
+        if !self.moves.plan.first().is_some_and(is_due) {
+            return;
+        }
+        let mut plan = std::mem::take(&mut self.moves.plan);
+        let PlannedMove { position, actions, label, .. } = plan.remove(0);
+        let made = self.run.edit(|session| {
+            session.go_to(position, u64::MAX);
+            session.extend_edit(&actions).map(|()| MoveKind::latest_actions(actions.len(), label, session))
+        });
+        match made {
+            Ok(kind) => {
+                self.after_edit(Some(kind));
+                self.moves.plan = plan;
+            }
+            Err(error) => self.report_rejection(&error),
         }
     }
 

@@ -194,7 +194,10 @@ fn first_consequence_of_every_button_and_crash_is_told_within_three_seconds() {
         for intent in buttons.map(|(index, _)| Intent::Press(index)).chain(crashes) {
             let mut page = play(lab.id);
             page.send(intent.clone());
-            let is_answered = |page: &Page| page.remarks().len() > 1 || page.refusal().is_some();
+            // A press may go on to its next move.
+            let first = page.remarks().remove(0);
+            let is_answered =
+                |page: &Page| page.remarks() != std::slice::from_ref(&first) || page.refusal().is_some();
             let moved_ms = page.now_ms;
             while !is_answered(&page) && page.now_ms - moved_ms < RESPONSE_MS && page.frame() {}
             late.extend((!is_answered(&page)).then(|| format!("{}: {intent:?}: {}", lab.id, page.said())));
@@ -690,4 +693,23 @@ fn step_on_the_way_is_a_label_in_the_picture() {
     assert_eq!(page.session().focus().note, None);
     page.send(Intent::SeekStep(step));
     assert!(page.diagram().contains("times out"));
+}
+
+#[test]
+fn fault_starts_its_request_and_one_undo_takes_back_both() {
+    const CRASH_COORDINATOR: usize = 2;
+    let mut page = play("commit");
+    let start = page.session().spec_without_cursor();
+    let texts = large_sentences(&mut page, Intent::Press(CRASH_COORDINATOR));
+    assert_eq!(texts[..2], ["A request starts, to show the effect.", "You crashed the coordinator."]);
+    assert!(texts[2].contains("are blocked"), "{texts:?}");
+    page.send(Intent::Undo);
+    assert_eq!(page.session().spec_without_cursor(), start);
+    page.send(Intent::Redo);
+    assert_eq!(page.session().run().actions().len(), start.actions.len() + 2);
+
+    let mut page = play("commit");
+    page.send(Intent::Press(TRANSFER));
+    page.send(Intent::Press(CRASH_COORDINATOR));
+    assert!(page.url().contains("crash.n1"), "a press during a request should act at once");
 }

@@ -12,9 +12,9 @@ use faultscope_sim::{Action, Status, World};
 
 use super::error::{BlockError, Line};
 use super::lines::{Block, read_variants};
-use super::plan::{PlannedMove, actions_of, plan, plan_sequence};
 use crate::moves::{Instruction, Place, Scope, needs_target};
 use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, lab_controls, to_id};
+use crate::narrator::plan::{PlannedMove, actions_of, plan, plan_sequence};
 use crate::narrator::{Script, open_leniently};
 use crate::{LessonError, LessonErrorKind, strings};
 

@@ -1,7 +1,6 @@
 //! Checks a narrator's script for its author, and lists what it says about many moves.
 
 use faultscope_core::NodeId;
-use faultscope_framework::run::buttons;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
 use faultscope_framework::run::predicate::{Predicate, Query};
 use faultscope_framework::run::session::Session;
@@ -12,13 +11,13 @@ use faultscope_lab::schema::{SettingKind, SettingValue};
 use faultscope_sim::{Action, KeyedRandom, StepKind};
 
 use super::condition::{Line, Role, Trigger};
-use super::control::{CRASH_ID, ISOLATE_ID, initial_controls, lab_controls, reachable_controls};
+use super::control::{CRASH_ID, ISOLATE_ID, initial_controls, reachable_controls};
 use super::forecast::Forecast;
 use super::retarget::retargeted_spec;
 use super::script::Section;
 use super::start::{open_leniently, set};
 use super::words::Words;
-use super::{Challenge, Remark, RemarkKind, Script, Story, body, random_moves, working_copy};
+use super::{Challenge, PlannedMove, Remark, RemarkKind, Script, Story, body, random_moves, working_copy};
 use crate::condition::{BODY, Condition, Test};
 use crate::moves::{Actor, Instruction, InstructionKind, Place, Scope, find_button_id};
 use crate::scope::{Bindings, PLACEHOLDER, PredicateTemplate};
@@ -271,18 +270,31 @@ impl Actor for Visitor<'_> {
 
     fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
         let index = self.script.find_button(&self.session, id)?;
-        let label = lab_controls(&self.session, self.session.world())[index].label;
-        let Some(ready) = self.script.press_position(&self.session, index) else {
+        let moves =
+            self.script.plan_press(&self.session, index, self.story.next_stop(&self.session).is_none());
+        if moves.is_empty() {
             let remarks = Vec::from_iter(self.script.refusal(&self.session, index, self.lang));
             let moves = std::mem::take(&mut self.moves).join("; ");
             self.pending = Some(Report { moves, answer: remarks.first().cloned(), remarks, met: Vec::new() });
-            return Ok(());
-        };
-        play_to(&mut self.session, ready.step);
-        let before = self.session.fork();
-        let actions = buttons::actions(&self.session, self.session.state(), index);
-        self.session.apply_actions(&actions).map_err(LessonErrorKind::Run)?;
-        self.record(before, MoveKind::latest_actions(actions.len(), Some(label), &self.session));
+        }
+        for PlannedMove { position, actions, label, is_chosen } in moves {
+            self.session.go_to(position, u64::MAX);
+            let (before, earlier, latest) = (self.session.fork(), self.pending.take(), self.latest.take());
+            self.session.apply_actions(&actions).map_err(LessonErrorKind::Run)?;
+            self.record(before, MoveKind::latest_actions(actions.len(), label, &self.session));
+            if !is_chosen {
+                self.latest = latest;
+            }
+            if let Some((report, earlier)) = self.pending.as_mut().zip(earlier) {
+                // Only the last move of a press comes to rest.
+                let is_past = |it: &Remark| match it.kind {
+                    RemarkKind::Event(step) => step <= position.step,
+                    kind => kind == RemarkKind::Move,
+                };
+                report.remarks.splice(..0, earlier.remarks.into_iter().filter(is_past));
+                report.moves = earlier.moves;
+            }
+        }
         Ok(())
     }
 

@@ -1,4 +1,4 @@
-//! The ids of a lab's controls, and the `control` entries of a narrator's file, which adapt them to figures.
+//! The ids of a lab's controls, and the `control` entries of a narrator's file, which give faults their requests.
 
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;

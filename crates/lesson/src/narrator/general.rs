@@ -170,6 +170,10 @@ pub(super) fn has_command(actions: &[ScheduledAction]) -> bool {
 pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang: Lang) -> String {
     let template = |label: &LocalizedText| forecast.session().template(label.get(lang), lang);
     match kind {
+        MoveKind::Actions(_, Some(strings::NARRATOR_AUTOMATIC)) => {
+            strings::NARRATOR_AUTOMATIC.get(lang).to_owned()
+        }
+        MoveKind::Undo(_, Some(strings::NARRATOR_AUTOMATIC)) => strings::NARRATOR_UNDID.get(lang).to_owned(),
         MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
             let has = |is_match: fn(&Action) -> bool| actions.iter().any(|it| is_match(&it.action));
             let repairs = [

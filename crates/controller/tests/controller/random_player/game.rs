@@ -203,6 +203,7 @@ impl Game {
     /// Plays for a time in milliseconds, or until the narrator has finished.
     fn watch(&mut self, pace_ms: Option<f64>, has_acted: bool) {
         let (start_ms, mut checked_step, mut is_late) = (self.screen.page.now_ms, None, false);
+        let (made, mut has_responded) = (self.screen.page.session().run().actions().len(), false);
         loop {
             let step = self.screen.page.session().step();
             if checked_step.replace(step) != Some(step) {
@@ -211,7 +212,9 @@ impl Game {
             }
             let page = &mut self.screen.page;
             let (view, elapsed_ms) = (page.controller.narrator_view(), page.now_ms - start_ms);
-            is_late |= elapsed_ms >= RESPONSE_MS && view.remarks.len() < 2;
+            // A press may go on to its next move, which has a history of its own.
+            has_responded |= view.remarks.len() >= 2 || page.session().run().actions().len() > made;
+            is_late |= elapsed_ms >= RESPONSE_MS && !has_responded;
             if elapsed_ms >= pace_ms.unwrap_or(if view.is_finished { 0.0 } else { STORY_MS }) || !page.frame()
             {
                 break;
@@ -298,7 +301,7 @@ impl Game {
     /// Unless the undo `is_kept`, it is made on a copy, and the game goes on with the move.
     fn check_undo(&mut self, mut before: Session, is_kept: bool) {
         let mut after = Session::clone(&self.screen.page.session());
-        let acted_us = after.run().actions().last().map_or(0, |it| it.time.at_us);
+        let acted_us = after.run().actions().get(before.run().actions().len()).map_or(0, |it| it.time.at_us);
         if is_kept {
             self.screen.page.send(Intent::Undo);
             self.screen.paint();

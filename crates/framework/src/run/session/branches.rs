@@ -266,6 +266,18 @@ impl Session {
         result
     }
 
+    /// Applies actions at the cursor as part of the latest undo entry, which must be that of the branch's latest actions.
+    ///
+    /// # Errors
+    /// Returns [`OpenError`] at the first action that names an unknown node or an invalid command.
+    pub fn extend_edit(&mut self, actions: &[Action]) -> Result<(), OpenError> {
+        for action in actions {
+            validate_action(self.world().config(), action, |id| self.world().node(id).is_some())?;
+            self.write_action(self.active.position(), self.active.end_us(), action.clone());
+        }
+        Ok(())
+    }
+
     /// Generates the actions of random faults from the cursor onwards, in time order.
     pub fn random_fault_actions(&self, faults: &RandomFaults) -> Vec<ScheduledAction> {
         faults.actions(self.variant, &self.settings, self.run().config(), self.now_us())

@@ -1,4 +1,4 @@
-//! Turns one press of a figure's button into moves: the requests that its fault needs, and the fault at its moment.
+//! Turns one press of a button into moves: the requests that its fault needs, and the fault at its moment.
 //!
 //! The moves are found on a copy of the run. Each of two runs side by side has a plan of its own, because they may have
 //! different leaders, or reach the moment at different times.
@@ -12,10 +12,10 @@ use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_sim::{Action, World};
 
+use super::control::{ControlRule, lab_controls};
+use super::{Script, Story};
 use crate::moves::{Actor, Instruction, InstructionKind};
-use crate::narrator::control::{ControlRule, lab_controls};
-use crate::narrator::{Script, Story};
-use crate::{LessonError, LessonErrorKind};
+use crate::{LessonError, LessonErrorKind, strings};
 
 /// The most virtual time by which a move follows the step for which it has waited, in microseconds.
 const MAX_DELAY_US: u64 = 20_000;
@@ -27,25 +27,53 @@ pub struct PlannedMove {
     pub position: CursorPosition,
     /// The actions, of which there is at least one.
     pub actions: Vec<Action>,
-    /// The label of the lab's button that has these actions, if any.
+    /// The label of the lab's button that has these actions, if any. An automatic request has one of its own.
     pub label: Option<LocalizedText>,
     /// Whether this is what the reader asked for, rather than a request that goes with it.
     pub is_chosen: bool,
 }
 
 /// A button, as a function of the run's state.
-pub(super) type Button<'a> = &'a dyn Fn(&World) -> Option<Control>;
+pub(crate) type Button<'a> = &'a dyn Fn(&World) -> Option<Control>;
 
 /// Returns the actions of a control, if it is a button.
-pub(super) fn actions_of(control: Option<Control>) -> Vec<Action> {
+pub(crate) fn actions_of(control: Option<Control>) -> Vec<Action> {
     match control {
         Some(Control { kind: ControlKind::Button(actions), .. }) => actions,
         _ => Vec::new(),
     }
 }
 
+impl Script {
+    /// Returns the one move of a press of the lab's button at `index`, without any request, or `None` if it is refused.
+    pub fn plain_press(&self, session: &Session, index: usize) -> Option<PlannedMove> {
+        let (position, mut ready) = (self.press_position(session, index)?, session.fork());
+        let label = lab_controls(session, session.world()).get(index).map(|it| it.label);
+        ready.go_to(position, u64::MAX);
+        Some(PlannedMove {
+            position,
+            actions: buttons::actions(&ready, ready.state(), index),
+            label,
+            is_chosen: true,
+        })
+    }
+
+    /// Returns the moves of a press of the lab's button at `index` in *Play*. There are none if it is refused. A user who
+    /// presses before the run `is_at_rest` has chosen the moment, so the button adds its requests only if it cannot act.
+    pub fn plan_press(&self, session: &Session, index: usize, is_at_rest: bool) -> Vec<PlannedMove> {
+        let button = |world: &World| lab_controls(session, world).into_iter().nth(index);
+        let id = button(session.world()).map(|it| self.control_id(session, &it)).unwrap_or_default();
+        let rule = self.control_rules(session).find(|rule| rule.ids.contains(&id));
+        let plain = self.plain_press(session, index);
+        match rule.filter(|it| !it.before.is_empty() || !it.after.is_empty()) {
+            Some(rule) if is_at_rest || plain.is_none() => plan(self, session, &button, rule),
+            _ => Vec::from_iter(plain),
+        }
+    }
+}
+
 /// Returns the moves of one press. There are none if the button cannot act.
-pub(super) fn plan(
+pub(crate) fn plan(
     script: &Script,
     session: &Session,
     button: Button<'_>,
@@ -62,6 +90,9 @@ pub(super) fn plan(
         planner.moves.last_mut()?.is_chosen = true;
         // The fault stands even if it leaves nobody to make the request.
         _ = planner.make_requests(&rule.after);
+        for request in planner.moves.iter_mut().filter(|it| !it.is_chosen) {
+            request.label = Some(strings::NARRATOR_AUTOMATIC);
+        }
         Some(planner.moves)
     };
     // A request may already be under way. Another fault may keep the moment from coming at all.
@@ -72,7 +103,7 @@ pub(super) fn plan(
 }
 
 /// Returns the moves of an author's own button, or why one of its instructions cannot be followed.
-pub(super) fn plan_sequence(
+pub(crate) fn plan_sequence(
     script: &Script,
     session: &Session,
     instructions: &[Instruction],
@@ -181,7 +212,7 @@ impl Actor for Planner<'_> {
 }
 
 /// Moves to a time between `position` and the next step, so that the reader sees that state before a move changes it.
-pub(super) fn go_past(session: &mut Session, position: CursorPosition) {
+pub(crate) fn go_past(session: &mut Session, position: CursorPosition) {
     session.go_to(position, u64::MAX);
     let next_us = if session.step_forward() { session.now_us() } else { u64::MAX };
     let now_us = position.now_us.midpoint(next_us).min(position.now_us + MAX_DELAY_US);
