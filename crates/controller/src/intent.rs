@@ -120,7 +120,7 @@ pub enum Intent {
     History(Option<HistoryInput>),
     /// Restarts with the same settings and seed but no actions.
     StartOver,
-    /// Returns an embed to the start of its run, clip or lesson.
+    /// Returns *Play* to its start, or an embed to the start of its run, clip or lesson.
     Restart,
     /// Opens or closes the lesson recorder.
     Record(bool),

@@ -95,6 +95,7 @@ impl Controller {
                 self.run.edit(|session| session.seek_step(session.boot_steps()));
                 self.on_cursor_moved(None);
             }
+            Intent::Restart if self.shows_play_panel() => self.start_again(),
             Intent::Restart => self.restart_embed(),
 
             Intent::Variant(id) => self.switch_variant(id),

@@ -159,6 +159,23 @@ impl Controller {
         self.play_start();
     }
 
+    /// Returns to the variant's start. The user's own setup or compiled program stays, and loses only their moves.
+    pub(super) fn start_again(&mut self) {
+        (self.notice, self.layout.overlay) = (None, None);
+        let is_own_setup = self.moves.log.is_own_setup;
+        if is_own_setup || self.run.read().settings().needs_file() {
+            self.run.edit(|session| {
+                while session.undo() {}
+                session.seek_step(session.boot_steps());
+            });
+            self.reset_for_run();
+            self.moves.log.is_own_setup = is_own_setup;
+            self.play_start();
+        } else {
+            self.moves.pending_start = Some(PendingStart::Push);
+        }
+    }
+
     fn play_start(&mut self) {
         if !self.environment.prefers_reduced_motion {
             self.play();

@@ -713,3 +713,15 @@ fn fault_starts_its_request_and_one_undo_takes_back_both() {
     page.send(Intent::Press(CRASH_COORDINATOR));
     assert!(page.url().contains("crash.n1"), "a press during a request should act at once");
 }
+
+#[test]
+fn start_again_returns_to_the_start_or_to_the_users_setup() {
+    let mut setup = Page::open("ring:ring;size=100;positions=10_20_70");
+    setup.input(Input::SetupOpened { starts_playback: false });
+    for mut page in [play("ring:jump"), setup] {
+        let start = (page.session().spec_without_cursor(), page.said());
+        page.send(Intent::Press(ADD_SERVER));
+        page.send(Intent::Restart);
+        assert_eq!((page.session().spec_without_cursor(), page.said()), start);
+    }
+}
