@@ -80,9 +80,7 @@ fn describe_omitted_moves(script: &Script, old: &Session, new: &Session, lang: L
     if omitted.iter().flat_map(|it| it.action.nodes()).any(is_renamed) {
         return Some(strings::SOME_MOVES_OMITTED.get(lang).to_owned());
     }
-    // A command is quoted, so any quotation within it takes single marks.
-    let mut moves =
-        Vec::from_iter(omitted.iter().map(|it| old.describe_move(&it.action, lang).replace('"', "'")));
+    let mut moves = Vec::from_iter(omitted.iter().map(|it| old.describe_move(&it.action, lang)));
     if moves.len() > NAMED_MOVES + 1 {
         moves.truncate(NAMED_MOVES);
         moves.push(fill!(strings::MORE_MOVES, lang, count = omitted.len() - NAMED_MOVES));

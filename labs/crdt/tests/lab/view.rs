@@ -80,9 +80,9 @@ fn first_edit_stops_the_automatic_ones_even_across_a_restart() {
 #[test]
 fn cursor_keeps_its_place_through_local_and_remote_edits() {
     let mut page = open("text", "off");
-    tap(&mut page, "Bob: insert \"d, Bob: insert \"o, Alice: put the cursor at index 1, Alice: insert \"c");
-    tap(&mut page, "Carol: put the cursor at index 0, Carol: insert \"h, Bob: insert \"g");
-    tap(&mut page, "Alice: insert \"t, Alice: delete, Alice: insert \"a");
+    tap(&mut page, "Bob: insert 'd, Bob: insert 'o, Alice: put the cursor at index 1, Alice: insert 'c");
+    tap(&mut page, "Carol: put the cursor at index 0, Carol: insert 'h, Bob: insert 'g");
+    tap(&mut page, "Alice: insert 't, Alice: delete, Alice: insert 'a");
     assert_count(&page, "|h|d|c|a|o|g|", 3);
 }
 
