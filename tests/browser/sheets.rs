@@ -18,6 +18,7 @@ checks![
 fn settings_are_validated_and_stored_in_url(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
     choose_from_menu(&mut page, ".settings-btn");
+    page.click(".more-settings summary");
     page.wait_for("document.querySelector('.sheet.settings')");
     wait_for_url(&mut page, "psettings", true);
     let initial_hash = final_hash(&mut page);
@@ -49,6 +50,7 @@ fn browser_back_reverts_setting() {
     let lab = raft();
     let mut page = open_at(lab, 20, View::DESKTOP);
     choose_from_menu(&mut page, ".settings-btn");
+    page.click(".more-settings summary");
     fill_and_submit(&mut page, "#set-seed", "99");
     wait_for_url(&mut page, ";s99", true);
     page.eval("history.back(), true");
@@ -163,6 +165,7 @@ fn random_seed_comes_from_browser_and_goes_into_url() {
     let script = "crypto.getRandomValues = (bytes) => bytes.fill(1)";
     let mut page = Page::open_with_script("#raft", View::DESKTOP, script);
     choose_from_menu(&mut page, ".settings-btn");
+    page.click(".more-settings summary");
     page.click("#random-seed");
     let seed = u64::from(u32::from_le_bytes([1; 4]));
     wait_for_url(&mut page, &format!(";s{seed}"), true);

@@ -125,6 +125,9 @@ pub struct Lab {
     pub hidden_variants: &'static [&'static str],
     /// The keys of the settings that menus omit, for the same reason. A run spec can still set one.
     pub hidden_settings: &'static [&'static str],
+    /// The keys of the settings that matter most, in that order. The page shows the first six that a variant has, fills up
+    /// with its other settings, and folds the rest.
+    pub main_settings: &'static [&'static str],
     /// Strings for every property that any variant checks.
     pub properties: &'static [PropertyStrings],
     /// The protocol rules that notes refer to.

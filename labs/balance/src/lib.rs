@@ -32,6 +32,7 @@ const MAX_LOAD: u64 = 1_000;
 /// The load balancing lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["algorithm", "servers", "checks", "retries", "breaker", "limiter"],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "balance:round-robin;r1;s4;requests=0;workers=2;service_us=60000;@5000do.c1.rate.45;\

@@ -32,6 +32,7 @@ const MAX_PROCESSES: usize = 4;
 /// The broadcast lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["processes", "relay", "retry_us", "latency_us", "loss_ppm", "fifo"],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "broadcast:causal;r1;s1;automatic=off;@1000latency.n1-n3.45000;@10000do.n1.broadcast;\
         @25000do.n2.broadcast;@60000do.n3.broadcast",

@@ -27,6 +27,17 @@ type Step<'a> = TypedStep<'a, General>;
 /// The Byzantine faults lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "generals",
+        "replicas",
+        "traitors",
+        "commander",
+        "depth",
+        "quorum",
+        "view_timeout_us",
+        "acknowledgements",
+        "loss_ppm",
+    ],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "byzantine:oral;r1;s1;automatic=off;@1000do.n1.tell.n4.retreat;@2000do.n1.order.attack;\
         @35000do.n1.tell.n3.retreat;@36000do.n1.order.attack",

@@ -33,6 +33,7 @@ type Step<'a> = TypedStep<'a, CacheAside>;
 /// The cache lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["workload", "readers", "writers", "ttl_us", "delay_us", "replica", "lag_us"],
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
     rule_counterexamples: include_str!("ablations.txt"),

@@ -42,6 +42,15 @@ const PARTICIPANTS_MAX: u64 = 8;
 /// The atomic commit lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "participants",
+        "faults",
+        "vote_timeout_us",
+        "inquiry_us",
+        "latency_us",
+        "loss_ppm",
+        "disk_us",
+    ],
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
     experiments: experiments::strings::experiment::ALL,

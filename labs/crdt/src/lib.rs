@@ -31,6 +31,16 @@ type Step<'a> = TypedStep<'a, Replica>;
 /// The CRDT lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "scenario",
+        "guarantee",
+        "staleness_us",
+        "timestamps",
+        "sync_us",
+        "latency_us",
+        "loss_ppm",
+        "duplicate_ppm",
+    ],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "crdt:or-set;r1;s1;automatic=off;@10000do.n1.add.milk;@25000cut.n3;@30000do.n1.remove.milk;\
         @45000do.n3.add.milk;@70000heal;@75000do.n3.add.jam",

@@ -30,6 +30,17 @@ type Step<'a> = TypedStep<'a, Member>;
 /// The failure detection lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "method",
+        "members",
+        "interval_us",
+        "timeout_us",
+        "scrape_us",
+        "scrape_timeout_us",
+        "hold_us",
+        "latency_us",
+        "loss_ppm",
+    ],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",

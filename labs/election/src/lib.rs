@@ -29,6 +29,16 @@ type Step<'a> = TypedStep<'a, Election>;
 /// The election lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "participants",
+        "start",
+        "order",
+        "heartbeat_us",
+        "detect_us",
+        "session_timeout_us",
+        "latency_us",
+        "loss_ppm",
+    ],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "election:bully;r1;s4;start=settled;@50000cut.n1_n2_n3;@900000heal;@1300000crash.n5;@2000000restart.n5",

@@ -28,6 +28,7 @@ type Step<'a> = TypedStep<'a, Failover>;
 /// The disaster recovery lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["decider", "beat_us", "detect_us", "decide_us", "start_us", "ttl_us"],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "failover:witness;r1;s1;think_us=80000-160000;@600000crash.z1",

@@ -32,6 +32,7 @@ const MAX_REQUESTS: u64 = 1_000_000;
 /// The incident response lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["redundancy", "healer", "check_us", "check_timeout_us", "start_us", "call_us"],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "incident:whole;r1;s1;@1000000crash.n3;@5000000restart.n3",

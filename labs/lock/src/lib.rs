@@ -25,6 +25,17 @@ type Step<'a> = TypedStep<'a, Lock>;
 /// The distributed lock lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "clients",
+        "work_us",
+        "ttl_us",
+        "session_timeout_us",
+        "fencing",
+        "masters",
+        "replicas",
+        "watches",
+        "latency_us",
+    ],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000;@100000pause.c1;@600000resume.c1",
     opening: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000",

@@ -35,6 +35,7 @@ type Step<'a> = TypedStep<'a, MapReduce>;
 /// The `MapReduce` lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["text", "blocks", "workers", "reducers", "dead_us", "backup_us"],
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
     experiments: experiments::strings::experiment::ALL,

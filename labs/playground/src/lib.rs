@@ -46,6 +46,7 @@ type Step<'a> = TypedStep<'a, PlaygroundNode>;
 /// The playground lab. On the web, its runs need [`faultscope_sandbox::load`].
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["part", "servers", "clients", "consistency", "timeout_us", "latency_us", "loss_ppm"],
     preview_spec: "playground:broadcast;r1;s1;code=solution;t60",
     opening: "playground:echo;r1;s1",
     #[cfg(not(target_family = "wasm"))]

@@ -32,6 +32,19 @@ const MAX_VALUE: u64 = 999_999;
 /// The message queue lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "brokers",
+        "partitions",
+        "consumers",
+        "acks",
+        "min_isr",
+        "unclean",
+        "workers",
+        "prefetch",
+        "delivery_limit",
+        "poison",
+        "work_us",
+    ],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "queue:eligible-leader-replicas;r1;s4;partitions=2;consumers=2;think_us=60000-100000;\
         @900000crash.n2;@1600000restart.n2",

@@ -31,6 +31,7 @@ const MAX_VALUE: u64 = 9_999_999;
 /// The quorum lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["servers", "replicas", "read_quorum", "write_quorum", "versions", "anti_entropy_us"],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "quorum:strict;r1;s4;servers=5;replicas=5;read_quorum=3;write_quorum=3;commands=0;\

@@ -31,6 +31,15 @@ const KEYS: &[&str] = &["x", "y", "z"];
 /// The Raft lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "servers",
+        "election_timeout_us",
+        "heartbeat_us",
+        "drift_bound_ppm",
+        "latency_us",
+        "loss_ppm",
+        "snapshot_after",
+    ],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "raft:basic;r1;s1;servers=5;clients=1;think_us=100000-150000;@600000crash.n1;@1200000restart.n1;t16",

@@ -28,6 +28,7 @@ type Step<'a> = TypedStep<'a, RecoveryNode>;
 /// The recovery lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["branches", "method", "interval_us", "latency_us", "loss_ppm", "fifo"],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t70",

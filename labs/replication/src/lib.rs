@@ -28,6 +28,7 @@ type Step<'a> = TypedStep<'a, Replication>;
 /// The replication lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &["standbys", "wait_for", "confirm", "ask", "detect_us", "latency_us"],
     experiments: experiments::strings::experiment::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000;\

@@ -40,6 +40,16 @@ const COORDINATOR: u8 = 1;
 /// The hash ring lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
+    main_settings: &[
+        "nodes",
+        "virtual_nodes",
+        "bound_percent",
+        "replication_factor",
+        "keys",
+        "key_names",
+        "compare",
+        "salted",
+    ],
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
     experiments: experiments::strings::experiment::ALL,

@@ -2,7 +2,7 @@
 //! run with the same actions, and invalid input is reported inline.
 
 use faultscope_controller::view::panels::settings::{
-    RawInput, describe_valid_values, format_value, next_seed, unit_symbol,
+    RawInput, describe_valid_values, format_value, main_and_folded, next_seed, unit_symbol,
 };
 use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit, engine_settings};
 use faultscope_lab::units::parse_scaled;
@@ -22,10 +22,8 @@ pub(crate) fn SettingsSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
     let engine = engine_settings((0, 0), (0, 0)).map(|setting| setting.key);
     let is_engine = |setting: &&Setting| engine.contains(&setting.key);
-    let (environment, protocol): (Vec<&Setting>, Vec<&Setting>) = session
-        .menu_settings()
-        .filter(|setting| !matches!(setting.kind, SettingKind::Code | SettingKind::Lists))
-        .partition(is_engine);
+    let (main, folded) = main_and_folded(&session);
+    let (environment, protocol): (Vec<&Setting>, Vec<&Setting>) = folded.into_iter().partition(is_engine);
     let set = props.on_intent.reform(|(key, text)| Intent::Setting(key, text));
     let field = |setting: &Setting| {
         let value = session.settings().get(setting.key).unwrap_or_else(|| setting.default_value());
@@ -35,18 +33,22 @@ pub(crate) fn SettingsSheet(props: &PanelProps) -> Html {
     html! {
         <Sheet title={strings::SETTINGS.get(lang)} class="settings" {lang} on_intent={props.on_intent.clone()}>
             <p class="note">{ strings::SETTINGS_NOTE.get(lang) }</p>
-            if !protocol.is_empty() {
-                <h3 class="label">{ session.variant().info().title.get(lang) }</h3>
-                { for protocol.into_iter().map(field) }
-            }
-            <h3 class="label">{ strings::NETWORK_AND_DISKS.get(lang) }</h3>
-            { for environment.into_iter().map(field) }
-            <h3 class="label">{ strings::RUN.get(lang) }</h3>
-            <SeedField seed={session.seed()} {lang} on_intent={props.on_intent.clone()} />
-            <div class="btn-row">
-                <button type="button" class="btn" onclick={start_over}>{ icon(Icon::Restart) }{ strings::START_OVER.get(lang) }</button>
-                <p class="muted">{ strings::START_OVER_HELP.get(lang) }</p>
-            </div>
+            { for main.into_iter().map(field) }
+            <details class="more more-settings">
+                <summary>{ strings::MORE_SETTINGS.get(lang) }</summary>
+                if !protocol.is_empty() {
+                    <h3 class="label">{ session.variant().info().title.get(lang) }</h3>
+                    { for protocol.into_iter().map(field) }
+                }
+                <h3 class="label">{ strings::NETWORK_AND_DISKS.get(lang) }</h3>
+                { for environment.into_iter().map(field) }
+                <h3 class="label">{ strings::RUN.get(lang) }</h3>
+                <SeedField seed={session.seed()} {lang} on_intent={props.on_intent.clone()} />
+                <div class="btn-row">
+                    <button type="button" class="btn" onclick={start_over}>{ icon(Icon::Restart) }{ strings::START_OVER.get(lang) }</button>
+                    <p class="muted">{ strings::START_OVER_HELP.get(lang) }</p>
+                </div>
+            </details>
         </Sheet>
     }
 }

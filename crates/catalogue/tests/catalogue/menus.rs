@@ -11,12 +11,12 @@ fn open(spec: &str) -> Session {
 }
 
 #[test]
-fn hidden_variants_and_settings_exist() {
+fn listed_variants_and_settings_exist() {
     for lab in all_labs() {
         let omitted = lab.variants.len() - lab.menu_variants(None).count();
         assert_eq!(omitted, lab.hidden_variants.len(), "{}: {:?}", lab.id, lab.hidden_variants);
         let settings = Vec::from_iter(lab.variants.iter().flat_map(|variant| variant.settings()));
-        for key in lab.hidden_settings {
+        for key in lab.hidden_settings.iter().chain(lab.main_settings) {
             assert!(settings.iter().any(|setting| setting.key == *key), "{}: {key}", lab.id);
         }
     }

@@ -1,10 +1,30 @@
 //! Converts between settings and the text of their form fields.
 
+use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
-use faultscope_lab::schema::{Setting, SettingKind, Unit};
+use faultscope_lab::schema::{DISABLED_RULES_KEY, Setting, SettingKind, Unit};
 use faultscope_lab::units::{format_scaled, parse_scaled};
 
 use crate::strings;
+
+/// The number of settings that the form shows before it is unfolded.
+const MAIN_SETTING_COUNT: usize = 6;
+
+/// Returns the settings that the form shows at once, and those that it folds.
+pub fn main_and_folded(session: &Session) -> (Vec<&Setting>, Vec<&Setting>) {
+    let has_field = |setting: &&Setting| !matches!(setting.kind, SettingKind::Code | SettingKind::Lists);
+    let mut settings: Vec<&Setting> = session.menu_settings().filter(has_field).collect();
+    let mut main = Vec::new();
+    let others = session.schema().iter().map(|setting| setting.key).filter(|key| *key != DISABLED_RULES_KEY);
+    for key in session.lab().main_settings.iter().copied().chain(others) {
+        if main.len() < MAIN_SETTING_COUNT
+            && let Some(index) = settings.iter().position(|setting| setting.key == key)
+        {
+            main.push(settings.remove(index));
+        }
+    }
+    (main, settings)
+}
 
 /// Unparsed input from a control.
 pub enum RawInput {
@@ -104,6 +124,19 @@ mod tests {
         unit: Unit::Micros,
         kind: SettingKind::Range { min: 0, max: 10_000_000, default: (1_000, 2_000) },
     };
+
+    #[test]
+    fn six_settings_are_shown_and_the_rest_are_folded() {
+        for (spec, expected) in [
+            ("queue:eligible-leader-replicas", "brokers partitions consumers acks min_isr unclean"),
+            ("queue:work-queue", "workers prefetch delivery_limit poison work_us publishers"),
+        ] {
+            let session = faultscope_catalogue::open(spec).unwrap();
+            let (main, folded) = main_and_folded(&session);
+            assert_eq!(Vec::from_iter(main.iter().map(|setting| setting.key)).join(" "), expected);
+            assert_eq!(main.len() + folded.len(), session.menu_settings().count());
+        }
+    }
 
     #[test]
     fn millis_input_converts_to_micros() {

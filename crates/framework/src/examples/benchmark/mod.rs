@@ -83,6 +83,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     variants: &[LARGE_CLUSTER_VARIANT],
     hidden_variants: &[],
     hidden_settings: &[],
+    main_settings: &[],
     properties: &[],
     rules: &[],
     kinds: &KINDS,
