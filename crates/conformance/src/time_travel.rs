@@ -180,7 +180,7 @@ pub fn run_until_stops_at_first_match(lab: &'static Lab) {
                     Breakpoint::StepAt(node) => step.node == Some(node),
                     Breakpoint::Note => !step.notes.is_empty(),
                     Breakpoint::Decision => step.notes.iter().any(faultscope_sim::Payload::is_decision),
-                    Breakpoint::Violation => false,
+                    Breakpoint::Foreground | Breakpoint::Violation => false,
                     Breakpoint::Rule(id) => step.notes.iter().any(|note| note.rules().contains(&id)),
                 };
                 if is_match && step.number < start {

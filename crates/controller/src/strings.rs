@@ -39,7 +39,7 @@ pub fn stop_label(stop: Breakpoint, wording: Wording<'_>) -> String {
     let with_node = |text: LocalizedText, node: NodeId| text.fill_display(wording, &[("node", &node)]);
     match stop {
         Breakpoint::Message => MESSAGE_STOP.get(lang).to_owned(),
-        Breakpoint::Note => NOTE_STOP.get(lang).to_owned(),
+        Breakpoint::Note | Breakpoint::Foreground => NOTE_STOP.get(lang).to_owned(),
         Breakpoint::Decision => DECISION_STOP.get(lang).to_owned(),
         Breakpoint::Violation => VIOLATION_STOP.get(lang).to_owned(),
         Breakpoint::Rule(_) => RULE_STOP.get(lang).to_owned(),

@@ -6,7 +6,7 @@
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::event_log::{
-    DEFAULT_ROW_HEIGHT_PX, FilterCache, Viewport, visible_range,
+    DEFAULT_ROW_HEIGHT_PX, FilterCache, REPLAY_RADIUS_STEPS, Viewport, visible_range,
 };
 use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lines, search};
 use faultscope_lab::units::format_log_time;
@@ -19,14 +19,13 @@ use crate::components::icons::icon;
 use crate::components::panes;
 use crate::prelude::*;
 
-/// The number of steps searched on each side of the cursor.
-const SEARCH_RADIUS_STEPS: u64 = 2_000;
 const MAX_SEARCH_RESULTS: usize = 200;
 
 /// The event log pane.
 #[component]
 pub(crate) fn EventLog(props: &PanelProps) -> Html {
     let filter = use_state(Filter::default);
+    let hides_background = use_state(|| true);
     let is_search_open = use_state(|| false);
     let viewport = use_state(Viewport::default);
     let cache = use_state(|| Rc::new(RefCell::new(FilterCache::default())));
@@ -34,7 +33,7 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
     let lang = props.lang;
     let highlight = use_context::<ResolvedHighlight>().unwrap_or_default();
     let session = props.handle.read();
-    cache.borrow_mut().update(&session, &filter);
+    cache.borrow_mut().update(&session, &filter, *hides_background);
     let matching = cache.borrow();
     let cursor = session.step();
     let index = matching.line_index(cursor);
@@ -54,19 +53,19 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
     });
     html! {
         <section class={panes::class(Pane::EventLog)} aria-label={strings::LOG.get(lang)}>
-            { filter_header(&session, &filter, &is_search_open, props) }
+            { filter_header(&session, &filter, &hides_background, &is_search_open, props) }
             <div class="log" ref={list} {onscroll} onkeydown={arrow_key_handler(&props.on_intent)}>
                 <svg class="gap" width="1" height={format_length(visible.above)} aria-hidden="true" />
                 <ol>{ for visible.lines.iter().map(|row| render_line(row, &session, &highlight, props.lang, &props.on_intent)) }</ol>
                 <svg class="gap" width="1" height={format_length(visible.below)} aria-hidden="true" />
-                if visible.lines.is_empty() { <p class="note" role="status">{ empty_message(&session, &filter, lang) }</p> }
+                if visible.lines.is_empty() { <p class="note" role="status">{ empty_message(&session, &filter, *hides_background, lang) }</p> }
             </div>
         </section>
     }
 }
 
 /// Returns the message for an empty list, which names the range of steps searched.
-fn empty_message(session: &Session, filter: &Filter, lang: Lang) -> String {
+fn empty_message(session: &Session, filter: &Filter, hides_background: bool, lang: Lang) -> String {
     let (first, last) = search_range(session);
     let steps = |text: LocalizedText| {
         fill!(
@@ -77,7 +76,7 @@ fn empty_message(session: &Session, filter: &Filter, lang: Lang) -> String {
             all = format_thousands(session.len())
         )
     };
-    match (filter.is_empty(), filter.needs_replay()) {
+    match (filter.is_empty(), filter.needs_replay() || hides_background) {
         (true, _) => strings::LOG_EMPTY.get(lang).to_owned(),
         (_, true) => steps(strings::LOG_NOT_FOUND),
         (_, false) => steps(strings::LOG_NONE),
@@ -104,7 +103,7 @@ fn visible_lines(session: &Session, cache: &FilterCache, viewport: Viewport, lan
 /// Returns the inclusive range of steps that a text search covers.
 fn search_range(session: &Session) -> (u64, u64) {
     let cursor = session.step();
-    (cursor.saturating_sub(SEARCH_RADIUS_STEPS).max(1), (cursor + SEARCH_RADIUS_STEPS).min(session.len()))
+    (cursor.saturating_sub(REPLAY_RADIUS_STEPS).max(1), (cursor + REPLAY_RADIUS_STEPS).min(session.len()))
 }
 
 /// Returns the lines around the cursor that match a text search.
@@ -117,6 +116,7 @@ fn search_results(session: &Session, filter: &Filter, lang: Lang) -> VisibleLine
 fn filter_header(
     session: &Session,
     filter: &UseStateHandle<Filter>,
+    hides_background: &UseStateHandle<bool>,
     is_search_open: &UseStateHandle<bool>,
     props: &PanelProps,
 ) -> Html {
@@ -133,9 +133,10 @@ fn filter_header(
         let node = field_value(&event).parse().ok();
         filter.set(Filter { node, ..(*filter).clone() });
     });
-    let pick_category = callback!([filter, categories], move |event: Event| {
-        // The first option means all kinds.
-        let category = selected_index(&event).checked_sub(1).and_then(|index| categories.get(index).copied());
+    let pick_category = callback!([filter, categories, hides_background], move |event: Event| {
+        // The first two options are the main events and all events.
+        hides_background.set(selected_index(&event) == 0);
+        let category = selected_index(&event).checked_sub(2).and_then(|index| categories.get(index).copied());
         filter.set(Filter { category, ..(*filter).clone() });
     });
     let on_query_input = callback!([filter], move |event: InputEvent| {
@@ -154,7 +155,8 @@ fn filter_header(
             <header>
                 { panes::heading(Pane::EventLog, strings::LOG.get(lang), &props.on_intent) }
                 <select class="borderless log-kind" onchange={pick_category} aria-label={strings::LOG_KIND_FILTER.get(lang)}>
-                    <option selected={filter.category.is_none()}>{ strings::ALL_KINDS.get(lang) }</option>
+                    <option selected={**hides_background}>{ strings::MAIN_EVENTS.get(lang) }</option>
+                    <option selected={filter.category.is_none() && !**hides_background}>{ strings::ALL_KINDS.get(lang) }</option>
                     { for categories.iter().map(category_option) }
                 </select>
                 <select class="borderless" onchange={pick_node} aria-label={strings::LOG_NODE_FILTER.get(lang)}>

@@ -9,6 +9,9 @@ use faultscope_sim::{ScheduledAction, SimConfig};
 /// The number of extra lines rendered above and below the viewport.
 const OVERSCAN_LINES: u64 = 8;
 
+/// The number of steps on each side of the cursor that a filter covers if it must replay them.
+pub const REPLAY_RADIUS_STEPS: u64 = 2_000;
+
 /// The assumed line height until one has been measured.
 pub const DEFAULT_ROW_HEIGHT_PX: f64 = 24.0;
 
@@ -29,39 +32,71 @@ impl Default for Viewport {
     }
 }
 
-/// A cache of the steps whose index entries match a filter, extended as the run grows.
+/// A cache of the steps that match a filter, extended as the run grows.
 #[derive(Default)]
 pub struct FilterCache {
     config: Option<Arc<SimConfig>>,
     actions: Vec<ScheduledAction>,
     filter: Filter,
+    hides_background: bool,
+    /// The number of steps before those that have been examined.
+    skipped: u64,
+    /// The last step that has been examined.
     len: u64,
+    /// The line of the cursor's step, if only the cursor keeps it from being hidden.
+    cursor_line: Option<usize>,
     /// The matching steps, or `None` if all match.
     steps: Option<Vec<u64>>,
 }
 
 impl FilterCache {
     /// Adds the run's new steps, or starts again if the run or the filter changed.
-    pub fn update(&mut self, session: &Session, filter: &Filter) {
-        let run = session.run();
+    ///
+    /// With `hides_background`, lists only the foreground steps around the cursor, and the cursor's own.
+    pub fn update(&mut self, session: &Session, filter: &Filter, hides_background: bool) {
+        let (run, cursor) = (session.run(), session.step());
+        let radius = if hides_background { REPLAY_RADIUS_STEPS } else { u64::MAX };
+        let (skipped, last) = (cursor.saturating_sub(radius), cursor.saturating_add(radius).min(run.len()));
         let is_same = self.config.as_ref().is_some_and(|config| Arc::ptr_eq(config, run.config()))
             && self.filter == *filter
-            && self.len <= run.len()
+            && self.hides_background == hides_background
+            && self.skipped <= cursor.saturating_sub(radius / 2)
+            && (skipped..=run.len()).contains(&self.len)
             && self.actions == run.actions();
         if !is_same {
             *self = Self {
                 config: Some(run.config().clone()),
                 actions: run.actions().to_vec(),
                 filter: filter.clone(),
-                len: 0,
-                steps: (filter.node.is_some() || filter.category.is_some()).then(Vec::new),
+                hides_background,
+                skipped,
+                len: skipped,
+                cursor_line: None,
+                steps: (hides_background || filter.node.is_some() || filter.category.is_some())
+                    .then(Vec::new),
             };
         }
-        if let Some(steps) = &mut self.steps {
-            let new_entries = (self.len + 1..).zip(run.index().skip(self.len as usize).iter());
-            steps.extend(new_entries.filter(|(_, entry)| filter.may_match(entry)).map(|(step, _)| step));
+        let first = self.len + 1;
+        self.len = self.len.max(last);
+        let Some(steps) = &mut self.steps else { return };
+        let matches =
+            |step: &u64| run.index().get(*step as usize - 1).is_some_and(|entry| filter.may_match(entry));
+        if !hides_background {
+            return steps.extend((first..=last).filter(matches));
         }
-        self.len = run.len();
+        if let Some(line) = self.cursor_line.take() {
+            steps.remove(line);
+        }
+        if first <= last {
+            steps.extend(session.foreground_steps(first, last).into_iter().filter(matches));
+        }
+        if cursor > 0
+            && matches(&cursor)
+            && let Err(line) = steps.binary_search(&cursor)
+        {
+            steps.insert(line, cursor);
+            self.cursor_line = Some(line);
+        }
     }
 
     /// Returns the number of matching steps.
@@ -102,6 +137,19 @@ mod tests {
     use super::*;
 
     #[test]
+    fn heartbeats_are_hidden_except_at_the_cursor() {
+        let mut session = faultscope_catalogue::open("raft:basic;r1;s7;clients=0;t9000").unwrap();
+        let mut cache = FilterCache::default();
+        for cursor in [9_000, 8_999, 500, 501] {
+            session.seek_step(cursor);
+            cache.update(&session, &Filter::default(), true);
+            let (election, later): (Vec<_>, Vec<_>) =
+                cache.steps(0, cache.line_count()).into_iter().partition(|step| *step < 100);
+            assert_eq!((election.len() > 12, later), (cursor < REPLAY_RADIUS_STEPS, vec![cursor]));
+        }
+    }
+
+    #[test]
     fn visible_range_is_bounded_by_viewport() {
         let viewport = Viewport { top: 24_000.0, height: 240.0, row_height: 24.0 };
         assert_eq!(visible_range(viewport, 1_000_000), (992, 1_018));
@@ -124,21 +172,21 @@ mod tests {
         let mut session = faultscope_catalogue::open("raft:basic;r1;s7").unwrap();
         let filter = Filter { category: Some(EventCategory::Timers), ..Filter::default() };
         let mut cache = FilterCache::default();
-        cache.update(&session, &filter);
+        cache.update(&session, &filter, false);
         let initial_len = cache.line_count();
         session.play_ahead(5_000_000, 100_000);
-        cache.update(&session, &filter);
+        cache.update(&session, &filter, false);
         assert!(cache.line_count() > initial_len);
         let mut fresh = FilterCache::default();
-        fresh.update(&session, &filter);
+        fresh.update(&session, &filter, false);
         assert_eq!(cache.steps, fresh.steps);
         session.seek_step(30);
         session.apply_action(faultscope_sim::Action::Crash { node: NodeId::server(1), keep: 0 }).unwrap();
-        cache.update(&session, &filter);
+        cache.update(&session, &filter, false);
         let mut fresh = FilterCache::default();
-        fresh.update(&session, &filter);
+        fresh.update(&session, &filter, false);
         assert_eq!(cache.steps, fresh.steps, "changing the actions should invalidate the cache");
-        cache.update(&session, &Filter::default());
+        cache.update(&session, &Filter::default(), false);
         assert_eq!(cache.line_count(), session.len());
     }
 }

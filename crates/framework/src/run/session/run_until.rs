@@ -2,8 +2,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_lab::Variant;
+use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::Settings;
-use faultscope_sim::{IndexEntry, Step, StepKind};
+use faultscope_sim::{IndexEntry, Step, StepKind, World};
 
 use super::Session;
 use crate::run::predicate::{Predicate, PredicateMatcher, RunDefinition};
@@ -19,6 +20,8 @@ pub enum Breakpoint {
     MessageFrom(NodeId),
     /// The next step of this node.
     StepAt(NodeId),
+    /// The next step that is [in the foreground](Session::foreground_steps).
+    Foreground,
     /// The next step that emits a note.
     Note,
     /// The next decision.
@@ -184,6 +187,40 @@ impl Session {
         ForwardSearch::new(self, stop, max_steps).advance(self, u64::MAX) == Some(true)
     }
 
+    /// Returns the steps in `first..=last` that are not background events, by replaying them.
+    ///
+    /// Background events are the messages that the lab draws as routine traffic, timers and disk writes, unless they send
+    /// another kind of message, emit a note or violate a property.
+    pub fn foreground_steps(&self, first: u64, last: u64) -> Vec<u64> {
+        let add_messages = |ids: &mut Vec<u64>, world: &World, first_id: u64| {
+            for message in world.messages_in_flight().filter(|message| message.id >= first_id) {
+                if !self.variant.message_style(world, message, Lang::En.into()).is_background {
+                    ids.push(message.id);
+                }
+            }
+        };
+        let (mut steps, mut in_flight) = (Vec::new(), Vec::new());
+        add_messages(&mut in_flight, &self.run().state_after(first.saturating_sub(1)).world, 0);
+        self.run().replay(first, last, |state, step| {
+            let count = in_flight.len();
+            if let Some(sent) = step.sent.first() {
+                add_messages(&mut in_flight, &state.world, sent.id);
+            }
+            let sends = in_flight.len() > count;
+            let arrived = in_flight
+                .iter()
+                .position(|id| Some(*id) == step.message)
+                .map(|index| in_flight.swap_remove(index));
+            let may_be_routine = is_message(step) || matches!(step.kind, StepKind::Timer | StepKind::Durable);
+            let entry = self.run().index().get(step.number as usize - 1);
+            let is_notable = entry.is_some_and(|it| it.is_action() || it.has_note() || it.has_violation());
+            if sends || arrived.is_some() || is_notable || !may_be_routine {
+                steps.push(step.number);
+            }
+        });
+        steps
+    }
+
     fn discard_after(&mut self, step: u64) {
         if step < self.len() {
             self.active.rewind(step);
@@ -197,6 +234,7 @@ impl Session {
                 let is_match = |step: &Step| is_message(step) && step.from == Some(node);
                 return self.replay_matches(first, last, is_match, visit);
             }
+            Breakpoint::Foreground => return self.foreground_steps(first, last).into_iter().for_each(visit),
             Breakpoint::Rule(id) => {
                 let is_match = |step: &Step| step.notes.iter().any(|note| note.rules().contains(&id));
                 return self.replay_matches(first, last, is_match, visit);
@@ -238,6 +276,7 @@ fn stops_at(breakpoint: Breakpoint, entry: &IndexEntry) -> bool {
         Breakpoint::MessageTo(node) => is_message && entry.node() == Some(node),
         Breakpoint::StepAt(node) => entry.node() == Some(node),
         Breakpoint::Note | Breakpoint::Rule(_) => entry.has_note(),
+        Breakpoint::Foreground => true,
         Breakpoint::Decision => entry.has_decision(),
         Breakpoint::Violation => entry.has_violation(),
     }
