@@ -93,6 +93,18 @@ pub(crate) fn step_buttons(props: &PlaybackControlsProps, has_start: bool) -> Ht
     }
 }
 
+/// Renders the button that plays to the next event that is not routine, and pauses there.
+pub(crate) fn next_event_button(props: &PlaybackControlsProps) -> Html {
+    icon_button(
+        props,
+        strings::NEXT_EVENT,
+        "next-event",
+        Intent::RunTo(Breakpoint::Foreground),
+        FORWARD_ICON,
+        "",
+    )
+}
+
 const PLAY_ICON: &str = "M5 3l8 5-8 5z";
 const PAUSE_ICON: &str = "M4 3h3v10H4zM9 3h3v10H9z";
 const START_ICON: &str = "M3 3v10M13 3.5 8.5 8l4.5 4.5zM8.5 3.5 4 8l4.5 4.5z";
@@ -110,7 +122,7 @@ fn icon_button(
     let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
     let label = label.get(props.lang);
     html! {
-        <button type="button" {class} aria-label={label} title={label} aria-keyshortcuts={shortcut} {onclick}>
+        <button type="button" {class} aria-label={label} title={label} aria-keyshortcuts={(!shortcut.is_empty()).then_some(shortcut)} {onclick}>
             <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={icon_path} /></svg>
         </button>
     }
@@ -188,7 +200,7 @@ fn run_to_buttons(props: &PlaybackControlsProps) -> Html {
 /// The events that have a run-to button, with their `data-stop` values and labels.
 const STOPS: [(Breakpoint, &str, LocalizedText); 4] = [
     (Breakpoint::Message, "message", strings::MESSAGE_STOP),
-    (Breakpoint::Note, "note", strings::NOTE_STOP),
+    (Breakpoint::Foreground, "event", strings::NOTE_STOP),
     (Breakpoint::Decision, "decision", strings::DECISION_STOP),
     (Breakpoint::Violation, "violation", strings::VIOLATION_STOP),
 ];

@@ -215,12 +215,14 @@ impl Controller {
             && !matches!(input, Input::Frame(_) | Input::Intent(Intent::AdjustSetting(..)))
         {
             self.moves.adjusted = None;
+            self.player.slowed_us = 0;
         }
         match input {
             Input::Intent(intent) => self.on_intent(intent),
             Input::Shortcut(shortcut) => self.on_shortcut(shortcut),
             Input::Tap(target) => self.on_tap(target),
             Input::Cut(partition) => self.on_cut(partition),
+            Input::NearMessage => self.player.slow_down(),
             Input::VerticalSwipe => self.on_vertical_swipe(),
             Input::TapPartition(id) => self.on_partition_tap(id),
             Input::DragNode { node, is_far } => self.on_node_drag(node, is_far),

@@ -19,6 +19,8 @@ pub enum Input {
     Tap(Selection),
     /// A line drawn across the diagram, with the partition that it makes, if any.
     Cut(Option<Action>),
+    /// A movement of the mouse near a message in flight.
+    NearMessage,
     /// A swipe that draws no line, because it may be meant to scroll.
     VerticalSwipe,
     /// A click or tap on the line of the partition with this id.

@@ -399,7 +399,7 @@ impl Controller {
         }
         match self.script() {
             Some(_) => {
-                self.moves.refusal = Some(Refusal::Gesture(reason));
+                (self.moves.refusal, self.moves.narrated) = (Some(Refusal::Gesture(reason)), None);
                 self.close_menu();
             }
             None => self.notice = Some(reason.into()),

@@ -11,6 +11,11 @@ use crate::notice::Notice;
 use crate::speed::{self, FrameClock};
 use crate::view::violations;
 
+/// The factor by which playback slows while the mouse approaches a message.
+const SLOWDOWN: u64 = 6;
+/// The real time for which that outlasts the movement, in microseconds. A resting mouse must not hold up the run.
+const SLOWDOWN_US: u64 = 1_000_000;
+
 /// What follows once a run has loaded up to its link's cursor.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum AfterLoading {
@@ -31,6 +36,8 @@ pub(super) struct Player {
     /// Whether playback stands still although the user has not paused it: at a link's cursor, during a drag, or after the last
     /// event. A move in *Play* then starts it.
     pub(super) is_idle: bool,
+    /// The real time for which playback remains slowed, in microseconds.
+    pub(super) slowed_us: u64,
     after_loading: AfterLoading,
     pub(super) clock: FrameClock,
     pub(super) motion: MotionClock,
@@ -46,6 +53,7 @@ impl Default for Player {
             speed: speed::DEFAULT_SPEED,
             is_speed_chosen: false,
             is_idle: false,
+            slowed_us: 0,
             after_loading: AfterLoading::Stay,
             clock: FrameClock::default(),
             motion: MotionClock::default(),
@@ -59,6 +67,10 @@ impl Player {
         self.playback.set_target(PlaybackTarget::Paused);
         self.clock.reset();
         self.is_idle = false;
+    }
+
+    pub(super) const fn slow_down(&mut self) {
+        self.slowed_us = SLOWDOWN_US;
     }
 
     pub(super) const fn is_continuous(&self) -> bool {
@@ -186,6 +198,9 @@ impl Controller {
             return Cause::Frame { is_refresh_due: !self.is_planning() };
         }
         self.plan_next_stop();
+        self.player.slowed_us = self.player.slowed_us.saturating_sub(real_us);
+        let is_slowed = self.player.slowed_us > 0 && self.player.is_continuous();
+        let real_us = if is_slowed { real_us / SLOWDOWN } else { real_us };
         self.moves.played_us += real_us;
         let outcome =
             if self.waits_for_menu() { TickOutcome::Advanced } else { self.advance_playback(real_us) };

@@ -50,9 +50,9 @@ struct LinkedPanels {
 impl Controller {
     pub(super) fn cause_of(&self, input: &Input) -> Cause {
         match input {
-            Input::Intent(Intent::Title(_) | Intent::MarkSteps(_)) | Input::VisibilityChanged => {
-                Cause::Invisible
-            }
+            Input::Intent(Intent::Title(_) | Intent::MarkSteps(_))
+            | Input::VisibilityChanged
+            | Input::NearMessage => Cause::Invisible,
             Input::Intent(Intent::Highlight(item)) if *item == self.selection.highlight => Cause::Invisible,
             Input::Intent(Intent::TogglePane(_)) | Input::RefreshPanels => Cause::Refresh,
             Input::Intent(Intent::SeekTime(_) | Intent::SeekClip(_)) => Cause::Scrub,

@@ -5,6 +5,7 @@ mod beats;
 mod binaries;
 mod blocks;
 mod branches;
+mod catching_messages;
 mod clips;
 mod driver;
 mod effects;

@@ -15,6 +15,8 @@ const HOLD_MS: f64 = 350.0;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum DragKind {
     None,
+    /// It remains a tap on a message, whose menu says what can be done with it.
+    Message,
     /// It draws a partition line.
     Line,
     /// It draws one if it starts sideways or after a hold, so that a vertical swipe still scrolls the page.
@@ -68,6 +70,7 @@ impl Gesture {
         }
         let is_sideways = (at.x - from.x).abs() > (at.y - from.y).abs();
         *self = match drag {
+            DragKind::Message => return false,
             DragKind::Line => Self::Line(from),
             DragKind::Swipe if is_sideways || now_ms - at_ms >= HOLD_MS => Self::Line(from),
             DragKind::Node(node, center) => Self::Node(node, center),

@@ -17,6 +17,8 @@ use crate::{Input, actions, strings};
 const MIN_LINE_LENGTH_PX: f64 = 40.0;
 /// The distance by which a node must be dragged to be isolated.
 const ISOLATING_DRAG_PX: f64 = 56.0;
+/// The distance from a message within which the mouse slows playback.
+const NEAR_MESSAGE_PX: f64 = 56.0;
 /// The duration from which a press opens a node's menu in place of its gesture, in milliseconds.
 const LONG_PRESS_MS: f64 = 600.0;
 
@@ -148,6 +150,11 @@ impl Surface {
         from.distance(to) >= ISOLATING_DRAG_PX && !node_centers(&self.scene).iter().any(is_near)
     }
 
+    fn is_near_message(&self, at: Point) -> bool {
+        let mut marks = self.scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_)));
+        marks.any(|mark| mark.bounds().center().distance(at) < NEAR_MESSAGE_PX)
+    }
+
     fn drop_hotspot(&self) -> Option<&PlacedHotspot> {
         self.hotspots.iter().find(|placed| placed.kind == HotspotKind::Drop)
     }
@@ -183,7 +190,10 @@ impl Surface {
     pub const fn holds_press(&self) -> bool {
         matches!(
             self.gesture,
-            Gesture::Press(Press { drag: DragKind::Line | DragKind::Node(..) | DragKind::Hotspot, .. })
+            Gesture::Press(Press {
+                drag: DragKind::Line | DragKind::Message | DragKind::Node(..) | DragKind::Hotspot,
+                ..
+            })
         )
     }
 
@@ -203,6 +213,7 @@ impl Surface {
             (Some(placed), _) if placed.kind == HotspotKind::Control => DragKind::None,
             _ if self.tool.is_some() || !self.accepts_drags => DragKind::None,
             (_, Some((node, center))) => DragKind::Node(node, center),
+            _ if matches!(self.subject_at(pointer), HitTarget::Message(_)) => DragKind::Message,
             _ if pointer.is_touch => DragKind::Swipe,
             _ => DragKind::Line,
         };
@@ -227,6 +238,9 @@ impl Surface {
             let subject = self.subject_at(pointer);
             if std::mem::replace(&mut self.hovered, subject) != subject {
                 return Some(SurfaceEvent::Hover(subject));
+            }
+            if !was_on_hotspot && !is_on_hotspot && self.is_near_message(pointer.at) {
+                return Some(SurfaceEvent::Input(Input::NearMessage));
             }
         }
         (self.is_dragging() || was_on_hotspot || is_on_hotspot).then_some(SurfaceEvent::Repaint)
