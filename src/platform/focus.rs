@@ -2,7 +2,7 @@
 //! it was.
 
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use web_sys::{Element, HtmlElement, KeyboardEvent, ScrollIntoViewOptions, ScrollLogicalPosition};
 
 /// Returns the focused element.
 pub(crate) fn active_element() -> Option<HtmlElement> {
@@ -57,4 +57,35 @@ pub(crate) fn scroll_into_view(container: &Element, selector: &str) {
     if let Some(element) = found.and_then(|found| found.dyn_into::<Element>().ok()) {
         element.scroll_into_view_with_scroll_into_view_options(&options);
     }
+}
+
+/// Handles an arrow key, Home or End among the diagram's items, the actions of a menu, or tabs. Returns the element that
+/// has received the focus, if any.
+pub(crate) fn move_within_group(event: &KeyboardEvent) -> Option<HtmlElement> {
+    if event.default_prevented() || event.alt_key() || event.ctrl_key() || event.meta_key() {
+        return None;
+    }
+    let (key, active) = (event.key(), active_element()?);
+    let group = match active.closest(".diagram-list ul, .sheet.actions, .popover, [role=tablist]").ok()? {
+        Some(group) => group,
+        // A menu that a click has opened does not have the focus yet.
+        None if key == "ArrowDown" && !is_within("input, select, textarea") => {
+            gloo::utils::document().query_selector(".popover").ok()??
+        }
+        None => return None,
+    };
+    let found = group.query_selector_all("button:not(.close), summary").ok()?;
+    let items = (0..found.length()).filter_map(|index| found.item(index)?.dyn_into::<HtmlElement>().ok());
+    let items: Vec<_> = items.filter(|item| item.offset_height() > 0).collect();
+    let (current, last) = (items.iter().position(|item| *item == active), items.len().checked_sub(1)?);
+    let next = match key.as_str() {
+        "ArrowRight" | "ArrowDown" => current.filter(|index| *index < last).map_or(0, |index| index + 1),
+        "ArrowLeft" | "ArrowUp" => current.and_then(|index| index.checked_sub(1)).unwrap_or(last),
+        "Home" => 0,
+        "End" => last,
+        _ => return None,
+    };
+    event.prevent_default();
+    set(items.get(next).cloned());
+    active_element()
 }

@@ -6,6 +6,7 @@ use crate::prelude::*;
 checks![
     SampleLabs(lab_is_usable_without_mouse),
     Once(focus_leads_from_task_to_moves_and_from_recap_to_play),
+    Once(arrows_move_among_the_drawn_nodes_and_in_their_menu),
     Once(keys_select_and_deselect_nodes),
     Once(nodes_are_two_keys_from_lesson_buttons)
 ];
@@ -98,5 +99,29 @@ fn focus_leads_from_task_to_moves_and_from_recap_to_play() {
         page.key("Tab");
     }
     wait_for_focus(&mut page, ".play-panel .direct-controls .btn");
+    page.finish();
+}
+
+fn arrows_move_among_the_drawn_nodes_and_in_their_menu() {
+    let mut page = open_at(raft(), 40, View::DESKTOP);
+    tab_to(&mut page, "[data-item=n1]");
+    for (key, node) in [("ArrowDown", "n2"), ("ArrowRight", "n3"), ("ArrowUp", "n2")] {
+        let before = diagram_svg(&mut page);
+        page.key(key);
+        wait_for_focus(&mut page, &format!("[data-item={node}]"));
+        assert_ne!(diagram_svg(&mut page), before, "the diagram should mark {node}");
+    }
+    assert_eq!(
+        page.eval("document.querySelector('.diagram-list').offsetWidth"),
+        1,
+        "the list should cover nothing"
+    );
+    page.key("Enter");
+    wait_for_focus(&mut page, ".sheet.actions");
+    for (key, item) in [("ArrowDown", 1), ("ArrowDown", 2), ("ArrowUp", 1)] {
+        page.key(key);
+        wait_for_focus(&mut page, &format!(".sheet.actions li:nth-child({item}) button"));
+    }
+    assert_eq!(current_step(&mut page), 40);
     page.finish();
 }

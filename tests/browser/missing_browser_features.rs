@@ -96,6 +96,7 @@ fn missing_canvas_falls_back_to_list() {
         page.click("[data-item=n1]");
         page.wait_for("document.querySelector('.sheet.actions')");
         page.key("Escape");
+        page.eval("document.activeElement.blur()");
         page.key("ArrowRight");
         page.wait_for("document.querySelector('.app').dataset.step === '41'");
         page.finish();

@@ -1,5 +1,5 @@
 //! The diagram's accessible equivalent for screen readers and keyboards: a button for each node, in-flight
-//! message and hotspot.
+//! message and hotspot. The list is invisible, and the diagram marks the item that has the focus.
 
 use faultscope_controller::view::diagram::geometry::subject_of;
 use faultscope_controller::view::diagram::surface::{FocusedItem, activate};
@@ -43,7 +43,7 @@ pub(crate) fn accessible_list(
         <div class="diagram-list" role="group" aria-label={strings::DIAGRAM_LIST.get(lang)} onfocusout={on_focus.reform(|_| None)}>
             <p class="label">{ strings::NODES.get(lang) }</p>
             <ul>
-                { for nodes.into_iter().map(|item| row(item, props, on_focus)) }
+                { for nodes.into_iter().enumerate().map(|(index, item)| row(index, item, props, on_focus)) }
                 if omitted_nodes > 0 {
                     <li key="more">{ fill!(strings::MORE_NODES, lang, count = omitted_nodes) }</li>
                 }
@@ -54,7 +54,7 @@ pub(crate) fn accessible_list(
             }
             <p class="label">{ strings::MESSAGES.get(lang) }</p>
             <ul>
-                { for messages.into_iter().map(|item| row(item, props, on_focus)) }
+                { for messages.into_iter().enumerate().map(|(index, item)| row(index, item, props, on_focus)) }
                 if omitted > 0 {
                     <li key="more">{ fill!(strings::MORE_MESSAGES, lang, count) }</li>
                 }
@@ -72,10 +72,15 @@ fn hotspot_row(index: usize, hotspot: &Hotspot, props: &PanelProps, on_focus: &O
     let onfocus = on_focus.reform(move |_: FocusEvent| Some(FocusedItem::Hotspot(index)));
     let intent = activate(hotspot);
     let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
-    html! { <li key={index}><button type="button" class="hotspot" {onclick} {onfocus}>{ &hotspot.label }</button></li> }
+    html! { <li key={index}><button type="button" class="hotspot" tabindex={tab_index(index)} {onclick} {onfocus}>{ &hotspot.label }</button></li> }
 }
 
-fn row(item: ListEntry, props: &PanelProps, on_focus: &OnFocus) -> Html {
+/// Returns the `tabindex` of a list's button. Tab reaches the first, and the arrow keys the others.
+fn tab_index(index: usize) -> Option<&'static str> {
+    (index > 0).then_some("-1")
+}
+
+fn row(index: usize, item: ListEntry, props: &PanelProps, on_focus: &OnFocus) -> Html {
     let onfocus = on_focus.reform(move |_: FocusEvent| subject_of(item.selection).map(FocusedItem::Subject));
     let is_selected = props.selection == item.selection;
     let onclick =
@@ -85,7 +90,7 @@ fn row(item: ListEntry, props: &PanelProps, on_focus: &OnFocus) -> Html {
         });
     html! {
         <li key={item.key.clone()}>
-            <button type="button" data-item={item.key} aria-pressed={is_selected.to_string()} {onclick} {onfocus}>
+            <button type="button" data-item={item.key} aria-pressed={is_selected.to_string()} tabindex={tab_index(index)} {onclick} {onfocus}>
                 { item.label }
             </button>
         </li>

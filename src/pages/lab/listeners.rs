@@ -89,7 +89,12 @@ fn key_listener(window: &Window, link: Scope<LabPage>) -> EventListener {
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(window, "keydown", options, move |event| {
         let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
-        if let Some(shortcut) = shortcuts::from_event(event) {
+        if let Some(item) = focus::move_within_group(event) {
+            // A tab opens when it receives the focus.
+            if item.has_attribute("aria-selected") {
+                item.click();
+            }
+        } else if let Some(shortcut) = shortcuts::from_event(event) {
             event.prevent_default();
             link.send_message(Msg::Input(Input::Shortcut(shortcut)));
         }
