@@ -1,6 +1,6 @@
 //! Playback controls: play and step buttons, the cursor readout, the speed slider and run-to buttons.
 
-use faultscope_controller::speed::{DEFAULT_SPEED, FASTEST, SLOWEST, factor, format_speed, next_preset};
+use faultscope_controller::speed::{FASTEST, SLOWEST, factor, format_speed};
 use faultscope_framework::run::pacing::FastForward;
 use faultscope_framework::run::session::Breakpoint;
 
@@ -22,50 +22,17 @@ pub(crate) struct PlaybackControlsProps {
     pub(crate) on_intent: Callback<Intent>,
 }
 
-/// Renders all controls in one row, for wide screens.
-pub(crate) fn playback_controls(props: &PlaybackControlsProps) -> Html {
+/// Renders the step buttons, the cursor's position, and the button that unfolds the other controls.
+pub(crate) fn playback_controls(props: &PlaybackControlsProps, shows_more: bool) -> Html {
+    let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::ShowMoreControls(!shows_more));
     html! {
         <div class="playback" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
-            { step_buttons(props, true) }
+            { step_buttons(props) }
             <div class="position">{ time_readout(props) }{ step_readout(props) }</div>
-            { speed_slider(props) }
-            { run_to_buttons(props) }
-        </div>
-    }
-}
-
-/// Renders the most used controls in one row, for phones.
-pub(crate) fn playback_bar_row(props: &PlaybackControlsProps) -> Html {
-    // Automatic pacing takes the place of the default speed in the cycle.
-    let next_speed = next_preset(props.speed);
-    let onclick = props.on_intent.reform(move |_: MouseEvent| match next_speed {
-        DEFAULT_SPEED => Intent::AutomaticSpeed,
-        speed => Intent::Speed(speed),
-    });
-    html! {
-        <div class="row" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
-            { time_readout(props) }
-            { step_buttons(props, false) }
-            <button type="button" class="position" title={strings::SPEED.get(props.lang)} {onclick}>
-                <span class="step-readout step-count"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></span>
-                <span class="step-readout">{ speed_label(props, strings::SPEED_AUTOMATIC_BUTTON) }</span>
+            <button type="button" class="more-btn" aria-expanded={shows_more.to_string()} title={strings::MORE_CONTROLS_HELP.get(props.lang)} {onclick}>
+                { icon(Icon::Settings) }<span>{ strings::MORE_ACTIONS.get(props.lang) }</span>
             </button>
         </div>
-    }
-}
-
-/// Renders the controls in a phone's time tab.
-pub(crate) fn time_panel(props: &PlaybackControlsProps) -> Html {
-    html! { <div class="time-panel">{ speed_slider(props) }{ run_to_buttons(props) }</div> }
-}
-
-/// Renders the button that opens and closes *Tools*.
-pub(crate) fn tools_button(is_open: bool, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-    let onclick = on_intent.reform(move |_: MouseEvent| Intent::ShowTools(!is_open));
-    html! {
-        <button type="button" class="btn tools-btn" aria-expanded={is_open.to_string()} title={strings::TOOLS_HELP.get(lang)} {onclick}>
-            { icon(Icon::Settings) }<span>{ strings::TOOLS.get(lang) }</span>
-        </button>
     }
 }
 
@@ -80,12 +47,9 @@ pub(crate) fn play_button(props: &PlaybackControlsProps) -> Html {
 }
 
 /// Renders *Play* between the buttons that step back and forward.
-pub(crate) fn step_buttons(props: &PlaybackControlsProps, has_start: bool) -> Html {
+pub(crate) fn step_buttons(props: &PlaybackControlsProps) -> Html {
     html! {
         <div class="playback-buttons">
-            if has_start {
-                { icon_button(props, strings::TO_START, "start", Intent::SeekStep(0), START_ICON, "Home") }
-            }
             { icon_button(props, strings::STEP_BACK, "back", Intent::StepBack, BACK_ICON, "ArrowLeft") }
             { play_button(props) }
             { icon_button(props, strings::STEP_FORWARD, "forward", Intent::StepForward, FORWARD_ICON, "ArrowRight") }
@@ -107,7 +71,6 @@ pub(crate) fn next_event_button(props: &PlaybackControlsProps) -> Html {
 
 const PLAY_ICON: &str = "M5 3l8 5-8 5z";
 const PAUSE_ICON: &str = "M4 3h3v10H4zM9 3h3v10H9z";
-const START_ICON: &str = "M3 3v10M13 3.5 8.5 8l4.5 4.5zM8.5 3.5 4 8l4.5 4.5z";
 const BACK_ICON: &str = "M4 3v10M12 3.5 6 8l6 4.5z";
 const FORWARD_ICON: &str = "M12 3v10M4 3.5 10 8l-6 4.5z";
 
@@ -144,15 +107,16 @@ fn step_readout(props: &PlaybackControlsProps) -> Html {
     html! { <p class="step-readout step-count">{ for parts }</p> }
 }
 
-/// Formats a speed such as `1/20×`, or returns `automatic` while playback is paced.
-fn speed_label(props: &PlaybackControlsProps, automatic: LocalizedText) -> String {
+/// Formats a speed such as `1/20×`, or says “Auto” while playback is paced.
+fn speed_label(props: &PlaybackControlsProps) -> String {
     if props.is_paced {
-        return automatic.get(props.lang).to_owned();
+        return strings::SPEED_AUTOMATIC.get(props.lang).to_owned();
     }
     format!("{}×", format_speed(props.speed))
 }
 
-fn speed_slider(props: &PlaybackControlsProps) -> Html {
+/// Renders the speed slider, and the button that returns to automatic pacing.
+pub(crate) fn speed_slider(props: &PlaybackControlsProps) -> Html {
     let oninput = callback!([on_intent = props.on_intent.clone()], move |event: InputEvent| {
         if let Ok(speed) = field_value(&event).parse() {
             on_intent.emit(Intent::Speed(speed));
@@ -181,16 +145,18 @@ fn speed_slider(props: &PlaybackControlsProps) -> Html {
                 </datalist>
             </span>
             <button type="button" class="speed-value" disabled={props.is_paced} title={strings::SPEED_RESET.get(props.lang)}
-                onclick={props.on_intent.reform(|_: MouseEvent| Intent::AutomaticSpeed)}>{ speed_label(props, strings::SPEED_AUTOMATIC) }</button>
+                onclick={props.on_intent.reform(|_: MouseEvent| Intent::AutomaticSpeed)}>{ speed_label(props) }</button>
         </div>
     }
 }
 
-fn run_to_buttons(props: &PlaybackControlsProps) -> Html {
+/// Renders the buttons that go to the start, or to the next event of a kind.
+pub(crate) fn run_to_buttons(props: &PlaybackControlsProps) -> Html {
     let more = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::RunUntil)));
     html! {
         <div class="run-to-buttons" role="group" aria-label={strings::RUN_TO.get(props.lang)}>
             <span class="label" aria-hidden="true">{ strings::RUN_TO.get(props.lang) }</span>
+            <button type="button" class="start" aria-keyshortcuts="Home" onclick={props.on_intent.reform(|_: MouseEvent| Intent::SeekStep(0))}>{ strings::START_STOP.get(props.lang) }</button>
             { for STOPS.iter().map(|&(stop, id, name)| stop_button(props, stop, id, name)) }
             <button type="button" data-stop="more" aria-haspopup="dialog" aria-keyshortcuts="R" onclick={more}>{ strings::MORE_STOPS.get(props.lang) }</button>
         </div>

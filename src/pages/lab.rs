@@ -8,6 +8,7 @@ mod diagrams;
 mod effects;
 pub(crate) mod embedded;
 pub(crate) mod figure;
+mod inspect;
 mod layout;
 pub(crate) mod lazy_panels;
 pub(crate) mod listeners;
@@ -140,8 +141,7 @@ impl Component for LabPage {
         let (opened, screen_class) = (ctx.props().opened.clone(), screen_class(ctx));
         let playhead: Rc<Playhead> = Rc::default();
         let spacetime = Rc::new(SpacetimeCanvas::new(playhead.clone()));
-        spacetime.restore_from_params(opened.read().panels());
-        let environment = environment(ctx, screen_class, &spacetime);
+        let environment = environment(ctx, screen_class);
         let (mut controller, mut effects) = (ctx.props().kind.new_controller)(opened, environment);
         if let Some(FigureProps { figure, show, .. }) = &ctx.props().figure {
             effects.extend(show(&mut controller, figure.clone()));
@@ -192,7 +192,7 @@ impl Component for LabPage {
                 self.send(ctx, Input::RefreshPanels);
             }
         } else {
-            self.timeline.spacetime.restore_from_params(opened.read().panels());
+            self.timeline.spacetime.reset();
             self.update_environment(ctx);
             let effects = self.controller.open(opened.clone(), embed::take_requested_lesson().as_deref());
             self.perform(ctx, effects);
@@ -250,7 +250,7 @@ impl LabPage {
     }
 
     fn update_environment(&mut self, ctx: &Context<Self>) {
-        self.controller.environment = environment(ctx, self.screen_class, &self.timeline.spacetime);
+        self.controller.environment = environment(ctx, self.screen_class);
     }
 
     /// Paints the canvases and updates the readouts.
@@ -299,11 +299,7 @@ fn screen_class(ctx: &Context<LabPage>) -> ScreenClass {
 }
 
 /// Reads the facts about the browser that the controller depends on.
-fn environment(
-    ctx: &Context<LabPage>,
-    screen_class: ScreenClass,
-    spacetime: &SpacetimeCanvas,
-) -> Environment {
+fn environment(ctx: &Context<LabPage>, screen_class: ScreenClass) -> Environment {
     Environment {
         lang: ctx.props().lang,
         is_embedded: host::is_embedded(),
@@ -313,7 +309,6 @@ fn environment(
         is_phone: screen_class == ScreenClass::Phone,
         is_hidden: listeners::is_hidden(),
         prefers_reduced_motion: listeners::prefers_reduced_motion(),
-        spacetime_param: spacetime.url_param(),
         completed_lessons: progress::completed_lessons(),
         met_challenges: progress::met_challenges(),
     }

@@ -19,9 +19,6 @@ pub(crate) const DARK_QUERY: &str = "(prefers-color-scheme: dark)";
 /// Matches when the system overrides all colours.
 pub(crate) const FORCED_COLORS_QUERY: &str = "(forced-colors: active)";
 
-/// Matches windows in which the space-time diagram would crowd the main diagram.
-pub(crate) const CRAMPED_QUERY: &str = "(min-width: 761px) and (min-height: 641px) and (max-height: 859px)";
-
 /// Matches when the user prefers less animation.
 pub(crate) const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
 

@@ -23,7 +23,6 @@
   const theme = preference('theme', 'theme');
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
   // See src/state/progress.rs.
-  if (!isEmbedded && readStorage('inspect') === 'yes') root.dataset.inspect = '';
   if (isEmbedded) root.dataset.embed = String(params);
   if (parent !== window) root.dataset.framed = '';
   const lesson = params.get('lesson');

@@ -17,9 +17,8 @@
     const main = document.querySelector('.shell main');
     const text = main.querySelectorAll('.linked-lab, .search-box');
     const isSmall = matchMedia('(max-width: 760px), (max-height: 640px)').matches;
-    const isCompact = dataset.inspect === undefined || dataset.lesson !== undefined;
-    main.className = `layout${isCompact ? ' view-learn compact' : ''}${isSmall ? ' small' : ''}`;
-    main.innerHTML = '<div class="lesson-pane"></div><div class="diagram"></div><div class="time-pane"></div>';
+    main.className = `layout view-learn compact${isSmall ? ' small' : ''}`;
+    main.innerHTML = '<div class="lesson-pane"></div><div class="diagram"></div>';
     main.firstElementChild.append(...text);
     main.parentElement.classList.remove('home-page');
   }

@@ -1,7 +1,7 @@
 //! Accessibility: keyboard navigation, reflow at every width and at 200% zoom, target sizes and forced
 //! colours.
 
-use super::lab_page::{click_targets, horizontal_overflow, step_to_clickable_message, wait_for_focus};
+use super::lab_page::{TABS, click_targets, horizontal_overflow, step_to_clickable_message, wait_for_focus};
 use crate::prelude::*;
 
 checks![
@@ -84,14 +84,13 @@ fn assert_min_target_size(view: View, min_size_px: f64) {
         page.eval(&format!("location.hash = '#{}', true", spec_at_step(lab, 40)));
         wait_for_lab(&mut page, lab.id);
         undersized.extend(undersized_controls(&mut page, min_size_px));
-        for tab in ["inspect", "verdicts", "log", "time", "lesson"] {
-            if view.touch {
-                page.tap(&format!("#tab-{tab}"));
-                page.wait_for(&format!("document.querySelector('#tab-{tab}[aria-selected=true]')"));
-                undersized.extend(undersized_controls(&mut page, min_size_px));
-            }
+        for tab in TABS {
+            open_tab(&mut page, tab);
+            undersized.extend(undersized_controls(&mut page, min_size_px));
         }
     }
+    unfold_controls(&mut page);
+    page.eval("document.querySelector('.verdicts .collapse-btn').click()");
     for key in SHEET_SHORTCUTS {
         page.key(key);
         page.wait_for("document.querySelector('.sheet')");
@@ -180,11 +179,17 @@ fn unvisited_controls(page: &mut Page) -> Vec<String> {
 }
 
 fn tab_reaches_every_control_without_traps() {
-    for (page_kind, sheet) in [("", None), ("lab", None), ("lab", Some("f")), ("lab", Some("?"))] {
-        let mut page = match page_kind {
+    for (tab, sheet) in
+        [("", None), ("verdicts", None), ("inspect", None), ("log", Some("f")), ("time", Some("?"))]
+    {
+        let mut page = match tab {
             "" => Page::open("", View::DESKTOP),
             _ => open_at(raft(), 60, View::DESKTOP),
         };
+        if !tab.is_empty() {
+            open_tab(&mut page, tab);
+            unfold_controls(&mut page);
+        }
         if let Some(key) = sheet {
             page.key(key);
             page.wait_for("document.querySelector('.sheet')");
@@ -219,6 +224,8 @@ fn escape_closes_sheet_and_restores_focus() {
 fn shortcut_help_lists_every_aria_shortcut() {
     for (lang, language) in [("en", Language::English), ("zh", Language::Chinese)] {
         let mut page = open_at(raft(), 60, View { language, ..View::DESKTOP });
+        unfold_controls(&mut page);
+        open_tab(&mut page, "inspect");
         page.key("?");
         page.wait_for("document.querySelector('.sheet.shortcuts')");
         let listed = page.eval("[...document.querySelectorAll('.shortcuts kbd')].map(it => it.textContent)");
@@ -284,8 +291,8 @@ fn keys_select_message_and_open_actions() {
 
 fn arrow_keys_switch_tabs() {
     let mut page = open_at(raft(), 60, View::PHONE);
-    page.eval("document.querySelector('#tab-lesson').focus(), true");
-    for tab in ["inspect", "verdicts", "log", "time", "lesson"] {
+    page.eval("document.querySelector('#tab-verdicts').focus(), true");
+    for tab in TABS {
         page.key("ArrowRight");
         page.wait_for(&format!("document.activeElement.matches('#tab-{tab}[aria-selected=true]')"));
     }

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 
 use super::harness::{Theme, built_site};
-use super::lab_page::{leave_step, load_previews, skip_transition, step_to_clickable_message};
+use super::lab_page::{TABS, leave_step, load_previews, skip_transition, step_to_clickable_message};
 use super::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
 
@@ -65,6 +65,11 @@ impl Audit {
 
     /// Audits the page and records violations under the label `state`.
     pub(super) fn check(&mut self, state: &str) {
+        self.check_within("", state);
+    }
+
+    /// Audits the elements that match `selector`, or the whole page if it is empty.
+    fn check_within(&mut self, selector: &str, state: &str) {
         // Wait for fade-ins, which would fail the contrast check. Skip scroll-driven animations, which never
         // finish.
         self.page.eval(
@@ -72,7 +77,7 @@ impl Audit {
                 .map(it => it.finished)).then(() => true)",
         );
         self.page.settle();
-        for violation in run_axe(&mut self.page, self.includes_frames) {
+        for violation in run_axe(&mut self.page, selector, self.includes_frames) {
             self.violations.push(format!("{} / {state}: {violation}", self.view_label));
         }
     }
@@ -101,10 +106,10 @@ pub(super) fn axe_source() -> &'static str {
 }
 
 /// Runs axe and returns one line per violated rule and element.
-fn run_axe(page: &mut Page, includes_frames: bool) -> Vec<String> {
-    page.eval(&format!("window.auditsFrames = {includes_frames}"));
+fn run_axe(page: &mut Page, selector: &str, includes_frames: bool) -> Vec<String> {
+    page.eval(&format!("window.auditsFrames = {includes_frames}, window.auditsOnly = {selector:?}"));
     let result = page.eval(
-        "axe.run(document, {
+        "axe.run(auditsOnly || document, {
             runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
             iframes: auditsFrames,
             resultTypes: ['violations'],
@@ -215,6 +220,13 @@ fn labs_have_no_violations() {
             wait_for_lab(&mut audit.page, lab.id);
             wait_for_step(&mut audit.page, step);
             audit.check(lab.id);
+            // The rest of the page is the same in every tab.
+            for tab in TABS {
+                open_tab(&mut audit.page, tab);
+                if tab != "verdicts" {
+                    audit.check_within("#panel", &format!("{}, {tab}", lab.id));
+                }
+            }
         }
         violations.extend(audit.finish());
     }
@@ -246,6 +258,11 @@ fn sheets_have_no_violations() {
             audit.page.key("Escape");
             audit.page.wait_for("!document.querySelector('.sheet, .top-bar [open]')");
         }
+        unfold_controls(&mut audit.page);
+        audit.page.click(".about-btn");
+        audit.page.wait_for("document.querySelector('.about-sheet')");
+        audit.check("about");
+        audit.page.key("Escape");
         audit_actions_and_error_card(&mut audit);
         violations.extend(audit.finish());
     }
@@ -282,7 +299,7 @@ fn phone_tabs_have_no_violations() {
         let lab = LABS[view_index % LABS.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 60)), view);
         wait_for_lab(&mut audit.page, lab.id);
-        for tab in ["inspect", "verdicts", "log", "time", "lesson"] {
+        for tab in TABS {
             audit.page.tap(&format!("#tab-{tab}"));
             audit.page.wait_for(&format!("document.querySelector('#tab-{tab}[aria-selected=true]')"));
             audit.check(tab);
@@ -299,6 +316,7 @@ fn lessons_have_no_violations() {
         let lab = labs[view_index % labs.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 10)), view);
         wait_for_lab(&mut audit.page, lab.id);
+        open_place(&mut audit.page, "lessons");
         audit.page.click(".lesson-list ol button");
         skip_transition(&mut audit.page);
         audit.check("a lesson");

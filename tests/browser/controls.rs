@@ -15,11 +15,12 @@ fn controls(session: &Session) -> Vec<Control> {
     session.variant().controls(session.world(), session.settings())
 }
 
-/// Opens a lab's opening scenario at step 30, in the page and natively.
+/// Opens a lab's opening scenario at step 30, in *Play* and natively.
 fn open_scenario(lab: &Lab) -> (Page, Session) {
     let spec = format!("{};t30", lab.opening);
     let mut page = Page::open_run(&spec, View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
+    set_inspect(&mut page, false);
     (page, faultscope_catalogue::open(&spec).unwrap())
 }
 
@@ -37,7 +38,7 @@ fn button_applies_its_actions_and_plays(lab: &'static Lab) {
     let count = session.run().actions().len();
     page.fast_forward_until(&format!("location.hash.split('@').length > {count}"));
     assert_eq!(native_session(&mut page).run().actions(), session.run().actions());
-    page.click(".playback .play");
+    page.click(".quick-controls .play");
     page.finish();
 }
 

@@ -97,6 +97,7 @@ fn popover_follows_moving_message() {
 
 fn swipe_creates_partition(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::PHONE);
+    unfold_controls(&mut page);
     let (from, to, _) = partition_line(&mut page);
     page.tap(".faults [data-key=X]");
     page.wait_for("document.querySelector('.tool-hint')?.checkVisibility()");

@@ -269,7 +269,7 @@ fn embedded_lesson_opens_immediately() {
     wait_for_run(&mut page, "#lesson");
     page.wait_for("inside('#lesson').querySelector('.lesson .lesson-nav .primary')");
     assert_eq!(page.eval("inside('#lesson').body.innerText.includes('its own run')"), false);
-    let shown = "['.tools-btn', '.full-page-link'].map(it => !!inside('#lesson').querySelector(it))";
+    let shown = "['.inspect-handle', '.full-page-link'].map(it => !!inside('#lesson').querySelector(it))";
     assert_eq!(page.eval(shown), json!([false, true]));
     let before = page.eval("history.length");
     page.wait_for("inside('#lesson').querySelector('.lesson:not(.animating) .narration')");

@@ -38,7 +38,9 @@ fn explanation_links_each_cause_to_its_step() {
     assert!(text_content(&mut page, ".causes [role=status]").contains("verified"));
     for number in 1..=count {
         page.click(&format!(".causes ol li:nth-child({number}) button"));
+        open_tab(&mut page, "time");
         page.wait_for(&format!("{CAUSE_NUMBERS_JS}.includes({number})"));
+        open_tab(&mut page, "verdicts");
     }
     let last = text_content(&mut page, ".app .causes ol li:last-child");
     assert!(last.ends_with('.'), "{last}");
@@ -51,7 +53,9 @@ fn explanation_links_each_cause_to_its_step() {
     page.wait_for("document.querySelector('.causes ol li')");
     // Changing the run discards the explanation.
     page.key("h");
-    page.wait_for(&format!("!document.querySelector('.causes ol') && {CAUSE_NUMBERS_JS}.length === 0"));
+    page.wait_for("!document.querySelector('.causes ol')");
+    open_tab(&mut page, "time");
+    page.wait_for(&format!("{CAUSE_NUMBERS_JS}.length === 0"));
     page.finish();
 }
 

@@ -14,7 +14,7 @@ checks![
     Once(undo_restores_diagram_and_url),
     Once(fault_tool_applies_to_next_click),
     SampleLabs(dragged_line_partitions_until_healed),
-    Once(line_that_separates_no_nodes_shows_notice),
+    Once(line_that_separates_no_nodes_is_refused),
     SampleLabs(in_flight_message_can_be_inspected_and_dropped)
 ];
 
@@ -25,6 +25,7 @@ const RESTART_BUTTON: &str = ".inspector .context-actions button:not(.fault)[ari
 /// Clicks a node and waits until the inspector shows it.
 fn select_node(page: &mut Page, (node, at): (NodeId, Point)) {
     page.click_at(at.0, at.1);
+    open_tab(page, "inspect");
     page.wait_for(&format!(
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'
             && document.querySelector('.inspector .selection-header b')?.innerText.match(/\\b{node}\\b/)"
@@ -57,6 +58,7 @@ fn crash_and_restart_are_recorded_in_url(lab: &'static Lab) {
     wait_for_url(&mut page, &format!("restart.{node}"), true);
     page.key("c");
     wait_until_hatched(&mut page, node, true);
+    unfold_controls(&mut page);
     page.click(".faults [aria-keyshortcuts=U]");
     wait_until_hatched(&mut page, node, false);
     page.key("u");
@@ -88,6 +90,7 @@ fn undo_restores_diagram_and_url() {
 fn fault_tool_applies_to_next_click() {
     let lab = raft();
     let mut page = open_at(lab, 60, View::DESKTOP);
+    unfold_controls(&mut page);
     let (node, at) = first_server(&mut page);
     page.click(".faults [data-key=P]");
     page.wait_for("document.querySelector('.diagram').dataset.tool === 'freeze'");
@@ -103,6 +106,7 @@ fn fault_tool_applies_to_next_click() {
 
 fn dragged_line_partitions_until_healed(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::DESKTOP);
+    unfold_controls(&mut page);
     let (from, to, left) = partition_line(&mut page);
     page.key("x");
     page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
@@ -128,7 +132,7 @@ fn dragged_line_partitions_until_healed(lab: &'static Lab) {
     page.finish();
 }
 
-fn line_that_separates_no_nodes_shows_notice() {
+fn line_that_separates_no_nodes_is_refused() {
     let mut page = open_at(raft(), 60, View::DESKTOP);
     page.key("x");
     page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
@@ -138,15 +142,15 @@ fn line_that_separates_no_nodes_shows_notice() {
     );
     let (x, y) = (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap());
     page.drag((x + 4.0, y - 60.0), (x + 4.0, y + 60.0));
-    page.wait_for("document.querySelector('.notice')");
-    assert!(!text_content(&mut page, ".notice span").is_empty());
-    page.click(".notice button");
-    page.wait_for("!document.querySelector('.notice')");
+    page.wait_for(
+        "document.querySelector('.commentary').textContent.includes('does not separate any nodes')",
+    );
     page.finish();
 }
 
 fn in_flight_message_can_be_inspected_and_dropped(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
+    open_tab(&mut page, "inspect");
     let (message_id, at) = step_to_clickable_message(&mut page);
     select_message(&mut page, at);
     page.wait_for(&format!(
@@ -160,6 +164,7 @@ fn in_flight_message_can_be_inspected_and_dropped(lab: &'static Lab) {
 
     page.click(".inspector .context-actions button.fault[aria-keyshortcuts=D]");
     wait_for_url(&mut page, "drop.", true);
+    open_tab(&mut page, "log");
     page.wait_for("document.querySelector('.log li.faulty.now')");
     let run = native_session(&mut page);
     let row = run.rows(run.step(), run.step(), Lang::En).pop().unwrap();

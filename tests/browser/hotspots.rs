@@ -16,6 +16,7 @@ checks![
 fn open(view: View) -> Page {
     let mut page = Page::open_run("clocks:vector;r1;s1;automatic=off", view);
     wait_for_lab(&mut page, "clocks");
+    set_inspect(&mut page, false);
     page
 }
 
@@ -26,7 +27,8 @@ fn timeline_ends(page: &mut Page) -> [Point; 2] {
 }
 
 fn mouse_drags_a_message_and_switches_the_variant() {
-    let mut page = open(View::DESKTOP);
+    // In a shorter window, the switch is a menu.
+    let mut page = open(View { height: 960, ..View::DESKTOP });
     let [from, to] = timeline_ends(&mut page);
     page.drag(from, to);
     wait_for_url(&mut page, "do.n1.send.n3", true);

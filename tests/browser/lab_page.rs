@@ -40,7 +40,7 @@ pub(crate) fn lab_index(lab: &Lab) -> usize {
 pub(crate) fn wait_for_lab(page: &mut Page, lab: &str) {
     page.wait_for(&format!(
         "document.querySelector('.app')?.dataset.lab === '{lab}' && faultscope_scene_svg().length > 500
-            && !document.querySelector('.lesson-pane:empty, .sidebar:empty, .timeline-container:empty')"
+            && !document.querySelector('.lesson-pane:empty, .sidebar:empty, .with-timeline:not(:has(.timeline))')"
     ));
     page.settle();
 }
@@ -83,6 +83,33 @@ pub(crate) fn wait_for_place(page: &mut Page, place: &str) {
 pub(crate) fn choose_from_menu(page: &mut Page, item: &str) {
     page.click(".toolbar-menu .menu-trigger");
     page.click(&format!(".toolbar-menu .list {item}"));
+}
+
+/// Opens or closes *Inspect*, unless it is so already.
+pub(crate) fn set_inspect(page: &mut Page, is_open: bool) {
+    page.wait_for("document.querySelector('.inspect-handle')");
+    page.eval(&format!("document.querySelector('.inspect-handle:not([aria-expanded={is_open}])')?.click()"));
+    page.wait_for(&format!("document.querySelector('.inspect-handle[aria-expanded={is_open}]')"));
+    page.settle();
+}
+
+/// The names of the tabs of *Inspect*, from the second to the first.
+pub(crate) const TABS: [&str; 4] = ["inspect", "log", "time", "verdicts"];
+
+/// Shows one of the [`TABS`], and leaves the focus and the pointer where they are.
+pub(crate) fn open_tab(page: &mut Page, name: &str) {
+    set_inspect(page, true);
+    page.eval(&format!("document.querySelector('#tab-{name}').click()"));
+    page.wait_for(&format!("document.querySelector('#panel[aria-labelledby=tab-{name}] > *')"));
+    page.settle();
+}
+
+/// Unfolds the speed, the run-to buttons and the fault tools, and leaves the focus where it is.
+pub(crate) fn unfold_controls(page: &mut Page) {
+    set_inspect(page, true);
+    page.eval("document.querySelector('.more-btn[aria-expanded=false]')?.click()");
+    page.wait_for("document.querySelector('.run-controls')");
+    page.settle();
 }
 
 /// Asserts that the lesson panel has the sentences of a step's `narration`, whatever separates them.

@@ -35,6 +35,7 @@ fn symbol_key_describes_every_mark(lab: &'static Lab) {
 
 fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::TALL);
+    open_tab(&mut page, "time");
     let session = faultscope_catalogue::open(&spec_at_step(lab, 60)).unwrap();
     let sent: Vec<&str> = session.run().head().stats.messages().iter().map(|kind| kind.name).collect();
     let shown = page
@@ -42,20 +43,23 @@ fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
     let shown: Vec<String> = serde_json::from_value(shown).unwrap();
     assert!(!shown.is_empty() && shown.iter().all(|name| sent.contains(&name.as_str())), "{shown:?}");
 
-    assert_eq!(page.eval("document.querySelectorAll('.log .dim, .diagram .legend').length"), 0);
-    page.click(".legend button");
-    page.wait_for(
-        "document.querySelector('.legend [aria-pressed=true]') && document.querySelector('.log .dim')",
-    );
-    page.click(".legend button");
-    page.wait_for("!document.querySelector('.log .dim')");
+    assert_eq!(page.eval("document.querySelectorAll('.diagram .legend').length"), 0);
+    for is_pressed in [true, false] {
+        open_tab(&mut page, "time");
+        page.click(".legend button");
+        page.wait_for(&format!("document.querySelector('.legend button').ariaPressed === '{is_pressed}'"));
+        open_tab(&mut page, "log");
+        assert_eq!(page.eval("!!document.querySelector('.log .dim')"), is_pressed);
+    }
     page.finish();
 }
 
 fn lesson_references_highlight_their_targets() {
     let mut page = open_at(raft(), 20, View::DESKTOP);
+    open_place(&mut page, "lessons");
     page.click(".lesson-list [data-lesson$=log-replication]");
     wait_for_lesson_text(&mut page);
+    open_tab(&mut page, "log");
     page.click(".lesson-step .node-reference");
     page.wait_for("document.querySelector('.log .dim')");
     page.wait_for(&format!("{COUNT_OUTLINES_JS} === 1"));

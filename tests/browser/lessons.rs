@@ -4,6 +4,7 @@
 use faultscope_framework::run::playback::Pace;
 use faultscope_lesson::Player;
 
+use crate::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
 
 checks![
@@ -18,7 +19,8 @@ checks![
 
 /// Opens a lab and clicks its first lesson.
 fn open_lesson(lab: &Lab, view: View) -> Page {
-    let mut page = open_at(lab, 10, view);
+    let mut page = Page::open_with_script(&format!("#{};t10", lab.opening), view, FIRST_VISIT_JS);
+    wait_for_step(&mut page, 10);
     page.click(&format!(".lesson-list [data-lesson={:?}]", lab.lessons[0].id));
     page
 }
@@ -52,8 +54,8 @@ fn lesson_animates_between_steps() {
     let mut page = Page::open_run(&format!("{};plesson_{}_{}", lesson.run, lesson.id, step.unwrap()), view);
     wait_for_lab(&mut page, lab.id);
     page.wait_for("document.querySelector('.lesson-nav')");
-    // The clock is among the tools.
-    page.click(".tools-btn");
+    // The clock is in *Inspect*.
+    set_inspect(&mut page, true);
     page.eval("document.querySelector('.prompt .reveal')?.click()");
     let (before_us, before) = (now_us(&mut page), diagram_svg(&mut page));
     let (clock_readings, elapsed_ms) = measure_transition(&mut page);
@@ -63,6 +65,7 @@ fn lesson_animates_between_steps() {
 
     // Replay the transition; a key press skips to its end.
     let target_step = current_step(&mut page);
+    set_inspect(&mut page, false);
     page.click(".lesson-nav .replay");
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
     page.key("Escape");
@@ -102,7 +105,6 @@ fn open_question_hides_revealing_verdicts() {
     let mut page = Page::open(&format!("#{link}"), view);
     wait_for_lab(&mut page, "detector");
     wait_for_lesson_text(&mut page);
-    page.click(".tools-btn");
     page.click(".inspect-handle");
     page.wait_for("document.querySelector('.prompt .option') && document.querySelector('.verdicts .note')");
     let count_verdicts_js =
@@ -147,9 +149,8 @@ fn on_call_step_shows_only_operator_console() {
         assert_eq!(page.eval(&count_visible_js(hidden_selectors)), 0, "{view:?}");
         let console = "document.querySelector('.console').getBoundingClientRect()";
         assert!(page.eval(&format!("{console}.height")).as_f64().unwrap() >= 120.0, "{view:?}");
-        page.click(".tools-btn");
-        page.wait_for("document.querySelector('.tools')");
-        let hidden_tools = format!("{hidden_selectors}, .faults, .inspect-handle");
+        unfold_controls(&mut page);
+        let hidden_tools = format!("{hidden_selectors}, .faults, .run-to-buttons, .search-btn, .about-btn");
         assert_eq!(page.eval(&count_visible_js(&hidden_tools)), 0, "{view:?}");
         page.eval("document.querySelector('.show-hint').click()");
         page.wait_for("document.querySelector('.give-up')");
@@ -163,6 +164,7 @@ fn url_records_lesson_and_step() {
     let lab = raft();
     let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
     wait_for_lesson_text(&mut page);
+    set_inspect(&mut page, true);
     let (clock_readings, _) = measure_transition(&mut page);
     assert!(clock_readings <= 2, "reduced motion showed {clock_readings} distinct clock readings");
     let url_token = format!("lesson_{}_2", lab.lessons[0].id);

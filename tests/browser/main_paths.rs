@@ -22,6 +22,7 @@ fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
     let mut page = Page::open_run("", View::WITH_PIXELS);
     page.click(&format!("a[href^='#{}']:not(.featured-run, .primary)", lab.id));
     wait_for_lab(&mut page, lab.id);
+    set_inspect(&mut page, true);
     assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
     assert_eq!(page.eval(IS_PAINTED_JS), true);
 
@@ -62,6 +63,7 @@ fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
     wait_for_lab(&mut page, lab.id);
     wait_for_step(&mut page, step);
     assert_eq!(diagram_svg(&mut page), crashed, "the link should reproduce the diagram");
+    open_tab(&mut page, "log");
     let row = session.rows(step, step, Lang::En).pop().unwrap();
     assert_eq!(text_content(&mut page, ".log li.now .log-text"), row.description);
     page.finish();

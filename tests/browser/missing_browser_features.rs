@@ -1,6 +1,7 @@
 //! Graceful degradation when storage, workers, the clipboard, canvas, WebAssembly or a site file is
 //! unavailable. The page must either fall back or show an error in context.
 
+use crate::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
 
 checks![
@@ -141,7 +142,8 @@ fn missing_or_invalid_lesson_shows_inline_error() {
         ("Promise.resolve(new Response('{}'))", ".json"),
         ("Promise.resolve(new Response(JSON.stringify({ 'first-election': 'no lesson at all' })))", "1"),
     ] {
-        let mut page = open_lab_with_script(&mock_fetch(response), View::DESKTOP);
+        let script = mock_fetch(response) + FIRST_VISIT_JS;
+        let mut page = Page::open_with_script(&format!("#{};t40", raft().opening), View::DESKTOP, &script);
         page.click(".lesson-list ol button");
         let actual = text_content(&mut page, ".lesson [role=alert]");
         assert!(actual.contains(keyword), "{actual}");

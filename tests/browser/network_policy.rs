@@ -105,6 +105,7 @@ fn labs_and_sheets_make_no_external_requests(lab: &'static Lab) {
     ));
     assert!(response.is_string(), "{response}");
     if !lab.lessons.is_empty() {
+        open_place(&mut page, "lessons");
         page.click(".lesson-list button");
         page.wait_for("document.querySelector('.lesson .lesson-nav')");
         wait_for_lab(&mut page, lab.id);

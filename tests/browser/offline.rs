@@ -61,6 +61,7 @@ fn home_lab_and_lesson_work_offline() {
     page.navigate(&format!("{url}?again#{}:{}", lab.id, lab.variants[0].info().id));
     page.wait_for_app();
     wait_for_lab(&mut page, lab.id);
+    open_place(&mut page, "lessons");
     page.click(".lesson-list button");
     page.wait_for("document.querySelector('.lesson .lesson-nav')");
     let response = page.eval(&format!(

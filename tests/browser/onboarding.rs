@@ -1,4 +1,4 @@
-//! *Learn* and *Play* as a first-time visitor sees them, their tools and the *Inspect* drawer, and presenting a
+//! *Learn* and *Play* as a first-time visitor sees them, the *Inspect* drawer, and presenting a
 //! lesson with a remote control.
 
 use super::lab_page::{lab_index, leave_step, node_positions, skip_transition, wait_for_focus};
@@ -9,7 +9,7 @@ checks![
     Once(learn_shows_at_most_five_controls),
     Once(question_takes_the_focus_and_keeps_its_answer),
     Once(tabs_stay_in_place),
-    Once(play_keeps_its_tools_behind_a_button),
+    Once(play_leaves_the_tools_to_inspect),
     Once(drawer_is_persisted_and_reversible),
     Once(page_keys_drive_lesson_in_presentation_mode),
     Once(first_question_fits_smallest_phone),
@@ -38,7 +38,9 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
         page.wait_for("document.querySelector('.intro')?.checkVisibility()");
         page.settle();
         assert_eq!(text_content(&mut page, ".intro .narration"), lab.problem.get(lang));
-        page.wait_for("['.tools-btn', '.play'].every(it => document.querySelector(it).checkVisibility())");
+        page.wait_for(
+            "['.inspect-handle', '.play'].every(it => document.querySelector(it).checkVisibility())",
+        );
         for (width, height) in [(844, 390), (360, 640), (view.width, view.height)] {
             page.set_view(View { width, height, language, ..view });
             page.settle();
@@ -56,7 +58,7 @@ fn first_visit_shows_problem_and_start_button(lab: &'static Lab) {
 
 /// An expression that names the visible controls, except for the header, the list of lessons, glossary links and those of
 /// a question or an exercise.
-const CONTROLS_JS: &str = "[...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex=\"0\"]')]
+pub(crate) const CONTROLS_JS: &str = "[...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex=\"0\"]')]
     .filter(it => it.checkVisibility() && !it.closest('.top-bar, .lesson-list, .term, .prompt, .move-bar, .setting:has(#solution-link)'))
     // These appear only while they have the focus.
     .filter(it => !it.closest('.diagram-list, .skip-link'))
@@ -94,7 +96,7 @@ fn question_takes_the_focus_and_keeps_its_answer() {
     page.fast_forward_until("document.querySelector('.unanswered')");
     wait_for_focus(&mut page, "#question");
     ["Enter", "Space"].into_iter().for_each(|key| page.key(key));
-    for control in [".lesson-nav .primary:disabled", ".tools-btn", ".playback .play"] {
+    for control in [".lesson-nav .primary:disabled", ".inspect-handle", ".playback .play"] {
         page.click(control);
     }
     page.advance(500);
@@ -123,7 +125,7 @@ fn tabs_stay_in_place() {
     page.finish();
 }
 
-fn play_keeps_its_tools_behind_a_button() {
+fn play_leaves_the_tools_to_inspect() {
     for view in [View::DESKTOP, View::PHONE] {
         let mut page =
             Page::open_with_script(&format!("#{}", spec_at_step(raft(), 200)), view, FIRST_VISIT_JS);
@@ -135,14 +137,14 @@ fn play_keeps_its_tools_behind_a_button() {
         page.click(".quick-controls .undo");
         wait_for_url(&mut page, "@", false);
 
-        page.click(".tools-btn");
+        unfold_controls(&mut page);
         page.wait_for("['.faults', '.timeline', '.time-readout'].every(it => document.querySelector(it)?.checkVisibility())");
-        page.click(".tools .forward");
+        page.click(".playback .forward");
         let step = current_step(&mut page);
-        page.click(".tools .back");
+        page.click(".playback .back");
         wait_for_step(&mut page, step - 1);
-        page.click(".tools-btn");
-        page.wait_for("!document.querySelector('.tools')");
+        page.click(".inspect-handle");
+        page.wait_for("!document.querySelector('.time-pane')");
         page.finish();
     }
 }
@@ -151,7 +153,7 @@ fn drawer_is_persisted_and_reversible() {
     let mut page = Page::open_with_script("#raft", View::DESKTOP, FIRST_VISIT_JS);
     open_place(&mut page, "play");
     page.click(".inspect-handle");
-    page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.faults').checkVisibility()");
+    page.wait_for("document.querySelector('.sidebar')?.checkVisibility() && document.querySelector('.timeline').checkVisibility()");
     assert_eq!(page.eval("localStorage.getItem('faultscope.inspect')"), "yes");
     assert_eq!(page.eval("document.querySelector('.places [aria-current]').dataset.place"), "play");
     // The handle keeps the focus.
@@ -168,6 +170,7 @@ fn page_keys_drive_lesson_in_presentation_mode() {
     let mut page = Page::open("#raft", view);
     page.click(".lesson-list [data-lesson]");
     page.wait_for("document.querySelector('.lesson .lesson-nav')");
+    set_inspect(&mut page, true);
     page.key("w");
     page.wait_for(
         "document.querySelector('main.view-presentation') && !document.querySelector('.top-bar').checkVisibility()",
@@ -187,7 +190,6 @@ fn page_keys_drive_lesson_in_presentation_mode() {
         "document.querySelector('.unanswered') && document.querySelectorAll('.lesson .step-dots .visited').length === 1",
     );
     // The keys work regardless of focus.
-    page.click(".tools-btn");
     page.wait_for("document.querySelector('.timeline')");
     page.eval("document.querySelector('.timeline').focus()");
     // Each press goes back one beat, and the question counts as one.
@@ -236,7 +238,9 @@ fn first_time_visitor_completes_goal_on_phone() {
     toggle_pause(&mut page);
     page.fast_forward_until("document.querySelector('.goal-status.ok')");
     page.tap(".lesson-nav .primary");
-    page.wait_for("['.lesson-end', '.tools-btn'].every(it => document.querySelector(it)?.checkVisibility())");
+    page.wait_for(
+        "['.lesson-end', '.inspect-handle'].every(it => document.querySelector(it)?.checkVisibility())",
+    );
     open_place(&mut page, "lessons");
     page.wait_for(
         "document.querySelector('.lesson-list [data-lesson=first-election] .pass')?.checkVisibility()",

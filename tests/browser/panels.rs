@@ -1,8 +1,10 @@
-//! The side panels: persistent collapsing, the inspector, the rule list and statistics.
+//! *Inspect*: its number of controls, persistent collapsing, the inspector, the rule list and statistics.
 
+use crate::onboarding::CONTROLS_JS;
 use crate::prelude::*;
 
 checks![
+    Once(inspect_opens_with_the_sentence_and_at_most_25_controls),
     Once(collapsed_state_survives_reload),
     SampleLabs(inspector_shows_changes_and_steps_by_node),
     SampleLabs(fired_rule_is_highlighted_and_navigable),
@@ -27,24 +29,28 @@ fn toggle_panel(page: &mut Page, pane: &str, is_open: bool) {
 fn collapsed_state_survives_reload() {
     let lab = raft();
     let mut page = open_at(lab, 20, View::DESKTOP);
+    open_tab(&mut page, "log");
+    toggle_panel(&mut page, "rules", true);
     let before = height_of(&mut page, ".events");
-    toggle_panel(&mut page, "verdicts", false);
-    assert!(height_of(&mut page, ".verdicts") < 48.0, "a collapsed panel should show only its heading");
+    toggle_panel(&mut page, "rules", false);
+    assert!(height_of(&mut page, ".rules") < 48.0, "a collapsed panel should show only its heading");
     assert!(height_of(&mut page, ".events") >= before, "other panels should take the freed space");
     toggle_panel(&mut page, "statistics", true);
+    wait_for_url(&mut page, "plog", true);
     reload(&mut page, lab.id);
     let is_open = |page: &mut Page, pane: &str| {
         page.eval(&format!(
             "document.querySelector('.{pane} .collapse-btn').getAttribute('aria-expanded') === 'true'"
         ))
     };
-    assert_eq!(is_open(&mut page, "verdicts"), false);
+    assert_eq!(is_open(&mut page, "rules"), false);
     assert_eq!(is_open(&mut page, "statistics"), true);
     page.finish();
 }
 
 fn inspector_shows_changes_and_steps_by_node(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::DESKTOP);
+    open_tab(&mut page, "inspect");
     page.key("End");
     page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
     let session = native_session_at_cursor(&mut page, lab);
@@ -85,6 +91,7 @@ fn fired_rule_is_highlighted_and_navigable(lab: &'static Lab) {
         return;
     }
     let mut page = open_at(lab, 0, View::DESKTOP);
+    open_tab(&mut page, "log");
     toggle_panel(&mut page, "rules", true);
     let mut session = native_session(&mut page);
     session.play_ahead(u64::MAX, 4_000);
@@ -116,6 +123,7 @@ fn fired_rule_is_highlighted_and_navigable(lab: &'static Lab) {
 
 fn statistics_match_native(lab: &'static Lab) {
     let mut page = open_at(lab, 150, View::DESKTOP);
+    open_tab(&mut page, "log");
     toggle_panel(&mut page, "statistics", true);
     let session = native_session_at_cursor(&mut page, lab);
     let statistics = session.statistics();
@@ -133,5 +141,28 @@ fn statistics_match_native(lab: &'static Lab) {
     assert_eq!(bytes, statistics.sum(|kind| kind.stats.bytes));
     let answered = text_content(&mut page, ".figures .row:nth-child(2) dd");
     assert_eq!(answered, format!("{} of {}", statistics.latencies.count(), statistics.commands));
+    page.finish();
+}
+
+/// Counts the controls below the fold too, so that the limit holds at any height.
+fn inspect_opens_with_the_sentence_and_at_most_25_controls() {
+    let mut page = Page::open_run("", View::DESKTOP);
+    for lab in LABS {
+        page.set_hash(&format!("play:{}", lab.id));
+        wait_for_lab(&mut page, lab.id);
+        set_inspect(&mut page, true);
+        for view in [View::PHONE, View::DESKTOP] {
+            page.set_view(view);
+            page.settle();
+            page.wait_for("['.narrator .narration', '.verdict-list'].every(it => document.querySelector(it).checkVisibility())");
+            let controls = page.eval(CONTROLS_JS);
+            assert!(controls.as_array().unwrap().len() <= 25, "{} at {} px: {controls}", lab.id, view.width);
+        }
+    }
+    unfold_controls(&mut page);
+    assert!(
+        page.eval(CONTROLS_JS).as_array().unwrap().len() > 25,
+        "the count should include unfolded controls"
+    );
     page.finish();
 }

@@ -31,13 +31,13 @@ fn every_tab_opens_its_panel_and_fits(lab: &'static Lab) {
 fn touch_steps_plays_and_scrubs() {
     let lab = raft();
     let mut page = open_at(lab, 60, View::PHONE);
-    page.tap(".playback-bar .forward");
+    page.tap(".playback .forward");
     wait_for_step(&mut page, 61);
-    page.tap(".playback-bar .back");
+    page.tap(".playback .back");
     wait_for_step(&mut page, 60);
-    page.tap(".playback-bar .play");
+    page.tap(".playback .play");
     page.fast_forward_until("Number(document.querySelector('.app').dataset.step) > 60");
-    page.tap(".playback-bar .play");
+    page.tap(".playback .play");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
     let before = now_us(&mut page);
@@ -54,6 +54,7 @@ fn touch_steps_plays_and_scrubs() {
 fn tapping_node_opens_its_actions(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::PHONE);
     let (node, at) = first_server(&mut page);
+    let at = beside_hotspots(&mut page, at);
     open_actions(&mut page, node, at);
     assert!(horizontal_overflow(&mut page) <= 0, "the actions are wider than the phone");
     let title = text_content(&mut page, ".sheet.actions h2");
@@ -66,6 +67,18 @@ fn tapping_node_opens_its_actions(lab: &'static Lab) {
     page.wait_for("!document.querySelector('.sheet')");
     assert_eq!(app_data(&mut page, "playing"), "false");
     page.finish();
+}
+
+/// Returns a node's centre, or a point just beside it if a control within the node is in a finger's reach there.
+fn beside_hotspots(page: &mut Page, (x, y): (f64, f64)) -> (f64, f64) {
+    let free_x = page.eval(&format!(
+        "[{x}, {x} + 8, {x} - 8].find(clientX => {{
+            const canvas = document.querySelector('.diagram-canvas');
+            canvas.dispatchEvent(new PointerEvent('pointermove', {{ clientX, clientY: {y}, isPrimary: true, pointerType: 'touch' }}));
+            return canvas.dataset.over === 'node';
+        }})"
+    ));
+    (free_x.as_f64().expect("the node should be free near its centre"), y)
 }
 
 /// Taps a node and asserts that its action sheet opens without covering it.
@@ -108,6 +121,7 @@ fn every_sheet_fits_a_phone() {
 /// Paxos has a command that can be sent either to a client or directly to a proposer.
 fn command_form_lists_only_eligible_nodes() {
     let mut page = Page::open("#paxos:single", View::PHONE);
+    open_tab(&mut page, "inspect");
     page.wait_for("document.querySelector('.commands > select')?.checkVisibility()");
     let recipients_js =
         "[...document.querySelectorAll('.command .at :is(option, b)')].map(it => it.textContent).join()";

@@ -47,7 +47,8 @@ fn stepping_forward_and_back_restores_diagram(lab: &'static Lab) {
     let furthest = page.eval("document.querySelector('.timeline').getAttribute('aria-valuemax')");
     assert_eq!(furthest, current_step(&mut page).to_string().as_str(), "End should seek to the last step");
 
-    page.click(".playback .start");
+    unfold_controls(&mut page);
+    page.click(".run-to-buttons .start");
     wait_for_step(&mut page, 0);
     page.finish();
 }
@@ -137,6 +138,7 @@ pub(crate) fn playhead_position(page: &mut Page) -> (f64, f64) {
 fn keys_change_speed() {
     let lab = raft();
     let mut page = open_at(lab, 10, View::DESKTOP);
+    unfold_controls(&mut page);
     let speed_label =
         |page: &mut Page| page.eval("document.querySelector('#speed').getAttribute('aria-valuetext')");
     let initial = speed_label(&mut page);
@@ -175,6 +177,8 @@ fn runs_to_next_message_and_decision(lab: &'static Lab) {
 
 /// Runs to the next event of kind `stop` and asserts that the event log highlights it.
 fn run_to(page: &mut Page, lab: &Lab, stop: &str) {
+    unfold_controls(page);
+    open_tab(page, "log");
     let before = current_step(page);
     page.click(&format!("[data-stop={stop}]"));
     // The move is animated, so wait for it to finish.

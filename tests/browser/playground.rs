@@ -97,6 +97,7 @@ fn report_is_scrolled_into_view_on_a_phone() {
     for view in [View::PHONE, View { width: 844, height: 390, ..View::PHONE }] {
         let mut page = Page::open(&format!("#{LAB}:broadcast"), view);
         wait_for_editor(&mut page);
+        set_inspect(&mut page, false);
         page.eval("document.querySelector('.code-find').click(), true");
         page.wait_for("document.querySelector('.bug-search .found')");
         page.settle();

@@ -38,12 +38,12 @@ const CHECK_LAYOUT_JS: &str = "(() => {
     const [canvas] = shown('.diagram-canvas'), diagram = box(canvas);
     const hits = (one, other) => one.left < other.right - 1 && other.left < one.right - 1
         && one.top < other.bottom - 1 && other.top < one.bottom - 1;
-    for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .playback-bar, .tabs, .panel, .lesson-pane, .sidebar, .top-bar, .tools, .quick-controls, .tools-btn, .compact > .inspect-handle, .view-play .fast-forward'))
+    for (const part of shown('.faults, .direct-controls, .violations, .playback, .timeline, .run-controls, .tabs, .lesson-pane, .sidebar, .top-bar, .quick-controls, .compact > .inspect-handle, .view-play .fast-forward'))
         if (hits(box(part), diagram)) faults.push(part.className + ' lies over the diagram');
-    for (const overlay of shown('.fast-forward, .inspect-handle, .tools-btn'))
-        for (const control of shown(':is(.diagram > :not(.diagram-list), .tools, .tabs, .quick-controls, .lesson-nav) :is(button, input)'))
+    for (const overlay of shown('.fast-forward, .inspect-handle'))
+        for (const control of shown(':is(.diagram > :not(.diagram-list), .time-pane, .tabs, .quick-controls, .lesson-nav) :is(button, input)'))
             if (hits(box(overlay), box(control))) faults.push(overlay.className + ' covers ' + (control.textContent || control.type));
-    for (const bar of shown('.faults, .direct-controls, .tabs, .playback, .playback-bar .row'))
+    for (const bar of shown('.faults, .direct-controls, .tabs, .playback'))
         for (const button of bar.querySelectorAll('button'))
             if (button.checkVisibility() && (box(button).right > box(bar).right + 1 || box(button).bottom > box(bar).bottom + 1
                 || box(button).left < box(bar).left - 1))
@@ -91,6 +91,8 @@ fn diagram_stays_large_and_nothing_is_clipped() {
             page.settle();
             assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], json!([]), "{name}, {tab}");
         }
+        unfold_controls(&mut page);
+        assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], json!([]), "{name}, unfolded");
         page.finish();
     }
 }
@@ -101,18 +103,10 @@ fn every_view_gives_the_diagram_its_size() {
     let mut page = Page::open_with_script("#raft", laptop, FIRST_VISIT_JS);
     let (learn, play) = ("[data-place=lessons]", "[data-place=play]");
     let cases = [
-        (laptop, vec![(learn, (860, 590)), (play, (860, 580)), (".tools-btn", (860, 520))]),
+        (laptop, vec![(learn, (860, 590)), (play, (860, 580))]),
         (View::DESKTOP, vec![(".inspect-handle", (640, 480))]),
-        (
-            View::PHONE,
-            vec![
-                (learn, (390, 400)),
-                (play, (390, 400)),
-                (".tools-btn", (390, 360)),
-                (".inspect-handle", (390, 320)),
-            ],
-        ),
-        (landscape, vec![(learn, (344, 320)), (play, (344, 320)), (".tools-btn", (344, 320))]),
+        (View::PHONE, vec![(learn, (390, 400)), (play, (390, 400)), (".inspect-handle", (390, 320))]),
+        (landscape, vec![(learn, (344, 320)), (play, (344, 320)), (".inspect-handle", (344, 280))]),
     ];
     for (view, modes) in cases {
         page.set_view(view);
@@ -146,6 +140,7 @@ fn drawer_handle_covers_no_control() {
     for lab in LABS {
         page.eval(&format!("location.hash = '{}'", lab.opening));
         wait_for_lab(&mut page, lab.id);
+        set_inspect(&mut page, true);
         page.wait_for(
             "document.querySelector('.direct-controls') && document.querySelector('.inspect-handle')",
         );
@@ -238,7 +233,7 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
 
 /// An expression that lists the goal controls that are off screen or covered.
 const OBSCURED_GOAL_CONTROLS_JS: &str =
-    "[...document.querySelectorAll('.move-bar button, .tools-btn, .lesson-nav button')].filter(button => {
+    "[...document.querySelectorAll('.move-bar button, .inspect-handle, .lesson-nav button')].filter(button => {
     if (!button.checkVisibility()) return false;
     const { left, top, width, height } = button.getBoundingClientRect();
     return !button.contains(document.elementFromPoint(left + width / 2, top + height / 2));

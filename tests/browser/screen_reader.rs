@@ -80,10 +80,13 @@ fn lesson_is_announced_in_order() {
         let source = lab.lessons.iter().find(|source| has_question(source.text)).unwrap();
         let lesson = Lesson::parse(source.text).unwrap();
         let mut page = open_at(lab, 10, View { language, ..View::DESKTOP });
+        open_place(&mut page, "lessons");
+        page.wait_for("document.querySelector('.lesson-list button')");
         let title = source.title.get(lang);
         page.eval(&format!(
-            "[...document.querySelectorAll('.lesson-list button')].find(it => it.textContent.trim() === {title:?}).click(), true"
-        ));
+            "[...document.querySelectorAll('.lesson-list button')].find(it => it.textContent.trim() === {title:?}).focus(), true"
+));
+        page.key("Enter");
         page.wait_for("document.querySelector('.lesson-nav')");
         page.wait_for(&format!("document.title.startsWith({title:?})"));
         page.wait_for("document.activeElement.matches('.lesson h2')");
@@ -142,6 +145,7 @@ fn announcement(page: &mut Page) -> String {
 
 fn each_step_is_announced() {
     let mut page = open_at(raft(), 60, View::DESKTOP);
+    unfold_controls(&mut page);
     for (key, step) in [("ArrowRight", 61), ("ArrowRight", 62), ("ArrowLeft", 61), ("Home", 0)] {
         page.key(key);
         wait_for_step(&mut page, step);

@@ -226,7 +226,7 @@ fn view_settings_are_emulated() {
           matchMedia('(pointer: coarse)').matches]",
     );
     // Without a viewport tag a phone lays out 980 pixels wide; the harness must not hide that.
-    assert_eq!(seen, json!([980, 2121, 2, "zh-CN", true, true, true, true]));
+    assert_eq!(seen, json!([980, 1669, 2, "zh-CN", true, true, true, true]));
     page.set_view(View::DESKTOP);
     let seen = page.eval(
         "[innerWidth, devicePixelRatio, navigator.language, matchMedia('(prefers-color-scheme: dark)').matches]",

@@ -18,7 +18,7 @@ checks![
     Once(wheel_scrolls_and_control_wheel_zooms),
     Once(buttons_and_keys_zoom_and_show_the_whole_run),
     Once(lane_name_selects_its_node),
-    Once(collapsed_diagram_survives_reload),
+    Once(tab_survives_reload),
     Once(timeline_bracket_moves_window),
     Once(million_step_run_can_be_panned)
 ];
@@ -114,6 +114,7 @@ fn native_session_for_window(page: &mut Page) -> Session {
 
 fn open(lab: &'static Lab) -> (Page, Session) {
     let mut page = open_at(lab, first_isolated_delivery(lab), View::TALL);
+    open_tab(&mut page, "time");
     page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     wait_for_url(&mut page, lab.id, true);
     let session = native_session_for_window(&mut page);
@@ -192,6 +193,7 @@ fn key_jumps_from_delivery_to_send() {
 /// A cut shows the total across all nodes and, if it is inconsistent, the reason.
 fn dragged_cut_reports_consistency() {
     let mut page = Page::open("#recovery:independent;r1;s1;t60", View::TALL);
+    open_tab(&mut page, "time");
     page.wait_for("document.querySelector('.spacetime-tools')");
     page.settle();
     page.click(".spacetime-tools [data-key=across]");
@@ -240,7 +242,7 @@ fn wheel_scrolls_and_control_wheel_zooms() {
     let lane = lane_names(&mut page)[0].clone();
     let (x, y) = lane_position(&mut page, &lane, before.from_us + before.length_us() / 2);
     page.wheel((x, y), 60.0);
-    page.wait_for("document.querySelector('.panel').scrollTop > 0");
+    page.wait_for("document.querySelector('#panel').scrollTop > 0");
     assert_eq!(visible_window(&mut page), before, "the wheel should only scroll the panel");
     let dispatch_wheel = |page: &mut Page, control: bool, delta_y: f64| {
         let code = format!(
@@ -285,15 +287,11 @@ fn lane_name_selects_its_node() {
     page.finish();
 }
 
-fn collapsed_diagram_survives_reload() {
+fn tab_survives_reload() {
     let lab = raft();
     let (mut page, _) = open(lab);
-    page.click(".spacetime-toggle");
-    page.wait_for("!document.querySelector('.spacetime-plot')");
-    wait_for_url(&mut page, "no-lanes", true);
+    wait_for_url(&mut page, "ptime", true);
     reload(&mut page, lab.id);
-    assert!(page.eval("document.querySelector('.spacetime-plot') === null").as_bool().unwrap());
-    page.click(".spacetime-toggle");
     page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     page.finish();
 }
@@ -328,6 +326,7 @@ fn million_step_run_can_be_panned() {
     let spec = Workload::by_name("raft").unwrap().spec;
     let mut page = Page::open(&format!("#{spec};t{LONG_RUN_STEPS}"), View::TALL);
     page.fast_forward_until(&format!("document.querySelector('.app')?.dataset.step === '{LONG_RUN_STEPS}'"));
+    open_tab(&mut page, "time");
     let near = spacetime_state(&mut page);
     assert_eq!(near["is_single"], true, "individual steps should be drawn near the cursor");
     benchmark_panning(&mut page, "single steps");

@@ -97,6 +97,7 @@ fn random_faults_are_one_undo_step() {
 
 fn acting_in_the_past_creates_branch() {
     let mut page = open_at(raft(), 60, View::DESKTOP);
+    unfold_controls(&mut page);
     page.key("n");
     page.key("c");
     wait_for_url(&mut page, "crash.", true);
@@ -239,7 +240,8 @@ fn counterexample_opens_from_search_sheet() {
     let run = "#commit:impatient;r1;s1;participants=2;clients=1;transfers=1;prepare_work_us=0;disk_us=0-0";
     let mut page = Page::open(run, View::DESKTOP);
     page.wait_for("document.querySelector('.app[data-lab]')");
-    page.click(".verdicts .search-btn");
+    unfold_controls(&mut page);
+    page.click(".search-btn");
     page.wait_for("document.querySelector('.sheet.search')");
     page.click(".sheet.search .btn-row button");
     page.wait_for("document.querySelector('.findings .fail .btn')");

@@ -170,7 +170,6 @@ impl Controller {
             effects: Vec::new(),
         };
         let effects = controller.open(run, requested_lesson);
-        controller.reset_tools();
         (controller, effects)
     }
 
@@ -195,7 +194,7 @@ impl Controller {
         }
         // A link that names only a lab or a variant has no run of its own.
         let is_named = self.environment.is_lab_link || views::is_default_run(&self.run.read());
-        self.moves.pending_start = is_named.then_some(PendingStart::Replace);
+        self.moves.pending_start = (is_named && !self.is_inspecting()).then_some(PendingStart::Replace);
         self.prepare_play();
         self.publish(&before, Cause::Load);
         self.take_effects()

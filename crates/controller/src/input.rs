@@ -73,8 +73,6 @@ pub struct Environment {
     pub is_hidden: bool,
     /// Whether transitions jump to their end.
     pub prefers_reduced_motion: bool,
-    /// The URL parameter of the space-time diagram, if it is collapsed.
-    pub spacetime_param: Option<String>,
     /// The lessons that the user has completed on this device.
     pub completed_lessons: CompletedLessons,
     /// The challenges that the user has met on this device.

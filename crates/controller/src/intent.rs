@@ -136,13 +136,13 @@ pub enum Intent {
     Theme(ThemeChoice),
     /// Changes the set of visible panels.
     SetViewMode(ViewMode),
-    /// Opens or closes *Tools*: stepping, the speed, the clock, the timeline and the faults.
-    ShowTools(bool),
+    /// Unfolds or folds the rarer controls beside the timeline, such as the speed and the fault tools.
+    ShowMoreControls(bool),
     /// Opens an overlay, or closes the current one.
     Overlay(Option<Overlay>),
-    /// Updates the URL and the timeline after the space-time diagram was toggled or a timeline drag ended.
+    /// Updates the URL and the timeline after a timeline drag ended.
     ViewChanged,
-    /// Opens the *Inspect* drawer at this tab of the phone layout.
+    /// Opens the *Inspect* drawer at this tab.
     Tab(Tab),
     /// Opens or navigates a lesson.
     Lesson(LessonIntent),
@@ -268,24 +268,39 @@ pub enum Overlay {
     Legend,
     /// The links, embed snippets and downloads for sharing the run.
     Share,
+    /// The description of the lab and its variant, and the list of experiments.
+    About,
     /// The lab's variants.
     Variants,
     /// The actions for the selection, as a sheet that takes the focus.
     Actions,
 }
 
-/// A tab of the phone layout.
+/// A tab of *Inspect*.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Tab {
-    /// The lesson, or the lab's introduction.
-    #[default]
-    Lesson,
-    /// The state of a node.
-    Inspect,
     /// The properties and their verdicts.
-    Verdicts,
-    /// The event log.
-    Log,
-    /// The space-time diagram, the speed slider and the run-to buttons.
-    Timeline,
+    #[default]
+    Properties,
+    /// The state of a node or message, and the form for commands.
+    Node,
+    /// The event log, the rules and the statistics.
+    Events,
+    /// The space-time diagram.
+    SpaceTime,
+}
+
+impl Tab {
+    /// All tabs, in display order.
+    pub const ALL: [Self; 4] = [Self::Properties, Self::Node, Self::Events, Self::SpaceTime];
+
+    /// Returns the tab's name in links and style sheets.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Properties => "verdicts",
+            Self::Node => "inspect",
+            Self::Events => "log",
+            Self::SpaceTime => "time",
+        }
+    }
 }

@@ -12,23 +12,23 @@ pub struct Layout {
     pub view_before_presentation: ViewMode,
     /// The open sheet, if any.
     pub overlay: Option<Overlay>,
-    /// The chosen tab of the phone layout.
+    /// The chosen tab of *Inspect*.
     pub tab: Tab,
     /// Whether the recorder replaces the lab's introduction.
     pub is_recording: bool,
-    /// Whether *Tools* is open. See also [`Controller::shows_tools`](crate::Controller::shows_tools).
-    pub is_tools_open: bool,
+    /// Whether the rarer controls beside the timeline are unfolded.
+    pub shows_more_controls: bool,
 }
 
 impl Layout {
     pub(crate) fn new(view_mode: ViewMode) -> Self {
         Self {
             view_mode,
-            view_before_presentation: ViewMode::Inspect,
+            view_before_presentation: view_mode,
             overlay: None,
             tab: Tab::default(),
             is_recording: false,
-            is_tools_open: false,
+            shows_more_controls: false,
         }
     }
 }

@@ -5,9 +5,6 @@ use faultscope_lab::Lab;
 
 use crate::intent::{Overlay, Tab};
 
-const TABS: [(Tab, &str); 4] =
-    [(Tab::Inspect, "inspect"), (Tab::Verdicts, "verdicts"), (Tab::Log, "log"), (Tab::Timeline, "time")];
-
 /// The overlays stored in the URL. Transient ones, such as shortcuts, sharing and actions, are not.
 const OVERLAYS: [(Overlay, &str); 6] = [
     (Overlay::Settings, "settings"),
@@ -23,7 +20,7 @@ const EXPERIMENTS: &str = "experiments";
 
 /// Encodes the tab and overlay. The default view has no parameters.
 pub(crate) fn encode(lab: &Lab, tab: Tab, overlay: Option<Overlay>) -> Vec<String> {
-    let tab = TABS.iter().find(|(candidate, _)| *candidate == tab).map(|(_, name)| *name);
+    let tab = (tab != Tab::default()).then(|| tab.name());
     let overlay = match overlay {
         Some(Overlay::Experiments(index)) => lab
             .experiments
@@ -39,7 +36,7 @@ pub(crate) fn encode(lab: &Lab, tab: Tab, overlay: Option<Overlay>) -> Vec<Strin
 
 /// Parses the tab and overlay, ignoring unknown parameters.
 pub(crate) fn parse(lab: &Lab, params: &[String]) -> (Option<Tab>, Option<Overlay>) {
-    let tab = TABS.iter().find(|(_, name)| params.iter().any(|param| param == name)).map(|(tab, _)| *tab);
+    let tab = Tab::ALL.into_iter().find(|tab| params.iter().any(|param| param == tab.name()));
     let overlay = OVERLAYS
         .iter()
         .find(|(_, name)| params.iter().any(|param| param == name))
@@ -68,14 +65,19 @@ mod tests {
     #[test]
     fn panel_params_round_trip() {
         for lab in all_labs() {
-            for (tab, _) in TABS {
+            for tab in Tab::ALL {
                 let experiments = (0..lab.experiments.len() as u8).map(Overlay::Experiments);
                 let all = OVERLAYS.map(|(overlay, _)| overlay).into_iter().chain(experiments);
                 for overlay in all.map(Some).chain([None]) {
-                    assert_eq!(parse(lab, &encode(lab, tab, overlay)), (Some(tab), overlay), "{}", lab.id);
+                    assert_eq!(
+                        parse(lab, &encode(lab, tab, overlay)),
+                        ((tab != Tab::default()).then_some(tab), overlay),
+                        "{}",
+                        lab.id
+                    );
                 }
             }
-            assert!(encode(lab, Tab::Lesson, Some(Overlay::Shortcuts)).is_empty());
+            assert!(encode(lab, Tab::default(), Some(Overlay::Shortcuts)).is_empty());
             assert_eq!(parse(lab, &["lanes".to_owned()]), (None, None));
         }
     }

@@ -3,29 +3,20 @@
 /// A collapsible section of the sidebar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pane {
-    /// The selected item's state.
-    Inspector,
-    /// The properties and their verdicts.
-    Verdicts,
     /// The protocol's rules.
     Rules,
     /// The run's statistics.
     Statistics,
-    /// The event log, which fills the rest of the sidebar.
-    EventLog,
 }
 
 impl Pane {
-    const ALL: [Self; 5] = [Self::Inspector, Self::Verdicts, Self::Rules, Self::Statistics, Self::EventLog];
+    const ALL: [Self; 2] = [Self::Rules, Self::Statistics];
 
     /// Returns the pane's CSS class, which is also its name in storage.
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Inspector => "inspector",
-            Self::Verdicts => "verdicts",
             Self::Rules => "rules",
             Self::Statistics => "statistics",
-            Self::EventLog => "events",
         }
     }
 }
@@ -48,7 +39,7 @@ impl CollapsedPanes {
         Self(Pane::ALL.into_iter().filter(is_listed).collect())
     }
 
-    /// Serialises the list, as in `rules events`.
+    /// Serialises the list, as in `rules statistics`.
     pub fn serialize(&self) -> String {
         self.0.iter().map(|pane| pane.name()).collect::<Vec<_>>().join(" ")
     }
@@ -76,8 +67,7 @@ mod tests {
     fn layout_round_trips() {
         let mut collapsed = CollapsedPanes::default();
         collapsed.toggle(Pane::Statistics);
-        collapsed.toggle(Pane::EventLog);
-        assert_eq!(collapsed.serialize(), "rules events");
+        assert_eq!(collapsed.serialize(), "rules");
         assert_eq!(CollapsedPanes::parse(&collapsed.serialize()), collapsed);
     }
 

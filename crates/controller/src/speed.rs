@@ -34,12 +34,6 @@ pub(crate) fn scale_animation_us(real_us: u64, speed: i32) -> u64 {
     real_us * rate(speed) / rate(DEFAULT_SPEED)
 }
 
-/// Returns the next faster preset of the compact speed button, wrapping around.
-pub fn next_preset(speed: i32) -> i32 {
-    const PRESETS: [i32; 5] = [-160, DEFAULT_SPEED, -100, -70, 0];
-    PRESETS.into_iter().find(|&preset| preset > speed).unwrap_or(PRESETS[0])
-}
-
 /// Clamps a speed to the supported range.
 pub(crate) fn clamp(speed: i32) -> i32 {
     speed.clamp(SLOWEST, FASTEST)

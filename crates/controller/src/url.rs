@@ -101,7 +101,8 @@ pub fn place_url(place: Place, session: &Session, lang: Lang) -> String {
 /// Returns the link that opens a lab's sheet of experiments at the one with this id.
 pub fn experiment_link(lab: &Lab, id: &str) -> String {
     let index = (0..).zip(lab.experiments).find(|(_, experiment)| experiment.id == id);
-    let params = panel_params::encode(lab, Tab::Lesson, index.map(|(index, _)| Overlay::Experiments(index)));
+    let params =
+        panel_params::encode(lab, Tab::default(), index.map(|(index, _)| Overlay::Experiments(index)));
     format!("{}:{};p{}", lab.id, lab.variants[0].info().id, params.concat())
 }
 

@@ -7,7 +7,7 @@ pub enum ViewMode {
     Learn,
     /// The diagram beside the narrator, the lab's direct controls and its challenges.
     Play,
-    /// The open *Inspect* drawer, which has all panels and tools. It has no tab of its own.
+    /// *Learn* or *Play* with the open *Inspect* drawer, which adds the timeline and one tab of details.
     Inspect,
     /// An enlarged diagram and text, for a projector.
     Presentation,

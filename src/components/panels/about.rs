@@ -1,36 +1,27 @@
-//! The introduction to a lab and its variant: summary, flaw, assumptions and commands.
+//! The introduction to a lab and its variant: summary, flaw, assumptions and experiments.
 
 use faultscope_controller::intent::LessonIntent;
 use faultscope_framework::analysis::assumptions;
+use faultscope_lab::experiment::ExperimentStrings;
 use faultscope_lab::i18n::fault_kind_label;
-use faultscope_lab::{CodeLine, Correctness};
+use faultscope_lab::{CodeLine, Correctness, LessonSource};
+use faultscope_lesson::counterexample_lessons;
 
 use super::PanelProps;
-use super::command::Commands;
+use super::sheet::Sheet;
 use super::variants::correctness_icon;
+use crate::components::icons::icon;
 use crate::prelude::*;
 
-/// Properties of [`About`].
-#[derive(Clone, PartialEq, Properties)]
-pub(super) struct AboutProps {
-    pub panel: PanelProps,
-    /// Content inserted between the variant's description and the commands.
-    pub children: Html,
-}
-
-/// The description of the current lab and variant.
-#[component]
-pub(super) fn About(props: &AboutProps) -> Html {
-    let AboutProps { panel, children } = props;
+/// Renders the sheet that describes the current lab and variant.
+pub(crate) fn about_sheet(panel: &PanelProps) -> Html {
     let session = panel.handle.read();
     let lang = panel.lang;
     let (lab, variant) = (session.lab(), session.variant());
     let info = variant.info();
     let disabled_rules = assumptions::extra_disabled_rules(&session);
     html! {
-        <>
-            <p class="label">{ strings::ABOUT.get(lang) }</p>
-            <h2 tabindex="-1">{ lab.title.get(lang) }</h2>
+        <Sheet title={lab.title.get(lang)} class="about-sheet" {lang} on_intent={panel.on_intent.clone()}>
             <p class="narration">{ lab.description.get(lang) }</p>
             <div class="variant-about">
                 <h3>{ correctness_icon(info.correctness == Correctness::Correct && disabled_rules.is_empty()) }{ info.title.get(lang) }</h3>
@@ -43,12 +34,12 @@ pub(super) fn About(props: &AboutProps) -> Html {
                 }
                 { pseudocode(&session, lang) }
             </div>
-            { children.clone() }
-            <Commands ..panel.clone() />
+            { challenge_buttons(counterexample_lessons::sources(variant), panel) }
+            { experiment_list(lab, panel) }
             { assumptions(&session, lang) }
             { model_fidelity(lab, panel) }
             { violated_assumptions(&session, lang) }
-        </>
+        </Sheet>
     }
 }
 
@@ -146,6 +137,44 @@ fn violated_assumptions(session: &Session, lang: Lang) -> Html {
         <div class="assumption-warning" role="status">
             <p class="label">{ strings::ASSUMPTIONS_VIOLATED.get(lang) }</p>
             <ul>{ for violated.into_iter().map(|assumption| html! { <li>{ assumption.describe(lang) }</li> }) }</ul>
+        </div>
+    }
+}
+
+/// Renders buttons to watch or reproduce a flawed variant's counterexample.
+fn challenge_buttons(lessons: &[&'static LessonSource], panel: &PanelProps) -> Html {
+    if lessons.is_empty() {
+        return html! {};
+    }
+    let button = |(index, lesson): (usize, &&'static LessonSource)| {
+        let id = lesson.id;
+        let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::Lesson(LessonIntent::Open(id)));
+        let class = classes!("btn", (index == 0).then_some("primary"));
+        html! { <button type="button" {class} data-lesson={lesson.id} {onclick}>{ lesson.title.get(panel.lang) }</button> }
+    };
+    html! { <div class="btn-row">{ for lessons.iter().enumerate().map(button) }</div> }
+}
+
+/// Renders the list of the lab's experiments, if any.
+fn experiment_list(lab: &'static Lab, panel: &PanelProps) -> Html {
+    if lab.experiments.is_empty() {
+        return html! {};
+    }
+    let line = |(index, experiment): (u8, &ExperimentStrings)| {
+        let onclick =
+            panel.on_intent.reform(move |_: MouseEvent| Intent::Overlay(Some(Overlay::Experiments(index))));
+        html! {
+            <li>
+                <button type="button" {onclick} aria-haspopup="dialog">
+                    { icon(Icon::Chart) }<span>{ experiment.title.get(panel.lang) }</span>
+                </button>
+            </li>
+        }
+    };
+    html! {
+        <div class="lesson-list experiment-list">
+            <h3 class="label">{ strings::EXPERIMENTS.get(panel.lang) }</h3>
+            <ul>{ for (0..).zip(lab.experiments).map(line) }</ul>
         </div>
     }
 }

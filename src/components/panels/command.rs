@@ -24,21 +24,15 @@ pub(super) fn Commands(panel: &PanelProps) -> Html {
     // Select by index, since commands for different recipients can share a name.
     let active = if *chosen < commands.len() { *chosen } else { 0 };
     let Some(&schema) = commands.get(active) else { return Html::default() };
-    let titles = || commands.iter().map(|schema| schema.title.get(panel.lang)).enumerate();
-    let name = |(index, title): (usize, &'static str)| {
-        let onclick = callback!([chosen], move |_: MouseEvent| chosen.set(index));
-        html! { <button type="button" {onclick} aria-pressed={(index == active).to_string()}>{ title }</button> }
-    };
+    let titles = commands.iter().map(|schema| schema.title.get(panel.lang)).enumerate();
     let onchange = callback!([choose = chosen.setter()], move |event: Event| {
         choose.set(selected_index(&event));
     });
     html! {
         <div class="commands">
             <h3 class="label">{ strings::SEND_COMMAND.get(panel.lang) }</h3>
-            <div class="nodes" role="group" aria-label={strings::SEND_COMMAND.get(panel.lang)}>{ for titles().map(name) }</div>
-            // A compact alternative for small screens.
             <select class="field" {onchange} aria-label={strings::SEND_COMMAND.get(panel.lang)}>
-                { for titles().map(|(index, title)| html! { <option selected={index == active}>{ title }</option> }) }
+                { for titles.map(|(index, title)| html! { <option selected={index == active}>{ title }</option> }) }
             </select>
             <CommandForm key={schema.name} {schema} panel={panel.clone()} />
         </div>

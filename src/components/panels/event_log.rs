@@ -4,7 +4,6 @@
 //! spacers. Their text comes from replaying those few dozen steps, which is fast anywhere in the run.
 
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::event_log::{
     DEFAULT_ROW_HEIGHT_PX, FilterCache, REPLAY_RADIUS_STEPS, Viewport, visible_range,
 };
@@ -16,7 +15,6 @@ use web_sys::HtmlElement;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::components::panes;
 use crate::prelude::*;
 
 const MAX_SEARCH_RESULTS: usize = 200;
@@ -52,7 +50,7 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
         }
     });
     html! {
-        <section class={panes::class(Pane::EventLog)} aria-label={strings::LOG.get(lang)}>
+        <section class="section events" aria-label={strings::LOG.get(lang)}>
             { filter_header(&session, &filter, &hides_background, &is_search_open, props) }
             <div class="log" ref={list} {onscroll} onkeydown={arrow_key_handler(&props.on_intent)}>
                 <svg class="gap" width="1" height={format_length(visible.above)} aria-hidden="true" />
@@ -153,7 +151,7 @@ fn filter_header(
     html! {
         <>
             <header>
-                { panes::heading(Pane::EventLog, strings::LOG.get(lang), &props.on_intent) }
+                <h2 class="visually-hidden">{ strings::LOG.get(lang) }</h2>
                 <select class="borderless log-kind" onchange={pick_category} aria-label={strings::LOG_KIND_FILTER.get(lang)}>
                     <option selected={**hides_background}>{ strings::MAIN_EVENTS.get(lang) }</option>
                     <option selected={filter.category.is_none() && !**hides_background}>{ strings::ALL_KINDS.get(lang) }</option>

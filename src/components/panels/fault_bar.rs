@@ -1,4 +1,4 @@
-//! The toolbar above the diagram: fault tools, undo, redo and branches.
+//! The toolbar of *Inspect*: fault tools, undo, redo and branches.
 
 use faultscope_controller::intent::Tool;
 use faultscope_sim::Action;
@@ -37,7 +37,7 @@ pub(crate) fn fault_bar(props: &PanelProps, active_tool: Option<Tool>) -> Html {
     let command_button = |(glyph, title, key, shortcut, intent, is_enabled): CommandButton| {
         let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
         html! {
-            <button type="button" class={matches!(glyph, Icon::Heal | Icon::Redo).then_some("secondary")} {onclick} disabled={!is_enabled} aria-label={title.get(lang)} title={title.get(lang)}
+            <button type="button" {onclick} disabled={!is_enabled} aria-label={title.get(lang)} title={title.get(lang)}
                 aria-keyshortcuts={shortcut} data-key={key}>
                 { icon(glyph) }<span>{ title.get(lang) }</span>
             </button>
@@ -85,13 +85,7 @@ fn tool_button(
     let is_active = active_tool == tool;
     let next = if is_active { None } else { tool };
     let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::Tool(next));
-    // On small screens, the selection card replaces these tools.
-    let is_optional = tool != Some(Tool::Cut);
-    let class = classes!(
-        tool.is_some().then_some("fault"),
-        is_active.then_some("on"),
-        is_optional.then_some("secondary")
-    );
+    let class = classes!(tool.is_some().then_some("fault"), is_active.then_some("on"));
     html! {
         <button type="button" {class} {onclick} aria-pressed={is_active.to_string()} aria-label={title.get(lang)} title={help.get(lang)}
             aria-keyshortcuts={key} data-key={key}>

@@ -1,7 +1,6 @@
 //! The inspector, which shows a node's state and the changes made by its last step, or an in-flight message.
 
 use faultscope_controller::actions::inspected_node;
-use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::session::{Breakpoint, NodeInspection};
@@ -11,6 +10,7 @@ use faultscope_scene::theme::css_variable;
 use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status};
 use serde_json::Value;
 
+use super::command::Commands;
 use super::{PanelProps, context_actions, name_and_id, value};
 use crate::components::icons::icon;
 use crate::components::panes;
@@ -27,7 +27,7 @@ pub(crate) fn Inspector(props: &PanelProps) -> Html {
     };
     let node = inspected_node(&session, props.selection);
     html! {
-        <section class={panes::class(Pane::Inspector)} aria-label={strings::INSPECTOR.get(lang)}>
+        <section class="section inspector" aria-label={strings::INSPECTOR.get(lang)}>
             {
                 match (flight, node) {
                     (Some(Some(flight)), _) => message_details(&session, flight, props),
@@ -36,6 +36,7 @@ pub(crate) fn Inspector(props: &PanelProps) -> Html {
                     (None, None) => html! {},
                 }
             }
+            if props.rules.is_none() { <Commands ..props.clone() /> }
         </section>
     }
 }
@@ -82,12 +83,12 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
     html! {
         <>
             <header>
-                { panes::heading(Pane::Inspector, strings::INSPECTOR.get(lang), &props.on_intent) }
+                <h2 class="label">{ strings::STATE.get(lang) }</h2>
                 { step_navigation(&inspection, props) }
             </header>
             { node_picker(session, id, props) }
             { node_header(session, node, &name_and_id(session, node.id, lang), lang) }
-            <div class="fields" tabindex="0" role="group" aria-label={strings::STATE.get(lang)}><dl class="kv">
+            <div class="fields" role="group" aria-label={strings::STATE.get(lang)}><dl class="kv">
                 { for fields.map(|field| field_row(&field.label, &field.value, field.previous.as_ref(), is_current_step, lang)) }
             </dl></div>
             <ul class="context-actions" aria-label={strings::ACTIONS.get(lang)}>
@@ -181,13 +182,13 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
     let number = fill!(strings::MESSAGE_NUMBER, lang, number = format_thousands(flight.id));
     html! {
         <>
-            <header>{ panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }<span class="muted">{ number }</span></header>
+            <header><h2 class="label">{ strings::MESSAGE.get(lang) }</h2><span class="muted">{ number }</span></header>
             <div class="selection-header">
                 { message_icon(kind, flight.body.is_reply()) }
                 <b>{ name }</b>
                 <span>{ describe_route(session, flight, lang) }</span>
             </div>
-            <div class="fields" tabindex="0" role="group" aria-label={strings::STATE.get(lang)}><dl class="kv">
+            <div class="fields" role="group" aria-label={strings::STATE.get(lang)}><dl class="kv">
                 { text_row(strings::SENT.get(lang), format_time(flight.sent_us)) }
                 { text_row(strings::ARRIVES.get(lang), describe_arrival(session, flight, lang)) }
                 { body_rows(&flight.body.fields(), session, lang) }
@@ -254,7 +255,7 @@ fn message_gone_note(props: &PanelProps) -> Html {
     let onclick = props.on_intent.reform(|_: MouseEvent| Intent::Select(Selection::Nothing));
     html! {
         <>
-            <header>{ panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }</header>
+            <header><h2 class="label">{ strings::MESSAGE.get(lang) }</h2></header>
             <p class="note">{ strings::MESSAGE_GONE.get(lang) }</p>
             <ul class="context-actions"><li>
                 <button type="button" class="context-action" {onclick}>{ icon(Icon::Close) }<span>{ strings::DESELECT.get(lang) }</span></button>

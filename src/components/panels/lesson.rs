@@ -7,13 +7,11 @@ use faultscope_controller::intent::{LessonIntent, Tool};
 use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_lab::LessonSource;
-use faultscope_lab::experiment::ExperimentStrings;
 use faultscope_lab::i18n::LocalizedString;
 use faultscope_lesson::progress::LessonProgress;
 use faultscope_lesson::sentence::Sentence;
 use faultscope_lesson::{Question, counterexample_lessons};
 
-use super::about::About;
 use super::exercise::ExercisePanel;
 use super::lesson_end::{end_view, standalone_end_view};
 use super::{PanelProps, about};
@@ -33,8 +31,6 @@ pub(crate) struct LessonProps {
     pub exercise: Option<ExerciseView>,
     pub tool: Option<Tool>,
     pub is_playing: bool,
-    /// Whether the lab's introduction has all details, as in the *Inspect* drawer.
-    pub is_detailed: bool,
 }
 
 /// The open lesson, or the lab's introduction.
@@ -79,10 +75,7 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
             }
             {
                 match lesson_state {
-                    LessonState::About if !props.is_detailed => introduction(lab, &cx),
-                    LessonState::About => html! {
-                        <About panel={panel.clone()}>{ challenge_buttons(challenges, &cx) }{ lesson_list(lab, &cx) }{ experiment_list(lab, &cx) }{ record_button(&cx.on_intent, lang) }</About>
-                    },
+                    LessonState::About => introduction(lab, &cx),
                     LessonState::Loading(..) => html! {
                         <>
                             <div class="step-header"><h2 tabindex="-1">{ title }</h2></div>
@@ -343,43 +336,6 @@ fn introduction(lab: &'static Lab, cx: &RenderContext) -> Html {
                 <p class="lesson-name">{ source.title.get(cx.lang) }</p>
             }
             { lesson_list(lab, cx) }
-        </div>
-    }
-}
-
-/// Renders buttons to watch or reproduce a flawed variant's counterexample.
-fn challenge_buttons(lessons: &[&'static LessonSource], cx: &RenderContext) -> Html {
-    if lessons.is_empty() {
-        return html! {};
-    }
-    let button = |(index, lesson): (usize, &&'static LessonSource)| {
-        let onclick = cx.on_click(LessonIntent::Open(lesson.id));
-        let class = classes!("btn", (index == 0).then_some("primary"));
-        html! { <button type="button" {class} data-lesson={lesson.id} {onclick}>{ lesson.title.get(cx.lang) }</button> }
-    };
-    html! { <div class="btn-row">{ for lessons.iter().enumerate().map(button) }</div> }
-}
-
-/// Renders the list of the lab's experiments, if any.
-fn experiment_list(lab: &'static Lab, cx: &RenderContext) -> Html {
-    if lab.experiments.is_empty() {
-        return html! {};
-    }
-    let line = |(index, experiment): (u8, &ExperimentStrings)| {
-        let onclick =
-            cx.on_intent.reform(move |_: MouseEvent| Intent::Overlay(Some(Overlay::Experiments(index))));
-        html! {
-            <li>
-                <button type="button" {onclick} aria-haspopup="dialog">
-                    { icon(Icon::Chart) }<span>{ experiment.title.get(cx.lang) }</span>
-                </button>
-            </li>
-        }
-    };
-    html! {
-        <div class="lesson-list experiment-list">
-            <h3 class="label">{ strings::EXPERIMENTS.get(cx.lang) }</h3>
-            <ul>{ for (0..).zip(lab.experiments).map(line) }</ul>
         </div>
     }
 }

@@ -41,6 +41,7 @@ pub(crate) mod variants;
 mod verdicts;
 mod why;
 
+pub(crate) use about::about_sheet;
 pub(crate) use branch_sheet::BranchSheet;
 pub(crate) use compare::{CompareSheet, cost_table};
 pub(crate) use console::ConsolePanel;

@@ -59,7 +59,8 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
     let (node, name) = (session.world().node(id)?, session.node_name(id, props.lang));
     let NodeMenu { lab_actions, actions } = NodeMenu::new(session, id, props.rules.as_ref(), props.lang);
     let inspect = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
-        on_intent.emit(Intent::Tab(Tab::Inspect));
+        on_intent.emit(Intent::Tab(Tab::Node));
+        on_intent.emit(Intent::SelectWithoutPopover(Selection::Node(id)));
         on_intent.emit(Intent::Overlay(None::<Overlay>));
     });
     let (advanced, usual): (Vec<_>, Vec<_>) = actions.iter().partition(|action| action.is_advanced);

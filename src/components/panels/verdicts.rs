@@ -1,7 +1,6 @@
 //! The verdict on each property over all simulated steps, including those past the cursor.
 
 use faultscope_controller::intent::{ErasedValue, HistoryInput};
-use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::verdicts::{deciding_step, groups, verdict_label};
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{assumptions, verdict};
@@ -12,35 +11,28 @@ use faultscope_sim::Property;
 use super::PanelProps;
 use super::why::CauseAnalysis;
 use crate::components::icons::icon;
-use crate::components::panes;
 use crate::prelude::*;
 
 /// The verdicts pane.
 #[component]
 pub(crate) fn Verdicts(props: &PanelProps) -> Html {
-    let expanded = use_state(|| None::<&'static str>);
+    let is_open = use_state(|| false);
     let session = props.handle.read();
     let lang = props.lang;
     let checks: u64 = session.properties().iter().map(|property| property.premise_count).sum();
     let checked = fill!(strings::CHECKED, lang, count = format_thousands(checks));
-    let search = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Search)));
+    let toggle = callback!([is_open], move |_: MouseEvent| is_open.set(!*is_open));
     html! {
-        <section class={panes::class(Pane::Verdicts)} aria-label={strings::VERDICTS.get(lang)}>
+        <section class="section verdicts" aria-label={strings::VERDICTS.get(lang)}>
             <header>
-                { panes::heading(Pane::Verdicts, strings::VERDICTS.get(lang), &props.on_intent) }
-                <span class="muted">{ checked }</span>
-                <button type="button" class="search-btn" onclick={search} title={strings::SEARCH.get(lang)}
-                    aria-haspopup="dialog" aria-keyshortcuts="S">{ icon(Icon::Search) }<span>{ strings::SEARCH_BEGIN.get(lang) }</span></button>
+                <h2 class="muted">{ checked }</h2>
+                <button type="button" class="collapse-btn" aria-expanded={is_open.to_string()} onclick={toggle}>{ strings::VERDICT_DETAILS.get(lang) }</button>
             </header>
-            if !panes::is_collapsed(Pane::Verdicts) {
-                <div class="scroll" tabindex="0" role="group" aria-label={strings::VERDICTS.get(lang)}>
-                    { assumption_warning(&session, "", lang) }
-                    if session.hides_verdicts() {
-                        <p class="note">{ strings::VERDICTS_HIDDEN.get(lang) }</p>
-                    } else {
-                        { for groups(&session).iter().map(|group| group_view(&session, group, &expanded, props)) }
-                    }
-                </div>
+            { assumption_warning(&session, "", lang) }
+            if session.hides_verdicts() {
+                <p class="note">{ strings::VERDICTS_HIDDEN.get(lang) }</p>
+            } else {
+                { for groups(&session).iter().map(|group| group_view(&session, group, *is_open, props)) }
             }
         </section>
     }
@@ -54,45 +46,25 @@ pub(crate) fn assumption_warning(session: &Session, name: &str, lang: Lang) -> H
         .map_or_else(Html::default, |warning| html! { <p class="assumption-warning">{ name }{ warning }</p> })
 }
 
-fn group_view(
-    session: &Session,
-    group: &[&Property],
-    expanded: &UseStateHandle<Option<&'static str>>,
-    props: &PanelProps,
-) -> Html {
+fn group_view(session: &Session, group: &[&Property], is_open: bool, props: &PanelProps) -> Html {
     let Some(first) = group.first() else { return html! {} };
     html! {
         <>
             <h3 class="verdict-group">{ mode_label(first.kind).get(props.lang) }</h3>
-            <ul class="verdict-list">{ for group.iter().map(|property| verdict_row(session, property, expanded, props)) }</ul>
+            <ul class="verdict-list">{ for group.iter().map(|property| verdict_row(session, property, is_open, props)) }</ul>
         </>
     }
 }
 
-fn verdict_row(
-    session: &Session,
-    property: &Property,
-    expanded: &UseStateHandle<Option<&'static str>>,
-    props: &PanelProps,
-) -> Html {
+fn verdict_row(session: &Session, property: &Property, is_open: bool, props: &PanelProps) -> Html {
     let lang = props.lang;
     let result = verdict::evaluate_property(session, property);
     let outcome = &result.verdict;
     let (glyph, class) = icon_and_class(outcome);
     let info = session.lab().property(property.id);
     let title = session.with_custom_names(info.map_or(property.id, |info| info.title.get(lang)), lang);
-    let is_open = **expanded == Some(property.id);
-    let onclick = {
-        let (expanded, id) = (expanded.clone(), property.id);
-        let seek =
-            deciding_step(outcome).map(|step| props.on_intent.reform(move |()| Intent::SeekStep(step)));
-        Callback::from(move |_: MouseEvent| {
-            expanded.set((!is_open).then_some(id));
-            if let Some(seek) = seek.as_ref().filter(|_| !is_open) {
-                seek.emit(());
-            }
-        })
-    };
+    let step = deciding_step(outcome).filter(|_| is_open || outcome.is_violated());
+    let seek = step.map(|step| props.on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step)));
     let label = verdict_label(outcome, property.kind, session.step(), lang);
     // The offline linearizability checker may still decide a run on which the monitor exceeded its limit.
     let needs_history = outcome.is_violated() || property.is_limit_exceeded();
@@ -100,9 +72,14 @@ fn verdict_row(
         property.history_source().is_some() && (needs_history || (is_open && result.premises > 0));
     html! {
         <li key={property.id} class={class}>
-            <button type="button" class="line" {onclick} aria-expanded={is_open.to_string()}>
-                { icon(glyph) }<span class="verdict-title">{ title }</span><span class="verdict-status">{ label }</span>
-            </button>
+            <div class="line">
+                { icon(glyph) }<span class="verdict-title">{ title }</span>
+                if let Some(onclick) = seek {
+                    <button type="button" class="verdict-status" {onclick}>{ label }</button>
+                } else {
+                    <span class="verdict-status">{ label }</span>
+                }
+            </div>
             if is_open {
                 <div class="why">{ info.map(|info| verdict_details(session, &result, info, lang)) }</div>
             } else if let Some(violation) = session.describe_violation(property, lang) {

@@ -20,7 +20,6 @@ use yew::NodeRef;
 use crate::components::painter::Painter;
 use crate::components::playhead::Playhead;
 use crate::prelude::*;
-use crate::state::preferences::{CRAMPED_QUERY, media_matches};
 
 /// The maximum number of steps drawn individually. Larger windows show message density.
 const MAX_DETAILED_STEPS: u64 = 1_600;
@@ -52,8 +51,6 @@ pub(crate) struct SpacetimeCanvas {
     playhead: Rc<Playhead>,
     painter: RefCell<Option<Painter>>,
     state: RefCell<ViewState>,
-    /// The user's choice to collapse or expand the diagram. With `None`, the viewport height decides.
-    is_collapsed: Cell<Option<bool>>,
     drag_handle: Cell<Option<DragHandle>>,
     dom_cache: RefCell<DomCache>,
     /// The duration of the last paint, including data collection.
@@ -162,7 +159,6 @@ impl SpacetimeCanvas {
             playhead,
             painter: RefCell::default(),
             state: RefCell::new(state),
-            is_collapsed: Cell::new(None),
             drag_handle: Cell::new(None),
             dom_cache: RefCell::default(),
             paint_ms: Cell::new(0.0),
@@ -170,34 +166,11 @@ impl SpacetimeCanvas {
         }
     }
 
-    // State stored in the URL.
-
-    /// Restores the collapsed state from URL parameters, if present, and resets the window.
-    pub(crate) fn restore_from_params(&self, panels: &[String]) {
-        if panels.iter().any(|param| param == COLLAPSED_PARAM) {
-            self.is_collapsed.set(Some(true));
-        }
+    /// Resets the window for another run.
+    pub(crate) fn reset(&self) {
         let mut state = self.state.borrow_mut();
         (state.window, state.hovered, state.focused, state.follows_cursor) = (None, None, None, true);
         state.frontier = None;
-    }
-
-    /// Returns the URL parameter that says that the user has collapsed the diagram.
-    pub(crate) fn url_param(&self) -> Option<String> {
-        (self.is_collapsed.get() == Some(true)).then(|| COLLAPSED_PARAM.to_owned())
-    }
-
-    pub(crate) fn is_collapsed(&self) -> bool {
-        self.is_collapsed.get().unwrap_or_else(|| media_matches(CRAMPED_QUERY))
-    }
-
-    pub(super) fn set_collapsed(&self, is_collapsed: bool) {
-        self.is_collapsed.set(Some(is_collapsed));
-    }
-
-    /// Returns whether the diagram is mounted and expanded.
-    pub(crate) fn is_open(&self) -> bool {
-        self.canvas.get().is_some() && !self.is_collapsed()
     }
 
     // Painting.
@@ -330,7 +303,7 @@ impl SpacetimeCanvas {
     /// Moves the cursor line. This is the only per-frame update.
     pub(crate) fn update_cursor(&self, session: &Session) {
         let state = self.state.borrow();
-        let Some(window) = state.window.filter(|_| self.is_open()) else { return };
+        let Some(window) = state.window.filter(|_| self.canvas.get().is_some()) else { return };
         let x = panel_frame(&state, window).x(session.now_us());
         let is_visible = (-0.5..=state.size.0 + 0.5).contains(&x);
         let transform = format!("translateX({}px)", format_length(if is_visible { x } else { -9999.0 }));
@@ -736,9 +709,6 @@ fn marker_labels(scene: &Scene) -> Vec<&str> {
     });
     labels.collect()
 }
-
-/// The URL parameter for a collapsed diagram.
-const COLLAPSED_PARAM: &str = "no-lanes";
 
 impl ViewState {
     fn chart(&self) -> Option<&SpacetimeChart> {

@@ -53,7 +53,6 @@ pub(crate) enum Msg {
     Zoom(f64),
     ZoomToFit,
     ToggleCut,
-    ToggleCollapsed,
 }
 
 /// The space-time panel.
@@ -102,11 +101,6 @@ impl Component for SpaceTime {
             Msg::Zoom(factor) => spacetime.zoom(None, factor),
             Msg::ZoomToFit => spacetime.toggle_fit(),
             Msg::ToggleCut => spacetime.toggle_cut(),
-            Msg::ToggleCollapsed => {
-                spacetime.set_collapsed(!spacetime.is_collapsed());
-                ctx.props().on_intent.emit(Intent::ViewChanged);
-                return true;
-            }
         }
         false
     }
@@ -114,27 +108,17 @@ impl Component for SpaceTime {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let SpaceTimeProps { handle, lang, spacetime, highlight, on_intent, .. } = ctx.props();
         let lang = *lang;
-        let is_open = !spacetime.is_collapsed();
-        let toggle = ctx.link().callback(|_: MouseEvent| Msg::ToggleCollapsed);
         html! {
             <section class="spacetime" aria-label={strings::SPACETIME_DIAGRAM.get(lang)}>
                 <div class="spacetime-bar">
-                    <button type="button" class="label spacetime-toggle" onclick={toggle} aria-expanded={is_open.to_string()}>
-                        <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={CHEVRON_ICON} /></svg>
-                        { strings::SPACETIME_TITLE.get(lang) }
-                    </button>
-                    if is_open {
-                        <p class="spacetime-caption" ref={spacetime.caption.clone()}></p>
-                        { self.view_toolbar(ctx) }
-                    }
+                    <p class="spacetime-caption" ref={spacetime.caption.clone()}></p>
+                    { self.view_toolbar(ctx) }
                 </div>
-                if is_open {
-                    <div class="spacetime-view">
-                        { self.view_lane_names(ctx, &spacetime.lay_out(&handle.read())) }
-                        { self.view_surface(ctx) }
-                    </div>
-                    { legend::legend(&handle.read(), *highlight, lang, on_intent) }
-                }
+                <div class="spacetime-view">
+                    { self.view_lane_names(ctx, &spacetime.lay_out(&handle.read())) }
+                    { self.view_surface(ctx) }
+                </div>
+                { legend::legend(&handle.read(), *highlight, lang, on_intent) }
                 <p class="visually-hidden" id="spacetime-keys">{ strings::SPACETIME_KEYBOARD_HELP.get(lang) }</p>
                 <p class="visually-hidden" aria-live="polite" ref={spacetime.live_region.clone()}></p>
             </section>
@@ -158,7 +142,6 @@ impl Component for SpaceTime {
     }
 }
 
-const CHEVRON_ICON: &str = "M4 6l4 4 4-4";
 const MINUS_ICON: &str = "M3 8h10";
 const PLUS_ICON: &str = "M3 8h10M8 3v10";
 const CUT_ICON: &str = "M5 2v3l6 6v3M2 5h2M6 5h8M2 11h8M12 11h2";

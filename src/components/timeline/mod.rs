@@ -33,7 +33,6 @@ const BAR_HEIGHT_PX: f64 = 14.0;
 const TICK_SPACING_PX: f64 = 96.0;
 
 /// The inputs of [`timeline`].
-#[derive(Clone, PartialEq)]
 pub(crate) struct TimelineProps {
     pub(crate) handle: SessionHandle,
     pub(crate) lang: Lang,
@@ -90,8 +89,7 @@ pub(crate) fn timeline(props: &TimelineProps) -> Html {
     let scale = props.playhead.frozen_scale().unwrap_or(scale);
     props.playhead.set_scale(scale);
     let lines = marks::branches(&session, &scale, props.lang);
-    let layout =
-        Layout::new(props.class, !props.is_standalone && !props.spacetime.is_collapsed(), lines.len());
+    let layout = Layout::new(props.class, !props.is_standalone, lines.len());
     let marks = marks::marks(&session, &scale, props.lang);
     let view_box = format!("0 0 {} {}", format_length(props.width.max(1.0)), format_length(layout.height));
     html! {

@@ -97,7 +97,8 @@ impl Diagrams {
         let is_outlined = !selection.shows_popover
             && matches!(selection.item, Selection::Node(node) if selection.lesson_nodes.contains(&node));
         // In *Play*, the marker goes with the menu.
-        let is_unmarked = is_outlined || (!selection.shows_popover && controller.shows_play_panel());
+        let is_unmarked = is_outlined
+            || (!selection.shows_popover && controller.shows_play_panel() && !controller.is_inspecting());
         let options = PaintOptions {
             lang: controller.environment.lang,
             theme,
@@ -162,7 +163,7 @@ fn show_tooltip(canvas: &DiagramCanvas, subject: HitTarget, controller: &Control
     let world = session.world();
     let tooltip = match selection_of(subject) {
         // A gesture's own label would compete with it.
-        Some(Selection::Node(node)) if !controller.shows_play_panel() => {
+        Some(Selection::Node(node)) if !controller.shows_play_panel() || controller.is_inspecting() => {
             controller.text_view(canvas.size()).nodes.remove(&node)
         }
         Some(Selection::Message(id)) => {

@@ -70,7 +70,7 @@ impl LabPage {
         });
         let bar = html! {
             <div class="clip-bar">
-                { step_buttons(&self.playback_props(lang, on_intent), false) }
+                { step_buttons(&self.playback_props(lang, on_intent)) }
                 { for self.view_scrubber(lang, on_intent) }
                 { self.view_embed_footer(lang) }
             </div>

@@ -1,11 +1,10 @@
-//! The lab page's markup. *Learn* and *Play* are *compact*: a side panel, the diagram, and tools on request. The open
-//! *Inspect* drawer is a grid of all panels on desktops and tablets, and tabs on phones. The style sheets do the
-//! positioning.
+//! The lab page's markup. Every view but a clip or a comparison is *compact*: it has a side panel and the diagram, to
+//! which *Inspect* adds the timeline and one tab. The style sheets do the positioning.
 
 use faultscope_controller::Input;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::{Tab, Tool};
+use faultscope_controller::intent::Tool;
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::notice::Notice;
 use faultscope_controller::view::violations::{self, ViolationLine};
@@ -13,27 +12,14 @@ use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::progress::LessonProgress;
 
-use super::lazy_panels::{LazyPanel, LazyView};
+use super::lazy_panels::{INSPECT, LazyPanel, LazyView};
 use super::{LabPage, Msg};
 use crate::components::icons::icon;
-use crate::components::panels::{DirectControls, LessonProps, PanelProps, PlayProps, fault_bar, tool_hint};
-use crate::components::playback_controls::{
-    PlaybackControlsProps, fast_forward_badge, play_button, playback_bar_row, playback_controls, time_panel,
-    tools_button,
-};
-use crate::components::spacetime::SpaceTimeProps;
-use crate::components::timeline::{TimelineProps, comparison_row};
+use crate::components::panels::{DirectControls, LessonProps, PanelProps, PlayProps, tool_hint};
+use crate::components::playback_controls::{PlaybackControlsProps, fast_forward_badge, play_button};
 use crate::components::top_bar::top_bar;
 use crate::components::{notice, view_switch};
 use crate::prelude::*;
-
-const TABS: [(Tab, LocalizedText); 5] = [
-    (Tab::Lesson, strings::TAB_LESSON),
-    (Tab::Inspect, strings::TAB_INSPECT),
-    (Tab::Verdicts, strings::TAB_VERDICTS),
-    (Tab::Log, strings::TAB_LOG),
-    (Tab::Timeline, strings::TAB_TIME),
-];
 
 impl LabPage {
     /// Renders any page but a figure.
@@ -45,6 +31,8 @@ impl LabPage {
         let is_small = self.screen_class == ScreenClass::Phone;
         let is_on_call = self.controller.is_on_call();
         let is_play = self.is_compact() && self.controller.shows_play_panel();
+        let tab = (self.is_compact() && self.controller.is_inspecting())
+            .then(|| self.controller.layout().tab.name());
         let classes = classes!(
             "layout",
             is_small.then_some("small"),
@@ -52,7 +40,8 @@ impl LabPage {
             self.is_compact().then_some("compact"),
             is_on_call.then_some("on-call"),
             (self.controller.layout().overlay == Some(Overlay::Settings)).then_some("beside-settings"),
-            self.controller.shows_tools().then_some("with-tools"),
+            self.controller.shows_timeline().then_some("with-timeline"),
+            tab.map(|_| "inspecting"),
             self.controller.visible_mode().class().filter(|_| !self.is_clip())
         );
         let header =
@@ -60,28 +49,20 @@ impl LabPage {
         // The host page has a main landmark too.
         let label = host::is_embedded().then(|| self.controller.session().read().lab().title.get(lang));
         let main = html! {
-            <main class={classes} aria-label={label} data-tab={(!self.is_compact()).then(|| tab_name(self.controller.visible_tab()))}>
+            <main class={classes} aria-label={label} data-tab={tab}>
                 // Tab reaches the lab's main actions before the diagram's nodes and messages.
                 if is_play { { self.view_side_panel(lang, &on_intent) } }
                 { self.view_diagram(ctx, summary.as_ref(), is_on_call, lang, &on_intent) }
                 if self.is_clip() {
                     { self.view_embedded(ctx, &on_intent) }
-                } else if self.is_compact() {
-                    if !is_play { { self.view_side_panel(lang, &on_intent) } }
-                    if self.controller.shows_tools() { { self.view_tools(lang, &on_intent) } }
-                } else if let Some(summary) = &summary {
-                    { self.view_comparison(summary, lang, &on_intent) }
-                } else if self.screen_class == ScreenClass::Phone {
-                    { self.view_phone(ctx, &on_intent) }
-                } else {
-                    { self.view_wide(ctx, &on_intent) }
+                } else if self.is_compact() && !is_play {
+                    { self.view_side_panel(lang, &on_intent) }
                 }
-                // These keep their place in the tree, and so the focus, when the drawer opens or closes.
+                if self.controller.shows_timeline() { { self.view_lazy_inspect(ctx, self.panel_props(lang, &on_intent)) } }
+                // The handle keeps its place in the tree, and so the focus, when the drawer opens or closes.
                 { self.view_inspect_handle(lang, &on_intent) }
                 if self.is_compact() && host::is_embedded() {
                     { self.view_embed_footer(lang) }
-                } else if self.is_compact() {
-                    { tools_button(self.controller.shows_tools(), lang, &on_intent) }
                 }
             </main>
         };
@@ -101,7 +82,7 @@ impl LabPage {
         let is_on_call = self.controller.is_on_call();
         // The simulator's steps would talk over the narrator.
         let announces_steps =
-            !is_on_call && (!self.controller.shows_play_panel() || self.controller.shows_tools());
+            !is_on_call && (!self.controller.shows_play_panel() || self.controller.shows_timeline());
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}
@@ -127,17 +108,17 @@ impl LabPage {
         host::is_embedded() && *self.controller.lesson_state() == LessonState::About
     }
 
-    /// Returns whether the page has one side panel, and shows the tools only on request.
+    /// Returns whether the page has a side panel.
     fn is_compact(&self) -> bool {
         let is_comparing = self.controller.comparison().is_some() && !host::is_embedded();
-        self.controller.visible_mode() != ViewMode::Inspect && !is_comparing && !self.is_clip()
+        !is_comparing && !self.is_clip()
     }
 
     /// Renders the lab's direct controls below the diagram. A lesson offers only those that a step hands over, and
     /// *Play* has them in its side panel.
     fn view_direct_controls(&self, panel: PanelProps) -> Html {
         match self.controller.lesson_state().active().map(LessonProgress::controls) {
-            None if self.controller.shows_tools() && !self.controller.shows_play_panel() => {
+            None if self.controller.shows_timeline() && !self.controller.shows_play_panel() => {
                 html! { <DirectControls key="free" {panel} /> }
             }
             None | Some([]) => Html::default(),
@@ -145,23 +126,18 @@ impl LabPage {
         }
     }
 
-    /// Renders the fault toolbar, unless an exercise restricts the actions or hides the diagram.
-    fn view_faults(&self, panel: &PanelProps) -> Html {
-        if self.controller.is_on_call() || self.controller.exercise_view().is_some() {
-            return Html::default();
+    /// Renders *Inspect*, or starts to load its code.
+    fn view_lazy_inspect(&self, ctx: &Context<Self>, panel: PanelProps) -> Html {
+        match INSPECT.get() {
+            Some(render) => render(self, ctx, &panel),
+            None => html! { <LazyPanel view={LazyView::Placeholder(panel)} /> },
         }
-        fault_bar(panel, self.controller.selection().tool)
     }
 
-    /// Renders the drawer's handle, which *Learn* counts among the tools. A comparison has its own way to close.
+    /// Renders the drawer's handle. A comparison has its own way to close.
     fn view_inspect_handle(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        let (controller, mode) = (&self.controller, self.controller.visible_mode());
-        let is_offered = match mode {
-            ViewMode::Learn => controller.shows_tools() && !controller.is_on_call(),
-            ViewMode::Play | ViewMode::Inspect => controller.comparison().is_none(),
-            ViewMode::Presentation => false,
-        };
-        if !is_offered {
+        let (controller, mode) = (&self.controller, self.controller.layout().view_mode);
+        if host::is_embedded() || mode == ViewMode::Presentation || controller.comparison().is_some() {
             return Html::default();
         }
         view_switch::inspect_handle(
@@ -186,7 +162,6 @@ impl LabPage {
         let (exercise, tool) = (self.controller.exercise_view(), self.controller.selection().tool);
         html! {
             <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={tool.map(tool_name)}>
-                if self.controller.shows_tools() && !self.is_compact() { { self.view_faults(&panel) } }
                 <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
                     aria-label={fill!(strings::CANVAS_LABEL, lang, label)} />
                 <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
@@ -230,8 +205,8 @@ impl LabPage {
             let hint = view.hint.as_deref().unwrap_or(strings::CLICK_HINT.get(lang));
             return html! { <div class="violations"><p class="click-hint">{ hint }</p></div> };
         }
-        // Seeking is one of the tools that *Learn* shows only on request.
-        let can_seek = controller.shows_tools() || controller.shows_play_panel();
+        // A lesson offers seeking only in *Inspect*.
+        let can_seek = controller.shows_timeline() || controller.shows_play_panel();
         violation_list(lines, can_seek.then_some(on_intent))
     }
 
@@ -272,40 +247,7 @@ impl LabPage {
         }
     }
 
-    /// Renders the panels and controls of comparison mode.
-    fn view_comparison(&self, summary: &ComparisonSummary, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        let Some(comparison) = self.controller.comparison() else { return Html::default() };
-        let (main, other) = (self.controller.session().read(), comparison.handle.read());
-        let row = comparison_row(
-            &main,
-            &other,
-            &summary.names[1],
-            summary.last_shared_step,
-            self.screen_class,
-            self.timeline.width_px,
-            lang,
-        );
-        let costs =
-            LazyView::Costs(comparison.handle.clone(), summary.clone(), self.panel_props(lang, on_intent));
-        let costs = html! { <div class="sidebar"><LazyPanel view={costs} /></div> };
-        let timelines = html! { <>{ self.view_timeline(lang, on_intent) }{ row }</> };
-        if self.screen_class == ScreenClass::Phone {
-            return html! {
-                <>
-                    <div class="panel">{ costs }</div>
-                    <div class="playback-bar">{ timelines }{ playback_bar_row(&self.playback_props(lang, on_intent)) }</div>
-                </>
-            };
-        }
-        html! {
-            <>
-                { costs }
-                <div class="time-pane">{ playback_controls(&self.playback_props(lang, on_intent)) }{ timelines }</div>
-            </>
-        }
-    }
-
-    /// Renders the side panel, and the few controls that stand in for the closed *Tools*.
+    /// Renders the side panel, and the few controls that stand in for the closed *Inspect*.
     fn view_side_panel(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let panel = self.panel_props(lang, on_intent);
         // *Undo* can disable itself, and with `disabled` it would lose the focus.
@@ -314,7 +256,7 @@ impl LabPage {
         html! {
             <>
                 <div class="lesson-pane">{ self.view_lesson(panel) }</div>
-                if !self.controller.shows_tools() && *self.controller.lesson_state() == LessonState::About {
+                if !self.controller.shows_timeline() && *self.controller.lesson_state() == LessonState::About {
                     <div class="quick-controls">
                         { play_button(&self.playback_props(lang, on_intent)) }
                         if self.controller.shows_play_panel() {
@@ -324,116 +266,6 @@ impl LabPage {
                 }
             </>
         }
-    }
-
-    /// Renders the open *Tools*.
-    fn view_tools(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        let (controls, timeline) =
-            (self.playback_props(lang, on_intent), self.view_timeline(lang, on_intent));
-        html! {
-            <div class="tools" role="group" aria-label={strings::TOOLS.get(lang)}>
-                if self.screen_class == ScreenClass::Phone {
-                    <div class="playback-bar">{ timeline }{ playback_bar_row(&controls) }</div>
-                } else {
-                    <div class="time-pane">{ playback_controls(&controls) }{ timeline }</div>
-                }
-                { self.view_faults(&self.panel_props(lang, on_intent)) }
-            </div>
-        }
-    }
-
-    fn view_wide(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        let lang = ctx.props().lang;
-        let panel = self.panel_props(lang, on_intent);
-        html! {
-            <>
-                <div class="lesson-pane">{ self.view_lesson(panel.clone()) }</div>
-                <div class="sidebar"><LazyPanel view={LazyView::Sidebar(panel)} /></div>
-                <div class="time-pane">
-                    { playback_controls(&self.playback_props(lang, on_intent)) }
-                    { self.view_timeline(lang, on_intent) }
-                    { self.view_spacetime(ctx, on_intent) }
-                </div>
-            </>
-        }
-    }
-
-    fn view_phone(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        let lang = ctx.props().lang;
-        html! {
-            <>
-                <div class="tabs" role="tablist" aria-label={strings::TABS.get(lang)} onkeydown={self.tab_key_handler(on_intent)}>
-                    { for TABS.iter().map(|&(tab, title)| self.tab_button(tab, title.get(lang), on_intent)) }
-                </div>
-                <div class="panel" role="tabpanel" id="panel" aria-labelledby={format!("tab-{}", tab_name(self.controller.layout().tab))}>
-                    { self.view_tab_panel(ctx, on_intent) }
-                </div>
-                <div class="playback-bar">
-                    { self.view_timeline(lang, on_intent) }
-                    { playback_bar_row(&self.playback_props(lang, on_intent)) }
-                </div>
-            </>
-        }
-    }
-
-    fn view_timeline(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        let props = TimelineProps {
-            handle: self.controller.session().clone(),
-            lang,
-            // The phone's timeline is only a bar, which fits beside the playback controls.
-            class: if self.is_compact() { ScreenClass::Phone } else { self.screen_class },
-            width: self.timeline.width_px,
-            playhead: self.timeline.playhead.clone(),
-            spacetime: self.timeline.spacetime.clone(),
-            is_standalone: self.controller.comparison().is_some(),
-            on_intent: on_intent.clone(),
-        };
-        let timeline = LazyView::Timeline(props).render_with_page();
-        html! { <div class="timeline-container" ref={self.timeline.container.clone()}>{ timeline }</div> }
-    }
-
-    fn tab_button(&self, tab: Tab, title: &'static str, on_intent: &Callback<Intent>) -> Html {
-        let is_selected = self.controller.layout().tab == tab;
-        let onclick = on_intent.reform(move |_: MouseEvent| Intent::Tab(tab));
-        html! {
-            <button type="button" role="tab" id={format!("tab-{}", tab_name(tab))} aria-controls="panel"
-                aria-selected={is_selected.to_string()} tabindex={if is_selected { "0" } else { "-1" }} {onclick}>{ title }</button>
-        }
-    }
-
-    /// Returns the key handler that moves the selection and focus between tabs, wrapping around.
-    fn tab_key_handler(&self, on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
-        let on_intent = on_intent.clone();
-        let current =
-            TABS.iter().position(|(tab, _)| *tab == self.controller.layout().tab).unwrap_or_default();
-        Callback::from(move |event: KeyboardEvent| {
-            let index = match event.key().as_str() {
-                "ArrowLeft" => current + TABS.len() - 1,
-                "ArrowRight" => current + 1,
-                "Home" => 0,
-                "End" => TABS.len() - 1,
-                _ => return,
-            };
-            let (tab, _) = TABS[index % TABS.len()];
-            event.prevent_default();
-            focus::set_by_id(&format!("tab-{}", tab_name(tab)));
-            on_intent.emit(Intent::Tab(tab));
-        })
-    }
-
-    fn view_spacetime(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        let view = LazyView::SpaceTime(SpaceTimeProps {
-            handle: self.controller.session().clone(),
-            lang: ctx.props().lang,
-            theme: ctx.props().resolved_theme,
-            width: self.timeline.width_px,
-            is_playing: self.controller.playback().is_playing(),
-            selection: self.controller.selection().item,
-            highlight: self.controller.selection().highlight,
-            spacetime: self.timeline.spacetime.clone(),
-            on_intent: on_intent.clone(),
-        });
-        html! { <LazyPanel {view} /> }
     }
 
     pub(super) fn playback_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PlaybackControlsProps {
@@ -496,30 +328,7 @@ impl LabPage {
         let (origin, exercise) = (self.controller.lesson_origin(), self.controller.exercise_view());
         let lesson_state = self.controller.lesson_state().clone();
         let (is_playing, tool) = (self.controller.playback().is_playing(), self.controller.selection().tool);
-        LessonProps {
-            panel,
-            lesson_state,
-            origin,
-            exercise,
-            tool,
-            is_playing,
-            is_detailed: !self.is_compact(),
-        }
-    }
-
-    fn view_tab_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        let lang = ctx.props().lang;
-        let panel = self.panel_props(lang, on_intent);
-        match self.controller.visible_tab() {
-            Tab::Lesson => html! { <div class="lesson-pane">{ self.view_lesson(panel) }</div> },
-            Tab::Timeline => html! {
-                <>
-                    { self.view_spacetime(ctx, on_intent) }
-                    { time_panel(&self.playback_props(lang, on_intent)) }
-                </>
-            },
-            tab => html! { <div class="sidebar"><LazyPanel view={LazyView::Tab(tab, panel)} /></div> },
-        }
+        LessonProps { panel, lesson_state, origin, exercise, tool, is_playing }
     }
 
     fn view_overlay(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
@@ -546,17 +355,6 @@ fn violation_list(lines: Vec<ViolationLine>, on_seek: Option<&Callback<Intent>>)
         html! { <li key={property}><button type="button" {onclick}>{ content }</button></li> }
     });
     html! { <ul class="violations">{ for items }</ul> }
-}
-
-/// Returns a tab's name in the style sheet.
-fn tab_name(tab: Tab) -> &'static str {
-    match tab {
-        Tab::Lesson => "lesson",
-        Tab::Inspect => "inspect",
-        Tab::Verdicts => "verdicts",
-        Tab::Log => "log",
-        Tab::Timeline => "time",
-    }
 }
 
 /// Returns a tool's name in the style sheet.

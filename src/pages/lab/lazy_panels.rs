@@ -2,23 +2,21 @@
 
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::comparison::ComparisonSummary;
-use faultscope_controller::intent::Tab;
 use faultscope_lesson::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
 
+use super::LabPage;
 use crate::components::binary_card::{BinaryCard, BinaryProps};
 use crate::components::diagram::canvas::install_svg_writer;
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
-    BranchSheet, CompareSheet, ConsolePanel, EventLog, ExperimentSheet, FaultSheet, Inspector, LegendSheet,
-    LessonPanel, LessonProps, PanelProps, PlayPanel, PlayProps, Recorder, Rules, RunUntilSheet, SearchSheet,
-    SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet, Verdicts, cost_table,
-    selection_popover, selection_sheet,
+    BranchSheet, CompareSheet, ConsolePanel, ExperimentSheet, FaultSheet, LegendSheet, LessonPanel,
+    LessonProps, PanelProps, PlayPanel, PlayProps, Recorder, RunUntilSheet, SearchSheet, SettingsSheet,
+    ShareSheet, ShortcutsSheet, VariantsSheet, about_sheet, cost_table, selection_popover, selection_sheet,
 };
 use crate::components::sentence::SentenceView;
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
-use crate::components::timeline::{TimelineProps, timeline};
 use crate::prelude::*;
 
 /// A lazily loaded view, with its properties.
@@ -30,18 +28,14 @@ pub(crate) enum LazyView {
     Play(PlayProps),
     /// The current sentence of a clip.
     Caption(PanelProps, Sentence),
-    /// All side panels of the wide layout.
-    Sidebar(PanelProps),
-    /// The content of a tab on a phone.
-    Tab(Tab, PanelProps),
+    /// Nothing. It stands in for *Inspect* until the panels have loaded.
+    Placeholder(PanelProps),
     /// The on-call console, shown below the dashboard.
     Console(PanelProps),
     /// The actions for the selection. The diagram positions the referenced element.
     Popover(PanelProps, NodeRef),
     /// The cost table of a comparison. It loads with the sheet that starts one.
     Costs(SessionHandle, ComparisonSummary, PanelProps),
-    /// The timeline.
-    Timeline(TimelineProps),
     /// The space-time diagram.
     SpaceTime(SpaceTimeProps),
     /// The lesson recorder.
@@ -57,6 +51,7 @@ pub(crate) enum LazyView {
 }
 
 type Renderer = fn(LazyView) -> Html;
+type InspectRenderer = fn(&LabPage, &Context<LabPage>, &PanelProps) -> Html;
 
 /// A chunk of views.
 #[derive(Clone, Copy, PartialEq)]
@@ -67,6 +62,8 @@ enum Chunk {
 }
 
 thread_local! {
+    /// The renderer of *Inspect*, once the panels have loaded.
+    pub(super) static INSPECT: Cell<Option<InspectRenderer>> = const { Cell::new(None) };
     /// The renderer of each [`Chunk`] that has loaded.
     static RENDERERS: [Cell<Option<Renderer>>; 3] = const { [const { Cell::new(None) }; 3] };
 }
@@ -74,6 +71,9 @@ thread_local! {
 #[wasm_split(panels, fallible)]
 fn load_panels_chunk() -> Result<Renderer, ChunkLoadError> {
     install_svg_writer();
+    // The optimiser would otherwise see that the pointer has only one value, and call it directly.
+    let render: InspectRenderer = LabPage::view_inspect;
+    INSPECT.set(std::hint::black_box(Some(render)));
     Ok(render_panel)
 }
 
@@ -94,7 +94,9 @@ fn load_editor_chunk() -> Result<Renderer, ChunkLoadError> {
 impl LazyView {
     fn chunk(&self) -> Chunk {
         match self {
-            Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) | Self::Costs(..) => Chunk::Sheets,
+            Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) | Self::SpaceTime(_) | Self::Costs(..) => {
+                Chunk::Sheets
+            }
             Self::Editor(_) | Self::Binary(_) => Chunk::Editor,
             _ => Chunk::Panels,
         }
@@ -108,23 +110,13 @@ impl LazyView {
             | Self::Editor(panel)
             | Self::Play(PlayProps { panel, .. })
             | Self::Caption(panel, _)
-            | Self::Sidebar(panel)
-            | Self::Tab(_, panel)
+            | Self::Placeholder(panel)
             | Self::Console(panel)
             | Self::Popover(panel, _)
             | Self::Costs(_, _, panel)
             | Self::Sheet(_, panel) => (panel.lang, &panel.on_intent),
             Self::Binary(props) => (props.lang, &props.on_intent),
-            Self::Timeline(props) => (props.lang, &props.on_intent),
             Self::SpaceTime(props) => (props.lang, &props.on_intent),
-        }
-    }
-
-    /// Renders a view that also reads state outside its properties, whose changes [`LazyPanel`] would not notice.
-    pub(super) fn render_with_page(self) -> Html {
-        match self.renderer() {
-            Some(render) => render(self),
-            None => html! { <LazyPanel view={self} /> },
         }
     }
 
@@ -200,25 +192,10 @@ fn render_panel(view: LazyView) -> Html {
         LazyView::Caption(PanelProps { handle, lang, on_intent, .. }, sentence) => {
             html! { <SentenceView {sentence} {handle} {lang} {on_intent} /> }
         }
-        LazyView::Sidebar(panel) => html! {
-            <>
-                <Verdicts ..panel.clone() />
-                <Inspector ..panel.clone() />
-                <Rules ..panel.clone() />
-                <StatisticsPanel ..panel.clone() />
-                <EventLog ..panel />
-            </>
-        },
-        LazyView::Tab(Tab::Inspect, panel) => html! { <Inspector ..panel /> },
-        LazyView::Tab(Tab::Verdicts, panel) => html! {
-            <><Verdicts ..panel.clone() /><Rules ..panel.clone() /><StatisticsPanel ..panel /></>
-        },
-        LazyView::Tab(Tab::Log, panel) => html! { <EventLog ..panel /> },
         LazyView::Console(panel) => html! { <ConsolePanel ..panel /> },
         LazyView::Popover(panel, node) => selection_popover(&panel, node),
-        LazyView::Timeline(props) => timeline(&props),
-        LazyView::SpaceTime(props) => html! { <SpaceTime ..props /> },
-        LazyView::Tab(Tab::Lesson | Tab::Timeline, _)
+        LazyView::Placeholder(_)
+        | LazyView::SpaceTime(_)
         | LazyView::Sheet(..)
         | LazyView::Share(_)
         | LazyView::Costs(..)
@@ -232,6 +209,7 @@ fn render_sheet(view: LazyView) -> Html {
     let (overlay, panel) = match view {
         LazyView::Sheet(overlay, panel) => (overlay, panel),
         LazyView::Share(props) => return html! { <ShareSheet ..props /> },
+        LazyView::SpaceTime(props) => return html! { <SpaceTime ..props /> },
         LazyView::Recorder(panel) => return html! { <Recorder ..panel /> },
         LazyView::Costs(comparison, summary, PanelProps { handle, lang, on_intent, .. }) => {
             return cost_table(&handle.read(), &comparison.read(), &summary, lang, &on_intent);
@@ -248,6 +226,7 @@ fn render_sheet(view: LazyView) -> Html {
         Overlay::RunUntil => html! { <RunUntilSheet ..panel /> },
         Overlay::Shortcuts => html! { <ShortcutsSheet ..panel /> },
         Overlay::Legend => html! { <LegendSheet ..panel /> },
+        Overlay::About => about_sheet(&panel),
         Overlay::Share => Html::default(),
         Overlay::Variants => html! { <VariantsSheet ..panel /> },
         Overlay::Actions => selection_sheet(&panel),

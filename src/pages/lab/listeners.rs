@@ -14,7 +14,7 @@ use crate::platform::size_observer::SizeObserver;
 use crate::platform::{embed, test_api};
 use crate::prelude::*;
 use crate::shortcuts;
-use crate::state::preferences::{CRAMPED_QUERY, REDUCED_MOTION_QUERY, media_matches};
+use crate::state::preferences::{REDUCED_MOTION_QUERY, media_matches};
 
 /// The phone breakpoint. All breakpoints must match the style sheet.
 const PHONE_QUERY: &str = "(max-width: 760px)";
@@ -39,13 +39,11 @@ impl WindowListeners {
         let window = web_sys::window()?;
         let document = window.document()?;
         let mut listeners = Vec::new();
-        for query in [PHONE_QUERY, TABLET_QUERY, SHORT_QUERY, REDUCED_MOTION_QUERY, CRAMPED_QUERY] {
-            // Panes that collapse automatically need a re-render.
-            let msg =
-                if query == CRAMPED_QUERY { || Msg::Input(Input::RefreshPanels) } else { || Msg::Resized };
+        for query in [PHONE_QUERY, TABLET_QUERY, SHORT_QUERY, REDUCED_MOTION_QUERY] {
             if let Ok(Some(query)) = window.match_media(query) {
                 let link = link.clone();
-                listeners.push(EventListener::new(&query, "change", move |_| link.send_message(msg())));
+                listeners
+                    .push(EventListener::new(&query, "change", move |_| link.send_message(Msg::Resized)));
             }
         }
         listeners.push(key_listener(&window, link.clone()));

@@ -51,7 +51,7 @@ impl View {
     /// A desktop browser whose pixels can be read.
     pub(crate) const WITH_PIXELS: Self = Self { has_pixels: true, ..Self::DESKTOP };
 
-    /// A desktop browser that is tall enough for the space-time diagram to start expanded.
+    /// A tall desktop browser.
     pub(crate) const TALL: Self = Self { height: 900, ..Self::DESKTOP };
 
     /// A phone in portrait orientation.

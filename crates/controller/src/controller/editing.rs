@@ -39,7 +39,7 @@ impl Controller {
                 self.notice =
                     self.mirror_actions(actions).or_else(|| self.take_notifications()).map(Notice::from);
                 self.on_exercise_action();
-                if self.shows_play_panel() {
+                if self.shows_play_panel() && !self.is_inspecting() {
                     self.close_menu();
                 }
             }

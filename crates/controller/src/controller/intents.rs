@@ -138,7 +138,7 @@ impl Controller {
             }
 
             Intent::SetViewMode(view_mode) => self.set_view_mode(view_mode),
-            Intent::ShowTools(is_open) => self.layout.is_tools_open = is_open,
+            Intent::ShowMoreControls(is_open) => self.layout.shows_more_controls = is_open,
             Intent::Overlay(overlay) => {
                 if overlay.is_some() {
                     // The overlay may have been opened from the notice.
@@ -149,7 +149,6 @@ impl Controller {
             }
             Intent::Tab(tab) => self.open_tab(tab),
             Intent::TogglePane(pane) => self.effects.push(Effect::TogglePane(pane)),
-            // The link says whether the space-time diagram is collapsed, but the page owns that state.
             Intent::ViewChanged => self.run.is_edited = true,
             Intent::PanelLoaded | Intent::PressInFigure(_) => {}
             Intent::Notify(text) => self.notice = Some(text.into()),
@@ -180,7 +179,7 @@ impl Controller {
             | Intent::Theme(_)
             | Intent::Highlight(_)
             | Intent::SetViewMode(_)
-            | Intent::ShowTools(_)
+            | Intent::ShowMoreControls(_)
             | Intent::AutomaticSpeed
             | Intent::Lesson(LessonIntent::ShowHint)
             | Intent::Speed(_) => false,

@@ -16,7 +16,7 @@ use faultscope_sim::RunSpec;
 use super::Controller;
 use super::exercises::CurrentExercise;
 use crate::effect::Effect;
-use crate::intent::{Intent, LessonIntent, Selection, Tab};
+use crate::intent::{Intent, LessonIntent, Overlay, Selection};
 use crate::lesson::LessonState;
 use crate::strings;
 use crate::url::HistoryEntry;
@@ -301,18 +301,17 @@ impl Controller {
             self.leave_lesson();
         }
         self.run.edit(|session| session.set_custom_names(Vec::new()));
-        (self.layout.is_recording, self.layout.overlay, self.layout.tab) = (is_recording, None, Tab::Lesson);
+        (self.layout.is_recording, self.layout.overlay) = (is_recording, None);
         if is_recording && (self.layout.view_mode == ViewMode::Play || self.comparison.is_some()) {
             self.set_view_mode(ViewMode::Learn);
         }
-        self.reset_tools();
     }
 
     /// Loads a lesson's source, which may be generated, compiled in or fetched from the site.
     fn load_lesson(&mut self, source: &'static LessonSource, step: Option<usize>) {
         (self.lesson.state, self.lesson.user_text) = (LessonState::Loading(source, step), None);
         self.leave_play_to_teach();
-        self.reset_tools();
+        self.layout.overlay.take_if(|it| *it == Overlay::About);
         let session = self.run.read();
         let generated = counterexample_lessons::lesson_text(session.lab(), session.variant(), source);
         match generated.or_else(|| Some(source.text.to_owned()).filter(|text| !text.is_empty())) {
@@ -418,10 +417,7 @@ impl Controller {
     fn leave_lesson(&mut self) {
         self.run.edit(|session| session.set_focus(Focus::default()));
         match std::mem::take(&mut self.lesson).recorded_run {
-            Some(recorded) => {
-                self.replace_run(*recorded);
-                self.reset_tools();
-            }
+            Some(recorded) => self.replace_run(*recorded),
             None => {
                 self.selection.lesson_nodes.clear();
                 self.run.edit(Session::play_initial_span);

@@ -301,6 +301,7 @@ impl Controller {
         is_open
             && self.player.is_continuous()
             && self.shows_play_panel()
+            && !self.is_inspecting()
             && self.run.read().world().message_in_flight(id).is_some()
     }
 

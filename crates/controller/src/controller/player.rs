@@ -261,8 +261,10 @@ impl Controller {
             TickOutcome::ReachedTarget if was_animating => self.on_animation_end(),
             TickOutcome::ReachedTarget => {
                 self.hide_future();
-                self.player.is_idle |=
-                    was_loading && self.shows_play_panel() && !self.environment.prefers_reduced_motion;
+                self.player.is_idle |= was_loading
+                    && self.shows_play_panel()
+                    && !self.is_inspecting()
+                    && !self.environment.prefers_reduced_motion;
                 if let Some(notification) = self.take_notifications() {
                     self.notice = Some(notification.into());
                 }

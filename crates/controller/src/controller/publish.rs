@@ -163,7 +163,6 @@ impl Controller {
     /// Stores the visible panels and the lesson in the run's link.
     pub(super) fn store_panels(&mut self) {
         let mut params = panel_params::encode(self.run.read().lab(), self.layout.tab, self.layout.overlay);
-        params.extend(self.environment.spacetime_param.clone());
         params.extend(self.lesson.state.url_param());
         params.extend(self.layout.is_recording.then(|| RECORDER_PARAM.to_owned()));
         self.run.handle.write(|session| session.set_panels(params));

@@ -4,7 +4,7 @@ use faultscope_framework::run::session::Breakpoint;
 use faultscope_sim::Action;
 
 use super::Controller;
-use crate::intent::{Intent, LessonIntent, Overlay, Selection, Tab, Tool};
+use crate::intent::{Intent, LessonIntent, Overlay, Selection, Tool};
 use crate::lesson::LessonState;
 use crate::shortcuts::Shortcut;
 use crate::view_mode::ViewMode;
@@ -115,8 +115,7 @@ impl Controller {
         if self.clip.is_some() {
             return self.lesson.state != LessonState::About;
         }
-        let is_behind_tab = self.environment.is_phone && self.visible_tab() != Tab::Lesson;
-        self.comparison.is_none() && !self.shows_play_panel() && !is_behind_tab
+        self.comparison.is_none() && !self.shows_play_panel()
     }
 
     /// Returns the intent that applies `tool` to the selection, or toggles the tool if it does not apply.

@@ -1,4 +1,4 @@
-//! Decides what surrounds the diagram: the view mode, the *Inspect* drawer and *Tools*.
+//! Decides what surrounds the diagram: the view mode and the *Inspect* drawer.
 
 use faultscope_framework::run::session::Session;
 use faultscope_lesson::progress;
@@ -73,11 +73,11 @@ impl Controller {
         if self.environment.is_play_link && is_presenting {
             self.layout.view_before_presentation = ViewMode::Play;
         } else if self.environment.is_play_link {
-            (self.layout.view_mode, self.layout.tab) = (ViewMode::Play, Tab::Lesson);
+            (self.layout.view_mode, self.layout.tab) = (ViewMode::Play, Tab::default());
         } else if names_panels(&self.run.read()) && !is_presenting {
             self.layout.view_mode = ViewMode::Inspect;
         } else if self.environment.is_lab_link && !is_presenting {
-            (self.layout.view_mode, self.layout.tab) = (ViewMode::Learn, Tab::Lesson);
+            (self.layout.view_mode, self.layout.tab) = (ViewMode::Learn, Tab::default());
         } else if !is_reopened && matches!(self.layout.view_mode, ViewMode::Learn | ViewMode::Play) {
             self.layout.view_mode = mode_of_run(&self.run.read());
         }
@@ -97,26 +97,46 @@ impl Controller {
     /// Returns the mode that remains when the drawer is closed, whose tab the header marks.
     pub fn mode_without_drawer(&self) -> ViewMode {
         match self.layout.view_mode {
-            ViewMode::Inspect if self.is_teaching() => ViewMode::Learn,
+            ViewMode::Inspect if self.is_teaching() || self.run.read().traits().has_editor => ViewMode::Learn,
             ViewMode::Inspect => ViewMode::Play,
             view_mode => view_mode,
         }
     }
 
-    /// Returns whether the side panel is that of *Play*, which the projector view keeps.
-    pub fn shows_play_panel(&self) -> bool {
-        match self.visible_mode() {
-            ViewMode::Presentation => {
-                self.layout.view_before_presentation == ViewMode::Play && !self.is_teaching()
-            }
-            view_mode => view_mode == ViewMode::Play,
-        }
+    /// Returns whether the drawer is open with its tabs.
+    pub fn is_inspecting(&self) -> bool {
+        self.visible_mode() == ViewMode::Inspect
     }
 
-    /// Returns whether stepping, the speed, the clock, the timeline and the faults are shown. An embed leaves them to the lab.
-    pub fn shows_tools(&self) -> bool {
-        (self.layout.is_tools_open && !self.environment.is_embedded)
-            || self.visible_mode() == ViewMode::Inspect
+    /// Returns whether the side panel is that of *Play*, which the drawer and the projector view keep.
+    pub fn shows_play_panel(&self) -> bool {
+        let view_mode = match self.visible_mode() {
+            ViewMode::Play => return true,
+            ViewMode::Presentation => self.layout.view_before_presentation,
+            view_mode => view_mode,
+        };
+        let has_other_panel = self.comparison.is_some() || self.run.read().traits().has_editor;
+        !self.is_teaching()
+            && (view_mode == ViewMode::Play || (view_mode == ViewMode::Inspect && !has_other_panel))
+    }
+
+    /// Returns whether stepping, the clock and the timeline are shown. An embed leaves them to the lab.
+    ///
+    /// They are all that the projector view and an on-call exercise keep of the drawer. On a large screen the editor and the
+    /// recorder have them too, since their users move through the run all the time.
+    pub fn shows_timeline(&self) -> bool {
+        let is_editing = self.layout.is_recording || self.run.read().traits().has_editor;
+        let is_shown = match self.layout.view_mode {
+            ViewMode::Inspect => true,
+            ViewMode::Presentation => {
+                self.layout.view_before_presentation == ViewMode::Inspect || self.comparison.is_some()
+            }
+            ViewMode::Learn => {
+                is_editing && !self.environment.is_phone && self.lesson.state == LessonState::About
+            }
+            ViewMode::Play => false,
+        };
+        is_shown && !self.environment.is_embedded
     }
 
     /// Returns whether violations are given with their monitors' evidence. That is for *Inspect*, for the user's own
@@ -124,11 +144,6 @@ impl Controller {
     pub fn shows_evidence(&self) -> bool {
         let is_bare_run = self.clip.is_some() && self.beat_clip.is_none() && !self.is_teaching();
         self.visible_mode() == ViewMode::Inspect || self.run.read().traits().has_editor || is_bare_run
-    }
-
-    /// Returns the panel shown on a phone. Only the drawer has tabs.
-    pub fn visible_tab(&self) -> Tab {
-        if self.visible_mode() == ViewMode::Inspect { self.layout.tab } else { Tab::Lesson }
     }
 
     /// Returns whether a lesson is open or being recorded.
@@ -140,7 +155,6 @@ impl Controller {
     pub(super) fn leave_play_to_teach(&mut self) {
         if self.layout.view_mode == ViewMode::Play && self.is_teaching() {
             self.layout.view_mode = ViewMode::Learn;
-            self.reset_tools();
         }
     }
 
@@ -165,16 +179,15 @@ impl Controller {
                 self.moves.pending_start = Some(PendingStart::Replace);
             }
         }
-        self.layout.view_mode = view_mode;
+        (self.layout.view_mode, self.layout.shows_more_controls) = (view_mode, false);
         if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {
             // These views have neither tabs nor space for a comparison.
-            (self.layout.tab, self.comparison) = (Tab::Lesson, None);
+            (self.layout.tab, self.comparison) = (Tab::default(), None);
             self.run.edit(|session| session.set_comparison(None));
         }
         if view_mode == ViewMode::Play && self.lesson.state != LessonState::About {
             self.on_intent(Intent::Lesson(LessonIntent::Leave));
         }
-        self.reset_tools();
     }
 
     pub(super) fn on_setup_opened(&mut self, starts_playback: bool) {
@@ -189,16 +202,10 @@ impl Controller {
     /// Selects a tab, and opens the drawer that has it.
     pub(super) fn open_tab(&mut self, tab: Tab) {
         self.layout.tab = tab;
+        // On a phone, these controls take the tab's place.
+        self.layout.shows_more_controls &= !self.environment.is_phone;
         if matches!(self.layout.view_mode, ViewMode::Learn | ViewMode::Play) && self.clip.is_none() {
             self.set_view_mode(ViewMode::Inspect);
         }
-    }
-
-    /// Closes *Tools*, except beside the editor and the recorder on a large screen, whose users move through the run
-    /// all the time.
-    pub(super) fn reset_tools(&mut self) {
-        let is_editing = self.layout.is_recording || self.run.read().traits().has_editor;
-        let has_room = self.layout.view_mode == ViewMode::Learn && !self.environment.is_phone;
-        self.layout.is_tools_open = is_editing && has_room && self.lesson.state == LessonState::About;
     }
 }

@@ -144,8 +144,8 @@ fn embed_has_no_tools_or_sheets() {
         page.input(Input::Shortcut(shortcut));
         assert_eq!((page.controller.layout().overlay, page.controller.visible_mode()), (None, mode));
     }
-    page.send(Intent::ShowTools(true));
-    assert!(!page.controller.shows_tools());
+    page.send(Intent::SetViewMode(faultscope_controller::view_mode::ViewMode::Inspect));
+    assert!(!page.controller.shows_timeline());
 }
 
 #[test]

@@ -70,7 +70,7 @@ fn playback_paints_every_frame_but_renders_ten_times_a_second() {
 fn scrubbing_paints_at_once_and_delays_the_panels() {
     let mut page = open();
     // The narrator does not wait, because its sentence must hold in every frame.
-    page.send(Intent::SetViewMode(faultscope_controller::view_mode::ViewMode::Inspect));
+    page.send(Intent::SetViewMode(faultscope_controller::view_mode::ViewMode::Learn));
     let effects = page.controller.handle(Input::Intent(Intent::SeekTime(100_000)));
     assert!(matches!(effects[..], [Effect::ScheduleUrlUpdate, Effect::Paint, Effect::ScheduleRefresh]));
 }

@@ -275,7 +275,7 @@ fn impossible_press_is_refused_for_as_long_as_it_is_impossible() {
     assert!(page.refusal().is_some() && page.said().starts_with("You crashed the leader"));
     page.listen(20);
     assert!(page.refusal().is_none() && page.said().contains("wins term"), "{}", page.said());
-    page.send(Intent::SetViewMode(ViewMode::Inspect));
+    page.send(Intent::SetViewMode(ViewMode::Learn));
     (0..2).for_each(|_| page.send(Intent::Press(PARTITION)));
     assert_eq!(page.controller.notice().unwrap().message(), "“Partition” is not possible now.");
 }

@@ -1,4 +1,4 @@
-//! The view in which a link opens, the *Inspect* drawer and *Tools*.
+//! The view in which a link opens, and the *Inspect* drawer.
 
 use faultscope_controller::intent::{Overlay, Tab};
 use faultscope_controller::view_mode::ViewMode::{self, Inspect, Learn, Play, Presentation};
@@ -25,7 +25,7 @@ fn drawer_opens_for_panels_comparisons_and_those_who_left_it_open() {
         for (prefers_inspect, expected) in [(false, first_visit), (true, with_preference)] {
             let page = Page::open_in(link, lesson, Environment { prefers_inspect, ..Environment::default() });
             assert_eq!(mode(&page), expected, "{link} {lesson:?}");
-            assert_eq!(page.controller.shows_tools(), expected == Inspect, "{link} {lesson:?}");
+            assert_eq!(page.controller.shows_timeline(), expected == Inspect, "{link} {lesson:?}");
         }
     }
 }
@@ -52,22 +52,33 @@ fn link_names_an_experiment_by_its_id() {
 }
 
 #[test]
-fn tools_and_drawer_do_not_disturb_a_lesson() {
+fn drawer_does_not_disturb_a_lesson() {
     let mut page = Page::open_in("raft", Some("first-election"), Environment::default());
-    page.send(Intent::ShowTools(true));
-    assert!(page.controller.shows_tools() && page.lesson().is_in_transition());
     page.send(Intent::SetViewMode(Inspect));
+    assert!(page.controller.shows_timeline() && page.lesson().is_in_transition());
     assert_eq!(page.controller.mode_without_drawer(), Learn);
     page.send(Intent::SetViewMode(Learn));
-    assert!(!page.controller.shows_tools() && page.lesson().is_in_transition());
+    assert!(!page.controller.shows_timeline() && page.lesson().is_in_transition());
 }
 
 #[test]
 fn inspecting_a_node_on_a_phone_opens_the_drawer() {
     let mut page = Page::open(&link_at(raft(), 40));
-    page.send(Intent::Tab(Tab::Inspect));
-    assert_eq!((mode(&page), page.controller.visible_tab()), (Inspect, Tab::Inspect));
+    page.send(Intent::Tab(Tab::Node));
+    assert_eq!((mode(&page), page.controller.layout().tab), (Inspect, Tab::Node));
     assert_eq!(page.controller.mode_without_drawer(), Play);
+}
+
+#[test]
+fn drawer_keeps_the_narrator() {
+    let [closed, open] = [Play, Inspect].map(|view_mode| {
+        let mut page = Page::open("play:raft");
+        page.send(Intent::Press(0));
+        page.send(Intent::SetViewMode(view_mode));
+        page.listen(10);
+        page.said()
+    });
+    assert!(!open.is_empty() && open == closed, "{open}");
 }
 
 #[test]
@@ -88,10 +99,10 @@ fn users_lesson_is_not_hidden_by_play() {
 }
 
 #[test]
-fn recorder_opens_the_tools() {
+fn recorder_has_the_timeline() {
     let mut page = Page::open(&link_at(raft(), 40));
     page.send(Intent::Record(true));
-    assert!(mode(&page) == Learn && page.controller.shows_tools());
+    assert!(mode(&page) == Learn && page.controller.shows_timeline());
 }
 
 #[test]
