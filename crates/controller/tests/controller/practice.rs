@@ -44,12 +44,12 @@ fn three_in_a_row_complete_a_skill_and_a_mistake_resets_the_count() {
 #[test]
 fn difficulty_rises_with_the_streak() {
     let mut streaks = Streaks::default();
-    let transfers = [(); 3].map(|()| {
-        let count = open("practice:commit", &streaks).question.answer.choices().len();
-        answer("practice:commit", true, &mut streaks);
-        count
+    let counts_writes = [(); 3].map(|()| {
+        let prompt = open("practice:commit/cost", &streaks).question.prompt.get(Lang::En).to_owned();
+        answer("practice:commit/cost", true, &mut streaks);
+        !prompt.contains("messages")
     });
-    assert_eq!([transfers[0], transfers[2]], [2, 3]);
+    assert_eq!([counts_writes[0], counts_writes[2]], [false, true]);
 }
 
 #[test]

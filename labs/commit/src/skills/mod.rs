@@ -5,7 +5,6 @@ mod cost;
 mod outcome;
 mod restart;
 mod strings;
-mod transfers;
 
 use faultscope_practice::prelude::*;
 use faultscope_protocol::commit::{Commit, TransactionId};
@@ -13,7 +12,7 @@ use faultscope_protocol::commit::{Commit, TransactionId};
 use crate::setup::round::{COORDINATOR, Choices, Round, Victim};
 
 /// The practice skills, easiest first. They are not part of [`LAB`](crate::LAB), so that the page loads them on demand.
-pub const SKILLS: &[Skill] = &[transfers::SKILL, cost::SKILL, restart::SKILL, outcome::SKILL, blocked::SKILL];
+pub const SKILLS: &[Skill] = &[outcome::SKILL, cost::SKILL, restart::SKILL, blocked::SKILL];
 
 type Run = Simulation<Commit>;
 

@@ -7,12 +7,13 @@ use crate::setup::round::{COORDINATOR, Status, Victim};
 use crate::setup::{describe_crash, figure};
 
 pub(super) const SKILL: Skill =
-    Skill { id: "outcome", title: strings::OUTCOME, lesson: "coordinator-log", propose };
+    Skill { id: "outcome", title: strings::OUTCOME, lesson: "two-phase-commit", propose };
 
 fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let banks = generator.in_range(2..4);
     let bank = generator.choose(&bank_ids(banks))?;
     let victim = generator.choose(&[Victim::One(COORDINATOR), Victim::One(bank), Victim::Both])?;
+    generator.rate(matches!(victim, Victim::Both));
     let round = random_crash(generator, "2pc", banks, victim)?;
     let crash = &round.crashes[0];
     let commits = crash.ending() == Status::Committed;

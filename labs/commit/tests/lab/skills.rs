@@ -1,6 +1,6 @@
 //! The rules of two-phase commit with presumed abort.
 
-use faultscope_conformance::skills::{Shown, check_lab, label, numbers};
+use faultscope_conformance::skills::{Shown, check_lab, label};
 use faultscope_lab::i18n::Lang;
 use faultscope_practice::figure::Item;
 use faultscope_practice::{Picture, Response};
@@ -14,32 +14,8 @@ fn answers_follow_the_rules() {
     check_lab(
         &LAB,
         SKILLS,
-        &[
-            ("transfers", transfers),
-            ("cost", cost),
-            ("restart", restart),
-            ("outcome", outcome),
-            ("blocked", blocked),
-        ],
+        &[("outcome", outcome), ("cost", cost), ("restart", restart), ("blocked", blocked)],
     );
-}
-
-fn transfers(shown: &Shown<'_>) -> Response {
-    let accounts = &shown.table(0).rows;
-    let mut balances = Vec::from_iter(accounts.iter().map(|row| numbers(label(&row[1][0]))[0]));
-    let mut committed = Vec::new();
-    for (index, row) in shown.table(1).rows.iter().enumerate() {
-        let (payer, payees) = label(&row[1][0]).split_once(" pays ").expect("the row should name a payer");
-        let banks =
-            |text: &str| Vec::from_iter((0..3).filter(|&bank| text.contains(label(&accounts[bank][0][0]))));
-        let (amount, payer, payees) = (numbers(payees)[0], banks(payer)[0], banks(payees));
-        if let Some(rest) = balances[payer].checked_sub(amount * payees.len() as u64) {
-            balances[payer] = rest;
-            payees.into_iter().for_each(|payee| balances[payee] += amount);
-            committed.push(index);
-        }
-    }
-    Response::Choices(committed)
 }
 
 fn cost(shown: &Shown<'_>) -> Response {
