@@ -63,7 +63,7 @@ fn read_names(text: &str) -> Vec<String> {
     let is_ambiguous = names.clone().any(|(own, name)| name.parse::<NodeId>().is_ok_and(|id| id != own));
     let choose = |(own, name): (NodeId, &str)| match name {
         "-" => own.to_string(),
-        _ if is_ambiguous => name.to_uppercase(),
+        _ if is_ambiguous => name.to_ascii_uppercase(),
         _ => name.to_owned(),
     };
     names.map(choose).collect()
@@ -163,7 +163,9 @@ fn check_names(layout: &Layout) -> Result<(), Refusal> {
             && word.chars().count() <= MAX_NAME_CHARS;
         let name = &excerpt(word);
         require(is_valid, source, &|lang| fill!(strings::BAD_SERVER_NAME, lang, name, max = MAX_NAME_CHARS))?;
-        require(seen.insert(word.to_uppercase()), source, &|lang| fill!(strings::NAME_REPEATED, lang, name))?;
+        require(seen.insert(word.to_ascii_uppercase()), source, &|lang| {
+            fill!(strings::NAME_REPEATED, lang, name)
+        })?;
     }
     Ok(())
 }
