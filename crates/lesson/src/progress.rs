@@ -5,15 +5,16 @@
 //! Rendering is left to the page.
 
 use faultscope_core::NodeId;
+use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::playback::{CursorTransition, Pace};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::Lab;
 use faultscope_lab::diagram::parts;
-use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::i18n::{Lang, LocalizedString, format_list};
 use faultscope_sim::RunSpec;
 
 use crate::exercise::Exercise;
-use crate::{Goal, GoalStatus, Lesson, LessonError, Player, Question, Referee};
+use crate::{Goal, GoalStatus, Lesson, LessonError, Player, Question, Referee, strings};
 
 /// The prefix of the link token that names a lesson and step, as in `lesson_first-election_2`.
 const LINK_TOKEN_PREFIX: &str = "lesson_";
@@ -307,6 +308,20 @@ impl LessonProgress {
     pub fn beat_position(&self) -> (usize, usize) {
         let count = self.player.beats().len().max(1);
         (if self.is_in_transition { self.beat.min(count - 1) } else { count - 1 }, count)
+    }
+
+    /// Says where to look while the current beat's event plays, before its sentence appears.
+    pub fn watch_prompt(&self, session: &Session, lang: Lang) -> String {
+        const MAX_NAMES: usize = 3;
+        let focus = self.player.beats().get(self.beat_position().0).map_or(Focus::NONE, |beat| &beat.focus);
+        let names = Vec::from_iter(focus.lit_nodes.iter().map(|&node| session.node_name(node, lang)));
+        let template = match names.len() {
+            1..=MAX_NAMES => strings::WATCH_NODES,
+            _ if !focus.lit_types.is_empty() => strings::WATCH_MESSAGES,
+            _ if focus.dims() => strings::WATCH_HIGHLIGHT,
+            _ => strings::WATCH_PICTURE,
+        };
+        template.fill(lang, &[("node", &format_list(&names, lang))])
     }
 
     /// Returns whether the current step is written with `beat`.

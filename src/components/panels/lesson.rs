@@ -207,7 +207,7 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
                     { current.map(|current| sentence(current, "narration")) }
                     { question.map(|question| question_view(question, lesson, &panel.handle.read(), cx)) }
                 </div>
-                if !is_told && !has_goal { <p class="watch-beat">{ strings::WATCH_BEAT.get(lang) }</p> }
+                if !is_told && !has_goal { <p class="watch-beat">{ lesson.watch_prompt(&panel.handle.read(), lang) }</p> }
             </div>
             if let Some(view) = props.exercise.clone() {
                 <ExercisePanel {view} tool={props.tool} {lang} on_intent={cx.on_intent.clone()} />
