@@ -72,7 +72,13 @@ impl PageKind {
     /// Any page but a figure.
     pub(crate) const LAB: Self = Self {
         new_controller: |run, environment| {
-            Controller::new(run, embed::take_requested_lesson().as_deref(), environment)
+            let lesson = embed::take_requested_lesson();
+            Controller::with_exercise_code(
+                lazy_panels::EXERCISE_CODE.get(),
+                run,
+                lesson.as_deref(),
+                environment,
+            )
         },
         view: LabPage::view_lab,
     };
@@ -251,6 +257,7 @@ impl LabPage {
 
     fn update_environment(&mut self, ctx: &Context<Self>) {
         self.controller.environment = environment(ctx, self.screen_class);
+        self.controller.exercise_code = lazy_panels::EXERCISE_CODE.get();
     }
 
     /// Paints the canvases and updates the readouts.

@@ -31,6 +31,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::RunSpec;
 use figure::FigureState;
+pub use lesson_code::ExerciseCode;
 use lesson_code::{LESSONS, LessonCode, NO_LESSONS};
 use lessons::CurrentLesson;
 use moves::{LabNarrator, PendingStart, UserMoves};
@@ -59,6 +60,8 @@ pub struct Controller {
     player: Player,
     lesson: CurrentLesson,
     lesson_code: &'static LessonCode,
+    /// The code of the exercises. After replacing it, send [`Intent::PanelLoaded`].
+    pub exercise_code: ExerciseCode,
     moves: UserMoves,
     narrator: LabNarrator,
     selection: SelectionState,
@@ -132,16 +135,27 @@ impl Controller {
         requested_lesson: Option<&str>,
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
-        Self::with_lesson_code(&LESSONS, run, requested_lesson, environment)
+        Self::with_exercise_code(ExerciseCode::default(), run, requested_lesson, environment)
+    }
+
+    /// Like [`Controller::new`], for a page that may load the exercises later.
+    pub fn with_exercise_code(
+        exercise_code: ExerciseCode,
+        run: SessionHandle,
+        requested_lesson: Option<&str>,
+        environment: Environment,
+    ) -> (Self, Vec<Effect>) {
+        Self::with_lesson_code(&LESSONS, exercise_code, run, requested_lesson, environment)
     }
 
     /// Creates a controller on which no lesson can open, so that its page needs none of their code.
     pub fn without_lessons(run: SessionHandle, environment: Environment) -> (Self, Vec<Effect>) {
-        Self::with_lesson_code(&NO_LESSONS, run, None, environment)
+        Self::with_lesson_code(&NO_LESSONS, ExerciseCode::NOT_LOADED, run, None, environment)
     }
 
     fn with_lesson_code(
         lesson_code: &'static LessonCode,
+        exercise_code: ExerciseCode,
         run: SessionHandle,
         requested_lesson: Option<&str>,
         environment: Environment,
@@ -155,6 +169,7 @@ impl Controller {
             player: Player::default(),
             lesson: CurrentLesson::default(),
             lesson_code,
+            exercise_code,
             moves: UserMoves::default(),
             narrator: LabNarrator::default(),
             selection: SelectionState::default(),

@@ -1,6 +1,7 @@
 //! The lab page's panels and sheets, whose code loads when they are first shown.
 
 use faultscope_catalogue::ChunkLoadError;
+use faultscope_controller::ExerciseCode;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_lesson::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
@@ -64,6 +65,8 @@ enum Chunk {
 thread_local! {
     /// The renderer of *Inspect*, once the panels have loaded.
     pub(super) static INSPECT: Cell<Option<InspectRenderer>> = const { Cell::new(None) };
+    /// The exercises load with the panel that shows them.
+    pub(super) static EXERCISE_CODE: Cell<ExerciseCode> = const { Cell::new(ExerciseCode::NOT_LOADED) };
     /// The renderer of each [`Chunk`] that has loaded.
     static RENDERERS: [Cell<Option<Renderer>>; 3] = const { [const { Cell::new(None) }; 3] };
 }
@@ -74,6 +77,7 @@ fn load_panels_chunk() -> Result<Renderer, ChunkLoadError> {
     // The optimiser would otherwise see that the pointer has only one value, and call it directly.
     let render: InspectRenderer = LabPage::view_inspect;
     INSPECT.set(std::hint::black_box(Some(render)));
+    EXERCISE_CODE.set(std::hint::black_box(ExerciseCode::default()));
     Ok(render_panel)
 }
 

@@ -27,7 +27,7 @@ impl Controller {
     /// Applies actions at the cursor as one edit, without pausing playback. In an exercise, also starts playback.
     /// `label` is that of the button that chose them, if any.
     pub(super) fn apply_actions(&mut self, actions: &[Action], label: Option<LocalizedText>) {
-        if (self.lesson_code.refuses_actions)(self, actions) {
+        if (self.exercise_code.refuses_actions)(self, actions) {
             return;
         }
         self.selection.lesson_nodes.clear();

@@ -45,7 +45,7 @@ impl Controller {
 
     /// Returns everything that the page shows of the current exercise, if there is one.
     pub fn exercise_view(&self) -> Option<ExerciseView> {
-        (self.lesson_code.describe_exercise)(self)
+        (self.exercise_code.describe_exercise)(self)
     }
 
     pub(super) fn describe_exercise(&self) -> Option<ExerciseView> {
@@ -92,6 +92,11 @@ impl Controller {
         if !was_solved && is_solved(&self.lesson.state) {
             self.record_completion();
         }
+        (self.exercise_code.sync_exercise)(self);
+    }
+
+    /// Starts, follows or ends the attempt at the current step's exercise.
+    pub(super) fn sync_exercise(&mut self) {
         let (lesson, session) = (self.lesson.state.active(), self.run.read());
         self.lesson.exercise.take_if(|current| lesson.is_none_or(|lesson| lesson.position() != current.step));
         let Some(lesson) = lesson.filter(|lesson| !lesson.is_in_transition() && !session.is_loading()) else {
@@ -170,7 +175,7 @@ impl Controller {
         refusal.map(|reason| self.notice = Some(reason.into())).is_some()
     }
 
-    fn report_unless(&mut self, is_allowed: bool) -> bool {
+    pub(super) fn report_unless(&mut self, is_allowed: bool) -> bool {
         if !is_allowed {
             self.notice = Some(strings::MOVE_NOT_ALLOWED.get(self.environment.lang).to_owned().into());
         }
@@ -204,7 +209,7 @@ impl Controller {
         let is_open = self.attempt_state().is_some_and(AttemptState::can_wait);
         if let Some(current) = self.lesson.exercise.as_mut().filter(|_| is_open) {
             current.will_play = true;
-            (self.lesson_code.plan_attempt)(self, 0);
+            (self.exercise_code.plan_attempt)(self, 0);
         }
     }
 

@@ -27,7 +27,7 @@ impl Controller {
             {
                 (self.lesson_code.on_lesson_intent)(self, LessonIntent::Next);
             }
-            Intent::TogglePlay if (self.lesson_code.let_time_pass)(self) => {}
+            Intent::TogglePlay if (self.exercise_code.let_time_pass)(self) => {}
             Intent::TogglePlay => {
                 self.rewind_ended_clip();
                 self.play();

@@ -1,8 +1,9 @@
 //! The ways into the code of lessons and exercises.
 //!
 //! A page downloads every function that it can reach. The controller calls these through pointers, so that a figure, which
-//! never has a lesson, does not download them.
+//! never has a lesson, does not download them, and a lab draws its diagram before it has the exercises.
 
+use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::Action;
 
 use super::Controller;
@@ -17,11 +18,7 @@ pub(super) struct LessonCode {
     pub(super) on_lesson_intent: fn(&mut Controller, LessonIntent),
     pub(super) follow_beats: fn(&mut Controller) -> bool,
     pub(super) on_lesson_step_reached: fn(&mut Controller),
-    pub(super) let_time_pass: fn(&mut Controller) -> bool,
-    pub(super) refuses_actions: fn(&mut Controller, &[Action]) -> bool,
     pub(super) sync_lesson: fn(&mut Controller),
-    pub(super) describe_exercise: fn(&Controller) -> Option<ExerciseView>,
-    pub(super) plan_attempt: fn(&mut Controller, u64),
     pub(super) retry_with: fn(&mut Controller, Action),
     pub(super) show_only_exercise: fn(&mut Controller, &str) -> Result<(), String>,
     pub(super) open_beat_clip: fn(&mut Controller, &str) -> Result<(), String>,
@@ -33,11 +30,7 @@ pub(super) static LESSONS: LessonCode = LessonCode {
     on_lesson_intent: Controller::on_lesson_intent,
     follow_beats: Controller::follow_beats,
     on_lesson_step_reached: Controller::on_lesson_step_reached,
-    let_time_pass: Controller::let_time_pass,
-    refuses_actions: Controller::refuses_actions,
     sync_lesson: Controller::sync_lesson,
-    describe_exercise: Controller::describe_exercise,
-    plan_attempt: Controller::plan_attempt,
     retry_with: Controller::retry_with,
     show_only_exercise: Controller::show_only_exercise,
     open_beat_clip: Controller::open_beat_clip,
@@ -50,11 +43,7 @@ pub(super) static NO_LESSONS: LessonCode = LessonCode {
     on_lesson_intent: |_, _| (),
     follow_beats: |_| false,
     on_lesson_step_reached: |_| (),
-    let_time_pass: |_| false,
-    refuses_actions: |_, _| false,
     sync_lesson: |_| (),
-    describe_exercise: |_| None,
-    plan_attempt: |_, _| (),
     retry_with: |_, _| (),
     show_only_exercise: |controller, _| {
         Err(strings::EXERCISE_NEEDS_LESSON.get(controller.environment.lang).to_owned())
@@ -63,3 +52,40 @@ pub(super) static NO_LESSONS: LessonCode = LessonCode {
         Err(strings::CLIP_NEEDS_LESSON.get(controller.environment.lang).to_owned())
     },
 };
+
+/// Pointers to the controller's methods for exercises. The default has them all.
+#[derive(Clone, Copy, Debug)]
+pub struct ExerciseCode {
+    pub(super) sync_exercise: fn(&mut Controller),
+    pub(super) let_time_pass: fn(&mut Controller) -> bool,
+    pub(super) refuses_actions: fn(&mut Controller, &[Action]) -> bool,
+    pub(super) describe_exercise: fn(&Controller) -> Option<ExerciseView>,
+    pub(super) plan_attempt: fn(&mut Controller, u64),
+}
+
+impl ExerciseCode {
+    /// The behaviour until the panel that shows the task has loaded: an exercise takes no move, and its time stands still.
+    pub const NOT_LOADED: Self = Self {
+        sync_exercise: |_| (),
+        let_time_pass: |controller| has_open_goal(controller),
+        refuses_actions: |controller, _| controller.report_unless(!has_open_goal(controller)),
+        describe_exercise: |_| None,
+        plan_attempt: |_, _| (),
+    };
+}
+
+impl Default for ExerciseCode {
+    fn default() -> Self {
+        Self {
+            sync_exercise: Controller::sync_exercise,
+            let_time_pass: Controller::let_time_pass,
+            refuses_actions: Controller::refuses_actions,
+            describe_exercise: Controller::describe_exercise,
+            plan_attempt: Controller::plan_attempt,
+        }
+    }
+}
+
+fn has_open_goal(controller: &Controller) -> bool {
+    controller.lesson.state.active().is_some_and(LessonProgress::has_open_goal)
+}

@@ -194,7 +194,7 @@ impl Controller {
         let is_moving = self.player.playback.is_playing() && !self.environment.prefers_reduced_motion;
         self.player.motion.tick(real_us, is_moving);
         if self.is_planning() && !self.player.playback.is_moving() {
-            (self.lesson_code.plan_attempt)(self, real_us);
+            (self.exercise_code.plan_attempt)(self, real_us);
             return Cause::Frame { is_refresh_due: !self.is_planning() };
         }
         self.plan_next_stop();

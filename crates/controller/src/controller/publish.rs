@@ -54,7 +54,9 @@ impl Controller {
             | Input::VisibilityChanged
             | Input::NearMessage => Cause::Invisible,
             Input::Intent(Intent::Highlight(item)) if *item == self.selection.highlight => Cause::Invisible,
-            Input::Intent(Intent::TogglePane(_)) | Input::RefreshPanels => Cause::Refresh,
+            Input::Intent(Intent::TogglePane(_) | Intent::PanelLoaded) | Input::RefreshPanels => {
+                Cause::Refresh
+            }
             Input::Intent(Intent::SeekTime(_) | Intent::SeekClip(_)) => Cause::Scrub,
             Input::LessonLoaded(_, Err(_)) | Input::ScriptApiFailed(_) => Cause::Load,
             _ => Cause::Request,
