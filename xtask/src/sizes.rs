@@ -1,8 +1,8 @@
 //! `cargo xtask sizes`: reports raw and compressed file sizes, and checks the transfer budgets for the home
 //! page, a lab, the playground, a figure, a chapter and an embed before it is clicked.
 //!
-//! The single-file build duplicates the site, so it is not measured. Nor are the shell's first frames, which the app
-//! does not wait for, or the social cards, which it never loads.
+//! The single-file build duplicates the site, so it is not measured. Nor are the social cards, which the app never loads.
+//! The shell's first frames count only towards the live diagram.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -35,6 +35,9 @@ const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 8] = [
     ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 680_000),
     ("playground figure", EMBED_PAGE, &["figure", "embed", PLAYGROUND], 780_000),
 ];
+
+/// Budget for what a link to any lab but the playground receives before its diagram is live, after gzip compression.
+const LIVE_DIAGRAM_BUDGET_BYTES: usize = 825_000;
 
 /// Budget for the `<fault-scope>` script plus one poster or first frame, after Brotli compression.
 const EMBED_BUDGET_BYTES: usize = 25_000;
@@ -110,6 +113,9 @@ pub(crate) fn run() -> Result<()> {
         println!("{name}: {brotli}, {}", format_budget(brotli, budget));
         is_within_budget &= brotli <= budget;
     }
+    let (live, lab) = largest_live_diagram(&dist, &manifest)?;
+    println!("the largest live diagram, {lab}: {live} of {LIVE_DIAGRAM_BUDGET_BYTES} bytes of gzip");
+    is_within_budget &= live <= LIVE_DIAGRAM_BUDGET_BYTES;
     println!("{}", format_embed_budget(script, picture));
     let (chapter, name) = largest_chapter(&dist)?;
     println!("the largest chapter, {name}: {chapter} of {CHAPTER_BUDGET_BYTES} bytes of gzip");
@@ -146,6 +152,32 @@ fn transfer_bytes(
         .map(|lab| total_for_lab(lab))
         .max()
         .unwrap_or_else(|| total_for_lab(""))
+}
+
+/// Returns the most gzip-compressed bytes that precede a lab's live diagram, and that lab. They include the largest of its
+/// first frames and single lessons.
+fn largest_live_diagram(
+    dist: &Path,
+    manifest: &BTreeMap<String, Vec<[String; 2]>>,
+) -> Result<(usize, String)> {
+    let files_of = |chunk: &str| manifest.get(chunk).into_iter().flatten().map(|[url, _]| url.clone());
+    let size = |file: &Path| gzip_bytes(&fs::read(dist.join(file))?);
+    let mut shared = initial_files(HOME_PAGE, &fs::read_to_string(dist.join(HOME_PAGE))?)?;
+    shared.extend(files_of("runs"));
+    let shared_bytes = shared.iter().map(|file| size(Path::new(file))).sum::<Result<usize>>()?;
+    let mut sizes = Vec::new();
+    for lab in manifest.keys().filter(|chunk| chunks::is_lab_chunk(chunk) && *chunk != PLAYGROUND) {
+        let own = files_of(lab).filter(|file| !shared.contains(file));
+        let mut bytes = shared_bytes + own.map(|file| size(Path::new(&file))).sum::<Result<usize>>()?;
+        let folder = dist.join(FRAMES_FOLDER).join(lab);
+        let frames = workspace::list_files(&folder)?;
+        for extension in ["svg", "json"] {
+            let mut files = frames.iter().filter(|file| file.extension().is_some_and(|it| it == extension));
+            bytes += files.try_fold(0, |largest, file| size(&folder.join(file)).map(|it| it.max(largest)))?;
+        }
+        sizes.push((bytes, lab.clone()));
+    }
+    sizes.into_iter().max().context("the site has no lab")
 }
 
 /// Returns the greatest Brotli-compressed size among the longest files in `folder`.
