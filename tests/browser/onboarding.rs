@@ -227,7 +227,7 @@ fn first_time_visitor_completes_goal_on_phone() {
     let toggle_pause = |page: &mut Page| {
         page.settle();
         let (_, (x, y)) =
-            node_positions(page).into_iter().find(|(node, _)| node.to_string() == "n1").unwrap();
+            node_positions(page).into_iter().find(|(node, _)| node.to_string() == "n2").unwrap();
         page.tap_at(x, y);
         page.tap(".sheet.actions .context-actions [aria-keyshortcuts=P]");
         page.wait_for("!document.querySelector('.sheet')");

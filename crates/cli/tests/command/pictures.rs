@@ -139,7 +139,7 @@ fn exports_have_a_title_and_an_address() {
             stdout_of(&[&["run", "raft:basic", "--until", "10ms", "--format", format], &site[..]].concat());
         assert!(svg.contains(">Raft") && svg.contains(">a.org/#raft:basic<"), "{format}");
     }
-    let lesson = ["lesson", "raft/first-election", "--format", "animation", "--step", "1"];
+    let lesson = ["lesson", "raft/first-election", "--format", "animation", "--step", "2"];
     let svg = stdout_of(&[&lesson[..], &site].concat());
     assert!(svg.contains(">Leader election<") && svg.contains("a.org/?lesson=first-election#raft<"));
     assert_rejected(&["run", "raft", "--format", "svg", "--base-url", "a.org"], &["expected a URL"]);
@@ -167,8 +167,11 @@ fn still_shows_the_first_frame_of_a_lesson_or_block() {
     let stills = ["1", "2", "3", "4", "5"].map(|block| still(&[&file, "--block", block]));
     assert_eq!(stills[0], still(&["raft/first-election"]));
     let has_leader = |svg: &String| svg.to_lowercase().contains(">leader");
-    assert_eq!(stills.each_ref().map(has_leader), [false, true, false, true, false]);
-    assert!(has_leader(&still(&["raft/first-election", "--step", "3"])));
+    assert_eq!(stills.each_ref().map(has_leader), [true, true, false, true, false]);
+    assert_eq!(
+        ["2", "3"].map(|step| has_leader(&still(&["raft/first-election", "--step", step]))),
+        [false, true]
+    );
     let styled = still(&["raft/first-election", "--size", "400x300", "--lang", "zh", "--theme", "dark"]);
     for part in ["0 0 400 300", "zh-cn", "#0f1114"] {
         assert!(styled.to_lowercase().contains(part), "{part}");

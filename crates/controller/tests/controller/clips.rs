@@ -44,7 +44,7 @@ fn scrubber_of_an_endless_run_starts_at_its_cursor_and_grows() {
 /// Returns words of the first caption of the election's clip. The title stands until an event has played, which under reduced
 /// motion it has at once.
 const fn first_caption(prefers_reduced_motion: bool) -> &'static str {
-    if prefers_reduced_motion { "times out first" } else { "Leader election" }
+    if prefers_reduced_motion { "five servers" } else { "Leader election" }
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn caption_and_scrubber_follow_every_kind_of_seek() {
         assert_eq!(seek(&format!("step {}", end.step - 2), before_end).0.step, end.step - 2);
         assert_eq!(seek("next", before_end).0.step, end.step - 1);
         let (start, start_us) = seek("time 0", first_caption(prefers_reduced_motion));
-        assert_eq!((start.now_us, start_us), (170_000, 0));
+        assert_eq!((start.now_us, start_us), (0, 0));
         assert!(script_api::execute(&mut page.controller, "lesson-step 4").0.is_err());
     }
 }

@@ -14,8 +14,8 @@ use faultscope_testing::by_tier;
 use crate::prelude::*;
 
 /// The leader in [`election_exercise`].
-const LEADER: NodeId = NodeId::server(1);
-const FOLLOWER: NodeId = NodeId::server(2);
+const LEADER: NodeId = NodeId::server(2);
+const FOLLOWER: NodeId = NodeId::server(1);
 
 /// Opens the last step of a built-in lesson.
 fn open_exercise(lab: &str, id: &str, environment: Environment) -> Page {
@@ -85,8 +85,8 @@ fn playback_stops_for_the_next_move_and_solving_is_recorded_at_once() {
         assert_eq!(view(&page).state, AttemptState::Ready);
         assert_eq!(act(&mut page, Action::Pause(LEADER)), AttemptState::Turn);
         let ExerciseView { report, budget, .. } = view(&page);
-        assert!(report.summary.contains("n4 became leader"), "{report:?}");
-        assert_eq!(report.reason, "You can resume n1, or let time pass.");
+        assert!(report.summary.contains("n1 became leader"), "{report:?}");
+        assert_eq!(report.reason, "You can resume n2, or let time pass.");
         assert!(budget.is_empty(), "one move needs no budget: {budget:?}");
         assert_eq!(act(&mut page, Action::Resume(LEADER)), AttemptState::Solved);
         assert!(page.url().contains(&format!(";t{};", page.session().step())), "{}", page.url());
@@ -116,10 +116,10 @@ fn idle_time_names_the_awaited_timer_and_a_tap_pauses_instead_of_skipping() {
 fn turn_has_a_button_for_the_repair_and_a_wait_does_not_repeat_earlier_effects() {
     let mut page = election_exercise(Environment::default());
     play(&mut page, Intent::Act(Action::Pause(LEADER)));
-    assert!(view(&page).report.summary.starts_with("You froze n1. After that, "));
-    assert_eq!(view(&page).groups.pop().unwrap().buttons[0].name, "Resume n1");
+    assert!(view(&page).report.summary.starts_with("You froze n2. After that, "));
+    assert_eq!(view(&page).groups.pop().unwrap().buttons[0].name, "Resume n2");
     play(&mut page, WAIT);
-    assert_eq!(view(&page).report.summary, "You froze n1.");
+    assert_eq!(view(&page).report.summary, "You froze n2.");
 }
 
 #[test]
@@ -183,7 +183,7 @@ fn goal_in_the_first_instant_can_be_reached_by_the_move_itself() {
     page.settle();
     assert!(goal_status(&page).is_achieved());
     page.send_lesson(LessonIntent::Retry);
-    assert_eq!(play(&mut page, Intent::Act(Action::Pause(LEADER))), AttemptState::Solved);
+    assert_eq!(play(&mut page, Intent::Act(Action::Pause(NodeId::server(1)))), AttemptState::Solved);
 }
 
 #[test]
@@ -204,10 +204,10 @@ fn miss_offers_another_try_and_a_hint() {
     assert_eq!(play(&mut page, Intent::Act(Action::Pause(FOLLOWER))), AttemptState::Missed);
     let ExerciseView { report, hints, .. } = view(&page);
     assert!(
-        report.headline.starts_with("That did not work: ") && report.summary.starts_with("You froze n2."),
+        report.headline.starts_with("That did not work: ") && report.summary.starts_with("You froze n1."),
         "{report:?}"
     );
-    assert!(report.reason.contains("n2") && hints.is_empty(), "{report:?}");
+    assert!(report.reason.contains("n1") && hints.is_empty(), "{report:?}");
     page.send_lesson(LessonIntent::ShowHint);
     page.send(Intent::StepBack);
     assert_eq!(view(&page).report, report, "reviewing the attempt should keep its verdict");
@@ -367,7 +367,7 @@ fn button_that_cannot_be_used_says_why() {
         "reach n1.commit >= 1 and n2.status = down; allow do 1; allow crash 2; solve do crash.n2; \
          solve do do.n1.write.x.7",
     );
-    play(&mut page, Intent::Act(Action::Crash { node: FOLLOWER, keep: 0 }));
+    play(&mut page, Intent::Act(Action::Crash { node: NodeId::server(2), keep: 0 }));
     let refusal = |page: &Page, index: usize| view(page).groups.remove(0).buttons.remove(index).refusal;
     assert_eq!(refusal(&page, 0), None);
     assert_eq!(refusal(&page, 1).as_deref(), Some("n2 has crashed. Restart it first."));
@@ -401,7 +401,7 @@ fn lesson_without_offers_or_feedback_gets_buttons_and_a_reason() {
     let mut page = user_exercise("reach n1.commit >= 1; allow do 1; solve do do.n1.write.x.7");
     let group = view(&page).groups.remove(0);
     assert!(group.label.ends_with("x 7") && group.buttons.len() > 1, "{group:?}");
-    assert_eq!(menu(&page, FOLLOWER), [Action::parse("do.n2.write.x.7").unwrap()]);
+    assert_eq!(menu(&page, NodeId::server(2)), [Action::parse("do.n2.write.x.7").unwrap()]);
     assert_eq!(play(&mut page, group.buttons[0].intent.clone()), AttemptState::Solved);
 
     let mut page = user_exercise("reach n2.term >= 2; allow crash 1; solve do crash.n1");
@@ -492,8 +492,11 @@ fn targets_are_marked_and_effects_are_narrated() {
     let mut page = user_exercise(
         "reach any.term = 2 and note \"became leader\"; allow crash 1; offer crash.n1 crash.n2;   text: Crash; solve do crash.n1",
     );
-    assert_eq!(page.controller.move_targets(), [LEADER, FOLLOWER].map(|node| HitTarget::Node(node.code())));
-    page.send(Intent::Act(Action::Crash { node: LEADER, keep: 0 }));
+    assert_eq!(
+        page.controller.move_targets(),
+        [NodeId::server(1), NodeId::server(2)].map(|node| HitTarget::Node(node.code()))
+    );
+    page.send(Intent::Act(Action::Crash { node: NodeId::server(1), keep: 0 }));
     assert_eq!((&*view(&page).report.headline, &*view(&page).report.summary), ("You crashed n1.", ""));
     page.wait_until(|page| !view(page).report.summary.is_empty());
     assert!(page.is_playing() && page.controller.move_targets().is_empty());

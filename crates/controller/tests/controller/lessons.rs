@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use faultscope_controller::ExerciseCode;
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
 use faultscope_controller::view::timeline::scale::Scale;
@@ -81,25 +82,48 @@ fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
 }
 
 #[test]
-fn student_crashes_the_leader_within_the_first_minute() {
-    /// The time that a student takes to answer a question, in milliseconds.
-    const ANSWER_MS: f64 = 8_000.0;
-    for lang in Lang::ALL {
-        let mut page =
-            Page::open_in("raft", Some("first-election"), Environment { lang, ..Environment::default() });
-        let (start_ms, mut thinking_ms) = (page.now_ms, 0.0);
-        page.wait_until(|page| !page.lesson().is_in_transition());
-        while !page.lesson().has_open_goal() {
-            thinking_ms += if page.lesson().is_question_open() { ANSWER_MS } else { 0.0 };
-            page.leave_step();
+fn first_lessons_ask_for_their_failure_within_30_seconds() {
+    for (lab, id, action) in [
+        ("raft", "first-election", "crash.n1"),
+        ("ring", "hash-ring", "do.n4.join"),
+        ("commit", "two-phase-commit", "do.n3.refuse"),
+    ] {
+        for lang in Lang::ALL {
+            let mut page = Page::open_in(lab, Some(id), Environment { lang, ..Environment::default() });
             page.wait_until(|page| !page.lesson().is_in_transition());
+            assert!(page.lesson().has_open_goal() && page.now_ms < 30_000.0, "{id}: {} ms", page.now_ms);
+            page.send(Intent::Act(Action::parse(action).unwrap()));
+            page.settle();
+            assert!(page.lesson().goal().unwrap().1.is_achieved(), "{id}");
         }
-        let elapsed_ms = page.now_ms - start_ms + thinking_ms;
-        assert!((30_000.0..60_000.0).contains(&elapsed_ms), "{lang:?}: {elapsed_ms} ms");
-        page.send(Intent::Act(Action::Crash { node: NodeId::server(1), keep: 0 }));
-        page.settle();
-        assert!(page.lesson().goal().unwrap().1.is_achieved());
     }
+}
+
+#[test]
+fn beat_says_where_to_look() {
+    let mut page = open_lesson(raft(), Environment::default());
+    page.leave_step();
+    page.wait_until(|page| page.lesson().beat_position().0 == 1);
+    assert_eq!(page.lesson().watch_prompt(&page.session(), Lang::En), "Watch n1…");
+}
+
+#[test]
+fn exercise_waits_for_its_code() {
+    let mut page = Page::open_in("raft", Some("first-election"), Environment::default());
+    page.controller.exercise_code = ExerciseCode::NOT_LOADED;
+    page.settle();
+    let (start, crash) = (page.session().cursor_position(), Intent::Act(Action::parse("crash.n1").unwrap()));
+    page.send(crash.clone());
+    page.send(Intent::TogglePlay);
+    page.settle();
+    assert_eq!(page.session().cursor_position(), start);
+
+    page.controller.exercise_code = ExerciseCode::default();
+    page.send(Intent::PanelLoaded);
+    assert!(page.controller.exercise_view().is_some());
+    page.send(crash);
+    page.settle();
+    assert!(page.lesson().goal().unwrap().1.is_achieved());
 }
 
 #[test]
@@ -196,7 +220,8 @@ fn requested_lesson_opens_or_is_reported_as_unknown() {
 
 #[test]
 fn play_button_advances_lesson_with_text_first() {
-    let mut page = open_lesson(raft(), Environment::default());
+    let mut page = Page::open_in("raft", Some("log-replication"), Environment::default());
+    page.settle();
     let (first_text, position) = (page.narration(), page.session().cursor_position());
     page.send(Intent::TogglePlay);
     assert!(page.lesson().is_in_transition() && page.narration() != first_text);
