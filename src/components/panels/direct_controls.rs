@@ -16,6 +16,9 @@ pub(crate) struct DirectControlsProps {
     /// The keys of the only sliders and text fields to show, in a lesson step that hands them over.
     #[prop_or_default]
     pub only: Option<Vec<String>>,
+    /// The indexes of the only controls to show, where they are divided between a row and a sheet.
+    #[prop_or_default]
+    pub indexes: Option<Vec<usize>>,
     /// The index of the button that the narrator suggests.
     #[prop_or_default]
     pub suggested: Option<usize>,
@@ -27,13 +30,14 @@ pub(crate) struct DirectControlsProps {
 /// The row of direct controls.
 #[component]
 pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
-    let DirectControlsProps { panel, only, .. } = props;
+    let DirectControlsProps { panel, only, indexes, .. } = props;
     // The index and text of the field being edited. Re-rendering during playback must not overwrite it.
     let draft = use_state(|| None::<(usize, String)>);
     let session = panel.handle.read();
     let controls = session.variant().controls(session.world(), session.settings());
-    let is_shown = |(_, control): &(usize, Control)| {
-        only.as_ref().is_none_or(|keys| keys.iter().any(|key| control.setting_key() == Some(key)))
+    let is_shown = |(index, control): &(usize, Control)| {
+        indexes.as_ref().is_none_or(|indexes| indexes.contains(index))
+            && only.as_ref().is_none_or(|keys| keys.iter().any(|key| control.setting_key() == Some(key)))
     };
     // A direct control for healing hides the toolbar's *Heal* button.
     let has_heal = only.is_none() && controls.iter().any(Control::is_heal);

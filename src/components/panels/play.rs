@@ -2,13 +2,17 @@
 
 use faultscope_controller::narrator::{Advice, NarratorView};
 use faultscope_controller::url;
+use faultscope_controller::view::panels::action_row;
+use faultscope_controller::view_mode::ViewMode;
 use faultscope_lesson::narrator::{Remark, Traffic};
 
 use super::PanelProps;
 use super::copy_field::copy_to_clipboard;
 use super::direct_controls::DirectControls;
+use super::menu::Menu;
+use super::variants::variant_button;
 use crate::components::icons::icon;
-use crate::components::sentence::SentenceView;
+use crate::components::sentence::{SentenceView, plain_sentence};
 use crate::prelude::*;
 
 /// Properties of [`PlayPanel`].
@@ -18,63 +22,119 @@ pub(crate) struct PlayProps {
     pub view: Rc<NarratorView>,
     /// What releasing the dragged node would do. It covers the narrator, so that the diagram keeps its size.
     pub drop_preview: Option<String>,
+    pub is_small: bool,
+    pub is_inspecting: bool,
 }
 
-/// The side panel of *Play*.
+/// The side panel of *Play*. On a small screen and in *Inspect*, it is *folded*: it shows the sentence and one row of
+/// actions, and has the rest in sheets.
 #[component]
-pub(crate) fn PlayPanel(PlayProps { panel, view, drop_preview }: &PlayProps) -> Html {
-    let lang = panel.lang;
+pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
+    let PlayProps { panel, view, drop_preview, is_small, is_inspecting } = props;
+    let (lang, is_folded) = (panel.lang, *is_small || *is_inspecting);
     let commentary = use_node_ref();
-    // The button or link that led here may be gone.
-    use_effect_with(commentary.clone(), |commentary| {
-        focus::set(commentary.cast().filter(|_| focus::is_lost()));
+    // The button or link that led here may be gone, and a small screen hides the handle that closed *Inspect*.
+    use_effect_with((commentary.clone(), *is_inspecting), |(commentary, _)| {
+        let is_lost = focus::is_lost() || focus::is_within(".small > .inspect-handle[aria-expanded=false]");
+        focus::set(commentary.cast().filter(|_| is_lost));
     });
-    let sentences = Remark::sentences(&view.remarks, &panel.handle.read(), lang);
-    let count = sentences.len();
-    let is_superseded = view.remarks.last().is_some_and(|remark| remark.is_superseded);
-    let latest_class = if is_superseded { "narration superseded" } else { "narration" };
-    // The key keeps a sentence's element, so that a screen reader says only what is new.
-    let sentences = sentences.into_iter().enumerate().map(|(index, sentence)| {
-        let class = if index + 1 == count { latest_class } else { "earlier-sentence" };
-        html! {
-            <div key={format!("{index} {}", sentence.text())}>
-                <SentenceView {sentence} {class} handle={panel.handle.clone()} {lang} on_intent={panel.on_intent.clone()} />
-            </div>
-        }
-    });
-    let (advice, is_refusal) = match &view.advice {
-        Some(Advice::Suggestion(text)) => (text.as_str(), false),
-        Some(Advice::Refusal(text)) => (text.as_str(), true),
-        None => ("", false),
-    };
-    let failure = view.failure.clone().map(|(label, intent)| {
-        let onclick = panel.on_intent.reform(move |_: MouseEvent| intent.clone());
-        html! { <button type="button" class="btn watch-failure" {onclick}>{ label.get(lang) }</button> }
-    });
+    let is_superseded = view.sentence.as_ref().is_some_and(|remark| remark.is_superseded);
+    let class = if is_superseded { "narration superseded" } else { "narration" };
+    let sentence = Remark::sentences(view.sentence.as_slice(), &panel.handle.read(), lang).pop();
+    let is_refusal = view.aside().is_some() && matches!(view.advice, Some(Advice::Refusal(_)));
     html! {
-        <section class="play-panel" aria-label={strings::VIEW_PLAY.get(lang)}>
+        <section class={classes!("play-panel", is_folded.then_some("folded"))} aria-label={strings::VIEW_PLAY.get(lang)}>
+            if !is_folded { { header(view, panel) } }
             <div class="commentary" tabindex="-1" ref={commentary}>
-                <div class="narrator" aria-live="polite">{ for sentences }</div>
+                if let Some(error) = &view.error { <p class="note" role="alert">{ error }</p> }
+                <div class="narrator" aria-live="polite" aria-atomic="true">
+                    if let Some(sentence) = sentence {
+                        <SentenceView {sentence} {class} handle={panel.handle.clone()} {lang} on_intent={panel.on_intent.clone()} />
+                    }
+                </div>
                 <p class={classes!("advice", is_refusal.then_some("refusal"))} aria-live="polite">
                     if let Some(achievement) = &view.achievement { <b class="achievement">{ achievement }{ " " }</b> }
-                    <span>{ advice }</span>
+                    <span>{ view.aside().unwrap_or_default() }</span>
                 </p>
                 if let Some(preview) = drop_preview {
-                    <div class="narrator drop-preview"><p class="narration">{ preview }</p></div>
+                    <div class="drop-preview"><p class="narration">{ preview }</p></div>
                 }
             </div>
-            <DirectControls panel={panel.clone()} suggested={view.suggested_control} />
-            <div class="play-hints">
-                { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
-                <CopyLink ..panel.clone() />
-                { failure }
-
-            </div>
-            if let Some(error) = &view.error {
-                <p class="note" role="alert">{ error }</p>
+            if is_folded {
+                { folded_controls(props) }
+            } else {
+                <DirectControls panel={panel.clone()} suggested={view.suggested_control} />
+                <div class="play-options">{ options(view, panel) }</div>
             }
-            { challenge_list(view, panel) }
+            if !*is_inspecting && !view.challenges.is_empty() { { challenges(view, panel, is_folded) } }
         </section>
+    }
+}
+
+fn header(view: &NarratorView, panel: &PanelProps) -> Html {
+    let trigger = html! { <>{ strings::MOVE_HISTORY.get(panel.lang) }{ icon(Icon::ChevronDown) }</> };
+    html! {
+        <div class="play-header">
+            { variant_button(panel) }
+            <Menu class="history-menu" {trigger}>{ history(view, panel) }</Menu>
+        </div>
+    }
+}
+
+/// Renders everything that the narrator has said about the latest move.
+fn history(view: &NarratorView, panel: &PanelProps) -> Html {
+    let sentences = Remark::sentences(&view.remarks, &panel.handle.read(), panel.lang);
+    html! {
+        <div class="move-history" role="group" tabindex="0" aria-label={strings::MOVE_HISTORY.get(panel.lang)}>
+            <ol>{ for sentences.iter().map(|sentence| html! { <li>{ plain_sentence(sentence) }</li> }) }</ol>
+        </div>
+    }
+}
+
+/// Renders the row of actions, and the sheet with all other controls. The sheet covers the sentence, so it has the history.
+fn folded_controls(PlayProps { panel, view, is_inspecting, .. }: &PlayProps) -> Html {
+    let (lang, suggested, session) = (panel.lang, view.suggested_control, panel.handle.read());
+    let (row, rest) = action_row::split(&session.variant().controls(session.world(), session.settings()));
+    let has_suggestion = suggested.is_some_and(|index| rest.contains(&index));
+    let inspect = panel.on_intent.reform(|_: MouseEvent| Intent::SetViewMode(ViewMode::Inspect));
+    html! {
+        <div class="action-row">
+            <DirectControls panel={panel.clone()} {suggested} indexes={row} />
+            <Menu class={classes!("more-controls", has_suggestion.then_some("suggested"))} trigger={icon(Icon::More)}
+                name={strings::MORE_CONTROLS.get(lang)}>
+                { history(view, panel) }
+                <p class="note advice">{ view.aside().unwrap_or_default() }</p>
+                <DirectControls panel={panel.clone()} {suggested} indexes={rest} />
+                <div class="play-options">
+                    { variant_button(panel) }
+                    { options(view, panel) }
+                    if !*is_inspecting {
+                        <button type="button" class="open-inspect" onclick={inspect}>{ icon(Icon::Search) }{ strings::INSPECT.get(lang) }</button>
+                    }
+                </div>
+                <p class="note click-hint">{ view.hint.as_deref().unwrap_or(strings::CLICK_HINT.get(lang)) }</p>
+                { close_button(lang) }
+            </Menu>
+        </div>
+    }
+}
+
+/// Renders a button for a sheet. It needs no handler, because any button closes a [`Menu`].
+fn close_button(lang: Lang) -> Html {
+    html! { <button type="button" class="close" aria-label={strings::CLOSE.get(lang)}>{ icon(Icon::Close) }</button> }
+}
+
+fn options(view: &NarratorView, panel: &PanelProps) -> Html {
+    let failure = view.failure.clone().map(|(label, intent)| {
+        let onclick = panel.on_intent.reform(move |_: MouseEvent| intent.clone());
+        html! { <button type="button" class="btn watch-failure" {onclick}>{ label.get(panel.lang) }</button> }
+    });
+    html! {
+        <>
+            { failure }
+            { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
+            <CopyLink ..panel.clone() />
+        </>
     }
 }
 
@@ -109,17 +169,15 @@ fn CopyLink(panel: &PanelProps) -> Html {
     let (glyph, label) =
         if is_done { (Icon::Check, strings::COPIED) } else { (Icon::Copy, strings::COPY_LINK) };
     html! {
-        <button type="button" class="copy-link" {onclick}>
+        <button type="button" class="copy-link" data-keeps-menu="" {onclick}>
             { icon(glyph) }<span aria-live="polite">{ label.get(panel.lang) }</span>
         </button>
     }
 }
 
-fn challenge_list(view: &NarratorView, panel: &PanelProps) -> Html {
+/// Renders the list of challenges, or the button that opens it in a sheet.
+fn challenges(view: &NarratorView, panel: &PanelProps, is_folded: bool) -> Html {
     let (challenges, lang) = (&view.challenges, panel.lang);
-    if challenges.is_empty() {
-        return Html::default();
-    }
     let title = if view.are_challenges_hard { strings::HARD_CHALLENGES } else { strings::PLAY_CHALLENGES };
     let next_variant = view.next_variant.map(|(id, title)| {
         let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::Variant(id));
@@ -135,14 +193,18 @@ fn challenge_list(view: &NarratorView, panel: &PanelProps) -> Html {
             </li>
         }
     };
-    html! {
+    let count = html! { <span class="count">{ format!("{met}/{}", challenges.len()) }</span> };
+    let list = html! {
         <div class="challenges">
-            <h2>
-                <span>{ title.get(lang) }</span>
-                <span class="count" aria-live="polite">{ fill!(strings::CHALLENGES_MET, lang, met, total = challenges.len()) }</span>
-            </h2>
+            <h2><span>{ title.get(lang) }</span>{ count.clone() }</h2>
             <ul>{ for challenges.iter().map(item) }</ul>
             { next_variant }
         </div>
+    };
+    if !is_folded {
+        return list;
     }
+    let trigger = html! { <>{ strings::PLAY_CHALLENGES.get(lang) }{ count }{ icon(Icon::ChevronDown) }</> };
+    let class = classes!("challenges-menu", view.achievement.is_some().then_some("just-met"));
+    html! { <Menu {class} {trigger}>{ list }{ close_button(lang) }</Menu> }
 }

@@ -1,11 +1,39 @@
 //! The picker for a lab's correct and flawed variants.
 
+use faultscope_framework::analysis::assumptions;
 use faultscope_lab::{Correctness, Variant};
 
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
 use crate::prelude::*;
+
+/// Renders the button that names the variant and opens the list of variants.
+pub(super) fn variant_button(panel: &PanelProps) -> Html {
+    let (session, lang) = (panel.handle.read(), panel.lang);
+    // What the user writes is neither correct nor flawed, and the editor has its own menu of variants.
+    if session.traits().has_editor {
+        return Html::default();
+    }
+    let (info, disabled_rules) = (session.variant().info(), assumptions::extra_disabled_rules(&session));
+    let is_correct = info.correctness == Correctness::Correct && disabled_rules.is_empty();
+    let repeats_lab = info.title.get(lang) == session.lab().title.get(lang);
+    let title = if repeats_lab { strings::STANDARD_VARIANT } else { info.title };
+    let onclick = panel.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Variants)));
+    html! {
+        <>
+            <button type="button" class="variant-chip" {onclick} aria-haspopup="dialog" title={strings::VARIANTS.get(lang)}>
+                if !is_correct { { correctness_icon(false) } }
+                <span>{ title.get(lang) }</span>{ icon(Icon::ChevronDown) }
+            </button>
+            if !disabled_rules.is_empty() {
+                <span class="disabled-rules" title={fill!(strings::WITHOUT_RULES, lang, rules = disabled_rules.join(", "))}>
+                    { fill!(strings::DISABLED_RULE_COUNT, lang, count = disabled_rules.len()) }
+                </span>
+            }
+        </>
+    }
+}
 
 /// The variant picker sheet.
 #[component]

@@ -190,7 +190,8 @@ impl LabPage {
         }
     }
 
-    /// Renders the violations below the diagram. Until there is one, *Play* says there what can be touched.
+    /// Renders the violations below the diagram. Until there is one, *Play* says there what can be touched, if the
+    /// screen is large.
     fn view_status_line(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let controller = &self.controller;
         // A lesson's clip says what goes wrong in its own words, and may begin after the first violation.
@@ -200,7 +201,7 @@ impl LabPage {
         let lesson = controller.lesson_state().active();
         let lines =
             violations::lines(&controller.session().read(), lesson, controller.shows_evidence(), lang);
-        if lines.is_empty() && controller.shows_play_panel() {
+        if lines.is_empty() && controller.shows_play_panel() && self.screen_class != ScreenClass::Phone {
             let view = controller.narrator_view();
             let hint = view.hint.as_deref().unwrap_or(strings::CLICK_HINT.get(lang));
             return html! { <div class="violations"><p class="click-hint">{ hint }</p></div> };
@@ -260,7 +261,8 @@ impl LabPage {
                     <div class="quick-controls">
                         { play_button(&self.playback_props(lang, on_intent)) }
                         if self.controller.shows_play_panel() {
-                            <button type="button" class="undo" aria-disabled={is_disabled} aria-keyshortcuts="U" onclick={undo}>{ icon(Icon::Undo) }{ strings::UNDO.get(lang) }</button>
+                            <button type="button" class="undo" aria-disabled={is_disabled} aria-keyshortcuts="U" onclick={undo}>{ strings::UNDO.get(lang) }</button>
+                            <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}>{ strings::RESTART_EMBED.get(lang) }</button>
                         }
                     </div>
                 }
@@ -297,6 +299,8 @@ impl LabPage {
                 panel,
                 view: self.controller.narrator_view(),
                 drop_preview: self.diagrams.show_drop_preview(),
+                is_small: self.screen_class == ScreenClass::Phone,
+                is_inspecting: self.controller.visible_mode() == ViewMode::Inspect,
             })
         } else if self.controller.layout().is_recording
             && *self.controller.lesson_state() == LessonState::About

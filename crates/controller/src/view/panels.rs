@@ -1,5 +1,6 @@
 //! The logic of the panels and sheets.
 
+pub mod action_row;
 pub mod command;
 pub mod context_actions;
 pub mod downloads;
