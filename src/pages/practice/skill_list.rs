@@ -29,17 +29,17 @@ pub(super) fn footer(
         <>
             { setup_link(round, lang) }
             <div class="practice-status" role="status">{ status(round, &streaks, lang, &open) }</div>
+            <div class="skills-header">
+                <h3 class="label">{ strings::PRACTICE_SKILLS.get(lang) }</h3>
+                <span class="muted">{ text!(strings::PRACTICE_GOAL, total = STREAK_TO_COMPLETE).get(lang) }</span>
+            </div>
+            <ul class="skill-list">
+                for skill in faultscope_catalogue::skills(lab.id) {
+                    { skill_row(skill, streaks.get(lab.id, skill.id), skill.id == round.skill.id, lang, open(skill)) }
+                }
+            </ul>
             <details class="practice-tools">
                 <summary>{ strings::PRACTICE_TOOLS.get(lang) }</summary>
-                <div class="skills-header">
-                    <h3 class="label">{ strings::PRACTICE_SKILLS.get(lang) }</h3>
-                    <span class="muted">{ text!(strings::PRACTICE_GOAL, total = STREAK_TO_COMPLETE).get(lang) }</span>
-                </div>
-                <ul>
-                    for skill in faultscope_catalogue::skills(lab.id) {
-                        { skill_row(skill, streaks.get(lab.id, skill.id), skill.id == round.skill.id, lang, open(skill)) }
-                    }
-                </ul>
                 <div class="practice-links">{ links(lab, round, lang) }</div>
             </details>
         </>
