@@ -14,6 +14,8 @@ use crate::state::preferences::media_matches;
 
 /// Matches when the figure is beside the text, and so has a fixed height. It must match `static/css/practice.css`.
 const SIDE_BY_SIDE_QUERY: &str = "(min-width: 641px) and (min-aspect-ratio: 1/1)";
+/// The share of the page's height that a figure below the text should take, which leaves room for the answers.
+const STACKED_HEIGHT_SHARE: f64 = 0.45;
 
 /// Properties of [`FigureView`].
 #[derive(PartialEq, Properties)]
@@ -77,8 +79,9 @@ pub(crate) fn use_available_size(area: &NodeRef) -> Option<(f64, f64)> {
         // The area's own size may depend on the picture, so observing it would cause a loop.
         let view = area.as_ref().and_then(|area| area.closest("main").ok().flatten());
         let measure = move || {
+            let stacked = f64::from(gloo::utils::document_element().client_height()) * STACKED_HEIGHT_SHARE;
             setter.set(area.as_ref().map(Element::get_bounding_client_rect).map(|rect| {
-                (rect.width(), if media_matches(SIDE_BY_SIDE_QUERY) { rect.height() } else { f64::INFINITY })
+                (rect.width(), if media_matches(SIDE_BY_SIDE_QUERY) { rect.height() } else { stacked })
             }));
         };
         measure();

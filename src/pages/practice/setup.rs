@@ -159,27 +159,22 @@ fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html 
     let examples = form.editor.examples.iter().map(|(title, spec)| (*title, format!("{LINK_PREFIX}{spec}")));
     let others = catalogue::editors(form.lab.id).iter().filter(|it| it.id != form.editor.id);
     let links = examples.chain(others.map(|it| (it.title, form.link_to(it))));
-    let fields = Some(
-        html! { <div class="setup-fields">{ for form.panel.fields.iter().map(|field| view_field(&form, field, lang, &on_enter)) }</div> },
-    );
-    // On a phone, a few menus fit above the picture, which could otherwise push them out of view.
-    let has_only_menus = form.panel.fields.iter().all(|field| matches!(field.kind, FieldKind::Choice(_)));
-    let (above, below) = if has_only_menus { (fields, None) } else { (None, fields) };
     html! {
         <main class={classes!("question-view", "setup-view", form.is_outdated().then_some("outdated"))}>
             <div class="question-panel">
                 <h2 id="question-prompt" aria-live="polite">{ form.panel.answer.get(lang) }</h2>
-                { above }
                 <div class="question-figure"><SetupPicture {draw} {lang} on_tap={ctx.link().callback(Msg::Tap)} /></div>
-                <p class="question-assumptions">{ form.panel.hint.get(lang) }</p>
-                { below }
-                <ul class="setup-links" aria-label={strings::SETUP_EXAMPLES.get(lang)}>
-                    { for links.map(|(title, link)| html! { <li><a class="text-btn" href={url::fragment(&link)}>{ title.get(lang) }</a></li> }) }
-                </ul>
+                <div class="setup-fields">{ for form.panel.fields.iter().map(|field| view_field(&form, field, lang, &on_enter)) }</div>
                 <div class="question-actions">
                     <p id="question-error" class="bad" role="alert">{ for form.refusal.iter().map(|it| it.get(lang)) }</p>
                     { play }
                     <button type="button" class="btn" onclick={move |_| lab_views::open_in_play(&quiet, false)}>{ strings::SETUP_DONE.get(lang) }</button>
+                </div>
+                <div class="question-footer">
+                    <p class="question-assumptions">{ form.panel.hint.get(lang) }</p>
+                    <ul class="setup-links" aria-label={strings::SETUP_EXAMPLES.get(lang)}>
+                        { for links.map(|(title, link)| html! { <li><a class="text-btn" href={url::fragment(&link)}>{ title.get(lang) }</a></li> }) }
+                    </ul>
                 </div>
             </div>
         </main>
