@@ -33,9 +33,10 @@ pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
     let PlayProps { panel, view, drop_preview, is_small, is_inspecting } = props;
     let (lang, is_folded) = (panel.lang, *is_small || *is_inspecting);
     let commentary = use_node_ref();
-    // The button or link that led here may be gone, and a small screen hides the handle that closed *Inspect*.
+    // The button or link that led here may be gone, and a small screen hides the one that opened or closed *Inspect*.
     use_effect_with((commentary.clone(), *is_inspecting), |(commentary, _)| {
-        let is_lost = focus::is_lost() || focus::is_within(".small > .inspect-handle[aria-expanded=false]");
+        let is_lost = focus::is_lost()
+            || focus::is_within(".small :is(.action-row, .inspect-handle[aria-expanded=false])");
         focus::set(commentary.cast().filter(|_| is_lost));
     });
     let is_superseded = view.sentence.as_ref().is_some_and(|remark| remark.is_superseded);

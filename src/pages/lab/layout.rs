@@ -16,7 +16,9 @@ use super::lazy_panels::{INSPECT, LazyPanel, LazyView};
 use super::{LabPage, Msg};
 use crate::components::icons::icon;
 use crate::components::panels::{DirectControls, LessonProps, PanelProps, PlayProps, tool_hint};
-use crate::components::playback_controls::{PlaybackControlsProps, fast_forward_badge, play_button};
+use crate::components::playback_controls::{
+    PlaybackControlsProps, fast_forward_badge, next_event_button, play_button,
+};
 use crate::components::top_bar::top_bar;
 use crate::components::{notice, view_switch};
 use crate::prelude::*;
@@ -261,6 +263,7 @@ impl LabPage {
                     <div class="quick-controls">
                         { play_button(&self.playback_props(lang, on_intent)) }
                         if self.controller.shows_play_panel() {
+                            { next_event_button(&self.playback_props(lang, on_intent)) }
                             <button type="button" class="undo" aria-disabled={is_disabled} aria-keyshortcuts="U" onclick={undo}>{ strings::UNDO.get(lang) }</button>
                             <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}>{ strings::RESTART_EMBED.get(lang) }</button>
                         }
@@ -300,7 +303,7 @@ impl LabPage {
                 view: self.controller.narrator_view(),
                 drop_preview: self.diagrams.show_drop_preview(),
                 is_small: self.screen_class == ScreenClass::Phone,
-                is_inspecting: self.controller.visible_mode() == ViewMode::Inspect,
+                is_inspecting: self.controller.is_inspecting(),
             })
         } else if self.controller.layout().is_recording
             && *self.controller.lesson_state() == LessonState::About
