@@ -263,6 +263,7 @@ fn sheets_have_no_violations() {
         audit.page.wait_for("document.querySelector('.about-sheet')");
         audit.check("about");
         audit.page.key("Escape");
+        audit_play_panel(&mut audit, view);
         audit_actions_and_error_card(&mut audit);
         violations.extend(audit.finish());
     }
@@ -270,13 +271,30 @@ fn sheets_have_no_violations() {
 }
 
 /// The click sequence and name of each sheet or menu that has no keyboard shortcut.
-const CLICK_SEQUENCES: [(&[&str], &str); 5] = [
+const CLICK_SEQUENCES: [(&[&str], &str); 4] = [
     (&[".topics summary"], "topics"),
     (&[".toolbar-menu .menu-trigger", ".share"], "share"),
-    (&[".variant-chip"], "variants"),
     (&[".toolbar-menu .menu-trigger"], "menu"),
     (&[".toolbar-menu .menu-trigger", ".settings-btn"], "settings"),
 ];
+
+/// Audits the menus of *Play*'s panel and the list of variants, and returns to *Inspect*.
+fn audit_play_panel(audit: &mut Audit, view: View) {
+    set_inspect(&mut audit.page, false);
+    let menus: &[&str] =
+        if view.touch { &[".challenges-menu", ".more-controls"] } else { &[".history-menu"] };
+    for menu in menus {
+        audit.page.key("Escape");
+        audit.page.click(&format!("{menu} .menu-trigger"));
+        audit.page.wait_for(&format!("document.querySelector('{menu} .list')"));
+        audit.check(menu);
+    }
+    audit.page.click(".variant-chip");
+    audit.page.wait_for("document.querySelector('.variants-sheet')");
+    audit.check("variants");
+    audit.page.key("Escape");
+    set_inspect(&mut audit.page, true);
+}
 
 /// Audits the action sheets of a node and a message, and the error card for an invalid link.
 fn audit_actions_and_error_card(audit: &mut Audit) {

@@ -54,7 +54,7 @@ fn narrator_follows_a_move_and_its_challenge_is_remembered() {
     page.wait_for("document.querySelector('.narrator .earlier-sentence .node-name')");
     page.fast_forward_until("localStorage['faultscope.challenges'] === 'raft/replace-leader'");
     reload(&mut page, "raft");
-    page.wait_for("document.querySelector('.challenges .count')?.textContent === '1 of 3'");
+    page.wait_for("document.querySelector('.challenges .count')?.textContent === '1/3'");
     page.finish();
 }
 

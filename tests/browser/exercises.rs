@@ -55,7 +55,7 @@ fn wrong_move_gets_a_verdict_and_another_try() {
         assert_eq!(page.eval(CANVAS_SIZE_JS), size, "the verdict should not resize the diagram");
         page.click(".btn.retry");
         page.wait_for("document.activeElement.matches('.goal-status.ready')");
-        if view.height > 700 {
+        if view.height >= View::PHONE.height {
             page.wait_for("document.querySelector('.lesson-pane').scrollTop === 0");
         }
         press_move(&mut page, "cache-4");

@@ -89,7 +89,7 @@ fn phone_keeps_its_stage_and_the_previous_sentence() {
         page.tap_at(8.0, 100.0);
         page.wait_for("document.querySelector('.diagram .paused')?.checkVisibility()");
         assert_eq!(page.eval(height), at_start);
-        page.tap(".lesson-nav .replay[title=Play]");
+        page.tap(".lesson-nav .replay[title=Resume]");
         page.fast_forward_until(&format!("document.querySelector('{end}')"));
         assert_eq!(page.eval(height), at_start);
         page.finish();

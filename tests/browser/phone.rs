@@ -98,7 +98,7 @@ fn every_sheet_fits_a_phone() {
     let mut page = open_at(lab, 60, View::PHONE);
     let at = current_step(&mut page);
     for (buttons, sheet) in [
-        (&[".variant-chip"][..], ".variants-sheet"),
+        (&[".inspect-handle", ".more-controls .menu-trigger", ".variant-chip"][..], ".variants-sheet"),
         (&[".toolbar-menu .menu-trigger", ".share"][..], ".sheet"),
         (&[".toolbar-menu .menu-trigger", ".settings-btn"][..], ".sheet.settings"),
         (&[".toolbar-menu .menu-trigger", ".toolbar-menu .list [aria-keyshortcuts='?']"][..], ".sheet"),

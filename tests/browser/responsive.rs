@@ -5,7 +5,7 @@ use faultscope_lab::LessonSource;
 use faultscope_lab::diagram::MIN_DASHBOARD_SIZE;
 
 use super::harness::is_exhaustive;
-use super::lab_page::{horizontal_overflow, leave_step};
+use super::lab_page::{first_server, horizontal_overflow, leave_step};
 use super::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
 
@@ -17,6 +17,8 @@ checks![
     Once(dashboard_is_full_size_on_phones),
     Once(lesson_steps_are_visible_with_diagram),
     Once(play_is_in_view),
+    Once(sheets_of_play_leave_the_result_in_view),
+    Once(questions_and_setups_start_with_their_controls),
     Once(every_answer_and_move_is_in_view),
     EveryLab(all_lesson_text_fits_smallest_phone),
     EveryLab(goal_controls_are_visible)
@@ -25,7 +27,7 @@ checks![
 /// Width, height, touch input, and the minimum percentage of the viewport that the diagram must fill.
 const VIEWPORTS: [(u32, u32, bool, u32); 5] = [
     (360, 640, true, 36),
-    (390, 844, true, 34),
+    (390, 664, true, 34),
     (844, 390, true, 38),
     (960, 540, false, 44),
     (1280, 720, false, 28),
@@ -105,7 +107,7 @@ fn every_view_gives_the_diagram_its_size() {
     let cases = [
         (laptop, vec![(learn, (860, 590)), (play, (860, 580))]),
         (View::DESKTOP, vec![(".inspect-handle", (640, 480))]),
-        (View::PHONE, vec![(learn, (390, 400)), (play, (390, 400)), (".inspect-handle", (390, 320))]),
+        (View::PHONE, vec![(learn, (390, 360)), (play, (390, 400)), (".inspect-handle", (390, 250))]),
         (landscape, vec![(learn, (344, 320)), (play, (344, 320)), (".inspect-handle", (344, 280))]),
     ];
     for (view, modes) in cases {
@@ -283,28 +285,92 @@ fn obscured(page: &mut Page, selector: &str) -> Value {
     ))
 }
 
+/// An expression for whether a sentence of 30 words fits, and moves neither a button nor the canvas.
+const HAS_ROOM_FOR_SENTENCE_JS: &str = "(() => {
+    const boxes = () => JSON.stringify([...document.querySelectorAll('main :is(button, canvas)')].map(it => it.getBoundingClientRect()));
+    const [before, real, room] = [boxes(), document.querySelector('.narration'), document.querySelector('.commentary')];
+    const long = Object.assign(document.createElement('p'), { className: 'narration long', textContent: 'every server waits '.repeat(10) });
+    real.replaceWith(long);
+    const fits = boxes() === before && room.scrollHeight <= room.clientHeight;
+    long.replaceWith(real);
+    return fits;
+})()";
+
 fn play_is_in_view() {
-    let (mut page, mut hidden) = (Page::open("", View::DESKTOP), Vec::new());
-    for view in
-        [View { height: 720, ..View::DESKTOP }, View::PHONE, View { width: 844, height: 390, ..View::PHONE }]
-    {
-        page.set_view(view);
-        for lab in LABS {
-            page.eval(&format!("location.hash = 'play:{}'", lab.id));
-            page.wait_for(&format!("document.querySelector('[data-lab={}] .narrator .narration')", lab.id));
-            let scroll_js = "document.querySelector('.lesson-pane').scrollTop";
-            page.eval(&format!("{scroll_js} = 0"));
-            let controls =
-                obscured(&mut page, ".direct-controls :is(button, label, i), .click-hint, .undo, .copy-link");
-            // A phone in landscape may have to scroll to the last line of a challenge.
-            if view.height < 400 {
-                page.eval(&format!("{scroll_js} = 1e6"));
-            }
-            let texts = [controls, obscured(&mut page, ".narration, .challenges li")];
-            if texts.iter().any(|it| *it != json!([])) {
-                hidden.push(format!("{}, {} px: {texts:?}", lab.id, view.width));
+    let (mut page, mut faults) = (Page::open("", View::DESKTOP), Vec::new());
+    let phones = [(390, 664), (320, 664), (664, 390)].map(|(width, height)| View {
+        width,
+        height,
+        scale: 1,
+        ..View::PHONE
+    });
+    for lab in LABS {
+        page.eval(&format!("location.hash = 'play:{}'", lab.id));
+        page.wait_for(&format!("document.querySelector('[data-lab={}] .narrator .narration')", lab.id));
+        for view in phones.into_iter().chain([View { height: 720, ..View::DESKTOP }]) {
+            page.set_view(view);
+            page.wait_for(&format!("!!document.querySelector('.play-panel.folded') === {}", view.touch));
+            page.settle();
+            let hidden = obscured(
+                &mut page,
+                ".play-panel :is(button, label, i, li, .narration), .quick-controls button, .click-hint",
+            );
+            let is_large =
+                page.eval("document.querySelector('.diagram-canvas').clientHeight >= 0.6 * innerHeight");
+            let has_room = page.eval(HAS_ROOM_FOR_SENTENCE_JS);
+            if hidden != json!([]) || is_large != true || has_room != true {
+                faults.push(format!(
+                    "{}, {} px: hidden {hidden}, large {is_large}, room {has_room}",
+                    lab.id, view.width
+                ));
             }
         }
+    }
+    page.finish();
+    assert!(faults.is_empty(), "{faults:#?}");
+}
+
+fn sheets_of_play_leave_the_result_in_view() {
+    let mut page = Page::open("#play:raft", View { reduced_motion: true, ..View::PHONE });
+    page.wait_for("document.querySelector('.narrator .narration')");
+    page.settle();
+    let (_, (x, y)) = first_server(&mut page);
+    page.tap_at(x, y);
+    page.wait_for("document.querySelector('.sheet.actions')");
+    assert_eq!(obscured(&mut page, ".diagram-canvas"), json!([]));
+    page.tap(".sheet.actions [aria-keyshortcuts=C]");
+    wait_for_url(&mut page, "crash.", true);
+    assert_eq!(obscured(&mut page, ".narration"), json!([]));
+    page.tap(".more-controls .menu-trigger");
+    page.wait_for("document.querySelector('.move-history')?.textContent.startsWith('You crashed')");
+    page.tap(".more-controls .direct-controls .btn");
+    wait_for_url(&mut page, "cut.", true);
+    assert_eq!(obscured(&mut page, ".diagram-canvas, .narration"), json!([]));
+    page.tap(".quick-controls .restart");
+    wait_for_url(&mut page, "crash.", false);
+    page.tap(".more-controls .menu-trigger");
+    page.tap(".open-inspect");
+    page.wait_for("document.querySelector('.inspecting .commentary:focus')");
+    page.finish();
+}
+
+fn questions_and_setups_start_with_their_controls() {
+    let (mut page, mut hidden) = (Page::open("", View::PHONE), Vec::new());
+    let questions = LABS.iter().flat_map(|lab| {
+        faultscope_catalogue::skills(lab.id)
+            .iter()
+            .map(|skill| format!("practice:{}/{}/11", lab.id, skill.id))
+    });
+    let setups = ["raft", "ring", "commit", "ring/servers"].map(|editor| format!("setup:{editor}"));
+    let text_js = "document.querySelector('.question-panel:has(.figure-picture)')?.textContent";
+    for link in questions.chain(setups) {
+        page.eval(&format!("window.previous = {text_js}, location.hash = '{link}'"));
+        page.wait_for(&format!("![undefined, previous].includes({text_js})"));
+        let texts = obscured(
+            &mut page,
+            "#question-prompt, .question-option, .question-number, .setup-fields label, .question-actions .btn",
+        );
+        hidden.extend((texts != json!([])).then(|| format!("{link}: {texts}")));
     }
     page.finish();
     assert!(hidden.is_empty(), "{hidden:#?}");

@@ -255,11 +255,11 @@ fn screenshots_use_device_pixels() {
         "<meta name=viewport content='width=device-width'><div style='height:2000px'>tall</div>",
     );
     let mut page = fixture.open(View { has_pixels: true, ..View::PHONE });
-    assert_eq!(png_size(&page.viewport_png()), (780, 1688));
+    assert_eq!(png_size(&page.viewport_png()), (780, 1328));
     assert_eq!(png_size(&page.full_page_png()), (780, 4000));
     let file = fixture.folder.join("pictures").join("window.png");
     page.save_screenshot(&file);
-    assert_eq!(png_size(&fs::read(&file).unwrap()), (780, 1688));
+    assert_eq!(png_size(&fs::read(&file).unwrap()), (780, 1328));
     page.finish();
 }
 

@@ -64,6 +64,7 @@ fn every_variant_can_be_chosen(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
     // Iterate in reverse so that selecting the initial variant is also a change.
     for info in Vec::from_iter(lab.menu_variants(None)).iter().rev().map(|variant| variant.info()) {
+        page.click(".more-controls .menu-trigger");
         page.click(".variant-chip");
         click_by_label(&mut page, ".variants-sheet .choices button", info.title.get(Lang::En));
         assert_variant(&mut page, lab.id, info.id);

@@ -178,7 +178,7 @@ async function checkFigures(page) {
       return documentElement.dataset.theme === theme && own === (ofPage.find((color) => color.startsWith('rgb(')) ?? 'rgb(255, 255, 255)');
     }, [last, colorScheme]);
   }
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize({ width: 390, height: 664 });
   await page.waitForFunction((embed) => embed.offsetWidth <= innerWidth, last);
 }
 

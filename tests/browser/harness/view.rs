@@ -54,8 +54,8 @@ impl View {
     /// A tall desktop browser.
     pub(crate) const TALL: Self = Self { height: 900, ..Self::DESKTOP };
 
-    /// A phone in portrait orientation.
-    pub(crate) const PHONE: Self = Self { width: 390, height: 844, scale: 2, touch: true, ..Self::DESKTOP };
+    /// A phone in portrait orientation. The browser's bars leave the page 664 of its 844 pixels.
+    pub(crate) const PHONE: Self = Self { width: 390, height: 664, scale: 2, touch: true, ..Self::DESKTOP };
 }
 
 impl Theme {
