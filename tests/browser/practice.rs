@@ -79,8 +79,8 @@ fn setup_is_typed_tapped_and_played() {
     page.click("[aria-label=\"Add a server\"]");
     page.wait_for("location.hash.includes('logs=1.2_0')");
     page.click(".question-actions .primary");
+    page.fast_forward_until("document.querySelector('.narrator')?.textContent.startsWith('Your setup')");
     page.fast_forward_until("document.querySelector('.narrator')?.textContent.includes('wins term 3')");
-    page.wait_for("document.querySelector('.narrator').textContent.startsWith('Your setup')");
     for (link, words) in [("ring", "Key 5 belongs to A"), ("commit", "blocked"), ("ring/servers", "10.0.1.5")]
     {
         page.eval(&format!("location.hash = 'setup:{link}', true"));

@@ -152,7 +152,7 @@ fn traffic_is_a_switch() {
     page.send(Intent::AdjustSetting(traffic.key, traffic.other_value));
     page.listen(15);
     assert!(
-        page.commands_after(0) > 0 && page.said().starts_with("You turned the traffic on"),
+        page.commands_after(0) > 1 && page.said().starts_with("You turned the traffic on"),
         "{}",
         page.said()
     );

@@ -102,7 +102,7 @@ fn dragged_coins_follow_the_pointer_and_transfer_in_every_variant() {
         assert!(screen.surface.scene.marks().any(|mark| is_carried(&mark.shape)));
         screen.release(target(&screen, "Pay $20 from Bank A to Bank C"));
         hear(&mut screen, &["You asked to move $20 from Bank A to Bank C.", "committed at 2 banks"]);
-        for (bank, balance) in BANKS.into_iter().zip(["$80", "$100", "$120"]) {
+        for (bank, balance) in BANKS.into_iter().zip(["$40", "$120", "$140"]) {
             assert_listed(&screen, bank, &[balance]);
         }
     }
@@ -159,12 +159,12 @@ fn text_view_and_menu_header_of_a_bank_agree_with_its_picture() {
         let mut screen = Screen::open("commit", size, Lang::En);
         drag_coins(&mut screen, BANKS[1]);
         screen.page.wait_until(|page| page.said().contains("logs COMMIT"));
-        assert_listed(&screen, BANKS[1], &["prepared", "$100", "locked", "log: PREPARED (on disk)"]);
+        assert_listed(&screen, BANKS[1], &["prepared", "$120", "locked", "log: PREPARED (on disk)"]);
         assert_listed(&screen, COORDINATOR, &["Bank A: YES", "Bank B: YES"]);
         hear(&mut screen, &[]);
         drag_coins(&mut screen, BANKS[2]);
         hear(&mut screen, &["committed at 2 banks"]);
-        assert_listed(&screen, BANKS[1], &["idle", "$120"]);
+        assert_listed(&screen, BANKS[1], &["idle", "$140"]);
         let session = screen.page.session();
         let role = |id| {
             session
@@ -179,7 +179,8 @@ fn text_view_and_menu_header_of_a_bank_agree_with_its_picture() {
 #[test]
 fn crash_during_the_first_write_loses_no_disk() {
     let (mut page, bank) = (Screen::open("commit", DESKTOP, Lang::En).page, NodeId::server(2));
-    page.send(Intent::Press(0));
+    // The start's transfer has the first write.
+    page.send(Intent::SeekTime(10_000));
     while page.session().world().node(bank).unwrap().pending_writes().len() == 0 {
         page.send(Intent::StepForward);
     }

@@ -64,7 +64,7 @@ fn drag_previews_and_release_moves_the_keys() {
         let to = point_at(&screen, 72);
         screen.pull(screen.center(NodeId::server(2)), to);
         assert!(["2 of 12", "keys would move", "72"].iter().all(|text| shows(&screen, text)));
-        assert!(screen.page.session().run().actions().is_empty());
+        assert!(!screen.page.url().contains("move."));
         screen.release(to);
         assert!(screen.center(NodeId::server(2)).distance(to) < 1.0);
         assert_told(&mut screen, "With cache-2 at 72, ape and frog moved from cache-1 to cache-2");

@@ -41,7 +41,7 @@ fn wrong_balance_is_found() {
         assert_eq!(problem(&scene), None);
         for mark in scene.marks_mut() {
             if let Shape::Text(text) = &mut mark.shape
-                && text.content == "$100"
+                && text.content == "$120"
             {
                 text.content = "$80".into();
             }
