@@ -1,20 +1,16 @@
 //! The headline: what the last disaster cost or, without one, what a disaster would put at risk.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::failover::{Rule, SITES, peer_of};
+use faultscope_protocol::failover::{SITES, peer_of};
 
 use super::history::History;
+use super::recovery::serves_without_standby;
 use crate::{World, query, strings};
 
 pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, rect: Rect) {
     let (lang, shows_losses) = (diagram.lang(), !diagram.is_masked("losses"));
-    // With asynchronous replication, a site that has lost its standby serves on until it is replaced.
-    let serves_alone = world.params().is_some_and(|params| !params.is_enabled(Rule::BothSites))
-        && query::active_site(world).is_some_and(|(id, _)| {
-            world.node(id).is_some_and(|node| node.status == Status::Up)
-                && world.clients().any(|client| world.is_connected(client.id, id))
-        });
-    let disaster = history.recovery.disaster.as_ref().filter(|it| it.is_decided() || !serves_alone);
+    let disaster = history.recovery.disaster.as_ref().filter(|it| it.closed_us.is_none());
+    let disaster = disaster.filter(|it| it.is_decided() || !serves_without_standby(world));
     let lost = history.lost_count.saturating_sub(disaster.map_or(0, |it| it.earlier_losses));
     let (text, count, tint) = match disaster {
         _ if query::is_split_brain(world) && lost == 0 => (strings::HEADLINE_SPLIT, 0, Tint::Danger),

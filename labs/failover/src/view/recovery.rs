@@ -46,6 +46,8 @@ pub(super) struct Disaster {
     pub(super) observer: Option<(NodeId, i64)>,
     /// The ends of the completed phases: detection, decision, start-up and redirection.
     pub(super) ends_us: Vec<u64>,
+    /// When the sites ceased to record the outage, as they do if its fault is repaired before a failover.
+    pub(super) closed_us: Option<u64>,
     pub(super) orders: Vec<Order>,
     /// The number of orders that had been lost already.
     pub(super) earlier_losses: u64,
@@ -54,17 +56,17 @@ pub(super) struct Disaster {
 impl Disaster {
     /// Returns whether a site may continue. Only then is it known what is lost.
     pub(super) fn is_decided(&self) -> bool {
-        self.ends_us.len() >= 2
+        self.ends_us.len() >= 2 || self.closed_us.is_some()
     }
 
     pub(super) fn is_over(&self) -> bool {
-        self.ends_us.len() == 4
+        self.ends_us.len() == 4 || self.closed_us.is_some()
     }
 
     /// Returns the start and end of each phase so far, in microseconds since the disaster.
     pub(super) fn phases_us(&self, now_us: u64) -> Vec<(u64, u64)> {
         let mut start_us = 0;
-        let ends_us = self.ends_us.iter().copied().chain([now_us]).take(4);
+        let ends_us = self.ends_us.iter().copied().chain([self.closed_us.unwrap_or(now_us)]).take(4);
         let phase = |end_us: u64| {
             let end_us = end_us.saturating_sub(self.at_us).max(start_us);
             (std::mem::replace(&mut start_us, end_us), end_us)
@@ -114,6 +116,12 @@ impl Recovery {
         }
     }
 
+    fn close_outage(&mut self, now_us: u64) {
+        if let Some(disaster) = &mut self.disaster {
+            disaster.closed_us.get_or_insert(now_us);
+        }
+    }
+
     fn record_faults(&mut self, world: World<'_>) {
         let [one, other] = SITES;
         let failure = |id| (Cause::SiteFailure(id), world.node(id).is_some_and(has_failed));
@@ -158,10 +166,7 @@ impl Recovery {
                 let Some(&fault) = self.faults.last().filter(|_| !is_ongoing) else { return };
                 (None, fault, Vec::new())
             }
-            None => {
-                self.disaster = None;
-                return;
-            }
+            None => return self.close_outage(now_us),
         };
         // A deposed site never saw the last outage end, so its record predates the fault that began this one.
         let ended_us = self.disaster.as_ref().and_then(|known| known.ends_us.get(3).copied());
@@ -181,6 +186,7 @@ impl Recovery {
         };
         match &mut self.disaster {
             Some(known) if is_same_outage(known) => {
+                known.closed_us = None;
                 if !known.is_over() || ends_us.len() < 3 {
                     // A site dates the phases by its own clock, so a jump would move those that have ended.
                     known.ends_us.truncate(if known.observer == observer { ends_us.len() } else { 0 });
@@ -194,14 +200,31 @@ impl Recovery {
                 known.observer = observer;
             }
             // A site's record of an earlier outage reappears after a fault that it never detected. Its cause and end are unknown.
-            disaster if ends_us.get(2).is_some_and(|&started_us| started_us < now_us) => *disaster = None,
+            _ if ends_us.get(2).is_some_and(|&started_us| started_us < now_us) => self.close_outage(now_us),
+            _ if ends_us.len() < 2 && serves_without_standby(world) => self.close_outage(now_us),
             disaster => {
                 let orders = self.orders.iter().copied().filter(|it| !lost.contains(&it.write)).collect();
-                *disaster =
-                    Some(Disaster { cause, at_us, observer, ends_us, orders, earlier_losses: lost_count });
+                *disaster = Some(Disaster {
+                    cause,
+                    at_us,
+                    observer,
+                    ends_us,
+                    closed_us: None,
+                    orders,
+                    earlier_losses: lost_count,
+                });
             }
         }
     }
+}
+
+/// Returns whether the active site serves a client whatever becomes of its standby, as with asynchronous replication.
+pub(super) fn serves_without_standby(world: World<'_>) -> bool {
+    world.params().is_some_and(|params| !params.is_enabled(Rule::BothSites))
+        && query::active_site(world).is_some_and(|(id, _)| {
+            world.node(id).is_some_and(|node| node.status == Status::Up)
+                && world.clients().any(|client| world.is_connected(client.id, id))
+        })
 }
 
 /// Returns whether a running client awaits an answer, or still caches the address of a site other than `site`.

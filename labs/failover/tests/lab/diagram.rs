@@ -123,6 +123,22 @@ fn outage_ends_without_an_order_if_no_client_waits() {
 }
 
 #[test]
+fn outage_that_a_repair_ends_stays_on_the_axis() {
+    let spec = "failover:witness;r1;s1;operations=0;@500000crash.n3;@1000000pause.n2;@4000000resume.n2";
+    let [early, late] = [5_000_000, 9_000_000].map(|at_us| node_labels(&session_at(&LAB, spec, at_us), None));
+    for text in ["Site 2 fails", "s of outage", "RTO missed"] {
+        assert!(any_contains(&late, text), "{text}: {late:?}");
+    }
+    assert_eq!(phases_of(&early), phases_of(&late));
+}
+
+#[test]
+fn partition_that_stops_no_order_is_no_outage() {
+    let spec = "failover:active-passive-async;r1;s1;operations=0;@500000crash.n3;@1000000cut.n2";
+    assert!(!any_contains(&node_labels(&session_at(&LAB, spec, 5_000_000), None), "RTO"));
+}
+
+#[test]
 fn unanswered_request_to_switch_is_no_outage() {
     let spec = "failover:witness;r1;s1;operations=0;@500000crash.n3;@1000000do.n2.activate";
     assert!(!any_contains(&node_labels(&session_at(&LAB, spec, 8_000_000), None), "RTO"));
