@@ -12,6 +12,7 @@ checks![
     Once(bug_is_found_and_the_solution_passes),
     Once(failure_beyond_the_challenge_opens_on_request),
     Once(report_is_scrolled_into_view_on_a_phone),
+    Once(search_runs_the_edited_program_at_once),
     Once(draft_survives_reloads_and_links),
     Once(errors_and_limits_are_shown_with_their_line, MainPath),
     Once(programs_have_native_fingerprints),
@@ -77,6 +78,18 @@ fn bug_is_found_and_the_solution_passes() {
     assert!(text_content(&mut page, ".bug-search").contains("Not tried: duplicated messages"));
     page.click(".code-longer");
     page.wait_for("document.querySelector('.bug-search .current')?.textContent.includes('/160') || document.querySelector('.bug-search').textContent.includes('800 runs')");
+    page.finish();
+}
+
+fn search_runs_the_edited_program_at_once() {
+    let mut page = open("echo");
+    type_program(&mut page, "export function onMessage() {}");
+    wait_for_text(&mut page, ".code-source", "changed since");
+    // The search never ends, because its worker gets no request.
+    page.eval("Worker.prototype.postMessage = () => {}, true");
+    page.click(".code-find");
+    page.wait_for("!document.querySelector('.code-source').textContent.includes('changed since')");
+    wait_for_text(&mut page, ".code-find", "Stop");
     page.finish();
 }
 

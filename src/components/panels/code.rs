@@ -208,9 +208,6 @@ impl Component for CodePanel {
                 // A failure beyond the challenge opens only on request, or a pass would look like a failure.
                 if let Some(failure) = check.failure().filter(|_| !check.has_passed_challenge()) {
                     on_intent.emit(Intent::ShowRunAt(failure.run.to_string(), None));
-                } else if !contents.is_running {
-                    // Replace the failure of the previous program with a run of this one, under the same faults.
-                    run(self.code_of(&contents));
                 }
             }
         }
@@ -325,6 +322,10 @@ impl CodePanel {
         let mut spec =
             RunSpec { actions: Vec::new(), manual: false, ..ctx.props().handle.read().spec_without_cursor() };
         if let Some(code) = self.code_of(&contents) {
+            // The previous program's failure must not play on beside the results of this one.
+            if !contents.is_running {
+                ctx.props().on_intent.emit(Intent::RunProgram(code.clone()));
+            }
             code_setting::set(&mut spec, code);
             self.reveals_report = true;
             Check::start((contents.draft.0, contents.text), new(&spec), ctx.props().lang);
