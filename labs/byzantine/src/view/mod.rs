@@ -103,6 +103,7 @@ impl LabView for GeneralsModel {
             Control::switch(strings::CONTROL_ROLE, roles),
             Control::switch(strings::CONTROL_ORDERS, kinds),
             Control::button(strings::CONTROL_SEND_AGAIN, again.unwrap_or_default()),
+            Control::heal(&world),
         ]
     }
 }

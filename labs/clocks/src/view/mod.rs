@@ -143,6 +143,7 @@ impl LabView for LogicalModel {
                 settings.read(setting::AUTOMATIC),
             ),
             Control::command(strings::CONTROL_SEND, &world, Some(node), "send.n2"),
+            Control::heal(&world),
         ]
     }
 }

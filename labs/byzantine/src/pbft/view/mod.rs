@@ -191,6 +191,7 @@ impl LabView for PbftModel {
                 strings::CONTROL_BUY,
                 world.clients().filter_map(|node| command(node, command_name::BUY)),
             ),
+            Control::heal(&world),
         ]
     }
 }

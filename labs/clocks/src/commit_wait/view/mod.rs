@@ -91,7 +91,7 @@ impl LabView for CommitWaitModel {
         MessageStyle::labeled(strings::SEEN.get(wording.lang))
     }
 
-    fn controls(&self, _: World<'_>, settings: &Settings) -> Vec<Control> {
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
         let slider = |setting: SettingKey<u64>, min_ms: u64| {
             Control::slider(setting.title, setting.key, (min_ms..=10).map(|ms| ms * 1_000))
         };
@@ -106,6 +106,7 @@ impl LabView for CommitWaitModel {
             slider(setting::UNCERTAINTY_US, 1),
             slider(setting::A_AHEAD_US, 0),
             slider(setting::B_BEHIND_US, 0),
+            Control::heal(&world),
         ]
     }
 }

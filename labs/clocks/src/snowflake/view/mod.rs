@@ -91,6 +91,7 @@ impl LabView for SnowflakeModel {
                 false => Control::button(command::REQUEST.title, request.clone()),
             },
             Control::button(strings::CONTROL_BOTH, request.into_iter().chain(step).chain(restart)),
+            Control::heal(&world),
         ]
     }
 }
