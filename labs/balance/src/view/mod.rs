@@ -96,6 +96,11 @@ impl LabView for BalanceModel {
         let with_role = |role| world.servers().filter(move |node| node.role() == role);
         let servers: Vec<Node<'_>> = with_role(SERVER).collect();
         let proxies: Vec<Node<'_>> = with_role(BALANCER).chain(with_role(REGISTRY)).collect();
+        let headline = query::active_balancer(world).map_or_else(String::new, |(_, balancer)| {
+            let count = balancer.backends.iter().filter(|it| it.is_available()).count();
+            fill!(strings::HEADLINE, diagram.lang(), count, all = servers.len())
+        });
+        diagram.optional_headline(&mut area, &headline, Tint::Neutral);
         let is_flow = area.width >= MIN_FLOW_WIDTH;
         let is_tiered = !is_flow && (proxies.len() != 1 || world.clients().len() > 2);
         // Three tiers in a short view leave room for either the charts or the messages between the tiers.

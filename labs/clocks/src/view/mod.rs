@@ -18,7 +18,7 @@ use self::focus::Focus;
 use self::history::EventHistory;
 use self::layout::Layout;
 use super::model::LogicalModel;
-use super::strings::{self, setting, variant};
+use super::strings::{self, property, setting, variant};
 use super::{Node, World};
 
 impl LabView for LogicalModel {
@@ -58,6 +58,11 @@ impl LabView for LogicalModel {
     fn draw(&self, world: World<'_>, history: &EventHistory, diagram: &mut Diagram<'_>) {
         let Some(params) = world.params() else { return };
         let (mut area, is_wide, shows_time) = (diagram.area(), diagram.is_wide(), is_physical(self.clock));
+        let (headline, tint) = match diagram.is_violated(property::CLOCK_CONDITION) {
+            true => (strings::HEADLINE_DISORDERED, Tint::Danger),
+            false => (strings::HEADLINE_ORDERED, Tint::Neutral),
+        };
+        diagram.optional_headline(&mut area, headline.get(diagram.lang()), tint);
         let footer = area.take_bottom(if is_wide && area.height > 500.0 { 104.0 } else { 68.0 });
         let mut prompt = area.take_bottom(30.0).inset(0.0, 3.0);
         let key = if is_wide { prompt.take_left(prompt.width - 330.0) } else { area.take_bottom(18.0) };

@@ -18,7 +18,14 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, di
     let wording = diagram.wording();
     let peers: Vec<Node<'_>> = world.servers().filter(|node| node.id != OBSERVER).collect();
     let has_lanes = peers.len() < MAX_LANE_MEMBERS;
-    let area = diagram.area();
+    let (mut area, observer) = (diagram.area(), world.node(OBSERVER).and_then(Node::machine));
+    if has_lanes {
+        let headline = observer.map_or_else(String::new, |observer| {
+            let count = query::peers_with_status(observer, PeerStatus::Suspected).len();
+            fill!(strings::HEADLINE, diagram.lang(), count, all = peers.len())
+        });
+        diagram.optional_headline(&mut area, &headline, Tint::Neutral);
+    }
     let mut right =
         if has_lanes { area.centered(area.width, 56.0 + 150.0 * peers.len() as f64) } else { area };
     let mut left =
@@ -33,7 +40,6 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, di
         );
     }
     let inside = draw_observer(world, diagram, right);
-    let observer = world.node(OBSERVER).and_then(Node::machine);
     if !has_lanes {
         let ids: Vec<NodeId> = peers.iter().map(|node| node.id).collect();
         left.take_right(16.0);

@@ -81,6 +81,9 @@ impl LabView for RecoveryModel {
     fn draw(&self, world: World<'_>, history: &Timelines, diagram: &mut Diagram<'_>) {
         let count = world.servers().len();
         let mut area = diagram.area().centered(1_100.0, 580.0);
+        let changed = world.servers().filter(|&node| query::has_unsaved_work(node)).count();
+        let headline = fill!(strings::HEADLINE, diagram.lang(), changed);
+        diagram.optional_headline(&mut area, &headline, Tint::Neutral);
         let (is_wide, is_short) = (diagram.is_wide(), diagram.is_short());
         // A branch has a line for its status only as a building, which is worth the space that it takes.
         let has_buildings = area.height >= MIN_BUILDINGS_HEIGHT + 12.0 * count as f64;
