@@ -51,7 +51,10 @@ fn narrator_follows_a_move_and_its_challenge_is_remembered() {
     page.click(".direct-controls .suggested");
     page.wait_for(&format!("{SENTENCE_JS}.startsWith('You crashed the leader')"));
     page.fast_forward_until(&format!("{SENTENCE_JS}.includes('wins term')"));
-    page.wait_for("document.querySelector('.narrator .earlier-sentence .node-name')");
+    page.click(".history-menu .menu-trigger");
+    page.wait_for("document.querySelector('.move-history li')?.textContent.startsWith('You crashed')");
+    page.click(".history-menu .menu-trigger");
+    page.wait_for("document.querySelector('.narrator .node-name')");
     page.fast_forward_until("localStorage['faultscope.challenges'] === 'raft/replace-leader'");
     reload(&mut page, "raft");
     page.wait_for("document.querySelector('.challenges .count')?.textContent === '1/3'");
