@@ -25,7 +25,7 @@ pub struct Cluster<'a> {
 
 /// The table of logs.
 pub struct Table<'a> {
-    /// Whether the run can have entries. Otherwise the servers get its space.
+    /// Whether entries are expected. Otherwise the servers get its space.
     pub is_needed: bool,
     /// The length of the longest log at the start. The table grows, and its cells narrow, to show all of it.
     pub initial_entries: usize,

@@ -25,7 +25,10 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
         max_seats: if params.allows_membership_changes() { 2 * servers.len() } else { servers.len() },
         clients: &clients,
         table: Table {
-            is_needed: true,
+            // A figure without clients is about elections, unless its reader writes at a server.
+            is_needed: diagram.options.figure.is_none()
+                || !clients.is_empty()
+                || servers.iter().any(|server| server.log.last_index > 0),
             initial_entries: initial_entries(&params),
             title: "",
             rows: (0..servers.len()).collect(),
