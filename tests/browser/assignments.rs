@@ -102,6 +102,8 @@ fn assignment_is_set_completed_and_graded() {
     audit.page.wait_for("document.querySelector('.builder fieldset')");
     audit.page.eval("Object.assign(document.querySelector('.builder select'), { value: 'ring' }).dispatchEvent(new Event('change'))");
     audit.page.click("[name='skill.ring.owner.3']");
+    audit.page.click(".offer button");
+    wait_for_text(&mut audit.page, ".offer-preview", "?");
     audit.check("builder");
     audit.page.click(".create-link");
     audit.page.wait_for("document.querySelector('#assignment-link')");

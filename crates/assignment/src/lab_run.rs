@@ -1,15 +1,16 @@
 //! The runs that the lab page shows for a task: to the student who does it, and to the teacher who reviews it.
 
 use faultscope_framework::run::session::Session;
+use faultscope_lesson::Lesson;
 use faultscope_lesson::attempt::AttemptState;
 use faultscope_lesson::grade::{Assignment as Goal, Grade};
 use faultscope_lesson::progress::LessonProgress;
-use faultscope_lesson::{Lesson, Player};
 use faultscope_practice::Text;
 use faultscope_program_check::{DEFAULT_DURATION_US, trials};
 use faultscope_sim::RunSpec;
 
 use crate::exercise::{self, SeedSearch};
+use crate::task::play_to;
 use crate::{Answer, Scorecard, Task, TaskKind, program};
 
 /// The number of steps of a submitted run that are simulated before it is shown.
@@ -122,8 +123,7 @@ impl Scorecard {
         match (kind, &self.work().attempts_at(*id).last()?.answer) {
             (TaskKind::LessonQuestion(lesson, step, question), Answer::Choices(chosen)) => {
                 let option = question.options.get(usize::from(*chosen.first()?))?;
-                let (mut session, mut player) = Player::new(lab, lesson).ok()?;
-                (0..=*step).try_for_each(|_| player.next(&mut session).map(drop)).ok()?;
+                let player = play_to(lab, lesson, *step)?;
                 let text = Text::from_fn(&|lang| player.interpolate(&option.text, lang));
                 Some((at_step(lesson, step + 1, lesson.run.clone()), Some(text)))
             }

@@ -3,17 +3,14 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::i18n::Lang;
 use faultscope_lab::{Lab, LessonSource, Variant};
-use faultscope_lesson::Lesson;
+use faultscope_lesson::{Lesson, Player};
 use faultscope_practice::{GenerateError, Question, Skill, Text, text};
 use faultscope_program_check::FaultLevel;
 use faultscope_sim::hash_parts;
 
 use crate::{Assignment, Error, Item, ItemKind, Points, TaskId, strings};
-
-/// The number of questions with which a skill is offered.
-const DEFAULT_QUESTIONS: u8 = 3;
 
 /// One question, exercise or challenge. It is worth one point.
 #[derive(Clone)]
@@ -37,6 +34,35 @@ pub enum TaskKind {
     Exercise(Arc<Lesson>),
     /// A program for a coding task, up to a fault level.
     Challenge(&'static dyn Variant, FaultLevel),
+}
+
+impl TaskKind {
+    /// Returns what a student is asked, or an example if that is generated. A lesson is played up to its task.
+    ///
+    /// Returns `None` if the lesson cannot be played, or the question cannot be generated.
+    pub(crate) fn prompt(&self, lab: &'static Lab) -> Option<Text> {
+        match self {
+            Self::Question(skill) => Some(skill.generate(lab, 1).ok()?.prompt),
+            Self::LessonQuestion(lesson, step, question) => {
+                let player = play_to(lab, lesson, *step)?;
+                Some(Text::from_fn(&|lang| player.interpolate(&question.text, lang)))
+            }
+            Self::Exercise(lesson) => {
+                let player = play_to(lab, lesson, lesson.steps.len() - 1)?;
+                Some(Text::from_fn(&|lang| player.narration(lang)))
+            }
+            Self::Challenge(variant, _) => {
+                Some(Text::from_fn(&|lang| variant.info().description.get(lang).to_owned()))
+            }
+        }
+    }
+}
+
+/// Plays a lesson to the end of the step with this zero-based index.
+pub(crate) fn play_to(lab: &'static Lab, lesson: &Lesson, step: usize) -> Option<Player> {
+    let (mut session, mut player) = Player::new(lab, lesson).ok()?;
+    (0..=step).try_for_each(|_| player.next(&mut session).map(drop)).ok()?;
+    Some(player)
 }
 
 impl Task {
@@ -103,7 +129,7 @@ impl PartialEq for TaskList {
     }
 }
 
-type LessonReader<'a> = &'a dyn Fn(&Lab, &LessonSource) -> Option<String>;
+pub(crate) type LessonReader<'a> = &'a dyn Fn(&Lab, &LessonSource) -> Option<String>;
 
 impl TaskList {
     /// Looks up the items in a native build, which includes every lab and lesson.
@@ -136,24 +162,12 @@ impl TaskList {
     }
 }
 
-/// Returns every item that a lab offers, with its default options and its name. `read` returns the text of a lesson.
-pub fn assignable_items(lab: &'static Lab, read: LessonReader<'_>) -> Vec<(Item, LocalizedText)> {
-    let skills = faultscope_catalogue::skills(lab.id)
-        .iter()
-        .map(|it| (ItemKind::Skill(DEFAULT_QUESTIONS), it.id, it.title));
-    let challenges = lab
-        .variants
-        .iter()
-        .map(|it| (ItemKind::Challenge(FaultLevel::Crashes), it.info().id, it.info().title));
-    let lessons = |kind| lab.lessons.iter().map(move |it| (kind, it.id, it.title));
-    let all = skills.chain(challenges).chain(lessons(ItemKind::Lesson)).chain(lessons(ItemKind::Exercise));
-    all.map(|(kind, id, title)| (Item { lab: lab.id.to_owned(), id: id.to_owned(), kind }, title))
-        .filter(|(item, _)| resolve(lab, item, read).is_some())
-        .collect()
-}
-
 /// Returns an item's title and tasks, if it has any.
-fn resolve(lab: &'static Lab, item: &Item, read: LessonReader<'_>) -> Option<(Text, Vec<TaskKind>)> {
+pub(crate) fn resolve(
+    lab: &'static Lab,
+    item: &Item,
+    read: LessonReader<'_>,
+) -> Option<(Text, Vec<TaskKind>)> {
     let lesson = || Some(Arc::new(Lesson::parse(&read(lab, lab.lesson(&item.id)?)?).ok()?));
     let (title, kinds) = match item.kind {
         ItemKind::Skill(count) => {

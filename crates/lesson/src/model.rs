@@ -38,6 +38,13 @@ pub struct Lesson {
 }
 
 impl Lesson {
+    /// Estimates the duration: 30 s per step, 30 s more per question and two minutes for a final exercise.
+    pub fn duration_minutes(&self) -> usize {
+        let questions = self.steps.iter().filter(|step| step.question.is_some()).count();
+        let has_exercise = self.steps.last().is_some_and(|step| step.goal.is_some());
+        (self.steps.len() + questions).div_ceil(2) + 2 * usize::from(has_exercise)
+    }
+
     /// Wraps `error` with the line number of the lesson's run spec.
     pub fn run_error(&self, error: OpenError) -> LessonError {
         LessonError::new(self.run_line, LessonErrorKind::Run(error))

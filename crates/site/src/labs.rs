@@ -66,16 +66,10 @@ impl SiteLab {
 
 impl SiteLesson {
     fn new(ParsedLesson { source, lesson, .. }: &ParsedLesson) -> Self {
-        let questions = lesson.steps.iter().filter(|step| step.question.is_some()).count();
         let has_exercise = lesson.steps.last().is_some_and(|step| step.goal.is_some());
-        let minutes = estimate_minutes(lesson.steps.len(), questions, has_exercise);
+        let minutes = lesson.duration_minutes();
         Self { id: source.id, title: source.title, is_core: source.is_core, has_exercise, minutes }
     }
-}
-
-/// Estimates a lesson's duration: 30 s per step, 30 s more per question and two minutes for an exercise.
-fn estimate_minutes(steps: usize, questions: usize, has_exercise: bool) -> usize {
-    (steps + questions).div_ceil(2) + 2 * usize::from(has_exercise)
 }
 
 /// Looks up a lab by id.
@@ -92,10 +86,7 @@ pub(crate) fn test_lab() -> SiteLab {
     let base = faultscope_catalogue::all_labs().find(|lab| lab.experiments.len() > 1).unwrap();
     let lesson =
         |id, title, is_core, minutes| SiteLesson { id, title, is_core, has_exercise: is_core, minutes };
-    let lessons = vec![
-        lesson("one", TEXT("One", "一"), true, estimate_minutes(5, 1, true)),
-        lesson("two", TEXT("T<o", "二"), false, estimate_minutes(3, 0, false)),
-    ];
+    let lessons = vec![lesson("one", TEXT("One", "一"), true, 5), lesson("two", TEXT("T<o", "二"), false, 2)];
     let source = |it: &SiteLesson| LessonSource { id: it.id, title: it.title, is_core: it.is_core, text: "" };
     let definition = Box::leak(Box::new(Lab {
         id: "a",

@@ -1,7 +1,9 @@
 //! The form in which a teacher picks an assignment's items.
 
-use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskList, assignable_items};
-use faultscope_catalogue::{self as catalogue, LAB_SUMMARIES};
+use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Offer, Place, TaskList};
+use faultscope_catalogue as catalogue;
+use faultscope_controller::site_content::course_labs;
+use faultscope_practice::Text;
 use faultscope_program_check::FaultLevel;
 
 use super::content::{lesson_text, use_labs, use_task_list};
@@ -19,6 +21,9 @@ struct Draft {
     title: String,
     items: Vec<Item>,
 }
+
+/// The fragment of the offer whose preview is open, and that preview.
+type OpenPreview = Option<(String, Vec<Text>)>;
 
 enum Edit {
     Title(String),
@@ -76,16 +81,19 @@ impl Reducible for Draft {
 #[derive(PartialEq, Properties)]
 pub(super) struct BuilderProps {
     pub(super) lang: Lang,
+    /// The id of the lab to show first. By default, that is the first of the course.
+    pub(super) lab: Option<String>,
 }
 
 /// The items of one lab beside those chosen so far.
 #[component]
 pub(super) fn Builder(props: &BuilderProps) -> Html {
     let (lang, draft, error) = (props.lang, use_reducer(Draft::load), use_state(|| None));
-    let lab = use_state(|| LAB_SUMMARIES.first().unwrap_or(&catalogue::CODING_LAB).id.to_owned());
+    let lab = use_state(|| props.lab.as_deref().or(course_labs().next()).unwrap_or_default().to_owned());
+    let previewed = use_state(|| None);
     let placeholder = use_labs(vec![(*lab).clone()], lang);
     let offered = use_memo(((*lab).clone(), placeholder.is_none()), |(id, _)| {
-        catalogue::lab(id).map(|lab| assignable_items(lab, &lesson_text)).unwrap_or_default()
+        catalogue::lab(id).map(|lab| Offer::all(lab, &lesson_text)).unwrap_or_default()
     });
     // The numbers of questions are left out, so that the list stays editable while their total is too large.
     let one_question = |item: &Item| match item.kind {
@@ -100,14 +108,24 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
     });
     let oninput = on_edit.reform(|it: InputEvent| Edit::Title(field_value(&it)));
     let (current, set_error, set_lab) = (draft.clone(), error.setter(), lab.setter());
-    let publish = Callback::from(move |_| set_error.set(current.publish(lang).err()));
-    let labs =
-        catalogue::all_summaries().map(|it| (it.id.to_owned(), it.title.get(lang).to_owned())).collect();
+    let publish = Callback::from(move |draft: Draft| set_error.set(draft.publish(lang).err()));
+    let labs = course_labs().filter_map(|id| catalogue::all_summaries().find(|it| it.id == id));
+    let labs = labs
+        .chain([&catalogue::CODING_LAB])
+        .map(|it| (it.id.to_owned(), it.title.get(lang).to_owned()))
+        .collect();
     html! {
         <div class="builder">
             <div>
                 { select(strings::BUILDER_LAB.get(lang), labs, &lab, &Callback::from(move |id| set_lab.set(id))) }
-                { placeholder.unwrap_or_else(|| offered_items(&offered, &draft, lang, &on_edit)) }
+                if let Some(placeholder) = placeholder {
+                    { placeholder }
+                } else if let Some(lab) = catalogue::lab(&lab) {
+                    { ready_assignment(lab, &offered, lang, &publish) }
+                    { offer_groups(&offered, lang, &|offer| offer_row(offer, &draft, &previewed, lang, &on_edit)) }
+                } else {
+                    { alert(Some(fill!(strings::BUILDER_UNKNOWN_LAB, lang, id = lab.as_str()))) }
+                }
             </div>
             <div class="chosen">
                 <label for="assignment-title">{ strings::BUILDER_TITLE.get(lang) }</label>
@@ -119,7 +137,7 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
                     { list.map_or_else(|placeholder| placeholder, |list| chosen_items(&list, &draft, lang, &on_edit)) }
                 }
                 <div class="button-row">
-                    { button("btn primary create-link", strings::BUILDER_CREATE.get(lang), publish) }
+                    { button("btn primary create-link", strings::BUILDER_CREATE.get(lang), publish.reform(move |_| (*current).clone())) }
                     { button("btn", strings::BUILDER_CLEAR.get(lang), on_edit.reform(|_| Edit::Clear)) }
                 </div>
                 { alert((*error).clone()) }
@@ -135,27 +153,66 @@ fn select(label: &str, options: Vec<(String, String)>, current: &str, on_change:
     html! { <label class="menu-field">{ label }<select class="field" {onchange}>{ for options.into_iter().map(option) }</select></label> }
 }
 
-fn offered_items(
-    offered: &[(Item, LocalizedText)],
+/// Renders the button that assigns a lab's core items, if it has any. It leaves the stored draft alone.
+fn ready_assignment(lab: &Lab, offers: &[Offer], lang: Lang, publish: &Callback<Draft>) -> Html {
+    let core = offers.iter().filter(|offer| offer.is_core);
+    let minutes: usize = core.clone().filter_map(Offer::duration_minutes).sum();
+    let items = core.flat_map(|offer| offer.items.clone()).collect();
+    let ready = Draft { title: lab.title.get(lang).to_owned(), items };
+    html! {
+        if !ready.items.is_empty() {
+            <div class="button-row">
+                { button("btn primary use-ready", strings::BUILDER_READY.get(lang), publish.reform(move |_| ready.clone())) }
+                <span>{ fill!(strings::BUILDER_READY_HELP, lang, minutes = minutes.next_multiple_of(5)) }</span>
+            </div>
+        }
+    }
+}
+
+fn offer_groups(offers: &[Offer], lang: Lang, row: &dyn Fn(&Offer) -> Html) -> Html {
+    let legend = |offer: &Offer| match offer.items[0].kind {
+        ItemKind::Skill(_) => strings::BUILDER_SKILLS.get(lang),
+        ItemKind::Lesson | ItemKind::Exercise => strings::BUILDER_LESSONS.get(lang),
+        ItemKind::Challenge(_) => strings::BUILDER_CHALLENGES.get(lang),
+    };
+    let group = |offers: &[Offer]| html! { <fieldset><legend>{ legend(&offers[0]) }</legend>{ for offers.iter().map(row) }</fieldset> };
+    offers.chunk_by(|one, other| legend(one) == legend(other)).map(group).collect()
+}
+
+fn offer_row(
+    offer: &Offer,
     draft: &Draft,
+    previewed: &UseStateHandle<OpenPreview>,
     lang: Lang,
     on_edit: &Callback<Edit>,
 ) -> Html {
-    let checkbox = |(item, title): &(Item, LocalizedText)| {
+    let checkbox = |item: &Item| {
+        let label = match item.kind {
+            ItemKind::Lesson | ItemKind::Skill(_) => strings::BUILDER_QUESTIONS,
+            ItemKind::Exercise | ItemKind::Challenge(_) => strings::BUILDER_EXERCISE,
+        };
         let (checked, name, item) = (draft.position(item).is_some(), item.to_string(), item.clone());
         let onchange = on_edit.reform(move |_| Edit::Toggle(item.clone()));
-        html! { <label><input type="checkbox" {name} {checked} {onchange} />{ title.get(lang) }</label> }
+        html! { <label><input type="checkbox" {name} {checked} {onchange} />{ label.get(lang) }</label> }
     };
-    let group = |items: &[(Item, LocalizedText)]| {
-        let legend = match items[0].0.kind {
-            ItemKind::Skill(_) => strings::BUILDER_SKILLS,
-            ItemKind::Lesson => strings::BUILDER_LESSONS,
-            ItemKind::Exercise => strings::BUILDER_EXERCISES,
-            ItemKind::Challenge(_) => strings::BUILDER_CHALLENGES,
-        };
-        html! { <fieldset><legend>{ legend.get(lang) }</legend>{ for items.iter().map(checkbox) }</fieldset> }
-    };
-    offered.chunk_by(|(one, _), (other, _)| one.kind == other.kind).map(group).collect()
+    let preview = previewed.as_ref().filter(|(fragment, _)| *fragment == offer.fragment);
+    let (to_open, previewed) = (preview.is_none().then(|| offer.clone()), previewed.setter());
+    let onclick =
+        move |_: MouseEvent| previewed.set(to_open.as_ref().map(|it| (it.fragment.clone(), it.preview())));
+    html! {
+        <div class="offer" role="group" aria-label={offer.title.get(lang)}>
+            <p>{ offer.title.get(lang) }{ " " }if offer.is_core { <b>{ strings::BUILDER_CORE.get(lang) }</b> }</p>
+            <span class="muted">{ offer.duration_minutes().map(|minutes| fill!(strings::BUILDER_MINUTES, lang, minutes)) }</span>
+            <button type="button" aria-expanded={preview.is_some().to_string()} {onclick}>{ strings::BUILDER_PREVIEW.get(lang) }</button>
+            { for offer.items.iter().map(checkbox) }
+            if let Some((fragment, prompts)) = preview {
+                <div class="offer-preview">
+                    <ul class="bullets">{ for prompts.iter().map(|prompt| html! { <li>{ prompt.get(lang) }</li> }) }</ul>
+                    <a href={format!("#{fragment}")} target="_blank">{ strings::BUILDER_TRY.get(lang) }</a>
+                </div>
+            }
+        </div>
+    }
 }
 
 fn chosen_items(list: &TaskList, draft: &Draft, lang: Lang, on_edit: &Callback<Edit>) -> Html {

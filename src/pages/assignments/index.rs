@@ -8,7 +8,7 @@ use super::{files, store, versions};
 use crate::page_context::PageProps;
 use crate::prelude::*;
 
-/// The page `#assignments`.
+/// The page `#assignments`, or `#assignments/LAB`, which starts with the items of that lab.
 #[component]
 pub(super) fn Index(props: &PageProps) -> Html {
     let (lang, saved) = (props.lang, store::load());
@@ -35,11 +35,12 @@ pub(super) fn Index(props: &PageProps) -> Html {
             { alert((*error).clone()) }
         </>
     };
+    let lab = props.fragment.split('/').nth(1).filter(|id| !id.is_empty()).map(str::to_owned);
     let content = html! {
         <>
             <ol class="guide">{ list_items(&[strings::GUIDE_SET, strings::GUIDE_SEND, strings::GUIDE_GRADE], lang) }</ol>
             { work_section(saved.works().collect(), lang) }
-            { section(strings::BUILDER_HEADING.get(lang), html! { <Builder {lang} /> }) }
+            { section(strings::BUILDER_HEADING.get(lang), html! { <Builder key={props.fragment.as_str()} {lang} {lab} /> }) }
             { section(strings::GRADING_TITLE.get(lang), grading) }
             { files::progress_section(lang, imported.as_ref(), &Callback::from(move |it| set_imported.set(Some(it)))) }
             { rules(lang) }

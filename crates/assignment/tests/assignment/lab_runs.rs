@@ -1,6 +1,6 @@
 //! Lessons, exercises and challenges, played as on the lab page.
 
-use faultscope_assignment::{Answer, ItemKind, Scorecard, Status, Visit, assignable_items};
+use faultscope_assignment::{Answer, Assignment, ItemKind, Offer, Scorecard, Status, TaskList, Visit};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lesson::Player;
@@ -64,8 +64,8 @@ fn exercises_can_be_solved_and_reviewed_under_a_students_seed() {
 
 fn solve_and_review_exercises(lab: &'static Lab) {
     let mut failures = Vec::new();
-    let items = assignable_items(lab, &|_, source| Some(source.text.to_owned()));
-    for (item, _) in items.iter().filter(|(item, _)| item.kind == ItemKind::Exercise) {
+    let offers = Offer::all(lab, &|_, source| Some(source.text.to_owned()));
+    for item in offers.iter().flat_map(|offer| &offer.items).filter(|item| item.kind == ItemKind::Exercise) {
         let mut card = start(&tasks(&item.to_string()), "Ada");
         let mut tab = Tab::open(&card);
         assert!(!tab.report(&mut card), "{item}");
@@ -170,4 +170,19 @@ fn program_for_nodejs_cannot_choose_weaker_rules() {
     let mut card = start(&list, "Ada");
     assert!(card.submit(0, Answer::Program(source.to_owned())));
     assert_eq!(totals(&grade(&list, &[card.work().to_file()])), ["Ada 0"]);
+}
+
+#[test]
+fn every_lab_offers_each_lesson_once_and_a_ready_assignment() {
+    for lab in faultscope_catalogue::LABS {
+        let offers = Offer::all(lab, &|_, source| Some(source.text.to_owned()));
+        for offer in &offers {
+            assert_eq!(offers.iter().filter(|it| it.fragment == offer.fragment).count(), 1);
+            assert!(offer.duration_minutes() > Some(0), "{}", offer.fragment);
+        }
+        let ready = offers.iter().filter(|it| it.is_core).flat_map(|it| it.items.clone()).collect();
+        assert!(TaskList::new(Assignment::new(1, "", ready).unwrap()).unwrap().items.len() > 3, "{}", lab.id);
+        let preview = offers[0].preview();
+        assert!(preview.len() >= offers[0].items.len(), "{}: {preview:?}", lab.id);
+    }
 }
