@@ -125,6 +125,8 @@ fn assignment_is_set_completed_and_graded() {
     wait_for_text(page, ".grading-status", "2 of 2 graded");
     assert_eq!(page.eval(TOTALS_JS), json!(["Ada 1", "<i>Bob</i> 3"]));
     assert_eq!(page.eval("document.querySelector('.assignments h2').textContent"), "Grade hand-ins");
+    wait_for_text(page, ".most-missed", "1 of 2 who tried");
+    wait_for_text(page, ".grade-table", "1 not attempted");
     let refused = text_content(page, ".refused-files");
     assert!(refused.contains("was edited") && refused.contains("Duplicate"), "{refused}");
     assert!(download(page, ".download-csv").contains("\r\nAda,1,3,33,1,0.json,\r\n"));

@@ -8,7 +8,7 @@ use crate::{Gradebook, Points, Row, strings};
 
 impl Gradebook {
     /// Returns a heading, one line per row, and one line without a name or score per refused file. It starts with a
-    /// byte order mark, without which Excel does not assume UTF-8.
+    /// byte order mark, without which Excel does not assume UTF-8. An item that was not attempted has an empty field.
     pub fn to_csv(&self, lang: Lang) -> String {
         let first = ["name", "points", "max_points", "percent"].map(str::to_owned);
         let items =
@@ -31,7 +31,10 @@ impl Gradebook {
         let number = |points: Option<Points>| points.map(|points| points.to_string()).unwrap_or_default();
         let percent = total.map(|total| total.percent_of(max).to_string()).unwrap_or_default();
         let mut fields = vec![row.card.work().name.to_string(), number(total), max.to_string(), percent];
-        fields.extend(self.list.items.iter().map(|item| number(row.card.item_points(item))));
+        fields.extend(self.list.items.iter().map(|item| {
+            let is_attempted = row.card.unattempted_count(item) < item.tasks.len();
+            number(row.card.item_points(item).filter(|_| is_attempted))
+        }));
         let notes = self.notes(row);
         let pending = total.is_none().then(|| strings::NOTE_PENDING.get(lang));
         let notes = Vec::from_iter(pending.into_iter().chain(notes.iter().map(|note| note.get(lang))));

@@ -7,7 +7,10 @@ use faultscope_sim::stable_hash;
 
 use crate::limits::printable;
 use crate::program::{solution, without_layout};
-use crate::{Answer, Error, Name, Scorecard, Status, Task, TaskId, TaskKind, TaskList, Work, strings};
+use crate::{
+    Answer, Error, LoadedItem, Name, Points, Scorecard, Status, Task, TaskId, TaskKind, TaskList, Work,
+    strings,
+};
 
 /// The number of other students or files that a note names.
 const MAX_NAMED: usize = 3;
@@ -31,6 +34,19 @@ pub struct RefusedFile {
     pub file: String,
     /// The reason.
     pub error: Error,
+}
+
+/// How a class did on an item, or on one of a lesson's questions.
+#[derive(Debug)]
+pub struct MissedItem {
+    /// The item's title.
+    pub title: Text,
+    /// The lesson's question, if it is one.
+    pub question: Option<Text>,
+    /// The number of students whose first attempt at any of its tasks was wrong.
+    pub missed: usize,
+    /// The number of students with a graded and verified attempt.
+    pub attempted: usize,
 }
 
 /// The hand-ins of a class.
@@ -98,6 +114,35 @@ impl Gradebook {
     /// Returns the number of rows that have a total.
     pub fn graded_count(&self) -> usize {
         self.rows.iter().filter(|row| row.card.points().is_some()).count()
+    }
+
+    /// Returns up to `limit` items that someone missed, starting with the one that most students did.
+    pub fn most_missed(&self, limit: usize) -> Vec<MissedItem> {
+        let mut counts: Vec<(usize, usize, &LoadedItem, Option<&Task>)> = Vec::new();
+        for item in &self.list.items {
+            // A skill's questions differ between students, so they count together.
+            let is_lesson = matches!(self.list.tasks[item.tasks.start].kind, TaskKind::LessonQuestion(..));
+            let width = if is_lesson { 1 } else { item.tasks.len() };
+            for first in item.tasks.clone().step_by(width) {
+                let lowest = self.rows.iter().filter_map(|row| {
+                    let marks = (first..first + width).filter_map(|task| row.card.mark(task));
+                    marks
+                        .filter(|it| matches!(it.status, Status::Right | Status::Wrong))
+                        .map(|it| it.points)
+                        .min()
+                });
+                let missed = lowest.clone().filter(|points| *points < Points::whole(1)).count();
+                let rank = counts.partition_point(|(other, ..)| *other >= missed);
+                counts
+                    .insert(rank, (missed, lowest.count(), item, is_lesson.then(|| &self.list.tasks[first])));
+            }
+        }
+        counts.retain(|(missed, ..)| *missed > 0);
+        counts.truncate(limit);
+        Vec::from_iter(counts.into_iter().map(|(missed, attempted, item, task)| {
+            let question = task.and_then(|task| task.kind.prompt(task.lab));
+            MissedItem { title: item.title.clone(), question, missed, attempted }
+        }))
     }
 
     /// Returns what the teacher should check before using a row's score.

@@ -29,7 +29,7 @@ mod work;
 
 pub use assignment::{Assignment, Item, ItemKind};
 pub use error::Error;
-pub use gradebook::{Gradebook, RefusedFile, Row};
+pub use gradebook::{Gradebook, MissedItem, RefusedFile, Row};
 pub use hand_in::CompactWork;
 pub use lab_run::Visit;
 pub use limits::{MAX_FILE_BYTES, MAX_ITEMS};

@@ -78,6 +78,14 @@ impl Scorecard {
         item.tasks.clone().map(|task| Some(self.mark(task)?.points)).sum()
     }
 
+    /// Returns the number of an item's tasks that the student has not attempted.
+    pub fn unattempted_count(&self, item: &LoadedItem) -> usize {
+        self.list.tasks[item.tasks.clone()]
+            .iter()
+            .filter(|task| self.work.attempts_at(task.id).is_empty())
+            .count()
+    }
+
     /// Returns the total score, once everything has been graded.
     pub fn points(&self) -> Option<Points> {
         self.list.items.iter().map(|item| self.item_points(item)).sum()

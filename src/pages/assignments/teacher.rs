@@ -1,6 +1,6 @@
 //! The teacher's page of one assignment: its link, and the grades of the hand-ins.
 
-use faultscope_assignment::{Error, Gradebook, Place, Row};
+use faultscope_assignment::{Error, Gradebook, LoadedItem, MissedItem, Place, Row};
 use gloo::timers::callback::Timeout;
 use web_sys::File;
 
@@ -10,6 +10,9 @@ use super::widgets::{alert, button, document, link, points, rules, section};
 use super::{AssignmentProps, files, slice, store, versions};
 use crate::components::panels::copy_field::CopyField;
 use crate::prelude::*;
+
+/// The length of the list of the most missed items.
+const MAX_MISSED_ITEMS: usize = 5;
 
 /// A message to [`Teacher`].
 pub(super) enum Msg {
@@ -144,7 +147,7 @@ impl Teacher {
                 </div>
                 { alert(self.error.clone()) }
                 // Rendering a large table after every slice would take longer than grading.
-                if !is_running { { refused_view(book, lang) }{ table(book, lang) } }
+                if !is_running { { refused_view(book, lang) }{ most_missed(book, lang) }{ table(book, lang) } }
             </>
         }
     }
@@ -186,18 +189,48 @@ fn refused_view(book: &Gradebook, lang: Lang) -> Html {
     }
 }
 
+fn most_missed(book: &Gradebook, lang: Lang) -> Html {
+    let items = book.most_missed(MAX_MISSED_ITEMS);
+    let entry = |MissedItem { title, question, missed, attempted }| {
+        html! {
+            <li>
+                <div>{ title.get(lang) }<p class="muted">{ question.as_ref().map(|it| it.get(lang)) }</p></div>
+                <span>{ fill!(strings::GRADING_MISSED_BY, lang, missed, attempted) }</span>
+            </li>
+        }
+    };
+    html! {
+        if !items.is_empty() {
+            <h3>{ strings::GRADING_MOST_MISSED.get(lang) }</h3>
+            <ol class="item-list most-missed">{ for items.into_iter().map(entry) }</ol>
+        }
+    }
+}
+
+fn item_cell(row: &Row, item: &LoadedItem, lang: Lang) -> Html {
+    let count = row.card.unattempted_count(item);
+    if count == item.tasks.len() {
+        return html! { <td class="muted">{ strings::GRADING_UNATTEMPTED.get(lang) }</td> };
+    }
+    html! {
+        <td>
+            { format!("{} / {}", points(row.card.item_points(item)), item.tasks.len()) }
+            if count > 0 { <p class="muted">{ fill!(strings::GRADING_PARTLY_ATTEMPTED, lang, count) }</p> }
+        </td>
+    }
+}
+
 fn table(book: &Gradebook, lang: Lang) -> Html {
     let (list, title) = (&book.list, strings::GRADING_TABLE.get(lang));
     let items = (1_u32..).zip(&list.items).map(|(number, item)| {
-        let heading = fill!(strings::GRADING_ITEM, lang, number);
-        html! { <th scope="col" title={item.title.get(lang).to_owned()}>{ heading }</th> }
+        html! { <th scope="col">{ format!("{number}. {}", item.title.get(lang)) }</th> }
     });
     let row = |(index, row): (usize, &Row)| {
         html! {
             <tr>
                 <th scope="row">{ link("", &Place::teacher(&list.assignment, &[index]), &row.card.work().name.to_string()) }</th>
                 <td><b>{ points(row.card.points()) }</b></td>
-                { for list.items.iter().map(|item| html! { <td>{ points(row.card.item_points(item)) }</td> }) }
+                { for list.items.iter().map(|item| item_cell(row, item, lang)) }
                 <td>{ review::notes(book, row, lang) }</td>
             </tr>
         }

@@ -135,3 +135,21 @@ fn csv_has_no_formulas_and_no_score_for_ungraded_work() {
         ]
     );
 }
+
+#[test]
+fn unattempted_item_is_neither_zero_nor_missed() {
+    let list = tasks(&format!("{QUESTIONS} lesson.quorum.tombstones"));
+    let [mut ada, mut bob, mut eve] = ["Ada", "Bob", "Eve"].map(|name| start(&list, name));
+    for (task, is_right) in [(0, true), (2, false), (2, true)] {
+        answer(&mut ada, task, is_right);
+    }
+    answer(&mut bob, 2, false);
+    answer(&mut eve, 1, false);
+    assert!(eve.submit(3, Answer::SolutionShown));
+    let book = grade(&list, &[ada, bob, eve].map(|card| card.work().to_file()));
+    assert!(book.to_csv(Lang::En).contains("\nBob,0,4,0,,0,,1.json"));
+    let items = book.most_missed(5);
+    assert_eq!(Vec::from_iter(items.iter().map(|it| (it.missed, it.attempted))), [(2, 2), (1, 2), (1, 1)]);
+    assert_eq!(items[0].title, list.items[1].title);
+    assert!(items[2].question.as_ref().unwrap().get(Lang::En).ends_with("What does it return?"));
+}
