@@ -1,6 +1,6 @@
 //! A student's list of items, and the form that asks for a name.
 
-use faultscope_assignment::{LoadedItem, Place, Scorecard, Status};
+use faultscope_assignment::{ItemKind, LoadedItem, Place, Scorecard, Status};
 
 use super::{Msg, Student};
 use crate::pages::assignments::widgets::{alert, button, document, link, rules, score, section, text_form};
@@ -71,7 +71,9 @@ fn work_view(ctx: &Context<Student>, card: &Scorecard) -> Html {
 fn item_view(card: &Scorecard, index: usize, item: &LoadedItem, lang: Lang) -> Html {
     let statuses = Vec::from_iter(item.tasks.clone().filter_map(|task| Some(card.mark(task)?.status)));
     let (class, label) = if item.tasks.clone().all(|task| card.is_task_finished(task)) {
-        ("btn done", strings::STUDENT_FINISHED)
+        // A lesson usually makes its point after its last question.
+        let is_lesson = card.work().assignment.items()[index].kind == ItemKind::Lesson;
+        ("btn done", if is_lesson { strings::STUDENT_ANSWERED } else { strings::STUDENT_FINISHED })
     } else if statuses.iter().all(|status| *status == Status::Unanswered) {
         ("btn primary", strings::STUDENT_START)
     } else {
