@@ -183,11 +183,11 @@ fn page_keys_drive_lesson_in_presentation_mode() {
     page.key("PageDown");
     page.wait_for("document.querySelectorAll('.lesson .step-dots .visited').length === 1");
     wait_for_lesson_text(&mut page);
-    // Page Down neither answers the question nor passes over it.
+    // Page Down shows the answer before it moves on.
     page.key("PageDown");
     page.advance(500);
     page.wait_for(
-        "document.querySelector('.unanswered') && document.querySelectorAll('.lesson .step-dots .visited').length === 1",
+        "!document.querySelector('.unanswered') && document.querySelectorAll('.lesson .step-dots .visited').length === 1",
     );
     // The keys work regardless of focus.
     page.wait_for("document.querySelector('.timeline')");

@@ -88,7 +88,10 @@ impl Controller {
             Shortcut::LessonBack if self.lesson.state.active().is_some() && self.shows_lesson_panel() => {
                 Intent::Lesson(LessonIntent::Back)
             }
-            Shortcut::LessonBack => return None,
+            Shortcut::LessonBack => {
+                let ended = self.lesson.state.lesson().filter(|_| self.shows_lesson_panel())?;
+                Intent::Lesson(LessonIntent::GoTo(ended.position()))
+            }
             Shortcut::LessonNext => Intent::Lesson(self.next_lesson_intent()?),
             Shortcut::Help => self.toggle_overlay(Overlay::Shortcuts),
             Shortcut::Escape => self.escape_intent(),
@@ -98,8 +101,20 @@ impl Controller {
     /// Returns the intent that continues the open lesson, or starts the one that the introduction offers.
     fn next_lesson_intent(&self) -> Option<LessonIntent> {
         let session = self.run.read();
+        // A presenter's remote has no key that could answer a question or make a move. An embed may be on a slide.
+        let has_remote = self.layout.view_mode == ViewMode::Presentation
+            || (self.environment.is_embedded && !self.lesson.is_only_exercise);
         match self.lesson.state.active() {
             _ if !self.shows_lesson_panel() => None,
+            Some(lesson) if has_remote && lesson.is_awaiting_answer() => Some(LessonIntent::RevealAnswers),
+            Some(lesson)
+                if has_remote
+                    && lesson.has_open_goal()
+                    && !lesson.is_in_transition()
+                    && !lesson.is_solution_shown() =>
+            {
+                Some(LessonIntent::Solve)
+            }
             Some(_) => (!self.is_playing_effects()).then_some(LessonIntent::Next),
             None => {
                 let shows_introduction = self.lesson.state == LessonState::About

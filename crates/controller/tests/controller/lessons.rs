@@ -266,6 +266,26 @@ fn page_keys_start_and_drive_a_lesson() {
     assert_eq!(page.lesson().lesson().id, lab.lessons[1].id);
 }
 
+#[test]
+fn remote_alone_shows_every_answer_and_solution_on_a_projector() {
+    for lab in LABS {
+        let mut page = Page::open_in(lab.id, Some(lab.lessons[0].id), Environment::default());
+        page.key("w");
+        let (steps, mut shown) = (page.lesson().lesson().steps.clone(), BTreeSet::new());
+        for _ in 0..300 {
+            page.key("PageDown");
+            let Some(lesson) = page.controller.lesson_state().active() else { break };
+            if lesson.is_revealed() || (lesson.is_solution_shown() && !lesson.has_open_goal()) {
+                shown.insert(lesson.position());
+            }
+        }
+        let tasks = steps.iter().filter(|step| step.question.is_some() || step.goal.is_some());
+        assert!(page.lesson().has_ended() && shown.len() == tasks.count(), "{}: {shown:?}", lab.id);
+        page.key("PageUp");
+        assert!(!page.lesson().has_ended() && !page.lesson().has_next(), "{}", lab.id);
+    }
+}
+
 /// After the keys have arrived, "n8 owns key 7 but does not have it" would contradict the diagram.
 #[test]
 fn lesson_lists_a_violation_only_in_the_step_in_which_it_occurs() {
