@@ -19,8 +19,9 @@ use crate::components::painter::Painter;
 use crate::prelude::*;
 
 /// The smallest width and height, in scene units, at which presentation mode lays out the diagram before
-/// enlarging it. Every lab shows all of its data at this size.
-const PRESENTATION_LAYOUT_SIZE: (f64, f64) = (740.0, 460.0);
+/// enlarging it. It is about a phone's, at which every lesson works, and makes the smallest label
+/// nearly 3% of the screen's height.
+const PRESENTATION_LAYOUT_SIZE: (f64, f64) = (480.0, 340.0);
 
 type SvgWriter = fn(&Scene, Theme, &SvgOptions<'_>) -> String;
 
