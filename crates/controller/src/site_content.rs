@@ -38,11 +38,6 @@ pub fn lab_summary(id: &str) -> Option<&'static LabSummary> {
     catalogue::all_summaries().find(|lab| lab.id == id)
 }
 
-/// Returns the ids of the labs in course order.
-pub fn course_labs() -> impl Iterator<Item = &'static str> {
-    UNITS.iter().flat_map(|unit| unit.labs).copied()
-}
-
 /// Returns the unit that contains a lab.
 pub fn unit_of(lab: &str) -> Option<&'static CourseUnit> {
     UNITS.iter().find(|unit| unit.labs.contains(&lab))
