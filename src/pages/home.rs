@@ -64,7 +64,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                     <span>{ strings::FOOT_REAL.get(lang) }</span>
                     <span>{ strings::FOOT_OFFLINE.get(lang) }</span>
                     <span>{ strings::FOOT_KEYS.get(lang) }</span>
-                    if has_static_pages() { <a href="./gallery.html">{ strings::FOOT_GALLERY.get(lang) }</a> }
+                    if has_static_pages() { <a href="./authors.html">{ strings::FOOT_GALLERY.get(lang) }</a> }
                 </footer>
             </main>
         </div>
@@ -75,7 +75,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
 fn site_links(lang: Lang) -> Html {
     html! {
         <>
-            <a class="btn" href="./course.html">{ strings::COURSE.get(lang) }</a>
+            <a class="btn" href="./teachers.html">{ strings::COURSE.get(lang) }</a>
             { coding_link(lang) }
             <a class="btn" href="./glossary.html">{ strings::GLOSSARY.get(lang) }</a>
             <a class="btn" href="./tutorials.html">{ strings::COMMON_MISTAKES.get(lang) }</a>

@@ -1,27 +1,7 @@
-// Marks completed lessons, filters terms, updates figures and translates the title on the static pages.
+// Unfolds the linked section, filters terms, updates figures and translates the title on the static pages.
 
 {
   const root = document.documentElement;
-  /** @param {string} key */
-  const readStorage = (key) => {
-    try {
-      return localStorage.getItem(`faultscope.${key}`) ?? '';
-    } catch {
-      return ''; // Storage may be disabled; show no progress.
-    }
-  };
-  const updateProgress = () => {
-    const completed = new Set(readStorage('lessons').split(' '));
-    for (const lesson of document.querySelectorAll('[data-lesson]')) {
-      lesson.classList.toggle('done', completed.has(lesson.dataset.lesson));
-    }
-    // Only assigned lessons count, not the further ones.
-    for (const counter of document.querySelectorAll('.count')) {
-      /** @param {string} selector */
-      const count = (selector) => counter.closest('details, main').querySelectorAll(`${selector}:not(.further *)`).length;
-      counter.textContent = `${count('.done')} / ${count('[data-lesson]')}`;
-    }
-  };
   const unfoldTarget = () => {
     for (const fold of document.getElementById(location.hash.slice(1))?.querySelectorAll('details.foldout') ?? []) fold.open = true;
   };
@@ -30,11 +10,8 @@
     document.title = root.lang === 'en' ? englishTitle : `${root.dataset.chineseTitle} · Faultscope`;
   };
   new MutationObserver(updateTitle).observe(root, { attributeFilter: ['lang'] });
-  // Refresh when the user navigates back from a lesson.
-  addEventListener('pageshow', updateProgress);
   addEventListener('hashchange', unfoldTarget);
   unfoldTarget();
-  updateProgress();
   updateTitle();
 }
 

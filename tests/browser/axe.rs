@@ -194,7 +194,8 @@ fn home_page_has_no_violations() {
 fn static_pages_have_no_violations() {
     let (site, mut violations) = (built_site(), Vec::new());
     for view in [View::TALL, View { theme: Theme::Dark, language: Language::Chinese, ..View::PHONE }] {
-        for name in ["course.html", "glossary.html", "tutorials.html", "book/ring.html", "book/zh/raft.html"]
+        for name in
+            ["teachers.html", "glossary.html", "tutorials.html", "book/ring.html", "book/zh/raft.html"]
         {
             let page = Page::open_url(&site.origin(), &format!("{}{name}", site.url()), view);
             let mut audit = Audit::new(page, view).without_frames();

@@ -122,7 +122,7 @@ fn menu_leaves_the_pictures_visible() {
 fn gallery_follows_an_edited_block() {
     let fixture = EmbedFixture::new();
     for view in [View::TALL, View { theme: Theme::Dark, language: Language::Chinese, ..View::PHONE }] {
-        let mut page = fixture.open("faultscope/gallery.html#ring", view);
+        let mut page = fixture.open("faultscope/authors.html#ring", view);
         assert_eq!(
             page.eval("document.querySelectorAll('fault-scope').length"),
             faultscope_catalogue::all_labs().count()

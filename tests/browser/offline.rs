@@ -198,7 +198,7 @@ fn update_applies_atomically_after_old_tabs_close() {
 
 fn site_is_cached_although_the_host_adds_to_its_pages() {
     let folder = TempDir::with_site_copy();
-    for name in ["index.html", "embed.html", "course.html"] {
+    for name in ["index.html", "embed.html", "teachers.html"] {
         let path = folder.path().join(name);
         fs::write(&path, fs::read_to_string(&path).unwrap().replace("</body>", "<!-- added --></body>"))
             .unwrap();
@@ -230,7 +230,7 @@ fn root_does_not_answer_for_the_folder_of_a_release() {
 }
 
 fn partially_deployed_site_is_not_cached() {
-    ["lessons/raft.json", "course.html"].into_iter().for_each(check_mismatch_prevents_caching);
+    ["lessons/raft.json", "teachers.html"].into_iter().for_each(check_mismatch_prevents_caching);
 }
 
 /// Asserts that nothing is cached if the file `name` does not match its digest in the manifest.

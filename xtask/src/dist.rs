@@ -1,7 +1,7 @@
 //! `cargo xtask dist`: builds a static site that works under any path of any static host.
 //!
 //! `dist/faultscope.html` is the single-file build. It is part of the site because iframes that cannot load
-//! modules fall back to it. `dist/posters/` holds a preview image of each lab for the course page, and
+//! modules fall back to it. `dist/posters/` holds a preview image of each lab for embeds, and
 //! `dist/frames/` the pictures that the shell shows while the app loads, and an embed before it is clicked.
 //! `dist/cards/` holds the social cards, which only previews of shared links request.
 

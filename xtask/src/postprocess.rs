@@ -25,7 +25,7 @@ use anyhow::{Context, Result};
 use askama::Template;
 use faultscope_npm::minify;
 use faultscope_site_shared::Fragments;
-use faultscope_site_shared::paths::{self, BOOK_FOLDER, COURSE_PAGE, EMBED_PAGE, HOME_PAGE};
+use faultscope_site_shared::paths::{self, BOOK_FOLDER, EMBED_PAGE, HOME_PAGE, TEACHERS_PAGE};
 use flate2::Crc;
 use fs_err as fs;
 
@@ -112,7 +112,7 @@ pub(crate) fn finish_site(
 
 /// Replaces the placeholders of `index.html`, and adds the `help` link from which the app learns of the course.
 fn fill_shell(page: &str, fragments: &Fragments) -> Result<String> {
-    let help = Tag::Link { relation: "help", file: COURSE_PAGE }.render()?;
+    let help = Tag::Link { relation: "help", file: TEACHERS_PAGE }.render()?;
     let mut page = html::insert(page, Position::Before, "title", &help)?;
     for (name, markup) in [
         ("header", &fragments.header),

@@ -180,7 +180,7 @@ mod tests {
         for (name, text) in [
             (
                 "index.html",
-                "<head><meta charset=\"utf-8\">\n<meta name=\"faultscope-offline\" content=\"./offline.js\">\n<title>Home</title><link rel=\"stylesheet\" href=\"./faultscope.css\"><script>first()</script><script type=\"module\">import './faultscope-page.js';</script></head><body><div class=\"site-links\"><noscript><a href=\"./course.html\"></a></noscript></div></body>",
+                "<head><meta charset=\"utf-8\">\n<meta name=\"faultscope-offline\" content=\"./offline.js\">\n<title>Home</title><link rel=\"stylesheet\" href=\"./faultscope.css\"><script>first()</script><script type=\"module\">import './faultscope-page.js';</script></head><body><div class=\"site-links\"><noscript><a href=\"./teachers.html\"></a></noscript></div></body>",
             ),
             ("icon.svg", "<svg/>"),
             (css::FILE_NAME, "a{b: c}"),

@@ -6,8 +6,8 @@ pub const HOME_PAGE: &str = "index.html";
 pub const EMBED_PAGE: &str = "embed.html";
 /// The single-file build.
 pub const SINGLE_FILE_PAGE: &str = "faultscope.html";
-/// The course outline, which is also the book's table of contents.
-pub const COURSE_PAGE: &str = "course.html";
+/// The teachers' page, with the syllabus.
+pub const TEACHERS_PAGE: &str = "teachers.html";
 
 /// The directory of the chapters and their figures.
 pub const BOOK_FOLDER: &str = "book";

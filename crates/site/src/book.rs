@@ -8,7 +8,7 @@ use fs_err as fs;
 use rayon::prelude::*;
 
 use crate::cache::Cache;
-use crate::course::{self, Chapter};
+use crate::course;
 use crate::essay::Essay;
 use crate::header::Header;
 use crate::labs::{SiteLab, SiteLesson};
@@ -35,26 +35,23 @@ struct ChapterPage<'a> {
 
 /// Returns the pages and their stills, each with its path in the site.
 pub(crate) fn render(labs: &[&SiteLab], metadata: &Metadata, cache: &Cache) -> Result<Vec<(String, String)>> {
-    let chapters = course::chapters(labs)?;
-    let topics = &Vec::from_iter(chapters.iter().map(|chapter| chapter.lab));
-    let files = chapters.par_iter().enumerate().flat_map(|(index, chapter)| {
-        let next = chapters.get(index + 1).map(|next| next.lab);
-        Lang::ALL
-            .into_par_iter()
-            .map(move |lang| render_chapter(chapter, topics, next, lang, metadata, cache))
+    let topics = &course::chapters(labs)?;
+    let files = topics.par_iter().enumerate().flat_map(|(index, lab)| {
+        let next = topics.get(index + 1).copied();
+        Lang::ALL.into_par_iter().map(move |lang| render_chapter(lab, topics, next, lang, metadata, cache))
     });
     Ok(files.collect::<Result<Vec<_>>>()?.into_iter().flatten().collect())
 }
 
 fn render_chapter(
-    chapter: &Chapter<'_>,
+    lab: &SiteLab,
     topics: &[&SiteLab],
     next: Option<&SiteLab>,
     lang: Lang,
     metadata: &Metadata,
     cache: &Cache,
 ) -> Result<Vec<(String, String)>> {
-    let (lab, other_lang) = (chapter.lab, if lang == Lang::En { Lang::Zh } else { Lang::En });
+    let other_lang = if lang == Lang::En { Lang::Zh } else { Lang::En };
     let path = paths::chapter(lab.id, lang.code());
     let write = || {
         let file = format!("labs/{}/chapter.{}.md", lab.id, lang.code());

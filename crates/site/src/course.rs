@@ -1,8 +1,7 @@
-//! Generates the course page, which is the book's contents: the units with their chapters, then textbooks and how to
-//! hand in and grade work. It is built from [`SOURCE`], and does not load the app.
+//! Reads the course from [`SOURCE`], and generates the teachers' page: its sections, the textbooks, guides and syllabus.
 //!
-//! Everything but the chapters is in `details` elements of the class `foldout`. They are open in print, and in the section
-//! that a link points to.
+//! Everything but the sections is in `details` elements of the class `foldout`. They are open in print, and where a link
+//! points to them.
 
 use anyhow::{Context, Result, bail, ensure};
 use askama::Template;
@@ -14,21 +13,17 @@ use fs_err as fs;
 
 use crate::labs::{self, SiteLab, SiteLesson};
 use crate::text::{Heading, Link, Localized};
-use crate::{posters, strings, textbooks};
+use crate::{strings, textbooks};
 
 /// The course outline, relative to the workspace root.
 const SOURCE: &str = "static/content/course.i18n";
 
 #[derive(Template)]
-#[template(path = "course.html")]
+#[template(path = "teachers.html")]
 struct Course<'a> {
-    heading: Heading,
-    /// The lab whose poster is on the cover.
-    pictured: &'a SiteLab,
-    /// The lab that the cover's button opens.
-    first: &'a SiteLab,
+    sections: Vec<Section>,
     units: Vec<Unit<'a>>,
-    appendices: Vec<Appendix>,
+    appendices: Vec<Section>,
 }
 
 /// A unit of the course, with its labs and lessons resolved.
@@ -48,8 +43,8 @@ struct UnitLab<'a> {
     skills: Vec<Link>,
 }
 
-/// An unnumbered section after the units, of which only the title is shown at first.
-struct Appendix {
+/// A part of the page other than a unit.
+struct Section {
     id: String,
     heading: Heading,
     html: String,
@@ -65,15 +60,6 @@ struct Guide<'a> {
     steps: Vec<(Bilingual, Vec<String>)>,
 }
 
-/// A lab's place in the course.
-pub(crate) struct Chapter<'a> {
-    pub(crate) lab: &'a SiteLab,
-    /// The number of the lab's unit, from 1.
-    pub(crate) unit_number: usize,
-    /// The anchor of that unit in the course page, without `#`.
-    pub(crate) unit_id: String,
-}
-
 /// Returns the body of the page.
 pub(crate) fn render(labs: &[&SiteLab]) -> Result<String> {
     let books = read_books(labs).context(textbooks::SOURCE)?;
@@ -81,14 +67,12 @@ pub(crate) fn render(labs: &[&SiteLab]) -> Result<String> {
 }
 
 /// Returns the labs in course order. Fails unless `labs` has every lab of the course.
-pub(crate) fn chapters<'a>(labs: &[&'a SiteLab]) -> Result<Vec<Chapter<'a>>> {
+pub(crate) fn chapters<'a>(labs: &[&'a SiteLab]) -> Result<Vec<&'a SiteLab>> {
     let source = fs::read_to_string(SOURCE)?;
     let entries = parse(&source).context(SOURCE)?;
     let mut chapters = Vec::new();
-    for (unit_number, unit) in (1..).zip(entries.iter().filter(|entry| entry.keyword == "unit")) {
-        for lab in resolve_labs(unit, labs).context(SOURCE)? {
-            chapters.push(Chapter { lab, unit_number, unit_id: unit.rest.to_owned() });
-        }
+    for unit in entries.iter().filter(|entry| entry.keyword == "unit") {
+        chapters.extend(resolve_labs(unit, labs).context(SOURCE)?);
     }
     Ok(chapters)
 }
@@ -103,21 +87,21 @@ fn resolve_lab<'a>(id: &str, line: usize, labs: &[&'a SiteLab]) -> Result<&'a Si
     labs::find(labs, id).with_context(|| format!("line {line}: unknown lab “{id}”"))
 }
 
-fn read_books(labs: &[&SiteLab]) -> Result<Vec<Appendix>> {
+fn read_books(labs: &[&SiteLab]) -> Result<Vec<Section>> {
     let source = fs::read_to_string(textbooks::SOURCE)?;
-    parse(&source)?.iter().map(|book| Appendix::new(book, textbooks::render_book(book, labs)?)).collect()
+    parse(&source)?.iter().map(|book| Section::new(book, textbooks::render_book(book, labs)?)).collect()
 }
 
 /// Renders the page. `appendices` are those that precede the guides.
-fn render_body(source: &str, labs: &[&SiteLab], mut appendices: Vec<Appendix>) -> Result<String> {
+fn render_body(source: &str, labs: &[&SiteLab], mut appendices: Vec<Section>) -> Result<String> {
     let entries = parse(source)?;
-    let (mut course, mut units, mut guides) = (None, Vec::new(), Vec::new());
+    let (mut sections, mut units, mut guides) = (Vec::new(), Vec::new(), Vec::new());
     for entry in &entries {
         match entry.keyword {
-            "course" => course = Some(entry),
+            "section" => sections.push(Section::new(entry, Guide::read(entry, "")?.render()?)?),
             "unit" => units.push(Unit::read(entry, labs)?),
             "guide" => guides.push(entry),
-            other => bail!("line {}: unknown keyword “{other}”; expected course, unit or guide", entry.line),
+            other => bail!("line {}: unknown keyword “{other}”; expected section, unit or guide", entry.line),
         }
     }
     let listed: Vec<&UnitLab<'_>> = units.iter().flat_map(|unit| &unit.labs).collect();
@@ -131,13 +115,9 @@ fn render_body(source: &str, labs: &[&SiteLab], mut appendices: Vec<Appendix>) -
     });
     for guide in guides {
         let exercise = exercise.as_deref().context("no assigned lesson has an exercise")?;
-        appendices.push(Appendix::new(guide, Guide::read(guide, exercise)?.render()?)?);
+        appendices.push(Section::new(guide, Guide::read(guide, exercise)?.render()?)?);
     }
-    let course = course.context("there is no `course` entry")?;
-    let picture = field(course, "picture")?;
-    let pictured = resolve_lab(picture.rest, picture.line, labs)?;
-    let first = listed.first().context("the course has no lab")?.lab;
-    Ok(Course { heading: Heading::read(course)?, pictured, first, units, appendices }.render()?)
+    Ok(Course { sections, units, appendices }.render()?)
 }
 
 impl<'a> Unit<'a> {
@@ -200,7 +180,7 @@ impl<'a> UnitLab<'a> {
     }
 }
 
-impl Appendix {
+impl Section {
     fn new(entry: &Entry<'_>, html: String) -> Result<Self> {
         Ok(Self { id: entry.rest.to_owned(), heading: Heading::read(entry)?, html })
     }
@@ -234,7 +214,7 @@ mod tests {
         let unit = format!("unit x\n{lines}{HEADING}  objective\n    en: O\n    zh: 标\n  reading A & B\n");
         let guide =
             format!("guide g\n{HEADING}  step\n    en: S\n    zh: 步\n    command grade {{exercise}}\n");
-        render_body(&format!("{unit}{guide}course\n{HEADING}  picture a\n"), &[&test_lab()], Vec::new())
+        render_body(&format!("{unit}{guide}section s\n{HEADING}"), &[&test_lab()], Vec::new())
     }
 
     #[test]
@@ -242,25 +222,24 @@ mod tests {
         let page = render_course("  labs a\n").unwrap();
         let position = |part: &str| page.find(part).unwrap_or_else(|| panic!("{part} is not in {page}"));
         let order = [
+            "id=\"s\"",
+            "id=\"g\"",
+            "<code>grade a/one</code>",
             "id=\"x\"",
             "about 5 min",
             "A &#38; B",
             "?lesson=one#a",
             "\"further\"",
             "?lesson=two#a",
-            "id=\"g\"",
         ];
         assert!(order.map(position).is_sorted(), "{page}");
-        assert!(position("./posters/a.zh.dark.svg") < position("<code>grade a/one</code>"));
     }
 
     #[test]
-    fn cover_and_lab_link_to_the_chapter_in_each_language() {
+    fn lab_links_to_its_chapters_and_its_assignment() {
         let page = render_course("  labs a\n").unwrap();
-        let (cover, unit) = page.split_once("<section").unwrap();
-        let before_lessons = unit.split_once("?lesson=").unwrap().0;
-        for part in ["\"./book/a.html\"", "\"./book/zh/a.html\"", "./posters/a.svg"] {
-            assert!(cover.contains(part) && before_lessons.contains(part), "{part} is not in {page}");
+        for part in ["./book/a.html", "./book/zh/a.html", "./#assignments/a"] {
+            assert!(page.contains(part), "{part} is not in {page}");
         }
     }
 

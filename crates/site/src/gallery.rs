@@ -1,4 +1,4 @@
-//! Generates the gallery: a live figure of every lab beside its editable block, which is the lab's `gallery.txt`.
+//! Generates the authors' page: a live figure of every lab beside its editable block, which is the lab's `gallery.txt`.
 
 use anyhow::{Context, Error, Result, bail};
 use askama::Template;
@@ -10,7 +10,7 @@ use crate::strings;
 use crate::text::Localized;
 
 #[derive(Template)]
-#[template(path = "gallery.html")]
+#[template(path = "authors.html")]
 struct Gallery<'a> {
     blocks: Vec<(&'a SiteLab, String)>,
 }

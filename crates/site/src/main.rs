@@ -87,15 +87,15 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
     let all_labs = Vec::from_iter(faultscope_catalogue::all_labs());
     let all_labs = all_labs.into_par_iter().map(SiteLab::new).collect::<Result<Vec<_>>>()?;
     let labs: Vec<&SiteLab> = all_labs.iter().filter(|lab| !lab.runs_user_code()).collect();
-    let topics = Vec::from_iter(course::chapters(&labs)?.iter().map(|chapter| chapter.lab));
+    let topics = course::chapters(&labs)?;
     let header = |root| Header { topics: &topics, root, chapter: None }.render();
 
     // These are quick, so a mistake in their sources is reported before the pictures are drawn.
     for (page, body) in [
-        (static_page::COURSE, course::render(&labs)?),
+        (static_page::TEACHERS, course::render(&labs)?),
         (static_page::GLOSSARY, glossary::render(&labs)?),
         (static_page::TUTORIALS, tutorials::render(&labs)?),
-        (static_page::GALLERY, gallery::render(&all_labs)?),
+        (static_page::AUTHORS, gallery::render(&all_labs)?),
     ] {
         write(page.path, page.render(&header("./")?, &body, &metadata)?.as_bytes())?;
     }

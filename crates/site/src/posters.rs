@@ -1,4 +1,4 @@
-//! Draws each lab's preview as a still, which the course page and embeds show.
+//! Draws each lab's preview as a still, which an embed can name as its poster.
 
 use anyhow::Result;
 use faultscope_framework::run::{comparison, end_time};
@@ -13,24 +13,22 @@ use crate::pictures::paused_options;
 const SIZE_PX: (f64, f64) = (688.0, 430.0);
 
 /// One of a lab's posters.
-pub(crate) struct Poster {
+struct Poster {
     lang: Lang,
     theme: Theme,
-    /// The classes by which the style sheet shows the poster that suits the page.
-    pub(crate) class: &'static str,
     extension: &'static str,
 }
 
-pub(crate) const ALL: [Poster; 4] = [
-    Poster { lang: Lang::En, theme: Theme::Light, class: "en light", extension: "svg" },
-    Poster { lang: Lang::En, theme: Theme::Dark, class: "en dark", extension: "dark.svg" },
-    Poster { lang: Lang::Zh, theme: Theme::Light, class: "zh light", extension: "zh.svg" },
-    Poster { lang: Lang::Zh, theme: Theme::Dark, class: "zh dark", extension: "zh.dark.svg" },
+const ALL: [Poster; 4] = [
+    Poster { lang: Lang::En, theme: Theme::Light, extension: "svg" },
+    Poster { lang: Lang::En, theme: Theme::Dark, extension: "dark.svg" },
+    Poster { lang: Lang::Zh, theme: Theme::Light, extension: "zh.svg" },
+    Poster { lang: Lang::Zh, theme: Theme::Dark, extension: "zh.dark.svg" },
 ];
 
 impl Poster {
     /// Returns the path in the site of this poster of a lab.
-    pub(crate) fn path(&self, lab: &str) -> String {
+    fn path(&self, lab: &str) -> String {
         format!("{POSTERS_FOLDER}/{lab}.{}", self.extension)
     }
 }

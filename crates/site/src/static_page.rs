@@ -9,10 +9,10 @@ use fs_err as fs;
 use crate::metadata::{Metadata, Page};
 use crate::strings;
 
-pub(crate) const COURSE: StaticPage = StaticPage {
-    path: paths::COURSE_PAGE,
-    title: strings::COURSE_TITLE,
-    description: strings::COURSE_DESCRIPTION,
+pub(crate) const TEACHERS: StaticPage = StaticPage {
+    path: paths::TEACHERS_PAGE,
+    title: strings::TEACHERS_TITLE,
+    description: strings::TEACHERS_DESCRIPTION,
 };
 pub(crate) const GLOSSARY: StaticPage = StaticPage {
     path: "glossary.html",
@@ -24,10 +24,10 @@ pub(crate) const TUTORIALS: StaticPage = StaticPage {
     title: strings::TUTORIALS_TITLE,
     description: strings::TUTORIALS_DESCRIPTION,
 };
-pub(crate) const GALLERY: StaticPage = StaticPage {
-    path: "gallery.html",
-    title: strings::GALLERY_TITLE,
-    description: strings::GALLERY_DESCRIPTION,
+pub(crate) const AUTHORS: StaticPage = StaticPage {
+    path: "authors.html",
+    title: strings::AUTHORS_TITLE,
+    description: strings::AUTHORS_DESCRIPTION,
 };
 
 /// A page that contains both languages.

@@ -1,4 +1,4 @@
-//! Renders the sections of the course page that map a textbook's chapters to lessons and skills.
+//! Renders the sections of the teachers' page that map a textbook's chapters to lessons and skills.
 
 use anyhow::{Context, Result, ensure};
 use askama::Template;

@@ -109,7 +109,7 @@ fn EmbedCode(LessonProps { panel, lesson_state, .. }: &LessonProps) -> Html {
                     <option value="run" selected={!*is_figure}>{ other.get(lang) }</option>
                 </select>
                 if has_static_pages() {
-                    <a href={format!("./gallery.html#{}", session.lab().id)} target="_blank">{ strings::EMBED_GALLERY.get(lang) }</a>
+                    <a href={format!("./authors.html#{}", session.lab().id)} target="_blank">{ strings::EMBED_GALLERY.get(lang) }</a>
                 }
             </div>
             { code }

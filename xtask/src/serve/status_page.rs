@@ -110,7 +110,7 @@ mod tests {
             response
         };
         let status = StatusPage::show(&server).unwrap();
-        let page = get("/course.html");
+        let page = get("/teachers.html");
         assert!(page.contains("<progress") && !page.contains('{'), "{page}");
         for name in ["raft.svg", "ring.svg", "commit.zh.svg"] {
             assert!(page.contains(name) && get(&format!("/{name}")).contains("<svg"), "{name}");
