@@ -14,7 +14,6 @@ use crate::components::lazy_history;
 use crate::lazy;
 use crate::lazy::LazyPage;
 use crate::page_context::{PageContext, PageProps, SharedRun};
-use crate::pages::home::HomeProps;
 use crate::pages::lazy_runs;
 use crate::platform::events::dropped_files;
 use crate::platform::route::UrlWriter;
@@ -184,7 +183,16 @@ impl Component for App {
             Page::Home => match lazy::home_renderer() {
                 // An embed whose run is invalid shows only the error, and a link that needs a binary only its card.
                 Some(home) if !host::is_embedded() && self.binary.link.is_none() => {
-                    home(HomeProps { lang, theme, on_intent, error_card })
+                    let (fragment, url_writer) = (String::new(), self.url_writer.clone());
+                    home(PageProps {
+                        fragment,
+                        lang,
+                        theme,
+                        resolved_theme,
+                        on_intent,
+                        error_card,
+                        url_writer,
+                    })
                 }
                 _ => error_card,
             },

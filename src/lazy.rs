@@ -20,9 +20,10 @@ use yew::prelude::*;
 use crate::components::diagram::bench::BenchPage;
 use crate::page_context::PageRenderer;
 use crate::pages::assignments::AssignmentsPage;
-use crate::pages::figure::BlockPage;
-use crate::pages::home::{Home, HomeProps};
+use crate::pages::home::Home;
+use crate::pages::lazy_figure::load_figure_chunk;
 use crate::pages::lazy_practice::load_practice_chunk;
+use crate::pages::programmers::ProgrammersPage;
 use crate::pages::search::SearchPage;
 
 /// A page with a chunk of its own, which interprets its URL fragment and sets the document's title.
@@ -30,6 +31,7 @@ use crate::pages::search::SearchPage;
 pub(crate) enum LazyPage {
     Bench,
     Search,
+    Programmers,
     Practice,
     Assignments,
     Block,
@@ -41,6 +43,7 @@ impl LazyPage {
         let prefixes = [
             ("bench:diagram", Self::Bench),
             (SEARCH_FRAGMENT, Self::Search),
+            ("programmers", Self::Programmers),
             (PracticeLink::PREFIX, Self::Practice),
             (setup::LINK_PREFIX, Self::Practice),
             ("assignment", Self::Assignments),
@@ -61,6 +64,7 @@ impl LazyPage {
     pub(crate) async fn load(self) -> Result<(), ChunkLoadError> {
         let renderer = match self {
             Self::Bench => load_bench_chunk().await,
+            Self::Programmers => load_programmers_chunk().await,
             Self::Search => load_search_chunk().await,
             Self::Practice => load_practice_chunk().await,
             Self::Assignments => load_assignments_chunk().await,
@@ -71,15 +75,13 @@ impl LazyPage {
     }
 }
 
-type HomeRenderer = fn(HomeProps) -> Html;
-
 thread_local! {
-    static HOME: Cell<Option<HomeRenderer>> = const { Cell::new(None) };
-    static PAGES: [Cell<Option<PageRenderer>>; 5] = const { [const { Cell::new(None) }; 5] };
+    static HOME: Cell<Option<PageRenderer>> = const { Cell::new(None) };
+    static PAGES: [Cell<Option<PageRenderer>>; 6] = const { [const { Cell::new(None) }; 6] };
 }
 
 #[wasm_split(home, fallible)]
-fn load_home_chunk() -> Result<HomeRenderer, ChunkLoadError> {
+fn load_home_chunk() -> Result<PageRenderer, ChunkLoadError> {
     Ok(|props| html! { <Home ..props /> })
 }
 
@@ -93,9 +95,9 @@ fn load_search_chunk() -> Result<PageRenderer, ChunkLoadError> {
     Ok(|props| html! { <SearchPage key={props.fragment.clone()} ..props.clone() /> })
 }
 
-#[wasm_split(figure, fallible)]
-fn load_figure_chunk() -> Result<PageRenderer, ChunkLoadError> {
-    Ok(|props| html! { <BlockPage key={props.fragment.clone()} ..props.clone() /> })
+#[wasm_split(programmers, fallible)]
+fn load_programmers_chunk() -> Result<PageRenderer, ChunkLoadError> {
+    Ok(|props| html! { <ProgrammersPage ..props /> })
 }
 
 #[wasm_split(assignments, fallible)]
@@ -104,7 +106,7 @@ fn load_assignments_chunk() -> Result<PageRenderer, ChunkLoadError> {
 }
 
 /// Returns the home page's renderer, if it has loaded.
-pub(crate) fn home_renderer() -> Option<HomeRenderer> {
+pub(crate) fn home_renderer() -> Option<PageRenderer> {
     HOME.get()
 }
 

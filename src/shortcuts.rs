@@ -24,6 +24,9 @@ pub(crate) fn from_event(event: &KeyboardEvent) -> Option<Shortcut> {
 fn consumes_key(element: &Element, shortcut: Shortcut) -> bool {
     let is_inside = |selector: &str| element.closest(selector).ok().flatten().is_some();
     match shortcut {
+        // The home page scrolls by keyboard, so its figure takes keys only while it has the focus.
+        Shortcut::LessonBack | Shortcut::LessonNext if is_inside(".home") => true,
+        _ if is_inside("body:has(> .home)") && !is_inside(".figure") => true,
         Shortcut::Escape => false,
         _ if is_inside(TEXT_FIELDS) => true,
         Shortcut::TogglePlay => {

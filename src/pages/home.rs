@@ -1,93 +1,69 @@
-//! The home page: featured runs, search, a card for each lab and a form for importing a run.
+//! The app's parts of the home page: the header and the live figure.
+//!
+//! The rest is `static/templates/home.html`, which works before the app has loaded. `static/js/home.js` shows it below
+//! this component, and chooses the figure.
 
-mod cards;
-mod featured;
-mod lazy_previews;
-mod open_run;
-mod preview;
+use faultscope_catalogue as catalogue;
+use gloo::events::EventListener;
+use gloo::utils::{document, window};
 
-use cards::lab_cells;
-use faultscope_catalogue::LAB_SUMMARIES;
-use faultscope_controller::intent::ThemeChoice;
-use featured::{featured_runs, start_links};
-use open_run::OpenRun;
-
+use crate::components::error_card::LoadFailure;
 use crate::components::header::site_header;
-use crate::components::history_picker::history_picker;
+use crate::page_context::PageProps;
+use crate::pages::lazy_figure::load_figure_chunk;
+use crate::platform::route::UrlWriter;
+use crate::platform::styles;
 use crate::prelude::*;
-use crate::site_content::has_static_pages;
 
-/// Properties of [`Home`].
-#[derive(Clone, PartialEq, Properties)]
-pub(crate) struct HomeProps {
-    pub lang: Lang,
-    pub theme: ThemeChoice,
-    /// Receives the user's intents.
-    pub on_intent: Callback<Intent>,
-    /// The rendered error card, if any.
-    pub error_card: Html,
-}
+/// The id of the element that receives the figure, and names it in `data-topic` and `data-block`.
+const CONTAINER_ID: &str = "live-figure";
+/// The event by which the script asks for that figure to be opened, or opened again.
+const REQUEST_EVENT: &str = "faultscope-figure";
 
 /// The home page.
 #[component]
-pub(crate) fn Home(props: &HomeProps) -> Html {
-    let lang = props.lang;
+pub(crate) fn Home(props: &PageProps) -> Html {
+    styles::adopt("home", include_str!("../../static/css/home-figure.css"));
+    let renderer = use_state(|| None);
+    // A figure resets its writer when it closes, which must not cancel an update of the next page.
+    let url_writer = use_memo((), |()| UrlWriter::default());
+    let set_renderer = renderer.setter();
+    use_effect_with((), move |()| {
+        let load = move || {
+            let Some((_, lab)) = container_with("data-topic") else { return };
+            let set_renderer = set_renderer.clone();
+            set_renderer.set(None);
+            // Both download at once. If the lab fails to, the figure tries again and reports the error.
+            spawn_local(async move { _ = catalogue::load_lab(&lab).await });
+            spawn_local(async move {
+                let loaded = load_figure_chunk().await;
+                // The previous figure must be gone first, in case it is the same one.
+                host::next_task().await;
+                set_renderer.set(Some(loaded));
+            });
+        };
+        load();
+        let listener = EventListener::new(&window(), REQUEST_EVENT, move |_| load());
+        move || drop(listener)
+    });
+    let figure = renderer.zip(container_with("data-block")).map(|(renderer, (container, fragment))| {
+        let content = match renderer {
+            Ok(render) => render(PageProps { fragment, url_writer, error_card: Html::default(), ..props.clone() }),
+            Err(_) => html! { <p class="error-card" role="alert">{ LoadFailure::last().message().get(props.lang) }</p> },
+        };
+        create_portal(content, container)
+    });
     html! {
-        <div class="app home-page">
-            { site_header(lang, props.theme, &props.on_intent) }
+        <div class="app home-page home-top">
+            { site_header(props.lang, props.theme, &props.on_intent) }
             { props.error_card.clone() }
-            <main class="home">
-                <div class="hero">
-                    <div>
-                        <h1>{ "Faultscope" }</h1>
-                        <p>{ strings::TAGLINE.get(lang) }</p>
-                    </div>
-                    <nav class="site-links">
-                        { for start_links(lang) }
-                        { if has_static_pages() { site_links(lang) } else { coding_link(lang) } }
-                        { assignments_link(lang) }
-                    </nav>
-                </div>
-                { featured_runs(lang, props.theme) }
-                <div class="lab-grid">
-                    { lab_cells(&Vec::from_iter(LAB_SUMMARIES), lang, props.theme) }
-                    <section class="lab-cell">
-                        <header>
-                            <h2 class="label">{ strings::IMPORT_TITLE.get(lang) }</h2><em>{ strings::IMPORT_PROMPT.get(lang) }</em>
-                        </header>
-                        <OpenRun {lang} on_intent={props.on_intent.clone()} />
-                        <div class="check-history">{ history_picker(lang, &props.on_intent) }</div>
-                        <div class="check-history">{ assignments_link(lang) }<span class="help">{ strings::ASSIGNMENTS_HELP.get(lang) }</span></div>
-                    </section>
-                </div>
-                <footer class="footer">
-                    <span>{ strings::FOOT_REAL.get(lang) }</span>
-                    <span>{ strings::FOOT_OFFLINE.get(lang) }</span>
-                    <span>{ strings::FOOT_KEYS.get(lang) }</span>
-                    if has_static_pages() { <a href="./authors.html">{ strings::FOOT_GALLERY.get(lang) }</a> }
-                </footer>
-            </main>
+            { figure.unwrap_or_default() }
         </div>
     }
 }
 
-/// Renders the links to the static pages.
-fn site_links(lang: Lang) -> Html {
-    html! {
-        <>
-            <a class="btn" href="./teachers.html">{ strings::COURSE.get(lang) }</a>
-            { coding_link(lang) }
-            <a class="btn" href="./glossary.html">{ strings::GLOSSARY.get(lang) }</a>
-            <a class="btn" href="./tutorials.html">{ strings::COMMON_MISTAKES.get(lang) }</a>
-        </>
-    }
-}
-
-fn assignments_link(lang: Lang) -> Html {
-    html! { <a class="btn" href="#assignments">{ strings::ASSIGNMENTS.get(lang) }</a> }
-}
-
-fn coding_link(lang: Lang) -> Html {
-    let lab = &faultscope_catalogue::CODING_LAB;
-    html! { <a class="btn" href={format!("#{}", lab.id)} title={lab.summary.get(lang)}>{ lab.title.get(lang) }</a> }
+/// Returns the figure's container and one of its attributes, if a figure has been requested.
+fn container_with(attribute: &str) -> Option<(Element, String)> {
+    let container = document().get_element_by_id(CONTAINER_ID)?;
+    container.get_attribute(attribute).map(|value| (container, value))
 }

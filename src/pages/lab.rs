@@ -309,7 +309,7 @@ fn screen_class(ctx: &Context<LabPage>) -> ScreenClass {
 fn environment(ctx: &Context<LabPage>, screen_class: ScreenClass) -> Environment {
     Environment {
         lang: ctx.props().lang,
-        is_embedded: host::is_embedded(),
+        is_embedded: host::is_embedded() || ctx.props().figure.is_some(),
         prefers_inspect: progress::prefers_inspect(),
         is_lab_link: route::current().is_lab_link(),
         is_play_link: route::current().is_play_link(),

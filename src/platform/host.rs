@@ -34,10 +34,6 @@ extern "C" {
     #[wasm_bindgen(js_namespace = faultscopeHost, js_name = notifyStarted)]
     pub(crate) fn notify_started();
 
-    /// Resolves when the page is idle. Never resolves if the user has enabled data saving.
-    #[wasm_bindgen(js_namespace = faultscopeHost, js_name = waitForIdle)]
-    pub(crate) async fn wait_for_idle();
-
     /// Sends the embedding page the player's state as JSON. Defined by `static/js/embed-frame.js`.
     #[wasm_bindgen(js_namespace = faultscopeHost, js_name = reportState)]
     pub(crate) fn report_state(state: &str);

@@ -1,5 +1,5 @@
-// Shows pre-rendered frames in place of the diagrams until they are painted: the featured runs on the home page, or the
-// start of a lab or built-in lesson. Any other link gets no picture, because only the simulator knows its run.
+// Shows a pre-rendered frame in place of the diagram until it is painted: the start of a lab or built-in lesson. Any other
+// link gets no picture, because only the simulator knows its run.
 // `crates/site/src/first_frames.rs` renders the frames. This script precedes the style sheet, so that they are requested
 // before the chunks compete for the connection.
 
@@ -10,17 +10,20 @@
   const [run, lesson = root.dataset.lesson] = fragment.split('/');
   // See `static/templates/shell/frame-index.html`. Builds without frames have no index.
   const index = document.querySelector('meta[name="faultscope-frames"]')?.content ?? '';
-  const [[version, ...featured], ...labs] = index.split('\n').map((line) => line.split(' '));
+  const [[version, featured], ...labs] = index.split('\n').map((line) => line.split(' '));
+  const size = matchMedia('(max-width: 560px)').matches ? 'narrow' : 'wide';
+
+  // `static/js/home.js` shows this one.
+  const still = `stills/${featured}.${size}.${root.lang}.svg`;
+  if (start === 'home' && featured && embed === undefined) faultscopeHost.prefetchText(still, still);
 
   // Returns the name of each frame of this link, and a selector for the element that shows it.
   const linkedFrames = () => {
-    if (start === 'home') return featured.map((lab, i) => [`${lab}/featured.preview`, `.featured-run:nth-child(${i + 1}) .preview`]);
     const entry = labs.find(([lab, variant]) => [lab, `${lab}:${variant}`].includes(run));
     if (!entry) return [];
     const [lab, , ...lessons] = entry;
     if (lesson && !lessons.includes(lesson)) return [];
     root.dataset.firstFrame = lab;
-    const size = matchMedia('(max-width: 560px)').matches ? 'narrow' : 'wide';
     const suffix = matchMedia('(prefers-reduced-motion: reduce)').matches ? '.reduced-motion' : '';
     if (!lesson) return [[`${lab}/${fragment === lab ? `opening${suffix}` : 'default'}.${size}`, '.diagram']];
     root.dataset.lesson = lesson;

@@ -2,20 +2,20 @@
 
 {
   const [, lab] = /^#(?:play:)?([a-z-]+)(?:[:/]|$)/.exec(location.hash) ?? [];
-  const card = lab && document.querySelector(`.shell .lab-card[href="#${lab}"]`);
+  const card = lab && document.querySelector(`.topic-list [data-topic="${lab}"]`);
   if (card) {
     const summary = document.createElement('div');
     summary.className = 'linked-lab';
     // The problem describes the lab's usual scenario, which a link's own settings or names may contradict.
     const hasOwnRun = /[;&]|%3B/i.test(location.hash);
-    summary.append(...card.querySelectorAll(hasOwnRun ? 'h3 > span' : 'h3 > span, .lab-problem'));
-    document.querySelector('.shell .hero').before(summary);
+    for (const part of card.querySelectorAll(hasOwnRun ? 'h3' : 'h3, p')) summary.append(part.cloneNode(true));
+    document.getElementById('loading').before(summary);
   }
   const { dataset } = document.documentElement;
   // A first frame is shown where the diagram will be, so lay out the shell as src/pages/lab/layout.rs does.
   if (dataset.firstFrame) {
     const main = document.querySelector('.shell main');
-    const text = main.querySelectorAll('.linked-lab, .search-box');
+    const text = main.querySelectorAll('.linked-lab, #loading');
     const isSmall = matchMedia('(max-width: 760px), (max-height: 640px)').matches;
     main.className = `layout view-learn compact${isSmall ? ' small' : ''}`;
     main.innerHTML = '<div class="lesson-pane"></div><div class="diagram"></div>';
@@ -27,7 +27,7 @@
   if (dataset.start === 'run') dataset.start = 'lab';
 
   const linkedChunks = () => {
-    if (lab === 'search') return [];
+    if (lab === 'search' || lab === 'programmers') return [];
     // The pattern takes only what `atob` accepts. See `lesson_link.rs` in the framework.
     const [, block] = /^#block=\d+\.((?:[\w-]{4})*(?:[\w-]{2,3})?)/.exec(location.hash) ?? [];
     if (block) return ['figure', /^(?:lab|run) +([a-z-]+)/m.exec(atob(block.replaceAll('-', '+').replaceAll('_', '/')))?.[1]];

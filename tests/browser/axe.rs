@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 
 use super::harness::{Theme, built_site};
-use super::lab_page::{TABS, leave_step, load_previews, skip_transition, step_to_clickable_message};
+use super::lab_page::{TABS, leave_step, load_home_figure, skip_transition, step_to_clickable_message};
 use super::onboarding::FIRST_VISIT_JS;
 use crate::prelude::*;
 
@@ -173,7 +173,7 @@ fn home_page_has_no_violations() {
     let mut violations = Vec::new();
     for view in WIDTHS.into_iter().flat_map(views_at_width) {
         let mut audit = Audit::open("", view);
-        load_previews(&mut audit.page);
+        load_home_figure(&mut audit.page);
         audit.check("home");
         audit.page.click(".search-link");
         audit.page.click("#find");
@@ -186,6 +186,9 @@ fn home_page_has_no_violations() {
         audit.navigate("#nowhere:x;r1");
         audit.page.wait_for("document.querySelector('.error-card')");
         audit.check("home, invalid link");
+        audit.navigate("#programmers");
+        audit.page.wait_for("document.querySelector('.programmers')");
+        audit.check("programmers");
         violations.extend(audit.finish());
     }
     assert_no_violations(&violations);

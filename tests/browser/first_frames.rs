@@ -5,7 +5,7 @@ use crate::prelude::*;
 checks![
     EveryLab(frame_is_first_live_frame_of_its_link),
     Once(frame_follows_language_screen_and_reduced_motion),
-    Once(featured_frames_stay_until_previews_are_painted),
+    Once(home_page_shows_a_still_and_keeps_an_early_press),
     Once(lesson_frame_stays_while_lesson_loads),
     Once(links_to_other_runs_show_no_frame)
 ];
@@ -13,14 +13,13 @@ checks![
 /// A viewport in which the diagram has the size of the frames, so that both abbreviate the same labels.
 const LAPTOP: View = View { height: 720, ..View::DESKTOP };
 
-/// A script that holds back the WebAssembly module, lessons and previews until `release(NAME)`. It records the fetched
+/// A script that holds back the WebAssembly module and lessons until `release(NAME)`. It records the fetched
 /// URLs and each canvas's first texts, and makes the user a first-time visitor.
 const PROBE_JS: &str = "{
     const gates = {};
     const gate = (name) => (gates[name] ??= Promise.withResolvers());
     window.release = (...names) => names.forEach((name) => gate(name).resolve());
     const { fetch } = window, { fillText } = CanvasRenderingContext2D.prototype;
-    window.requestIdleCallback = (callback) => gate('previews').promise.then(callback);
     window.fetched = [];
     window.fetch = async (url, options) => {
         fetched.push(String(url));
@@ -38,8 +37,7 @@ const PROBE_JS: &str = "{
 
 const FRAME_TEXTS_JS: &str =
     "pictures().map(it => [...it.querySelectorAll('text')].map(it => it.textContent))";
-const LIVE_TEXTS_JS: &str =
-    "[...document.querySelectorAll('.diagram canvas, .featured canvas')].map(it => it.firstTexts)";
+const LIVE_TEXTS_JS: &str = "[...document.querySelectorAll('.diagram canvas')].map(it => it.firstTexts)";
 
 fn lesson_link(lab: &Lab) -> String {
     format!("?lesson={}#{}", lab.lessons[0].id, lab.id)
@@ -93,15 +91,17 @@ fn frame_follows_language_screen_and_reduced_motion() {
     assert_frame_matches_diagram(lab, &lesson_link(lab), View { reduced_motion: true, ..LAPTOP });
 }
 
-fn featured_frames_stay_until_previews_are_painted() {
-    let mut page = open_shell("", View::DESKTOP, 3);
-    let texts = page.eval(FRAME_TEXTS_JS);
+fn home_page_shows_a_still_and_keeps_an_early_press() {
+    let mut page = open_shell("", View { width: 1280, ..LAPTOP }, 1);
+    page.click(".topic-cards [data-topic=ring]");
+    page.wait_for("pictures()[0]?.textContent.includes('cache-3')");
+    page.click(".hero-actions:not([hidden]) button");
     page.eval("release('module')");
-    page.wait_for_app();
-    assert_eq!(page.eval(FRAME_TEXTS_JS), texts);
-    page.eval("release('previews')");
-    page.fast_forward_until("!document.querySelector('.first-frame')");
-    assert_eq!(page.eval(LIVE_TEXTS_JS), texts);
+    page.fast_forward_until("document.querySelector('.figure-sentence')?.innerText.includes('cache-4')");
+    assert_eq!(
+        page.eval("[pictures().length, document.activeElement.matches('.hero-actions button')]"),
+        json!([0, true])
+    );
     page.finish();
 }
 

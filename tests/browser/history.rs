@@ -24,7 +24,7 @@ fn dropped_or_chosen_history_is_checked() {
     let drop = "document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))";
     let choose = "Object.assign(document.querySelector('#history-file'), { files: dataTransfer.files })
         .dispatchEvent(new Event('change', { bubbles: true }))";
-    let mut page = Page::open("", View::DESKTOP);
+    let mut page = Page::open("#programmers", View::DESKTOP);
     with_file(&mut page, STALE_READ, drop);
     page.wait_for("document.querySelector('.history:modal svg[role]')?.textContent.includes('✗ read → 1')");
     assert!(text_content(&mut page, ".history .bad").contains("the only possible values were 2, 3"));

@@ -1,18 +1,15 @@
-//! The home page: featured runs, search, opening labs, the course and importing a run.
+//! The home page, the glossary, and the teachers' and programmers' pages.
 
 use super::harness::{built_site, dist_dir};
 use super::lab_page::final_hash;
 use crate::prelude::*;
 
 checks![
-    Once(featured_runs_fill_first_screen_and_open_first_lessons),
-    Once(main_buttons_lead_to_play_and_a_lesson_and_headings_appear_once),
-    Once(each_family_fills_one_row_and_cards_leave_no_holes),
+    Once(cards_switch_the_figure_and_the_first_lesson),
     Once(glossary_filter_matches_either_language),
-    Once(course_and_lessons_link_to_each_other, MainPath),
-    Once(course_starts_the_book_on_its_first_screen),
+    Once(syllabus_lists_core_lessons_and_leads_to_a_ready_assignment, MainPath),
     Once(app_keeps_the_static_title_and_links_to_chapters),
-    Once(card_opens_lab_and_logo_returns_home),
+    Once(topic_opens_lab_and_logo_returns_home),
     SampleLabs(run_opens_from_spec_or_link),
     Once(invalid_run_spec_shows_inline_error)
 ];
@@ -21,52 +18,36 @@ fn wait_for_lesson(page: &mut Page, lesson: &str) {
     page.fast_forward_until(&format!("location.hash.includes('lesson_{lesson}_')"));
 }
 
-fn featured_runs_fill_first_screen_and_open_first_lessons() {
-    for id in ["raft", "ring", "commit"] {
-        let mut page = Page::open("", View { width: 1280, height: 720, ..View::DESKTOP });
-        let link = format!(".featured-run[data-lab={id}]");
-        let is_visible =
-            format!("document.querySelector({link:?}).getBoundingClientRect().bottom <= innerHeight");
-        assert_eq!(page.eval(&is_visible), true, "{id}");
-        page.click(&link);
-        wait_for_lab(&mut page, id);
-        wait_for_lesson(&mut page, faultscope_catalogue::lab(id).unwrap().lessons[0].id);
+fn cards_switch_the_figure_and_the_first_lesson() {
+    for view in [
+        View { width: 1280, height: 720, ..View::DESKTOP },
+        View { width: 390, height: 664, ..View::DESKTOP },
+    ] {
+        let mut page = Page::open("", view);
+        assert_eq!(
+            page.eval("document.querySelector('.topic-cards').getBoundingClientRect().bottom <= innerHeight"),
+            true
+        );
+        for id in ["raft", "ring", "commit"] {
+            page.click(&format!(".topic-cards [data-topic={id}]"));
+            page.fast_forward_until(&format!(
+                "document.querySelector('#live-figure [data-lab={id}] [data-painted]')"
+            ));
+            let opening = json!(text_content(&mut page, ".figure-sentence"));
+            page.click(".hero-actions:not([hidden]) button");
+            page.fast_forward_until(&format!(
+                "document.querySelector('.figure-sentence').textContent !== {opening}"
+            ));
+        }
+        assert_eq!(final_hash(&mut page), "");
+        let scrolls = "document.body.dispatchEvent(new KeyboardEvent('keydown', { key: ' ', bubbles: true, cancelable: true }))";
+        assert_eq!(page.eval(scrolls), true, "the figure should leave the page's keys alone");
+        page.click(".hero-actions:not([hidden]) a");
+        wait_for_lab(&mut page, "commit");
+        wait_for_lesson(&mut page, "two-phase-commit");
+        assert_eq!(page.eval("document.querySelector('.home')"), Value::Null);
         page.finish();
     }
-}
-
-fn main_buttons_lead_to_play_and_a_lesson_and_headings_appear_once() {
-    let mut page = Page::open("", View::DESKTOP);
-    let headings = "[...document.querySelectorAll('.lab-cell > header .label')].map(it => it.textContent)";
-    assert_eq!(page.eval(&format!("new Set({headings}).size")), page.eval(&format!("{headings}.length")));
-    page.click(".site-links .open-play");
-    page.wait_for("document.querySelector('.narrator .narration')");
-    page.eval("history.back(), true");
-    page.wait_for("document.querySelector('.site-links .primary')");
-    page.click(".site-links .primary");
-    wait_for_lab(&mut page, "raft");
-    wait_for_lesson(&mut page, faultscope_catalogue::lab("raft").unwrap().lessons[0].id);
-    page.finish();
-}
-
-fn each_family_fills_one_row_and_cards_leave_no_holes() {
-    // The number of rows that the tallest family occupies, and of rows before the last that end short of the margin.
-    const LAYOUT_JS: &str = "(() => {
-        const boxes = parent => [...parent.querySelectorAll('.lab-cell')].map(it => it.getBoundingClientRect());
-        const grid = document.querySelector('.lab-grid'), margin = grid.getBoundingClientRect().right;
-        const rows = [...grid.children].map(family => new Set(boxes(family).map(box => box.top)).size);
-        const ends = new Map(boxes(grid).map(box => [box.top, box.right]));
-        return [Math.max(...rows), [...ends.values()].slice(0, -1).filter(end => end < margin - 1).length];
-    })()";
-    let largest = LABS.iter().map(|lab| LABS.iter().filter(|other| other.family == lab.family).count()).max();
-    let mut page = Page::open("", View::DESKTOP);
-    page.wait_for(&format!("document.querySelectorAll('a.lab-card').length === {}", LABS.len()));
-    for (width, rows) in [(1280, 1), (1101, 1), (1000, 2), (390, largest.unwrap())] {
-        page.set_view(View { width, ..View::DESKTOP });
-        page.wait_for(&format!("innerWidth === {width}"));
-        assert_eq!(page.eval(LAYOUT_JS), json!([rows, 0]), "{width} px");
-    }
-    page.finish();
 }
 
 fn glossary_filter_matches_either_language() {
@@ -113,10 +94,10 @@ fn glossary_filter_matches_either_language() {
     page.finish();
 }
 
-fn course_and_lessons_link_to_each_other() {
+fn syllabus_lists_core_lessons_and_leads_to_a_ready_assignment() {
     let mut page = Page::open("", View::DESKTOP);
-    page.click(".site-links a[href$='course.html']");
-    page.wait_for("document.querySelector('#grading')");
+    page.click(".home-links a");
+    page.wait_for("document.querySelector('#on-call')");
     let assigned = page
         .eval("[...document.querySelectorAll('[data-lesson]:not(.further *)')].map(it => it.dataset.lesson)");
     let assigned: Vec<String> = serde_json::from_value(assigned).unwrap();
@@ -125,53 +106,33 @@ fn course_and_lessons_link_to_each_other() {
             assert!(assigned.contains(&format!("{}/{}", lab.id, lesson.id)), "{}/{}", lab.id, lesson.id);
         }
     }
-    page.click("#commit .course-lab summary");
-    page.click("#commit [data-lesson] a");
-    page.wait_for("document.querySelector('.lesson-nav')");
-    choose_from_menu(&mut page, ".unit-link");
-    page.wait_for("document.querySelector('#commit:target [data-lesson]')?.checkVisibility()");
+    page.click("#commit summary");
+    page.click("#commit h4 .btn");
+    page.wait_for("document.querySelector('#app')");
+    page.wait_for_app();
+    page.click(".use-ready");
+    page.wait_for(
+        "document.querySelector('#assignment-link')?.value.includes('exercise.commit.two-phase-commit')",
+    );
     page.finish();
-}
-
-fn course_starts_the_book_on_its_first_screen() {
-    let site = built_site();
-    let phone = View { language: Language::Chinese, ..View::PHONE };
-    for (view, folder) in [(View { width: 1280, height: 720, ..View::DESKTOP }, "book"), (phone, "book/zh")] {
-        let mut page = Page::open_url(&site.origin(), &format!("{}course.html", site.url()), view);
-        page.wait_for("[...document.querySelectorAll('.cover img')].some(it => it.checkVisibility() && it.naturalWidth)");
-        assert_eq!(
-            page.eval("document.querySelector('.cover').getBoundingClientRect().bottom <= innerHeight"),
-            true
-        );
-        let links = page.eval(
-            "[...document.querySelectorAll('.cover a, .chapter-title')].filter(it => it.checkVisibility())
-            .map(it => it.getAttribute('href'))",
-        );
-        let links: Vec<String> = serde_json::from_value(links).unwrap();
-        assert_eq!((links.len(), &links[0]), (LABS.len() + 1, &links[1]));
-        for lab in LABS {
-            assert!(links.contains(&format!("./{folder}/{}.html", lab.id)), "{}: {links:?}", lab.id);
-        }
-        page.finish();
-    }
 }
 
 fn app_keeps_the_static_title_and_links_to_chapters() {
     let source = fs::read_to_string(dist_dir().join("index.html")).unwrap();
-    assert!(source.contains("href=\"./course.html\"><i"), "crawlers need a static link to the course");
+    for path in LABS.iter().flat_map(|lab| ["", "zh/"].map(|folder| format!("book/{folder}{}.html", lab.id)))
+    {
+        assert!(source.contains(&path), "crawlers need a static link to {path}");
+    }
     let mut page = Page::open("", View::DESKTOP);
     let title = page.eval("document.title");
     assert!(source.contains(&format!("<title>{}</title>", title.as_str().unwrap())), "{title}");
     page.finish();
-    let mut page = Page::open("#ring", View { language: Language::Chinese, ..View::DESKTOP });
-    page.wait_for("document.querySelector('.chapter-link')?.getAttribute('href') === './book/zh/ring.html'");
-    page.finish();
 }
 
-fn card_opens_lab_and_logo_returns_home() {
+fn topic_opens_lab_and_logo_returns_home() {
     let mut page = Page::open("", View::DESKTOP);
     for lab in LABS {
-        page.click(&format!("a.lab-card[href='#{}']", lab.id));
+        page.click(&format!(".topic-list a[href='#{}']", lab.id));
         wait_for_lab(&mut page, lab.id);
         let opening = faultscope_catalogue::open(lab.opening).unwrap().spec();
         assert_eq!(app_data(&mut page, "variant"), opening.variant.as_str());
@@ -183,7 +144,7 @@ fn card_opens_lab_and_logo_returns_home() {
         }
         assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
         page.click(".brand");
-        page.wait_for("document.querySelector('.app.home-page a.lab-card')");
+        page.wait_for("document.querySelector('.topic-list')");
     }
     page.eval("history.back(), true");
     wait_for_lab(&mut page, LABS[LABS.len() - 1].id);
@@ -193,7 +154,7 @@ fn card_opens_lab_and_logo_returns_home() {
 fn run_opens_from_spec_or_link(lab: &'static Lab) {
     let text = spec_at_step(lab, 33);
     for input in [text.clone(), format!("https://example.org/course/#{text}")] {
-        let mut page = Page::open("", View::DESKTOP);
+        let mut page = Page::open("#programmers", View::DESKTOP);
         page.click("#open-run");
         page.type_text(&input);
         page.click(".open-run button[type=submit]");
@@ -204,7 +165,7 @@ fn run_opens_from_spec_or_link(lab: &'static Lab) {
 }
 
 fn invalid_run_spec_shows_inline_error() {
-    let mut page = Page::open("", View::DESKTOP);
+    let mut page = Page::open("#programmers", View::DESKTOP);
     page.click("#open-run");
     page.key("Enter");
     page.wait_for("document.querySelector('#open-run-error').innerText.trim() !== ''");
@@ -212,7 +173,7 @@ fn invalid_run_spec_shows_inline_error() {
     page.wait_for("document.querySelector('#open-run-error').innerText.trim() === ''");
     page.key("Enter");
     page.wait_for("document.querySelector('#open-run-error').innerText.includes('nowhere')");
-    assert_eq!(page.eval("location.hash"), "");
+    assert_eq!(page.eval("location.hash"), "#programmers");
     page.wait_for("document.querySelector('#open-run').getAttribute('aria-invalid') === 'true'");
     page.finish();
 }

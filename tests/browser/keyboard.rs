@@ -27,7 +27,7 @@ fn tab_to(page: &mut Page, selector: &str) {
 
 fn lab_is_usable_without_mouse(lab: &'static Lab) {
     let mut page = Page::open("", View::DESKTOP);
-    tab_to(&mut page, &format!("a.lab-card[href='#{}']", lab.id));
+    tab_to(&mut page, &format!(".topic-list a[href='#{}']", lab.id));
     page.key("Enter");
     wait_for_lab(&mut page, lab.id);
 

@@ -273,14 +273,9 @@ pub(crate) fn final_hash(page: &mut Page) -> String {
     page.eval("location.hash").as_str().unwrap().to_owned()
 }
 
-/// Advances the clock until the home page has painted the previews that are in view.
-pub(crate) fn load_previews(page: &mut Page) {
-    page.fast_forward_until(
-        "[...document.querySelectorAll('.preview')].every(it => {
-            const { top, bottom } = it.getBoundingClientRect();
-            return it.querySelector(bottom > 0 && top < innerHeight ? 'canvas[width]' : 'canvas');
-        })",
-    );
+/// Advances the clock until the home page has painted its figure.
+pub(crate) fn load_home_figure(page: &mut Page) {
+    page.fast_forward_until("document.querySelector('#live-figure canvas[data-painted]')");
     page.settle();
 }
 

@@ -6,7 +6,7 @@ use faultscope_framework::run::link;
 
 use super::embed::EmbedFixture;
 use super::harness::{Server, dist_dir, serve, workspace_dir};
-use super::lab_page::load_previews;
+use super::lab_page::load_home_figure;
 use super::site_fixtures::TempDir;
 use crate::prelude::*;
 
@@ -21,7 +21,7 @@ checks![
     Once(lesson_opens_its_challenge),
     Once(figures_load_only_their_own_code_and_only_once),
     Once(embed_starts_although_the_one_that_was_loading_is_removed),
-    Once(home_prefetches_labs_on_idle_or_hover)
+    Once(home_loads_one_lab_when_idle)
 ];
 
 /// Returns the file names of the chunks requested so far.
@@ -204,26 +204,12 @@ fn embed_starts_although_the_one_that_was_loading_is_removed() {
     page.finish();
 }
 
-fn home_prefetches_labs_on_idle_or_hover() {
+fn home_loads_one_lab_when_idle() {
     let mut page = Page::open("", View::DESKTOP);
     page.settle();
     let is_lab = |name: &String| LABS.iter().any(|lab| name.starts_with(&format!("{}-", lab.id)));
     assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 0);
-    let lab = paxos();
-    let at = page.eval(&format!(
-        "(() => {{ const title = document.querySelector('[data-lab={}] h3'); title.scrollIntoView({{ block: 'center', behavior: 'instant' }});
-            const it = title.getBoundingClientRect(); return [it.x + 5, it.y + 5]; }})()",
-        lab.id
-    ));
-    page.move_to(at[0].as_f64().unwrap(), at[1].as_f64().unwrap());
-    page.wait_for(&format!(
-        "performance.getEntriesByType('resource').some(it => it.name.includes('/chunks/{}-'))",
-        lab.id
-    ));
+    load_home_figure(&mut page);
     assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 1);
-    page.finish();
-
-    let mut page = Page::open("", View::DESKTOP);
-    load_previews(&mut page);
     page.finish();
 }

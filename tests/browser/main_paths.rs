@@ -20,7 +20,7 @@ const IS_PAINTED_JS: &str =
 
 fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
     let mut page = Page::open_run("", View::WITH_PIXELS);
-    page.click(&format!("a[href^='#{}']:not(.featured-run, .primary)", lab.id));
+    page.set_hash(lab.id);
     wait_for_lab(&mut page, lab.id);
     set_inspect(&mut page, true);
     assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));

@@ -178,11 +178,9 @@ fn malformed_initial_link_offers_home_link() {
         let marked = page.eval("document.querySelector('.error-card code').innerText");
         assert!(marked.as_str().unwrap().contains(spec), "{spec:?}: the card shows {marked}");
         page.click(".error-card .btn-group a");
-        page.wait_for(
-            "!document.querySelector('.error-card') && document.querySelector('.app.home-page a.lab-card')",
-        );
+        page.wait_for("!document.querySelector('.error-card') && document.querySelector('.topic-list')");
         let lab = raft();
-        page.click(&format!("a.lab-card[href='#{}']", lab.id));
+        page.click(&format!(".topic-list a[href='#{}']", lab.id));
         wait_for_lab(&mut page, lab.id);
         page.finish();
     }
@@ -202,8 +200,8 @@ fn oversized_spec_is_rejected() {
     assert!(char_count < 1_000, "the error card has {char_count} characters");
     assert!(super::lab_page::horizontal_overflow(&mut page) <= 0);
 
-    page.eval("location.hash = ''");
-    page.wait_for("document.querySelector('.app.home-page')");
+    page.eval("location.hash = 'programmers'");
+    page.wait_for("document.querySelector('#open-run')");
     let spec = Value::from(long.as_str());
     page.eval(&format!(
         "(() => {{ const field = document.querySelector('#open-run');

@@ -7,7 +7,7 @@ checks![
     Once(memory_stays_bounded_in_long_run),
     Once(repeated_navigation_does_not_leak),
     Once(hidden_or_paused_page_does_not_render),
-    Once(offscreen_previews_do_not_render)
+    Once(home_figure_does_not_render_at_rest)
 ];
 
 const ROUNDS: usize = 24;
@@ -156,29 +156,14 @@ fn hidden_or_paused_page_does_not_render() {
     page.finish();
 }
 
-fn offscreen_previews_do_not_render() {
+fn home_figure_does_not_render_at_rest() {
     let mut page = Page::open("", View { height: 420, ..View::DESKTOP });
     page.eval(COUNT_FRAMES_JS);
-    page.fast_forward_until("document.querySelector('.preview canvas')");
-    page.eval(
-        "document.querySelector('.preview canvas').scrollIntoView({ block: 'center', behavior: 'instant' })",
-    );
-    page.settle();
-    page.fast_forward_until("painted.size > 0");
+    super::lab_page::load_home_figure(&mut page);
     page.advance(WATCH_MS);
+    assert_eq!(page.eval("painted.size"), 1);
     page.eval("painted.clear()");
     page.advance(WATCH_MS);
-    let samples = page.eval(
-        "[...document.querySelectorAll('.preview canvas')].map(it => {
-            const box = it.getBoundingClientRect();
-            return [box.bottom > 0 && box.top < innerHeight, painted.get(it) ?? 0]; })",
-    );
-    let samples: Vec<(bool, u32)> = serde_json::from_value(samples).unwrap();
-    assert!(samples.iter().any(|&(is_visible, count)| is_visible && count > 3), "{samples:?}");
-    assert!(
-        samples.iter().any(|(is_visible, _)| !is_visible),
-        "some preview should be off screen: {samples:?}"
-    );
-    assert!(samples.iter().all(|&(is_visible, count)| is_visible || count == 0), "{samples:?}");
+    assert_eq!(page.eval("painted.size"), 0);
     page.finish();
 }

@@ -56,7 +56,8 @@ fn home_lab_and_lesson_work_offline() {
     page.wait_for("fetch('./icon.svg', { cache: 'reload' }).then(() => true, () => true)");
 
     reload(&mut page);
-    page.wait_for("document.querySelectorAll('.home .lab-card[data-lab]').length > 2");
+    page.wait_for("document.querySelector('.first-frame svg')");
+    super::lab_page::load_home_figure(&mut page);
     assert!(page.eval("navigator.serviceWorker.controller !== null").as_bool().unwrap());
     page.navigate(&format!("{url}?again#{}:{}", lab.id, lab.variants[0].info().id));
     page.wait_for_app();
@@ -162,7 +163,7 @@ fn update_applies_atomically_after_old_tabs_close() {
 
     // While another tab uses the old version, every tab stays on it.
     page.eval("window.other = open('./', 'other'), true");
-    page.wait_for("other.document.querySelector('.home .lab-card[data-lab]')");
+    page.wait_for("other.document.querySelector('.home-top:not(.shell)')");
     wait_for_activation_checks(&mut page, 1);
     reload(&mut page);
     wait_for_activation_checks(&mut page, 2);

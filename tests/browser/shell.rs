@@ -1,7 +1,7 @@
 //! The static HTML shell, shown until the app loads or if it fails to load.
 
 use super::harness::{Server, serve};
-use super::lab_page::load_previews;
+use super::lab_page::load_home_figure;
 use super::site_fixtures::TempDir;
 use crate::prelude::*;
 
@@ -28,23 +28,22 @@ fn open(site: &Server, url_suffix: &str, view: View) -> Page {
 const VIEWS: [View; 3] = [View::DESKTOP, View { width: 1000, ..View::DESKTOP }, View::PHONE];
 
 /// An expression for the top edges of the elements that must not shift when the app starts.
-const TOP_EDGES_JS: &str =
-    "['.hero h1', '.hero h1 + p', '.featured h2', '.search-box', '.lab-grid', '.lab-cell', '.lab-grid .lab-card h3']
+const TOP_EDGES_JS: &str = "['.hero h1', '.hero h1 + p', '.hero-actions', '.topic-cards', '.topic-list']
     .map(it => Math.round(document.querySelector(it).getBoundingClientRect().top))";
 
 fn shell_lists_labs_in_preferred_language() {
     let (_folder, site) = site_without_wasm();
     for (language, lang) in [(Language::English, Lang::En), (Language::Chinese, Lang::Zh)] {
         let mut page = open(&site, "", View { language, ..View::DESKTOP });
-        let text = page.eval("document.querySelector('.lab-grid').innerText");
+        let text = page.eval("document.querySelector('.topic-list').innerText");
         let text = text.as_str().unwrap();
         for lab in LABS {
-            assert!(text.contains(lab.description.get(lang)), "{} is not in the shell: {text}", lab.id);
-            let link = format!("document.querySelector('.lab-grid a[href=\"#{}\"]') !== null", lab.id);
+            assert!(text.contains(lab.problem.get(lang)), "{} is not in the shell: {text}", lab.id);
+            let link = format!("document.querySelector('.topic-list a[href=\"#{}\"]') !== null", lab.id);
             assert_eq!(page.eval(&link), true, "{}", lab.id);
         }
         let other = if lang == Lang::En { Lang::Zh } else { Lang::En };
-        assert!(!text.contains(raft().description.get(other)), "only one language should be visible");
+        assert!(!text.contains(raft().problem.get(other)), "only one language should be visible");
         drop(page.close()); // The missing module causes an expected console error.
     }
 }
@@ -79,7 +78,7 @@ fn app_start_causes_no_layout_shift() {
         let before = shell.eval(TOP_EDGES_JS);
         drop(shell.close());
         let mut page = Page::open("", view);
-        load_previews(&mut page);
+        load_home_figure(&mut page);
         assert_eq!(page.eval(TOP_EDGES_JS), before, "{} px", view.width);
         page.finish();
     }

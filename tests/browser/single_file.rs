@@ -23,9 +23,12 @@ fn single_file_is_self_contained() {
         notices.contains("\nyew 0.") && notices.contains("Bellard"),
         "the licence notices are incomplete"
     );
-    page.wait_for("document.querySelectorAll('.home .lab-card[data-lab]').length > 2");
-    assert_eq!(page.eval("document.querySelectorAll('.home .lab-card[data-lab]').length"), LABS.len());
-    page.click(&format!(".lab-card[data-lab={}]", lab.id));
+    page.wait_for("document.querySelectorAll('.topic-list > li').length > 2");
+    assert_eq!(page.eval("document.querySelectorAll('.topic-list > li').length"), LABS.len());
+    assert_eq!(page.eval("document.querySelector('a[href$=\".html\"]')"), Value::Null);
+    page.click(".hero-actions button");
+    page.wait_for("document.querySelector('.hero-actions button').innerText.startsWith('Restart')");
+    page.click(&format!(".topic-list a[href='#{}']", lab.id));
     wait_for_lab(&mut page, lab.id);
 
     let step = current_step(&mut page);

@@ -7,7 +7,7 @@ use std::env;
 use std::sync::LazyLock;
 
 use super::harness::{Theme, is_exhaustive, workspace_dir};
-use super::lab_page::load_previews;
+use super::lab_page::load_home_figure;
 use crate::prelude::*;
 
 checks![Once(site_opens_and_plays), Once(home_opens_in_every_view), EveryLab(lab_opens_in_every_view)];
@@ -22,7 +22,7 @@ fn site_opens_and_plays() {
         Err(_) => Page::open("", View::DESKTOP),
     };
     page.wait_for_app();
-    page.click("a.featured-run[data-lab=raft]");
+    page.click(".hero-actions a");
     wait_for_lab(&mut page, "raft");
     wait_for_lesson_text(&mut page);
     let (step, diagram) = (current_step(&mut page), diagram_svg(&mut page));
@@ -41,16 +41,16 @@ fn home_opens_in_every_view() {
 }
 
 fn lab_opens_in_every_view(lab: &'static Lab) {
-    let (links, fragment) = (&*CARD_LINKS, format!("#{}", lab.id));
+    let (links, fragment) = (&*TOPIC_LINKS, format!("#{}", lab.id));
     let link = links.iter().find(|link| **link == fragment);
-    let link = link.unwrap_or_else(|| panic!("no card on the home page links to {fragment}: {links:?}"));
+    let link = link.unwrap_or_else(|| panic!("no topic on the home page links to {fragment}: {links:?}"));
     check_every_view(lab.id, link);
 }
 
-/// The URL fragment of each card on the home page.
-static CARD_LINKS: LazyLock<Vec<String>> = LazyLock::new(|| {
+/// The URL fragment of each topic's places on the home page.
+static TOPIC_LINKS: LazyLock<Vec<String>> = LazyLock::new(|| {
     let mut page = Page::open("", View::DESKTOP);
-    let links = page.eval("[...document.querySelectorAll('a.lab-card')].map(card => card.hash)");
+    let links = page.eval("[...document.querySelectorAll('.topic-list a')].map(link => link.hash)");
     page.finish();
     serde_json::from_value(links).unwrap()
 });
@@ -76,7 +76,7 @@ fn check_every_view(page_name: &str, url_suffix: &str) {
             page.set_view(*view);
             if url_suffix.is_empty() {
                 page.settle();
-                load_previews(&mut page);
+                load_home_figure(&mut page);
             } else {
                 wait_for_lab(&mut page, page_name);
             }

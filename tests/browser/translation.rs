@@ -75,8 +75,8 @@ fn visit(translator: Option<&'static str>) -> Vec<Value> {
         let untouched = visit.page.eval(&format!("translatePage('{name}')"));
         assert_eq!(untouched, 0, "text that does not change should stay translated");
         assert_eq!(
-            text_content(&mut visit.page, ".hero h1"),
-            "FAULTSCOPE",
+            text_content(&mut visit.page, ".hero h1 i"),
+            "LEARN DISTRIBUTED SYSTEMS BY BREAKING THEM.",
             "the page should be translatable"
         );
     }

@@ -47,7 +47,7 @@ const EXPERIMENTS_SUFFIX: &str = "_experiments";
 /// The UI chunks. Every other chunk is a lab or its experiments.
 const UI_CHUNKS: [&str; 19] = [
     "home",
-    "previews",
+    "programmers",
     "runs",
     "panels",
     "sheets",
@@ -72,7 +72,7 @@ const PRELOADED_CHUNKS: [&str; 5] = ["home", "runs", "panels", "embed", "figure"
 /// UI chunks that, like the labs, have their own copy of the code that they share with any chunk but `runs`. Each is
 /// needed for some first picture, and a file shared with other chunks would mostly hold code that it does not use.
 const SELF_CONTAINED_CHUNKS: [&str; 9] =
-    ["home", "previews", "embed", "figure", "chart", "importer", "search", "zlib", BINARY_CHUNK];
+    ["home", "programmers", "embed", "figure", "chart", "importer", "search", "zlib", BINARY_CHUNK];
 
 /// UI chunks that generate questions. What both need is in one file that no other chunk loads, and like the labs they
 /// have their own copy of other shared code.
@@ -226,11 +226,11 @@ fn bundle_name<'a>(fragment: &Fragment, chunk: &'a str) -> &'a str {
     };
     let is_for_questions = QUESTION_CHUNKS.contains(&chunk) && QUESTION_CHUNKS.into_iter().all(has);
     let sharers = fragment.chunks.iter().filter(|chunk| !is_self_contained(chunk)).count();
-    let is_in_preview = has("previews") || !fragment.chunks.iter().all(|chunk| is_ui_chunk(chunk));
+    let is_in_lab = !fragment.chunks.iter().all(|chunk| is_ui_chunk(chunk));
     let is_shared_state = fragment.is_stateful && fragment.chunks.len() > 1;
     match (has("runs"), has("home")) {
         (true, true) => "common",
-        (true, false) if is_in_preview => "shared",
+        (true, false) if is_in_lab => "shared",
         (true, false) if has("figure") || has("embed") => "player",
         (true, false) => "runs",
         _ if is_for_questions
@@ -238,7 +238,7 @@ fn bundle_name<'a>(fragment: &Fragment, chunk: &'a str) -> &'a str {
         {
             "questions"
         }
-        _ if is_shared_state && is_in_preview => "state",
+        _ if is_shared_state && is_in_lab => "state",
         _ if is_shared_state => "tools",
         _ if is_self_contained(chunk) || sharers == 1 => chunk,
         _ if has("panels") => "panels",

@@ -80,6 +80,9 @@ pub(crate) fn finish_site(
         video::write(site)?;
         embed::add_lab_titles(site, &content.fragments.lab_titles)?;
         page = fill_shell(&page, &content.fragments).context(HOME_PAGE)?;
+    } else {
+        let note = fs::read_to_string(workspace::root().join("static/templates/shell/home-pending.html"))?;
+        page = html::fill_placeholder(&page, "home", &note)?;
     }
     // This must follow `add_lab_titles`, which looks for a line of the source.
     for name in ["worker.js", "fault-scope.js"] {
@@ -110,17 +113,13 @@ pub(crate) fn finish_site(
     offline::write_manifest(site, |name, content| asset_url(&pages, name, content))
 }
 
-/// Replaces the placeholders of `index.html`, and adds the `help` link from which the app learns of the course.
+/// Replaces the placeholders of `index.html`, and adds the `help` link from which the app learns of the other pages.
 fn fill_shell(page: &str, fragments: &Fragments) -> Result<String> {
     let help = Tag::Link { relation: "help", file: TEACHERS_PAGE }.render()?;
     let mut page = html::insert(page, Position::Before, "title", &help)?;
-    for (name, markup) in [
-        ("header", &fragments.header),
-        ("frames", &fragments.frame_index),
-        ("course", &fragments.course_link),
-        ("featured", &fragments.featured_runs),
-        ("labs", &fragments.lab_list),
-    ] {
+    for (name, markup) in
+        [("header", &fragments.header), ("frames", &fragments.frame_index), ("home", &fragments.home)]
+    {
         page = html::fill_placeholder(&page, name, markup)?;
     }
     Ok(page)

@@ -86,7 +86,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         }
         if app.is_ok() && published.is_none() {
             eprintln!(
-                "==> generating the search index, the pictures and the playground (usually 4 min at first)"
+                "==> generating the home page, the search index, the pictures and the playground (usually 4 min at first)"
             );
         }
         while let Event::Generated { build: origin, content } = events.recv()? {

@@ -19,9 +19,9 @@ use crate::html::{self, Position};
 use crate::postprocess::{csp, css, embed, metadata, playground, video};
 use crate::{licenses, workspace};
 
-/// What points to other files: links, meta tags, the start-up module and the shell's link to the course.
+/// What points to other files: links, meta tags, the start-up module and the links to other pages.
 const EXTERNAL_REFERENCES: &str = "link, meta[name^='faultscope-']:not([name='faultscope-digest']), \
-    script[type=module], .top-bar a[href$='.html'], .site-links noscript";
+    script[type=module], a[href$='.html']";
 
 /// The end of the page's head.
 #[derive(Template)]
@@ -180,7 +180,7 @@ mod tests {
         for (name, text) in [
             (
                 "index.html",
-                "<head><meta charset=\"utf-8\">\n<meta name=\"faultscope-offline\" content=\"./offline.js\">\n<title>Home</title><link rel=\"stylesheet\" href=\"./faultscope.css\"><script>first()</script><script type=\"module\">import './faultscope-page.js';</script></head><body><div class=\"site-links\"><noscript><a href=\"./teachers.html\"></a></noscript></div></body>",
+                "<head><meta charset=\"utf-8\">\n<meta name=\"faultscope-offline\" content=\"./offline.js\">\n<title>Home</title><link rel=\"stylesheet\" href=\"./faultscope.css\"><script>first()</script><script type=\"module\">import './faultscope-page.js';</script></head><body><a href=\"./teachers.html\"></a></body>",
             ),
             ("icon.svg", "<svg/>"),
             (css::FILE_NAME, "a{b: c}"),

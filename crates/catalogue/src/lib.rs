@@ -3,7 +3,7 @@
 //! The web app and the CLI reach runs through this crate and [`Session`], where each lab is type-erased behind
 //! [`Variant`](faultscope_lab::Variant), so they never name a protocol.
 //!
-//! The home page needs only each lab's [`LabSummary`], which is extracted at compile time. On the web, the
+//! A list of labs needs only each lab's [`LabSummary`], which is extracted at compile time. On the web, the
 //! lab itself is loaded on demand as a separate chunk. Native builds include all labs.
 
 pub mod bench;
@@ -17,10 +17,10 @@ use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun}
 use faultscope_framework::run::comparison::{self, ComparisonSpec};
 use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_framework::run::{link, link_recovery};
+use faultscope_lab::Lab;
 use faultscope_lab::experiment::Experiment;
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::open_error::OpenError;
-use faultscope_lab::{Lab, LabFamily};
 use faultscope_lesson::block::{Block, BlockError};
 use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_practice::Skill;
@@ -34,34 +34,13 @@ pub use lab_playground::raft_builder_source;
 pub struct LabSummary {
     /// The id used in URLs, such as `raft`.
     pub id: &'static str,
-    /// The family under which the lab is listed.
-    pub family: LabFamily,
     /// The display name.
     pub title: LocalizedText,
-    /// A one-sentence description.
-    pub summary: LocalizedText,
-    /// The failure scenario, phrased to follow "Broken by".
-    pub broken_by: LocalizedText,
-    /// The number of variants.
-    pub variant_count: usize,
-    /// The number of lessons.
-    pub lesson_count: usize,
-    /// The run spec of the home page preview.
-    pub preview: &'static str,
 }
 
 impl LabSummary {
     const fn from_lab(lab: &Lab) -> Self {
-        Self {
-            id: lab.id,
-            family: lab.family,
-            title: lab.title,
-            summary: lab.description,
-            broken_by: lab.broken_by,
-            variant_count: lab.variants.len() - lab.hidden_variants.len(),
-            lesson_count: lab.lessons.len(),
-            preview: lab.preview_spec,
-        }
+        Self { id: lab.id, title: lab.title }
     }
 }
 
@@ -82,7 +61,7 @@ static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 /// The experiments loaded so far, with the id of their lab.
 static LOADED_EXPERIMENTS: Mutex<Vec<(&str, &[&Experiment])>> = Mutex::new(Vec::new());
 
-/// The lab whose servers run the user's program. It is not part of the course, and has no card on the home page.
+/// The lab whose servers run the user's program. It is not part of the course.
 pub static CODING_LAB: LabSummary = LabSummary::from_lab(&lab_playground::LAB);
 
 const CODING_LAB_ID: &str = lab_playground::LAB.id;
@@ -110,12 +89,12 @@ pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
 
 macro_rules! catalogue {
     ($($name:ident => $package:ident $(+ $experiments:ident)?,)*) => {
-        /// The labs with built-in protocols, in home page order. Not available on the web, where it would
+        /// The labs with built-in protocols. Not available on the web, where it would
         /// defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
         pub static LABS: &[&Lab] = &[$(&$package::LAB),*];
 
-        /// The summaries of the labs with built-in protocols, in home page order.
+        /// The summaries of the labs with built-in protocols.
         pub static LAB_SUMMARIES: &[LabSummary] =
             &[$(LabSummary::from_lab(&$package::LAB)),*];
 

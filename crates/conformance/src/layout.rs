@@ -16,7 +16,7 @@ const VIEWPORTS: [(ScreenClass, f64, f64); 8] = [
     (ScreenClass::Phone, 390.0, 500.0),
     (ScreenClass::Phone, 493.0, 293.0),
     (ScreenClass::Phone, 298.0, 282.0),
-    (ScreenClass::Miniature, 304.0, 190.0),
+    (ScreenClass::Tablet, 680.0, 430.0),
 ];
 
 pub fn diagrams_are_legible(lab: &'static Lab) {
@@ -236,7 +236,7 @@ pub fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -> Vec<(
             let frame =
                 RenderOptions { width, height, class, lang, now_us, is_paused, ..RenderOptions::default() };
             let scene = render(session, &frame);
-            let problem = find_layout_problem(session, &frame, &scene);
+            let problem = find_layout_problem(session, &scene);
             problems.extend(problem.map(|problem| (format!("{class:?} {width} {}", lang.code()), problem)));
         }
     }
@@ -280,7 +280,7 @@ fn find_overlap(session: &Session, scene: &Scene) -> Option<String> {
 }
 
 /// Describes the first layout problem of a diagram at ordinary settings, where every node also has a name.
-fn find_layout_problem(session: &Session, frame: &RenderOptions, scene: &Scene) -> Option<String> {
+fn find_layout_problem(session: &Session, scene: &Scene) -> Option<String> {
     if scene.label.trim().is_empty() {
         return Some("the diagram has no title".to_owned());
     }
@@ -289,6 +289,6 @@ fn find_layout_problem(session: &Session, frame: &RenderOptions, scene: &Scene) 
             scene.layer(Layer::Nodes).iter().filter(|mark| mark.hit_target == HitTarget::Node(id.code()));
         marks.any(|mark| matches!(mark.shape, Shape::Text(_)))
     };
-    let nameless = shown_nodes(session).find(|&id| frame.class != ScreenClass::Miniature && !is_named(id));
+    let nameless = shown_nodes(session).find(|&id| !is_named(id));
     find_overlap(session, scene).or_else(|| nameless.map(|id| format!("{id} has no name")))
 }

@@ -59,7 +59,7 @@ pub enum Input {
 pub struct Environment {
     /// The language of notices and announcements.
     pub lang: Lang,
-    /// Whether the page is in another site's frame. Read only when the controller is created.
+    /// Whether the page is in another site's frame, or is the home page's figure. Read only when the controller is created.
     pub is_embedded: bool,
     /// Whether the user left the *Inspect* drawer open. Read only when the controller is created.
     pub prefers_inspect: bool,

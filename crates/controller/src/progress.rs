@@ -1,6 +1,5 @@
 //! The record of completed lessons, and that of the challenges met in *Play*.
 
-use faultscope_catalogue::LabSummary;
 use faultscope_lab::{Lab, LessonSource};
 
 /// A set of lessons, or of challenges, in its stored form: `LAB/ID` entries, separated by spaces.
@@ -28,13 +27,6 @@ impl CompletedLessons {
         let new = other.0.split_ascii_whitespace().filter(|entry| known.clone().all(|it| it != *entry));
         let merged = known.clone().chain(new).collect::<Vec<_>>().join(" ");
         std::mem::replace(&mut self.0, merged) != self.0
-    }
-
-    /// Returns the number of completed lessons in a lab.
-    pub fn count(&self, lab: &LabSummary) -> usize {
-        let is_in_lab = |entry: &&str| entry.split_once('/').is_some_and(|(id, _)| id == lab.id);
-        // The stored list may include lessons that have since been removed.
-        self.0.split_ascii_whitespace().filter(is_in_lab).count().min(lab.lesson_count)
     }
 
     /// Returns the lesson that a lab's introduction offers: the first uncompleted one, or else the first.

@@ -85,11 +85,6 @@ impl Route {
     }
 }
 
-/// Returns the fragment that opens a lab in *Play*, including the `#`.
-pub fn play_fragment(lab: &str) -> String {
-    format!("#{PLAY_PREFIX}{lab}")
-}
-
 /// Returns the URL of a place of the run's lab. If the run has a setup, *Your case* edits that.
 pub fn place_url(place: Place, session: &Session, lang: Lang) -> String {
     if place == Place::Case && !session.variant().setup_presets(session.settings()).is_empty() {

@@ -3,7 +3,6 @@
 pub mod diagram;
 pub mod embed;
 pub mod error_excerpt;
-pub mod home;
 pub mod icon;
 pub mod import;
 pub mod lab_link;

@@ -155,8 +155,6 @@ pub enum ScreenClass {
     /// Wider than 1180 px.
     #[default]
     Desktop,
-    /// A home page preview, which is the diagram scaled down.
-    Miniature,
 }
 
 impl ScreenClass {

@@ -11,8 +11,8 @@
 //!
 //! A view formats whatever refers to a node with [`Diagram::wording`]. Widgets draw all other text as it is.
 //!
-//! Lengths are pixels. The area is between [`MIN_SIZE`] and about [`MAX_SIZE`]; outside that range, and for
-//! previews, the renderer scales the finished picture. Where there is room, it also lays the picture out up to 15%
+//! Lengths are pixels. The area is between [`MIN_SIZE`] and about [`MAX_SIZE`]; outside that range,
+//! the renderer scales the finished picture. Where there is room, it also lays the picture out up to 15%
 //! smaller and then enlarges it, so that the smallest font is shown at 13 px.
 
 mod chart;

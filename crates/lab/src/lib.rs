@@ -70,7 +70,7 @@ use self::view::LabView;
 /// The [cost](Variant::step_cost) from which steps are slow: frames and shrinking then simulate fewer of them.
 pub const SLOW_STEP_COST: u32 = 200;
 
-/// A group of related labs. Families are declared in home page order, and each fills one row of cards.
+/// A group of related labs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LabFamily {
     /// Consensus.
@@ -158,7 +158,7 @@ pub struct Lab {
     /// The shortest known counterexample for each rule that can be disabled. See
     /// `faultscope_framework::analysis::ablation`.
     pub rule_counterexamples: &'static str,
-    /// The run spec of the home page preview, such as `raft:basic;r1;s4`.
+    /// The run spec of the poster and the social card, such as `raft:basic;r1;s4`.
     pub preview_spec: &'static str,
     /// The run spec of the scenario that a link to the lab plays: a small, correct one with continuing traffic, and
     /// without faults or a cursor. Early commands may start its load. Its settings are explicit, so that it can

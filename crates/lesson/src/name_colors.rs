@@ -1,7 +1,7 @@
 //! Gives the names in the sentences of lessons and the narrator the colours that they have in the diagram.
 
 use faultscope_framework::render::diagram;
-use faultscope_framework::render::diagram::PREVIEW_LAYOUT_SIZE;
+use faultscope_framework::render::diagram::SAMPLE_LAYOUT_SIZE;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::Lang;
@@ -78,7 +78,7 @@ fn color_names(
     session: &Session,
     options: RenderOptions,
 ) -> Sentence {
-    let (width, height) = PREVIEW_LAYOUT_SIZE;
+    let (width, height) = SAMPLE_LAYOUT_SIZE;
     let options = RenderOptions { width, height, now_us: session.now_us(), ..options };
     let render = || diagram::render(session, &options);
     let mut spans = Vec::new();

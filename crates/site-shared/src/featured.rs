@@ -7,7 +7,7 @@ use faultscope_i18n::{Entry, parse};
 use fs_err as fs;
 
 use crate::Bilingual;
-use crate::fields::{bilingual, field};
+use crate::fields::{bilingual, field, fields};
 
 /// The list of runs, relative to the workspace root.
 pub const SOURCE: &str = "static/content/featured.i18n";
@@ -20,19 +20,14 @@ pub struct FeaturedRun {
     pub title: Bilingual,
     /// The sentence below the heading.
     pub lead: Bilingual,
-    /// The run spec.
+    /// The block of the home page's figure.
+    pub block: String,
+    /// The run spec of the animation.
     pub spec: String,
     /// The virtual time from which the run plays.
     pub from_ms: u64,
     /// The virtual time until which the run plays.
     pub until_ms: u64,
-}
-
-impl FeaturedRun {
-    /// Returns the virtual time that the home page shows first.
-    pub const fn middle_us(&self) -> u64 {
-        u64::midpoint(self.from_ms * 1_000, self.until_ms * 1_000)
-    }
 }
 
 /// Reads the featured runs of the workspace in `root`.
@@ -53,6 +48,7 @@ fn read_run(entry: &Entry<'_>) -> Result<FeaturedRun> {
         lab: entry.rest.to_owned(),
         title: bilingual(field(entry, "title")?)?,
         lead: bilingual(field(entry, "lead")?)?,
+        block: Vec::from_iter(fields(entry, "figure").map(Entry::text)).join("\n"),
         spec: field(entry, "run")?.text(),
         from_ms: read_ms("from-ms")?,
         until_ms: read_ms("until-ms")?,

@@ -35,12 +35,8 @@ impl Bilingual {
 /// The generated parts of files that xtask assembles. All but the last are HTML.
 #[derive(Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Fragments {
-    /// The featured runs of the shell, which the home page shows until the app loads.
-    pub featured_runs: String,
-    /// The shell's list of labs.
-    pub lab_list: String,
-    /// The shell's link to the course.
-    pub course_link: String,
+    /// The home page's main element.
+    pub home: String,
     /// The meta tag by which `static/js/first-frame.js` finds the first frames.
     pub frame_index: String,
     /// The shell's header.

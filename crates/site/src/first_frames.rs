@@ -11,7 +11,6 @@
 //! | `LAB/opening.reduced-motion` | The same moment, paused |
 //! | `LAB/lessons/ID` | The start of the transition to the lesson's first step |
 //! | `LAB/lessons/ID.reduced-motion` | The end of that transition, which reduced motion skips |
-//! | `LAB/featured` | A preview on the home page |
 //!
 //! `LAB/lessons/ID.json` is a lesson bundle with only that lesson, which the app then needs before it can paint.
 //!
@@ -31,7 +30,6 @@ use faultscope_lab::{Lab, LessonSource};
 use faultscope_lesson::progress::LessonProgress;
 use faultscope_scene::{HitTarget, SvgOptions, Theme, svg};
 use faultscope_sim::RunSpec;
-use faultscope_site_shared::featured::FeaturedRun;
 use faultscope_site_shared::paths::{EMBED_FRAMES_FOLDER, FRAMES_FOLDER};
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -48,8 +46,6 @@ const NARROW_SIZE: NamedSize = ("narrow", 390.0, 450.0);
 const DIAGRAM_SIZES: [NamedSize; 2] = [("wide", 870.0, 600.0), NARROW_SIZE];
 /// The sizes of an embedded run's diagram in a column of 700 pixels and on a phone.
 const EMBED_SIZES: [NamedSize; 2] = [("wide", 698.0, 466.0), NARROW_SIZE];
-/// The size of a featured run's preview. Previews of any size have the same layout.
-const PREVIEW_SIZE: NamedSize = ("preview", 400.0, 250.0);
 
 /// A diagram in one size and language.
 struct Frame {
@@ -72,16 +68,8 @@ impl Frame {
     }
 }
 
-/// Returns a line for each frame of a lab, of its lessons and of its featured runs.
-pub(crate) fn render(lab: &'static Lab, featured: &[FeaturedRun]) -> Result<String> {
-    let mut lines = lab_frames(lab)?;
-    for run in featured.iter().filter(|run| run.lab == lab.id) {
-        lines += &featured_frames(&run.spec, run.middle_us())?;
-    }
-    Ok(lines)
-}
-
-fn lab_frames(lab: &'static Lab) -> Result<String> {
+/// Returns a line for each frame of a lab and of its lessons.
+pub(crate) fn render(lab: &'static Lab) -> Result<String> {
     let default = RunSpec::new(lab.id, lab.variants[0].info().id).to_string();
     let mut session = faultscope_catalogue::open_at_start(&default)?;
     session.prepare_for_display();
@@ -129,13 +117,6 @@ fn lesson_frames(lab: &'static Lab, source: &LessonSource) -> Result<String> {
     session.seek_step(session.step());
     lines.extend(render(&format!("{name}.reduced-motion"), &session, true).iter().map(Frame::line));
     Ok(format!("{lines}{FRAMES_FOLDER}/{}/{name}.json {}\n", lab.id, json!({ source.id: source.text })))
-}
-
-fn featured_frames(spec: &str, at_us: u64) -> Result<String> {
-    let mut session = faultscope_catalogue::open(spec)?;
-    session.advance(at_us, u64::MAX);
-    let options = RenderOptions { class: ScreenClass::Miniature, ..RenderOptions::default() };
-    Ok(render_languages("featured", PREVIEW_SIZE, &session, &options, &[]).iter().map(Frame::line).collect())
 }
 
 /// Renders a lab page's diagram in each size and language.

@@ -80,7 +80,7 @@ pub(crate) fn find<'a>(labs: &[&'a SiteLab], id: &str) -> Option<&'a SiteLab> {
 /// Returns a small lab with the id `a`. What the tests do not depend on comes from a lab with several experiments.
 #[cfg(test)]
 pub(crate) fn test_lab() -> SiteLab {
-    use faultscope_lab::{CodeLine, Correctness, LabFamily, LessonSource};
+    use faultscope_lab::{CodeLine, Correctness, LessonSource};
 
     const TEXT: fn(&'static str, &'static str) -> LocalizedText = LocalizedText::new;
     let base = faultscope_catalogue::all_labs().find(|lab| lab.experiments.len() > 1).unwrap();
@@ -90,9 +90,7 @@ pub(crate) fn test_lab() -> SiteLab {
     let source = |it: &SiteLesson| LessonSource { id: it.id, title: it.title, is_core: it.is_core, text: "" };
     let definition = Box::leak(Box::new(Lab {
         id: "a",
-        family: LabFamily::Coordination,
         title: TEXT("A < B", "甲"),
-        broken_by: TEXT("w", "坏"),
         lessons: Vec::from_iter(lessons.iter().map(source)).leak(),
         ..*base
     }));

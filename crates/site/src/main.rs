@@ -12,6 +12,7 @@ mod first_frames;
 mod gallery;
 mod glossary;
 mod header;
+mod home;
 mod labs;
 mod metadata;
 mod pictures;
@@ -104,8 +105,7 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
     write(paths::BUILDER_FILE, faultscope_catalogue::raft_builder_source().as_bytes())?;
 
     let draw = |lab: &SiteLab| {
-        let render =
-            || Ok(first_frames::render(lab.definition, &featured)? + &posters::render(lab.definition)?);
+        let render = || Ok(first_frames::render(lab.definition)? + &posters::render(lab.definition)?);
         cache
             .get("pictures", lab.id, lab.id, render)
             .with_context(|| format!("cannot draw the lab {}", lab.id))
@@ -121,14 +121,23 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
     if cards {
         card::render_all(&labs, &cache)?.iter().try_for_each(|(path, png)| write(path, png))?;
     }
-    let fragments = render_fragments(&all_labs, &labs, &featured, &pictures, header("")?, &metadata)?;
+    for run in &featured {
+        home::stills(run)?.iter().try_for_each(|(path, svg)| write(path, svg.as_bytes()))?;
+    }
+    let fragments = render_fragments(
+        &all_labs,
+        home::render(&topics, &featured)?,
+        &featured,
+        &pictures,
+        header("")?,
+        &metadata,
+    )?;
     write(paths::FRAGMENTS_FILE, &serde_json::to_vec(&fragments)?)
 }
 
-/// `listed` are those of `all_labs` that the home page lists.
 fn render_fragments(
     all_labs: &[SiteLab],
-    listed: &[&SiteLab],
+    home: String,
     featured: &[FeaturedRun],
     pictures: &str,
     header: String,
@@ -141,9 +150,7 @@ fn render_fragments(
     });
     Ok(Fragments {
         header,
-        featured_runs: shell::FeaturedRuns { runs: featured }.render()?,
-        lab_list: shell::LabList::new(listed).render()?,
-        course_link: shell::CourseLink.render()?,
+        home,
         frame_index: shell::FrameIndex::new(all_labs, featured, pictures).render()?,
         home_tags: tags(paths::HOME_PAGE, strings::HOME_TITLE, strings::HOME_DESCRIPTION)?,
         embed_tags: tags(paths::EMBED_PAGE, strings::EMBED_TITLE, strings::EMBED_DESCRIPTION)?,

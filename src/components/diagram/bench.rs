@@ -57,7 +57,6 @@ fn paint_options(props: &PageProps) -> PaintOptions {
     PaintOptions {
         lang: props.lang,
         theme: props.resolved_theme,
-        is_preview: false,
         is_presentation: false,
         is_dashboard: false,
         is_playing: true,

@@ -42,8 +42,6 @@ pub(crate) struct PaintOptions {
     /// The language of labels.
     pub(crate) lang: Lang,
     pub(crate) theme: Theme,
-    /// Whether to draw a small preview without text.
-    pub(crate) is_preview: bool,
     /// Whether to enlarge everything for a projector.
     pub(crate) is_presentation: bool,
     /// Whether to draw only what an operator can observe.
@@ -189,11 +187,7 @@ impl DiagramCanvas {
         RenderOptions {
             width,
             height,
-            class: if options.is_preview {
-                ScreenClass::Miniature
-            } else {
-                ScreenClass::from_size(width, height)
-            },
+            class: ScreenClass::from_size(width, height),
             lang: options.lang,
             now_us,
             is_paused: !options.is_playing,

@@ -126,7 +126,6 @@ impl ReplayView {
         let options = PaintOptions {
             lang: props.lang,
             theme: props.theme,
-            is_preview: false,
             is_presentation: false,
             is_dashboard: false,
             is_playing: player.status() == ReplayStatus::Playing,

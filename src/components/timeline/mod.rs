@@ -63,9 +63,7 @@ struct Layout {
 impl Layout {
     fn new(class: ScreenClass, has_lanes: bool, branches: usize) -> Self {
         match class {
-            ScreenClass::Phone | ScreenClass::Miniature => {
-                Self { height: 36.0, bar_top: 12.0, is_full: false, has_spacetime: false }
-            }
+            ScreenClass::Phone => Self { height: 36.0, bar_top: 12.0, is_full: false, has_spacetime: false },
             ScreenClass::Tablet | ScreenClass::Desktop => {
                 // Reserve space for one branch, so that the first fork does not shrink the diagram.
                 let bar_top = 18.0 + BRANCH_OFFSETS_PX.1 * branches.max(1) as f64;
@@ -120,7 +118,7 @@ pub(crate) fn timeline(props: &TimelineProps) -> Html {
 /// Returns the left and right margins, in pixels.
 fn margins(class: ScreenClass) -> (f64, f64) {
     match class {
-        ScreenClass::Phone | ScreenClass::Miniature => (NARROW_MARGIN_PX, NARROW_MARGIN_PX),
+        ScreenClass::Phone => (NARROW_MARGIN_PX, NARROW_MARGIN_PX),
         ScreenClass::Tablet | ScreenClass::Desktop => MARGINS_PX,
     }
 }

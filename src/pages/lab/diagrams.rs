@@ -102,7 +102,6 @@ impl Diagrams {
         let options = PaintOptions {
             lang: controller.environment.lang,
             theme,
-            is_preview: false,
             is_presentation: controller.layout().view_mode == ViewMode::Presentation,
             is_dashboard,
             is_playing: controller.playback().is_playing(),

@@ -45,8 +45,10 @@ impl LabPage {
         let label = handle.read().lab().title.get(lang);
         let sentence = self.diagrams.show_drop_preview().unwrap_or_else(|| view.sentence.clone());
         let reset = strings::RESTART_EMBED.get(lang);
+        // The home page has a main landmark of its own.
+        let role = if host::is_embedded() { "main" } else { "group" };
         let main = html! {
-            <main class={classes!("layout", "figure", summary.is_some().then_some("pair"))} aria-label={label}>
+            <div {role} class={classes!("layout", "figure", summary.is_some().then_some("pair"))} aria-label={label}>
                 <DirectControls panel={panel.clone()} of_figure={view.controls.clone()} />
                 <p class="figure-sentence" aria-live="polite">{ sentence }</p>
                 if let Some(other) = &view.other_sentence { <p class="figure-sentence other" aria-live="polite">{ other }</p> }
@@ -65,7 +67,7 @@ impl LabPage {
                     { self.text_view(ctx, &panel) }
                 </section>
                 { self.view_comparison_diagram(summary.as_ref(), label, lang) }
-            </main>
+            </div>
         };
         self.view_page(ctx, Html::default(), main, &on_intent)
     }

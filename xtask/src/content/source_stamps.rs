@@ -5,7 +5,6 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
-use faultscope_site_shared::featured;
 use fs_err as fs;
 
 use crate::workspace;
@@ -17,7 +16,7 @@ const INPUT_FOLDERS: [&str; 3] = ["crates", LABS_FOLDER, "static/templates"];
 /// The folder in which each lab's protocol has a subfolder of the same name.
 const PROTOCOLS_FOLDER: &str = "crates/protocol/src";
 /// The inputs outside [`INPUT_FOLDERS`].
-const OTHER_INPUTS: [&str; 3] = ["Cargo.lock", "Cargo.toml", featured::SOURCE];
+const OTHER_INPUTS: [&str; 2] = ["Cargo.lock", "Cargo.toml"];
 
 /// The state of the sources at one moment.
 #[derive(Default)]
@@ -134,7 +133,6 @@ mod tests {
             ("crates/protocol/src/b/mod.rs", [true, true, false]),
             ("crates/lab-shared/src/coordination/view.rs", [true; 3]),
             ("crates/scene/src/lib.rs", [true; 3]),
-            ("static/content/featured.i18n", [true; 3]),
             ("static/templates/book/figure.html", [true; 3]),
             ("labs/a/tests/lab/main.rs", [false; 3]),
             ("crates/catalogue/tests/a.rs", [false; 3]),

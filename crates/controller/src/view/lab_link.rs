@@ -5,8 +5,6 @@ use crate::url;
 /// The part of a lab that a link opens.
 #[derive(Clone)]
 pub enum Destination {
-    /// The opening scenario.
-    Opening,
     /// The first lesson of the core path.
     FirstLesson,
     /// The lesson with this id.
@@ -17,7 +15,6 @@ impl Destination {
     /// Returns the id of the lesson to open, if any. The first lesson is unknown until the lab has loaded.
     pub fn lesson(&self, lab: &str) -> Option<&str> {
         match self {
-            Self::Opening => None,
             Self::FirstLesson => faultscope_catalogue::lab(lab)?.lessons.first().map(|lesson| lesson.id),
             Self::Lesson(id) => Some(id),
         }
@@ -36,10 +33,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn links_lead_to_opening_scenario_or_lesson() {
+    fn links_lead_to_the_first_lesson() {
         for lab in LABS {
             let opening = format!("#{}", lab.id);
-            assert_eq!(Destination::Opening.url(lab.id), opening);
             assert_eq!(
                 Destination::FirstLesson.url(lab.id),
                 format!("?lesson={}{opening}", lab.lessons[0].id)

@@ -1,8 +1,6 @@
-//! The pace of an exercise's moves, of previews, and of free play: after a fault, at a chosen speed and while paused.
+//! The pace of an exercise's moves, and of free play: after a fault, at a chosen speed and while paused.
 
-use faultscope_conformance::pacing_recording::{MAX_PLAYING_US, Recording};
-use faultscope_controller::site_content::FEATURED_RUNS;
-use faultscope_controller::view::home::preview::PreviewLoop;
+use faultscope_conformance::pacing_recording::Recording;
 use faultscope_framework::run::pacing::FastForward;
 use faultscope_sim::{IndexEntry, Node};
 
@@ -47,42 +45,6 @@ impl MoveRecording {
             None => Ok(()),
         }
     }
-}
-
-#[test]
-fn previews_show_their_events_and_loop() {
-    const FRAME_US: u64 = 50_000;
-    let featured = FEATURED_RUNS.iter().map(|run| (run.spec, Some(run.window_us)));
-    let cards = LABS.iter().map(|lab| (lab.preview_spec, None));
-    let mut faults = Vec::new();
-    for (spec, window_us) in featured.chain(cards) {
-        let mut preview = PreviewLoop::new(faultscope_catalogue::open(spec).unwrap(), window_us);
-        preview.advance(0);
-        let start_us = preview.session().now_us();
-        assert!(window_us.is_none_or(|(from_us, _)| from_us == start_us), "{spec} skips its start");
-        let (mut recording, mut end) =
-            (Recording::new(preview.session(), FRAME_US), preview.session().cursor_position());
-        let mut still_us = 0;
-        while preview.session().cursor_position() >= end {
-            assert!(recording.real_us() < 2 * MAX_PLAYING_US && still_us <= 3_000_000, "{spec} stands still");
-            let is_still = std::mem::replace(&mut end, preview.session().cursor_position()) == end;
-            still_us = if is_still { still_us + FRAME_US } else { 0 };
-            recording.add_frame(preview.session(), preview.count_label().is_some());
-            preview.advance(FRAME_US);
-        }
-        // The pause before the next pass is no part of the playing time.
-        recording.frames.truncate((MAX_PLAYING_US / FRAME_US) as usize);
-        assert_eq!(recording.frames.last(), Some(&end), "{spec} is too long");
-        let session = preview.session();
-        assert!(
-            session.run().actions().iter().all(|it| it.time.at_us <= end.now_us),
-            "{spec} skips an action"
-        );
-        let is_brief = (recording.real_us() < 5_000_000).then(|| "it loops too soon".to_owned());
-        faults
-            .extend(is_brief.or_else(|| recording.fault(session, 1)).map(|fault| format!("{spec}: {fault}")));
-    }
-    assert!(faults.is_empty(), "{}", faults.join("\n"));
 }
 
 /// Opens a Raft cluster that has a leader, and returns the action that crashes the

@@ -21,7 +21,7 @@ mod text_view;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
-use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::diagram::{
     Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE, MIN_WIDE_WIDTH, NameFitter,
 };
@@ -68,8 +68,8 @@ impl<'a> From<&'a Session> for Frame<'a> {
     }
 }
 
-/// The size at which a preview is laid out before it is scaled down.
-pub const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
+/// The size at which a diagram is laid out only to find its colours.
+pub const SAMPLE_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
 
 /// The factor that enlarges the smallest font to 13 px.
 const LEGIBLE_ZOOM: f64 = 1.182;
@@ -194,7 +194,7 @@ pub fn outline(scene: &mut Scene, target: HitTarget) {
 /// Returns the style in which the diagram draws a node's body at the session's cursor, or `None` if it is not
 /// drawn. Only the lab's view knows it, so this renders the whole diagram.
 pub fn node_body_style(session: &Session, id: NodeId) -> Option<Style> {
-    let (width, height) = PREVIEW_LAYOUT_SIZE;
+    let (width, height) = SAMPLE_LAYOUT_SIZE;
     let options = RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
     let scene = render(session, &options);
     let marks = scene.layer(Layer::Nodes).iter().filter(|mark| mark.hit_target == HitTarget::Node(id.code()));
@@ -204,9 +204,6 @@ pub fn node_body_style(session: &Session, id: NodeId) -> Option<Style> {
 /// Returns the factor by which the picture is scaled after layout.
 fn zoom(options: &RenderOptions) -> f64 {
     let ratio = |(width, height): (f64, f64)| (options.width / width).min(options.height / height).max(0.01);
-    if options.class == ScreenClass::Miniature {
-        return ratio(PREVIEW_LAYOUT_SIZE);
-    }
     let legible = ratio(ROOMY_SIZES[usize::from(options.width < MIN_WIDE_WIDTH)]).clamp(1.0, LEGIBLE_ZOOM);
     ratio(if options.is_dashboard { MIN_DASHBOARD_SIZE } else { MIN_SIZE }).min(ratio(MAX_SIZE).max(legible))
 }

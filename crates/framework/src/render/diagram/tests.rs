@@ -1,5 +1,6 @@
 //! Tests of the renderer on the example labs, with up to a thousand nodes.
 
+use faultscope_lab::appearance::ScreenClass;
 use faultscope_scene::{out_of_view, overlaps};
 
 use super::*;

@@ -1,9 +1,9 @@
-//! The home page's form for importing a run from a URL, a run spec or a file.
+//! The form for importing a run from a URL, a run spec or a file.
 
 use crate::components::icons::icon;
 use crate::components::import::{ImportFailure, ImportSource};
 use crate::pages::lazy_runs;
-use crate::platform::events::{dropped_files, take_files};
+use crate::platform::events::take_files;
 use crate::prelude::*;
 
 /// Properties of [`OpenRun`].
@@ -14,12 +14,11 @@ pub(super) struct OpenRunProps {
     pub on_intent: Callback<Intent>,
 }
 
-/// A text field and a drop zone that open a run.
+/// A text field and a file picker that open a run.
 #[component]
 pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
     let draft = use_state(String::new);
     let error = use_state(|| None::<ImportFailure>);
-    let is_drag_over = use_state(|| false);
     let lang = props.lang;
     let open = {
         let (error, on_intent) = (error.setter(), props.on_intent.clone());
@@ -44,24 +43,10 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
     let onchange = callback!([open], move |event: Event| {
         ImportSource::first_file(take_files(&event)).into_iter().for_each(|source| open.emit(source));
     });
-    let ondragover = drag_handler(&is_drag_over, true);
-    let ondragleave = drag_handler(&is_drag_over, false);
-    let ondrop = callback!([is_drag_over = is_drag_over.setter()], move |event: DragEvent| {
-        event.prevent_default();
-        is_drag_over.set(false);
-        ImportSource::first_file(dropped_files(&event)).into_iter().for_each(|source| open.emit(source));
-    });
     let message = error.as_ref().map(|error| error.message(lang));
     html! {
-        <div class={classes!("lab-card", "open-run", is_drag_over.then_some("drag-over"))} {ondragover} {ondragleave} {ondrop}>
-            <div class="drop-zone">
-                <label class="drop">
-                    { icon(Icon::File) }
-                    <span>{ strings::DROP_HERE.get(lang) }{ " " }<u>{ strings::CHOOSE_FILE.get(lang) }</u></span>
-                    <input class="visually-hidden" type="file" accept=".run,.lesson,.txt,.faultscope,.wasm,.js,.mjs,.cjs,.ts,text/plain" {onchange} />
-                </label>
-            </div>
-            <h3><span>{ strings::OPEN_A_RUN.get(lang) }</span></h3>
+        <section class="open-run">
+            <h2>{ strings::OPEN_A_RUN.get(lang) }</h2>
             <p>{ strings::OPEN_RUN_HELP.get(lang) }</p>
             <form {onsubmit}>
                 <label class="visually-hidden" for="open-run">{ strings::PASTE.get(lang) }</label>
@@ -69,17 +54,12 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
                     spellcheck="false" placeholder={strings::PASTE.get(lang)} aria-describedby="open-run-error"
                     aria-invalid={message.is_some().then_some("true")} />
                 <button type="submit" class="btn">{ strings::OPEN.get(lang) }</button>
+                <label class="btn">
+                    { icon(Icon::File) }<span>{ strings::OPEN_FILE_CHOOSE.get(lang) }</span>
+                    <input class="visually-hidden" type="file" accept=".run,.lesson,.txt,.faultscope,.wasm,.js,.mjs,.cjs,.ts,text/plain" {onchange} />
+                </label>
             </form>
             <p id="open-run-error" class="error-text" role="alert">{ message }</p>
-        </div>
+        </section>
     }
-}
-
-fn drag_handler(is_drag_over: &UseStateHandle<bool>, is_inside: bool) -> Callback<DragEvent> {
-    callback!([is_drag_over], move |event: DragEvent| {
-        event.prevent_default();
-        if *is_drag_over != is_inside {
-            is_drag_over.set(is_inside);
-        }
-    })
 }

@@ -1,4 +1,0 @@
-//! The logic of the home page.
-
-pub mod cards;
-pub mod preview;

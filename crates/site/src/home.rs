@@ -1,0 +1,83 @@
+//! Generates the home page's content, and the stills that stand in for its figure. `static/js/home.js` drives both.
+
+use anyhow::{Context, Error, Result, bail};
+use askama::Template;
+use faultscope_catalogue::places::Place;
+use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
+use faultscope_lab::i18n::Lang;
+use faultscope_lesson::block::Embed;
+use faultscope_scene::{SvgOptions, Theme, svg};
+use faultscope_site_shared::featured::{FeaturedRun, SOURCE};
+use faultscope_site_shared::{Bilingual, paths};
+
+use crate::labs::{self, SiteLab};
+use crate::pictures::shorten;
+use crate::strings;
+use crate::text::Localized;
+
+/// The size in CSS pixels for each of [`paths::STILL_WIDTHS`]: that of the live picture on a phone and on a laptop.
+const STILL_SIZES: [(f64, f64); 2] = [(390.0, 340.0), (680.0, 440.0)];
+
+#[derive(Template)]
+#[template(path = "home.html")]
+struct Home<'a> {
+    cards: Vec<Card<'a>>,
+    topics: &'a [&'a SiteLab],
+}
+
+/// A topic that the figure can show.
+struct Card<'a> {
+    lab: &'a SiteLab,
+    title: Bilingual,
+    /// The URL fragment of the figure's block, without the `#`.
+    fragment: String,
+    /// The label of the figure's button.
+    action: Bilingual,
+}
+
+impl<'a> Card<'a> {
+    fn new(run: &FeaturedRun, topics: &[&'a SiteLab]) -> Result<Self> {
+        let Embed::Figure(figure) = faultscope_catalogue::open_block(&run.block).map_err(Error::msg)? else {
+            bail!("the figure of “{}” needs a “control” line", run.lab);
+        };
+        let label = |lang| {
+            figure.controls(&figure.start, None, lang).into_iter().next().context("the figure has no button")
+        };
+        Ok(Self {
+            lab: labs::find(topics, &run.lab).with_context(|| format!("unknown lab “{}”", run.lab))?,
+            title: run.title.clone(),
+            fragment: format!("{BLOCK_PREFIX}{}", lesson_link::encode(&run.block)),
+            action: Bilingual { en: label(Lang::En)?.label, zh: label(Lang::Zh)?.label },
+        })
+    }
+}
+
+/// Returns the page's `main` element. `topics` are in course order.
+pub(crate) fn render(topics: &[&SiteLab], featured: &[FeaturedRun]) -> Result<String> {
+    let cards = featured.iter().map(|run| Card::new(run, topics)).collect::<Result<_>>().context(SOURCE)?;
+    Ok(Home { cards, topics }.render()?)
+}
+
+/// Returns the path in the site and the SVG of a figure's first frame, in each width and language. Unlike other
+/// pictures, they are cached for offline use.
+pub(crate) fn stills(run: &FeaturedRun) -> Result<Vec<(String, String)>> {
+    let mut files = Vec::new();
+    for lang in Lang::ALL {
+        let scenes =
+            faultscope_markdown::stills(&run.block, lang, STILL_SIZES).map_err(Error::msg).context(SOURCE)?;
+        for (width, mut scene) in paths::STILL_WIDTHS.into_iter().zip(scenes) {
+            scene.marks_mut().for_each(shorten);
+            let options = SvgOptions {
+                background: None,
+                use_css_variables: true,
+                id_prefix: "still",
+                language: lang.tag(),
+            };
+            files.push((
+                format!("stills/{}.{width}.{}.svg", run.lab, lang.tag()),
+                svg(&scene, Theme::default(), &options),
+            ));
+        }
+    }
+    Ok(files)
+}

@@ -1,0 +1,116 @@
+// Drives the home page's content (`static/templates/home.html`), before and after the app has started.
+//
+// The content stays outside the app's element, so that starting the app moves neither it nor the focus. It is in the
+// document only on the home page. `src/pages/home.rs` renders the figure that `#live-figure` names.
+
+for (const home of document.querySelectorAll('.home')) {
+  const root = document.documentElement;
+  const app = document.getElementById('app');
+  const [live, still] = [home.querySelector('#live-figure'), home.querySelector('.first-frame')];
+  const cards = [...home.querySelectorAll('.topic-cards button')];
+  const actions = [...home.querySelectorAll('.hero-actions button')];
+  let current = 0;
+
+  const showStill = async () => {
+    // The single-file build has no stills, and nothing to wait for.
+    if (!home.isConnected || !document.querySelector('meta[name="faultscope-frames"]')) return;
+    const size = matchMedia('(max-width: 560px)').matches ? 'narrow' : 'wide';
+    const path = `stills/${cards[current].dataset.topic}.${size}.${root.lang}.svg`;
+    if (still.dataset.path === path) return;
+    still.dataset.path = path;
+    still.replaceChildren();
+    const markup = await faultscopeHost.fetchText(path).catch((reason) => console.debug('failed to load a still:', reason)) || '';
+    // Some hosts answer a missing file with a page.
+    if (still.dataset.path === path && markup.startsWith('<svg')) still.innerHTML = markup;
+  };
+
+  // Asks the app for the current figure, unless it has been asked and has not failed.
+  const requestFigure = () => {
+    const { topic, block } = cards[current].dataset;
+    if (!home.isConnected || (live.dataset.topic === topic && !live.querySelector('.error-card'))) return;
+    Object.assign(live.dataset, { topic, block });
+    dispatchEvent(new Event('faultscope-figure'));
+  };
+
+  // The page's button stands in for the figure's: it takes that one's label, and keeps a press until it can pass it on.
+  const syncAction = () => {
+    const action = actions[current];
+    const button = live.querySelector(`[data-lab="${cards[current].dataset.topic}"] .direct-controls .btn`);
+    const label = button?.textContent ?? '';
+    if (action.lastChild.textContent !== label) action.lastChild.textContent = label;
+    if (button && action.hasAttribute('aria-busy')) {
+      action.removeAttribute('aria-busy');
+      button.click();
+    }
+  };
+
+  /** @param {number} index */
+  const select = (index) => {
+    if (index !== current) actions[current].removeAttribute('aria-busy');
+    current = index;
+    cards.forEach((card, other) => {
+      card.setAttribute('aria-pressed', String(other === index));
+      actions[other].parentElement.hidden = other !== index;
+    });
+    showStill();
+    requestFigure();
+    syncAction();
+  };
+
+  cards.forEach((card, index) => {
+    card.addEventListener('click', () => {
+      select(index);
+      live.scrollIntoView({ block: 'nearest' });
+    });
+    actions[index].addEventListener('click', () => {
+      actions[index].setAttribute('aria-busy', 'true');
+      select(index);
+    });
+  });
+  live.addEventListener('click', requestFigure);
+
+  // See src/state/progress.rs.
+  const showProgress = () => {
+    try {
+      const lessons = (localStorage.getItem('faultscope.lessons') ?? '').split(' ');
+      for (const row of home.querySelectorAll('.topic-list > li')) {
+        const total = Number(row.dataset.lessons);
+        const done = Math.min(total, lessons.filter((lesson) => lesson.startsWith(`${row.dataset.topic}/`)).length);
+        if (done) row.querySelector('h3').dataset.done = `✓ ${done} / ${total}`;
+      }
+    } catch (reason) {
+      console.debug('storage is unavailable:', reason);
+    }
+  };
+
+  // The browser would restore the position on Back before the content is there.
+  home.addEventListener('click', ({ target }) => {
+    if (/** @type {Element} */ (target).closest('a')) history.replaceState({ scrollY }, '');
+  });
+
+  const followApp = () => {
+    // The app empties its element before it first renders.
+    if (!app.firstChild) return;
+    const isShell = app.querySelector('.shell');
+    if (!app.querySelector('.home-top') || (isShell && location.hash)) {
+      if (home.isConnected) scrollTo(0, 0);
+      home.remove();
+      live.removeAttribute('data-topic');
+      actions[current].removeAttribute('aria-busy');
+      return;
+    }
+    if (!home.isConnected) {
+      app.after(home);
+      scrollTo(0, history.state?.scrollY ?? 0);
+    }
+    showStill();
+    showProgress();
+    if (!isShell) faultscopeHost.waitForIdle().then(requestFigure);
+  };
+
+  new MutationObserver(syncAction).observe(live, { subtree: true, childList: true, characterData: true });
+  new MutationObserver(showStill).observe(root, { attributeFilter: ['lang'] });
+  new MutationObserver(followApp).observe(app, { childList: true });
+  addEventListener('hashchange', followApp);
+  followApp();
+}
