@@ -106,6 +106,8 @@ pub(crate) struct Timelines {
     pub(super) faults: Vec<FaultMark>,
     /// The nodes that have been without both their memory and their disk.
     pub(super) erased: VecSet<NodeId>,
+    /// Whether the latest step sent a transfer that had been sent before.
+    pub(super) is_resending: bool,
     timelines: VecMap<NodeId, Timeline>,
     /// The running total drawn so far on each channel.
     totals: VecMap<(NodeId, NodeId), u32>,
@@ -262,6 +264,10 @@ impl Timelines {
 
 impl History<RecoveryNode> for Timelines {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        self.is_resending = step.sent().any(|sent| {
+            let drawn = self.totals.get(&(sent.from, sent.to));
+            matches!(*sent.body, Message::Money { total, .. } if drawn == Some(&total))
+        });
         if matches!(step.action, Some(Action::Wipe(_))) || step.kind == StepKind::Crash {
             let erased = world.nodes().filter(|node| node.status == Status::Down && node.has_lost_disk());
             erased.for_each(|node| self.record_erasure(node.id));

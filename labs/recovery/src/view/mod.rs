@@ -155,6 +155,7 @@ impl LabView for RecoveryModel {
         merge_fields([json!({
             "total": Money::new(world).total(),
             "unsaved": unsaved,
+            "is_resending": history.is_resending,
             "orphaned": history.transfers.iter().filter(|mark| mark.is_orphan()).map(|mark| mark.amount).sum::<u32>(),
             "unreachable": servers(&|node| node.id != first && is_unreachable(node)),
             "wiped": servers(&|node| node.has_lost_disk()),
