@@ -1,8 +1,11 @@
 //! Chooses the one sentence that answers a move.
 
+use std::cmp::Reverse;
+
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
+use super::event::Event;
 use super::{Acknowledgement, Remark, RemarkKind, Script, Story, Voice, is_brief};
 use crate::sentence::{Role, is_chinese};
 use crate::strings;
@@ -59,16 +62,19 @@ impl Story {
             return situation.cloned();
         }
         let violation = self.events.iter().filter(|it| it.is_violation).min_by_key(|it| it.line);
+        let told = |event: &Event| {
+            remarks.iter().find(|it| (it.kind, it.line) == (RemarkKind::Event(event.step()), event.line))
+        };
         if let Some(event) = violation.or_else(|| self.events.iter().find(|it| it.is_outcome)) {
-            let key = (RemarkKind::Event(event.step()), event.line);
-            return remarks.iter().find(|it| (it.kind, it.line) == key).cloned();
+            return told(event).cloned();
         }
         let action = made.remark(&made.own, Voice { script, session, lang });
-        let event = self.latest_remark(remarks, |kind| matches!(kind, RemarkKind::Event(_)));
+        let consequences = self.events.iter().filter(|it| !it.is_routine);
+        let event = consequences.max_by_key(|it| (it.step(), Reverse(it.line))).and_then(told);
         Some(match (situation, event) {
             _ if made.is_outcome => action,
             (Some(situation), _) if self.is_situation_new => {
-                let is_move_unread = event.is_none() && !made.is_linked;
+                let is_move_unread = self.events.is_empty() && !made.is_linked;
                 situation.after(&action, lang).filter(|_| is_move_unread).unwrap_or_else(|| situation.clone())
             }
             (_, Some(event)) => event.clone(),

@@ -52,6 +52,8 @@ pub(super) struct Event {
     pub(super) is_violation: bool,
     /// Whether it is the last of the move's consequences that the script marks as an `outcome`.
     pub(super) is_outcome: bool,
+    /// Whether its line would also have been told without the move, which made no request.
+    pub(super) is_routine: bool,
     /// Its words in the picture, beside the node of the first occurrence.
     pub(super) label: Option<FocusNote>,
     /// The clause, which still has the placeholders of [`EVENT_NODES`].
@@ -158,6 +160,7 @@ pub(super) fn choose(
                 position: run.position_after(step),
                 is_violation: true,
                 is_outcome: false,
+                is_routine: false,
                 label: None,
                 text: general::describe_violation(run, property),
                 prefix: None,
@@ -171,6 +174,10 @@ pub(super) fn choose(
     let is_unrelated = |event: &Event| {
         unrelated.iter().any(|it| (it.line, it.position.now_us) == (event.line, event.position.now_us))
     };
+    let is_request = forecast.made().is_some_and(|made| general::has_command(made.actions()));
+    for event in &mut events {
+        event.is_routine = !is_request && unrelated.iter().any(|it| it.line == event.line);
+    }
     let is_marked = |event: &Event| lines.iter().any(|it| it.is_outcome && Some(it.number) == event.line);
     let outcomes = events
         .iter_mut()
@@ -324,6 +331,7 @@ fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Node
         position,
         is_violation: false,
         is_outcome: false,
+        is_routine: false,
         label: line.label.clone().map(|text| FocusNote { node: nodes[0], part: None, text, is_label: true }),
         text,
         prefix: None,

@@ -290,6 +290,11 @@ fn large_sentence_is_the_result_of_the_latest_move() {
         ("event lost Ball\n  outcome\n  en: Lost\n", "do crash.n3", "Lost."),
         ("move made crash\n  outcome\n  en: Gone\n", "do crash.n3", "Gone."),
         ("event lost Ball\n  en: Lost\n", "do crash.n3; do crash.n2", "Lost."),
+        (
+            "event note caught\n  en: Caught\n",
+            "do crash.n3; do disk.n2.9000-9000",
+            "You made the disk writes of n2 take up to 9 ms, which shows only when it next waits for its disk.",
+        ),
         ("", "do crash.n3; do crash.n2", "You crashed n2. As before: Somebody is down."),
     ] {
         let report = last_report(&format!("lab ball\nstart s1;players=3\n{lines}{DOWN}"), "again", moves);
