@@ -51,7 +51,7 @@ pub(super) fn summary(world: World<'_>, history: &BalanceHistory) -> Map<String,
 }
 
 /// Returns the load, what the working servers in rotation can handle, and the nodes that limit that.
-fn capacity(world: World<'_>) -> Value {
+pub(super) fn capacity(world: World<'_>) -> Value {
     let (Some((id, balancer)), Some(params)) = (query::active_balancer(world), world.params()) else {
         return json!({});
     };

@@ -98,7 +98,8 @@ impl LabView for BalanceModel {
         let proxies: Vec<Node<'_>> = with_role(BALANCER).chain(with_role(REGISTRY)).collect();
         let headline = query::active_balancer(world).map_or_else(String::new, |(_, balancer)| {
             let count = balancer.backends.iter().filter(|it| it.is_available()).count();
-            fill!(strings::HEADLINE, diagram.lang(), count, all = servers.len())
+            let capacity = fields::capacity(world)["capacity"].as_u64().unwrap_or(0);
+            fill!(strings::HEADLINE, diagram.lang(), count, capacity)
         });
         diagram.optional_headline(&mut area, &headline, Tint::Neutral);
         let is_flow = area.width >= MIN_FLOW_WIDTH;
