@@ -26,7 +26,7 @@ mod start;
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::focus::FocusNote;
-use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, applied_actions};
+use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::{Lang, LocalizedString};
@@ -175,6 +175,8 @@ struct Acknowledgement {
     is_outcome: bool,
     /// Whether the move came with the run.
     is_linked: bool,
+    /// Whether it switched the variant.
+    is_switch: bool,
 }
 
 /// What follows from one move, or the opening before the first.
@@ -186,6 +188,8 @@ pub struct Story {
     button: Option<String>,
     /// The events to tell, in order.
     events: Vec<Event>,
+    /// The position from which the result is known. It is not after `rest`.
+    result: CursorPosition,
     /// The position from which the run rests, or only repeats itself.
     rest: CursorPosition,
     /// The line of the situation there, if any.
@@ -240,16 +244,22 @@ impl Story {
         };
         let ended = forecast.session();
         let rest = ended.position_after(rest_step(script, &forecast, told_step));
-        let at_rest = situation_in(script, &Evaluator::new(ended), &ended.run().state_after(rest.step));
+        let evaluator = Evaluator::new(ended);
+        let situation_at = |step| situation_in(script, &evaluator, &ended.run().state_after(step));
+        let at_rest = situation_at(rest.step);
         let is_situation_new =
             own.first().and_then(|made| earlier_situation(script, &forecast, made)) != at_rest;
+        let is_settled = |event: &&Event| is_situation_new && situation_at(event.step()) == at_rest;
+        let result =
+            answer::result_event(&events).or_else(|| events.iter().rev().take_while(is_settled).last());
+        let result = result.map_or(rest, |event| event.position);
         let rest_line = at_rest.map(|(line, _)| line);
-        Self { acknowledgement, button, events, rest, rest_line, is_situation_new, successes }
+        Self { acknowledgement, button, events, result, rest, rest_line, is_situation_new, successes }
     }
 
     /// Returns the position from which the result is told.
-    pub const fn rest_position(&self) -> CursorPosition {
-        self.rest
+    pub const fn result_position(&self) -> CursorPosition {
+        self.result
     }
 
     /// Returns the next position at which there is more to say, or `None` once the run has come to rest.
@@ -485,6 +495,7 @@ fn acknowledge(
         line: line.map(|it| it.number),
         is_outcome,
         is_linked,
+        is_switch: matches!(made.kind, MoveKind::Change(VARIANT_KEY, _)),
     }
 }
 

@@ -283,7 +283,7 @@ impl Controller {
         if self.player.playback.passage_end(&session) != Some(stop) {
             let (min_us, max_us) = if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
             // The move must have been read before its result replaces it.
-            let (view, last_stop) = (self.narrator_view(), planned.unwrap_or(story.rest_position()));
+            let (view, last_stop) = (self.narrator_view(), planned.unwrap_or(story.result_position()));
             let replaced = view.sentence.as_ref().filter(|_| self.figure.is_none() && stop == last_stop);
             let unread_us =
                 replaced.map_or(0, |it| reading_us(&it.text()).saturating_sub(self.moves.played_us));

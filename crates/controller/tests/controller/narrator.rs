@@ -17,7 +17,7 @@ const CRASH_LEADER: usize = 0;
 const PARTITION: usize = 2;
 const HEAL: usize = 3;
 const TRANSFER: usize = 0;
-const VOTE_NO: usize = 1;
+const VOTE_NO: usize = 2;
 const ADD_SERVER: usize = 0;
 const REMOVE_SERVER: usize = 1;
 
@@ -436,7 +436,7 @@ fn common_nouns_get_an_article_in_english_only() {
     let script = "lab queue\nnouns Broker\nopening\n  en: {n1} is {n1}\n  zh: {n1} 在运行\n";
     let [en, zh] = [Lang::En, Lang::Zh].map(|lang| {
         let mut page =
-            Page::open_in("queue:work-queue", None, Environment { lang, ..Environment::default() });
+            Page::open_in("queue:work-queue;r1;s2", None, Environment { lang, ..Environment::default() });
         page.input(Input::NarratorLoaded("queue", Some(script.to_owned())));
         page.said()
     });
@@ -689,6 +689,8 @@ fn step_on_the_way_is_a_label_in_the_picture() {
     page.send(Intent::Press(CRASH_LEADER));
     page.wait_until(|page| page.said().contains("times out"));
     let step = page.session().step();
+    page.wait_until(|page| page.said().contains("wins term"));
+    assert!(page.controller.narrator_view().sentence.as_ref().unwrap().text().contains("wins term"));
     page.wait_until(|page| page.controller.narrator_view().is_finished);
     assert_eq!(page.session().focus().note, None);
     page.send(Intent::SeekStep(step));
@@ -697,7 +699,7 @@ fn step_on_the_way_is_a_label_in_the_picture() {
 
 #[test]
 fn fault_starts_its_request_and_one_undo_takes_back_both() {
-    const CRASH_COORDINATOR: usize = 2;
+    const CRASH_COORDINATOR: usize = 1;
     let mut page = play("commit");
     let start = page.session().spec_without_cursor();
     let texts = large_sentences(&mut page, Intent::Press(CRASH_COORDINATOR));

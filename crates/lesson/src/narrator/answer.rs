@@ -6,7 +6,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use super::event::Event;
-use super::{Acknowledgement, Remark, RemarkKind, Script, Story, Voice, is_brief};
+use super::{Acknowledgement, Remark, RemarkKind, Script, Story, Voice, condition, is_brief};
 use crate::sentence::{Role, is_chinese};
 use crate::strings;
 
@@ -35,6 +35,12 @@ impl Acknowledgement {
     }
 }
 
+/// Returns the event that is a move's result: the violation that comes first in the file, or else the outcome.
+pub(super) fn result_event(events: &[Event]) -> Option<&Event> {
+    let violation = events.iter().filter(|it| it.is_violation).min_by_key(|it| it.line);
+    violation.or_else(|| events.iter().find(|it| it.is_outcome))
+}
+
 impl Story {
     /// Returns the move in a few words, or `None` before the first.
     pub fn brief_move(&self, script: &Script, session: &Session, lang: Lang) -> Option<Remark> {
@@ -53,22 +59,34 @@ impl Story {
         let Some(made) = &self.acknowledgement else {
             return remarks.last().filter(|it| it.fits()).or_else(|| remarks.first()).cloned();
         };
+        let voice = Voice { script, session, lang };
+        let told = |event: &Event| {
+            remarks.iter().find(|it| (it.kind, it.line) == (RemarkKind::Event(event.step()), event.line))
+        };
+        let result = result_event(&self.events);
         if self.next_stop(session).is_some() {
-            return self.brief_move(script, session, lang);
+            let early = match result {
+                Some(event) => told(event).cloned(),
+                None if made.is_outcome || session.step() < self.result.step => None,
+                None => script.situation(session, lang).filter(|it| it.line == self.rest_line),
+            };
+            return early.or_else(|| self.brief_move(script, session, lang));
         }
         let situation = remarks.last().filter(|it| it.kind == RemarkKind::Situation && it.line.is_some());
         // The run has moved on from the result.
         if situation.is_some_and(|it| it.line != self.rest_line) {
             return situation.cloned();
         }
-        let violation = self.events.iter().filter(|it| it.is_violation).min_by_key(|it| it.line);
-        let told = |event: &Event| {
-            remarks.iter().find(|it| (it.kind, it.line) == (RemarkKind::Event(event.step()), event.line))
-        };
-        if let Some(event) = violation.or_else(|| self.events.iter().find(|it| it.is_outcome)) {
+        if let Some(event) = result {
             return told(event).cloned();
         }
-        let action = made.remark(&made.own, Voice { script, session, lang });
+        let mut action = made.remark(&made.own, voice);
+        if made.is_switch && !action.fits() {
+            // An opening without conditions gives the variant's idea in fewer words.
+            let openings =
+                script.lines(condition::Role::Opening, session).filter(|it| it.conditions.is_empty());
+            action = voice.first_remark(RemarkKind::Opening, openings).map_or(action, |(opening, _)| opening);
+        }
         let consequences = self.events.iter().filter(|it| !it.is_routine);
         let event = consequences.max_by_key(|it| (it.step(), Reverse(it.line))).and_then(told);
         Some(match (situation, event) {
