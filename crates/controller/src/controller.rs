@@ -25,6 +25,7 @@ use std::cell::Ref;
 
 use beat_clip::BeatClip;
 use embed::Clip;
+use faultscope_catalogue::places::Place;
 use faultscope_core::NodeId;
 use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
@@ -72,8 +73,8 @@ pub struct Controller {
     beat_clip: Option<BeatClip>,
     /// The controls of an embed that is a figure.
     figure: Option<FigureState>,
-    /// The opening scenario, for as long as it plays untouched.
-    opening: Option<RunSpec>,
+    /// The place that the link names and the run with which it opens, for as long as that plays untouched.
+    opening: Option<(Place, RunSpec)>,
     /// Whether the next run to open replaces one that was playing, with another variant, setting or seed.
     resumes_playback: bool,
     /// Whether the next run to open is the displayed one with such a change, and so stays in its view.

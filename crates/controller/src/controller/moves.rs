@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use faultscope_catalogue::places::Place;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
 use faultscope_framework::run::pacing::{CursorTransition, FastForward};
@@ -155,6 +156,12 @@ impl Controller {
             Ok(start) if pending == PendingStart::Push => self.push_run(start),
             Ok(start) => self.replace_run(start),
             Err(message) => return self.notice = Some(message.into()),
+        }
+        // The short link leads to one variant, without the user's names or program.
+        let start = self.run.read().spec_without_cursor();
+        let is_usual = lab.opening.parse::<RunSpec>().is_ok_and(|opening| opening.variant == start.variant);
+        if is_usual && start.names.is_empty() && !self.run.read().traits().has_editor {
+            self.opening = Some((Place::Play, start));
         }
         self.play_start();
     }

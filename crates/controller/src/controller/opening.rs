@@ -3,6 +3,7 @@
 //! The address bar keeps that link until the user pauses or changes something, so that a reload and the browser's
 //! Back button also lead to a running lab.
 
+use faultscope_catalogue::places::{PLAY_PREFIX, Place};
 use faultscope_framework::run::opening;
 
 use super::Controller;
@@ -20,20 +21,24 @@ impl Controller {
             *clip = Clip::new(&self.run.read());
         } else if !self.environment.prefers_reduced_motion && !self.environment.is_play_link {
             self.play();
-            self.opening = Some(self.run.read().spec_without_cursor());
+            self.opening = Some((Place::Lessons, self.run.read().spec_without_cursor()));
         }
     }
 
-    /// Returns the lab's id while the opening scenario plays untouched, and `None` from then on.
+    /// Returns the place's short link while its first run plays untouched, and `None` from then on.
     pub(super) fn opening_link(&mut self) -> Option<String> {
         let session = self.run.read();
-        let is_untouched = self.opening.as_ref().is_some_and(|opening| {
-            self.player.is_continuous()
+        let is_untouched = self.opening.as_ref().is_some_and(|(place, opening)| {
+            // The start of *Play* is quiet, so its cursor matters only in the drawer.
+            let is_as_opened =
+                if *place == Place::Play { !self.is_inspecting() } else { self.player.is_continuous() };
+            is_as_opened
                 && *opening == session.spec_without_cursor()
                 && session.panels().is_empty()
                 && session.comparison().is_none()
         });
         self.opening.take_if(|_| !is_untouched);
-        is_untouched.then(|| session.lab().id.to_owned())
+        let (place, _) = self.opening.as_ref()?;
+        Some([if *place == Place::Play { PLAY_PREFIX } else { "" }, session.lab().id].concat())
     }
 }

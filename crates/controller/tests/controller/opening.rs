@@ -72,6 +72,19 @@ fn going_back_from_a_lesson_returns_to_the_running_lab() {
 }
 
 #[test]
+fn play_keeps_its_short_address_until_the_first_move() {
+    for link in ["play:raft", "play:ring", "play:commit"] {
+        let mut page = Page::open(link);
+        for _ in 0..50 {
+            page.frame();
+        }
+        assert_eq!(page.url(), link);
+        page.send(Intent::Act(Action::Pause(NodeId::server(1))));
+        assert!(page.url().contains("pause.n1"), "{}", page.url());
+    }
+}
+
+#[test]
 fn link_to_a_lesson_adds_no_history_entry_of_its_own() {
     let mut page = Page::open_in("raft", Some(raft().lessons[0].id), Environment::default());
     assert!(page.url().contains("lesson_") && page.history_len() == 1, "{}", page.url());
