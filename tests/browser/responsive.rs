@@ -107,7 +107,7 @@ fn every_view_gives_the_diagram_its_size() {
     let cases = [
         (laptop, vec![(learn, (860, 590)), (play, (860, 580))]),
         (View::DESKTOP, vec![(".inspect-handle", (640, 480))]),
-        (View::PHONE, vec![(learn, (390, 360)), (play, (390, 400)), (".inspect-handle", (390, 250))]),
+        (View::PHONE, vec![(learn, (390, 280)), (play, (390, 400)), (".inspect-handle", (390, 250))]),
         (landscape, vec![(learn, (344, 320)), (play, (344, 320)), (".inspect-handle", (344, 280))]),
     ];
     for (view, modes) in cases {

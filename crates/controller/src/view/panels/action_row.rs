@@ -4,14 +4,13 @@ use faultscope_lab::control::{Control, ControlKind};
 
 /// Returns the indexes of the controls in the row, and of the rest, both ascending.
 ///
-/// The row has the first two buttons and the last, which is usually *Heal*. Any other control is as wide as two buttons,
-/// so the first of them joins the row only beside a single button.
+/// The row has the first two buttons and the last, which is usually *Heal*. If there are fewer than three, it
+/// also has the first of the other controls, which are too wide for a second.
 pub fn split(controls: &[Control]) -> (Vec<usize>, Vec<usize>) {
     let is_button = |index: &usize| matches!(controls[*index].kind, ControlKind::Button(_));
     let mut row: Vec<usize> = (0..controls.len()).filter(is_button).collect();
     match row[..] {
         [first, second, .., last] => row = vec![first, second, last],
-        [_, _] => {}
         _ => row.extend((0..controls.len()).find(|index| !is_button(index))),
     }
     (0..controls.len()).partition(|index| row.contains(index))
@@ -22,7 +21,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn row_is_at_most_three_buttons_wide() {
+    fn row_has_at_most_three_controls() {
         let control = |kind| match kind {
             'b' => Control::button(Control::HEAL_LABEL, None),
             _ => Control::slider(Control::HEAL_LABEL, "size", [1, 2]),
@@ -30,7 +29,7 @@ mod tests {
         for (kinds, row, rest) in [
             ("bbbb", vec![0, 1, 3], vec![2]),
             ("sbbb", vec![1, 2, 3], vec![0]),
-            ("bbss", vec![0, 1], vec![2, 3]),
+            ("bbss", vec![0, 1, 2], vec![3]),
             ("sssb", vec![0, 3], vec![1, 2]),
             ("", vec![], vec![]),
         ] {
