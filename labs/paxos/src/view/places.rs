@@ -36,7 +36,8 @@ impl Places {
                 learners,
             };
         }
-        let side = (0.19 * height).clamp(58.0, 90.0);
+        // Spare height goes to the proposers first, because a small vote's tick covers its label.
+        let side = (height - 260.0).clamp(58.0, 90.0);
         let mut sides = [area.take_top(side), area.take_bottom(side)];
         let clients = sides.each_mut().map(|side| side.take_left(room(has_clients, 52.0)).take_left(28.0));
         let learners =
