@@ -264,7 +264,7 @@ fn draw_headline(world: World<'_>, history: &History, diagram: &mut Diagram<'_>,
         0 => (strings::HEADLINE_KEPT, Tint::Ok),
         _ => (strings::HEADLINE_LOST, Tint::Danger),
     };
-    diagram.optional_headline(area, &fill!(text, diagram.lang(), lost), tint);
+    diagram.optional_headline(area, text.get(diagram.lang()), tint);
 }
 
 /// Places the clients alternately to the left and right of the counter.
