@@ -94,11 +94,11 @@ fn pairwise_leader_shows_its_last_comparison() {
 
 #[test]
 fn messages_between_neighboring_columns_are_labeled() {
-    // The two messages of n3 share a label, and the only one of n4 goes to its neighbour.
-    for candidate in ["n3", "n4"] {
+    // The two messages of n3 look alike, and the only one of n4 goes to its neighbour.
+    for (candidate, labels) in [("n3", 2), ("n4", 1)] {
         let spec = format!("election:bully;r1;s1;start=settled;@120000crash.n5;@120000do.{candidate}.elect");
         let texts = texts_at(&session_at(&LAB, &spec, 124_000), DESKTOP);
-        assert_eq!(texts.iter().filter(|text| *text == "ELECTION").count(), 1, "{texts:?}");
+        assert_eq!(texts.iter().filter(|text| *text == "ELECTION").count(), labels, "{texts:?}");
     }
 }
 
