@@ -37,10 +37,14 @@ for (const home of document.querySelectorAll('.home')) {
     const action = actions[current];
     const button = live.querySelector(`[data-lab="${cards[current].dataset.topic}"] .direct-controls .btn`);
     const label = button?.textContent ?? '';
+    const isNew = label && !action.lastChild.textContent;
     if (action.lastChild.textContent !== label) action.lastChild.textContent = label;
     if (button && action.hasAttribute('aria-busy')) {
       action.removeAttribute('aria-busy');
       button.click();
+    } else if (isNew && current === 0 && !matchMedia('(prefers-reduced-motion: reduce)').matches) {
+      // A figure waits for its reader, but the page should open on a running system.
+      live.querySelector('.play').click();
     }
   };
 
@@ -88,12 +92,24 @@ for (const home of document.querySelectorAll('.home')) {
     if (/** @type {Element} */ (target).closest('a')) history.replaceState({ scrollY }, '');
   });
 
+  // Suspends playback as in an embed; see src/platform/embed.rs.
+  /** @param {boolean} isOffscreen */
+  const setOffscreen = (isOffscreen) => {
+    if (root.hasAttribute('data-offscreen') === isOffscreen) return;
+    root.toggleAttribute('data-offscreen', isOffscreen);
+    document.dispatchEvent(new Event('visibilitychange'));
+  };
+  const visibility = new IntersectionObserver((entries) => home.isConnected && setOffscreen(!entries.at(-1).isIntersecting));
+
   const followApp = () => {
     // The app empties its element before it first renders.
     if (!app.firstChild) return;
     const isShell = app.querySelector('.shell');
     if (!app.querySelector('.home-top') || (isShell && location.hash)) {
-      if (home.isConnected) scrollTo(0, 0);
+      if (!home.isConnected) return;
+      visibility.disconnect();
+      setOffscreen(false);
+      scrollTo(0, 0);
       home.remove();
       live.removeAttribute('data-topic');
       actions[current].removeAttribute('aria-busy');
@@ -105,6 +121,7 @@ for (const home of document.querySelectorAll('.home')) {
     }
     showStill();
     showProgress();
+    visibility.observe(live);
     if (!isShell) faultscopeHost.waitForIdle().then(requestFigure);
   };
 

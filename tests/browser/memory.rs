@@ -7,7 +7,7 @@ checks![
     Once(memory_stays_bounded_in_long_run),
     Once(repeated_navigation_does_not_leak),
     Once(hidden_or_paused_page_does_not_render),
-    Once(home_figure_does_not_render_at_rest)
+    Once(home_figure_plays_only_while_in_view)
 ];
 
 const ROUNDS: usize = 24;
@@ -156,12 +156,14 @@ fn hidden_or_paused_page_does_not_render() {
     page.finish();
 }
 
-fn home_figure_does_not_render_at_rest() {
+fn home_figure_plays_only_while_in_view() {
     let mut page = Page::open("", View { height: 420, ..View::DESKTOP });
     page.eval(COUNT_FRAMES_JS);
     super::lab_page::load_home_figure(&mut page);
+    page.fast_forward_until("[...painted.values()].some(count => count > 10)");
+    page.eval("scrollTo(0, 1000), true");
+    page.wait_for("document.documentElement.hasAttribute('data-offscreen')");
     page.advance(WATCH_MS);
-    assert_eq!(page.eval("painted.size"), 1);
     page.eval("painted.clear()");
     page.advance(WATCH_MS);
     assert_eq!(page.eval("painted.size"), 0);

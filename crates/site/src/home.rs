@@ -16,7 +16,7 @@ use crate::strings;
 use crate::text::Localized;
 
 /// The size in CSS pixels for each of [`paths::STILL_WIDTHS`]: that of the live picture on a phone and on a laptop.
-const STILL_SIZES: [(f64, f64); 2] = [(390.0, 340.0), (680.0, 440.0)];
+const STILL_SIZES: [(f64, f64); 2] = [(390.0, 324.0), (680.0, 424.0)];
 
 #[derive(Template)]
 #[template(path = "home.html")]
