@@ -80,7 +80,7 @@ fn setup_is_typed_tapped_and_played() {
     page.wait_for("location.hash.includes('logs=1.2_0')");
     page.click(".question-actions .primary");
     page.fast_forward_until("document.querySelector('.narrator')?.textContent.startsWith('Your setup')");
-    page.fast_forward_until("document.querySelector('.narrator')?.textContent.includes('wins term 3')");
+    page.fast_forward_until("document.querySelector('.narrator')?.textContent.includes('won term 3')");
     for (link, words) in [("ring", "Key 5 belongs to A"), ("commit", "blocked"), ("ring/servers", "10.0.1.5")]
     {
         page.eval(&format!("location.hash = 'setup:{link}', true"));

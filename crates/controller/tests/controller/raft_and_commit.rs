@@ -48,7 +48,7 @@ fn tapped_timer_fires_unless_its_server_is_frozen() {
         screen.tap(target(&screen, "Make n4 time out now"));
         assert!(screen.page.refusal().unwrap().starts_with("n4 is frozen"));
         screen.tap(target(&screen, "Make n3 time out now"));
-        hear(&mut screen, &["You made n3 time out early.", "n3 wins term 2"]);
+        hear(&mut screen, &["You made n3 time out early.", "n3 times out, and wins term 2"]);
         assert!(screen.page.url().contains("fire.n3.0"));
     }
 }

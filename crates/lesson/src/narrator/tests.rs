@@ -293,7 +293,7 @@ fn large_sentence_is_the_result_of_the_latest_move() {
         (
             "event note caught\n  en: Caught\n",
             "do crash.n3; do disk.n2.9000-9000",
-            "You made the disk writes of n2 take up to 9 ms, which shows only when it next waits for its disk.",
+            "You made the disk writes of n2 take up to 9\u{a0}ms, which shows only when it next waits for its disk.",
         ),
         ("", "do crash.n3; do crash.n2", "You crashed n2. As before: Somebody is down."),
     ] {
