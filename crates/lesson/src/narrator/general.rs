@@ -83,6 +83,9 @@ fn describe_timer(action: &str, forecast: &Forecast<'_>, made: &Move, lang: Lang
 
 /// Returns the template that adds what a move's only action means for its node, where a student would not know.
 fn meaning(action: &Action, forecast: &Forecast<'_>) -> Option<LocalizedText> {
+    if *action == Action::Restore {
+        return Some(strings::NARRATOR_FROM_NOW_ON);
+    }
     let [id] = action.nodes()[..] else {
         return spares_running_nodes(action, &forecast.before().world)
             .then_some(strings::NARRATOR_NO_NEW_CUT);

@@ -109,6 +109,7 @@ fn rare_faults_are_explained() {
         ("do crash.n3; do cut.n1_n2", "across that line anyway"),
         ("do crash.n2; do cut.n2", "matters once it restarts"),
         ("do processor.n2.20000-20000", "the others queue"),
+        ("do processor.n2.20000-20000; do restore", "normal from now on"),
         ("do processor.n2.20000-20000; do crash.n1; press heal", "then reset the speeds"),
     ] {
         let said = said(SCRIPT, "again", moves);
