@@ -39,8 +39,6 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         indexes.as_ref().is_none_or(|indexes| indexes.contains(index))
             && only.as_ref().is_none_or(|keys| keys.iter().any(|key| control.setting_key() == Some(key)))
     };
-    // A direct control for healing hides the toolbar's *Heal* button.
-    let has_heal = only.is_none() && controls.iter().any(Control::is_heal);
     let show = |(index, Control { label, kind })| {
         let label = session.with_custom_names(label.get(panel.lang), panel.lang);
         ShownControl { index, label, kind, is_repair: false, is_waiting: false }
@@ -60,7 +58,7 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         html! { <key={index}>{ control }</> }
     };
     html! {
-        <div class={classes!("direct-controls", has_heal.then_some("with-heal"))} role="group" aria-label={strings::DIRECT_CONTROLS.get(panel.lang)}>
+        <div class="direct-controls" role="group" aria-label={strings::DIRECT_CONTROLS.get(panel.lang)}>
             { for shown.into_iter().map(render) }
         </div>
     }
