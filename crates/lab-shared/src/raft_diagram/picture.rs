@@ -47,7 +47,9 @@ pub fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anch
     picture.caption_bare_clients(diagram, &mut unplaced);
     picture.draw_unplaced(diagram, &unplaced);
     // A partition or the border of a zone runs through the middle of the disc, and the seats show the same count.
+    // A small disc needs its middle for the winner's heartbeats, unless a lesson dims them.
     if let Some((_, tally)) = victory
+        && (diagram.is_wide() || diagram.has_focus())
         && diagram.source.world.partitions().is_empty()
         && picture.sectors().is_empty()
         && let Some(electorate) = tally.sole_electorate()
