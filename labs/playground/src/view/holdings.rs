@@ -29,7 +29,7 @@ pub(super) struct Field {
 }
 
 impl Field {
-    fn new(name: &str, value: &Value) -> Self {
+    fn new(name: &str, value: &Value, wording: Wording<'_>) -> Self {
         let (len, mut items): (usize, Vec<(String, Chip)>) = match value {
             Value::Array(items) => {
                 let item = |(index, value): (usize, &Value)| (index.to_string(), chip(text(value), value));
@@ -44,10 +44,13 @@ impl Field {
             _ => (0, Vec::new()),
         };
         items.reverse();
+        for (_, chip) in &mut items {
+            chip.label = wording.value(&chip.label);
+        }
         let short_name = abbreviate(name, 2 * MAX_CHARS);
         let caption =
             if len > 0 { format!("{short_name} ({len})") } else { format!("{short_name} = {}", text(value)) };
-        Self { name: name.to_owned(), caption, items, len }
+        Self { name: name.to_owned(), caption: wording.value(&caption), items, len }
     }
 
     pub(super) fn height(&self) -> f64 {
@@ -91,21 +94,26 @@ fn chip(label: String, value: &Value) -> Chip {
 }
 
 /// Returns as many of a running server's fields as fit `height`, in pixels.
-pub(super) fn fields(node: Node<'_>, history: &Observations, lang: Lang, mut height: f64) -> Vec<Field> {
+pub(super) fn fields(
+    node: Node<'_>,
+    history: &Observations,
+    wording: Wording<'_>,
+    mut height: f64,
+) -> Vec<Field> {
     let server = node.machine().and_then(PlaygroundNode::server).filter(|server| server.failure().is_none());
     // Reading the state runs the interpreter, so it is not done for a server without room for it.
     let Some(server) = server.filter(|_| height >= LINE_HEIGHT) else { return Vec::new() };
     let state = server.process.state_json().filter(|json| json.len() <= MAX_STATE_BYTES);
     let mut fields: Vec<Field> = match state.as_deref().map(parse_for_display) {
         Some(Value::Object(state)) => {
-            state.iter().take(8).map(|(name, value)| Field::new(name, value)).collect()
+            state.iter().take(8).map(|(name, value)| Field::new(name, value, wording)).collect()
         }
-        Some(state) => vec![Field::new("state", &state)],
+        Some(state) => vec![Field::new("state", &state, wording)],
         None => Vec::new(),
     };
     if let Some(messages) = history.confirmed.get(&node.id).filter(|_| fields.is_empty()) {
         let messages = Value::Array(messages.iter().map(|&message| message.into()).collect());
-        fields.push(Field::new(strings::CONFIRMED.get(lang), &messages));
+        fields.push(Field::new(strings::CONFIRMED.get(wording.lang), &messages, wording));
     }
     fields.retain_mut(|field| {
         if field.height() > height {

@@ -93,7 +93,7 @@ fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>,
     let line_count = u8::from(!title.is_empty() || logged.is_some()) + u8::from(observation.is_some());
     let text_height = f64::from(line_count) * LINE_HEIGHT;
     let room = if is_shown { slot.label.height - text_height } else { 0.0 };
-    let fields = holdings::fields(node, history, lang, room);
+    let fields = holdings::fields(node, history, wording, room);
     let height = text_height + fields.iter().map(holdings::Field::height).sum::<f64>();
     let mut lines = slot.label.centered(slot.label.width, height);
     // In a grid, a line halfway between two discs could belong to either.
