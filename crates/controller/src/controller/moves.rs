@@ -24,6 +24,10 @@ use crate::reopen::{self, ReopenedRun};
 const FIRST_STOP_US: (u64, u64) = (800_000, 2_700_000);
 /// The least and the most real time from one event to the next, or to the situation, in microseconds.
 const LATER_STOP_US: (u64, u64) = (1_500_000, 4_000_000);
+/// The real time after a move from which *Play* gives each further event only [`HURRIED_STOP_US`], in microseconds.
+const RESULT_DUE_US: u64 = 5_000_000;
+/// The time to read an event's label, in microseconds.
+const HURRIED_STOP_US: u64 = 1_000_000;
 
 /// What the user has done to the displayed run.
 #[derive(Default)]
@@ -288,7 +292,11 @@ impl Controller {
             return;
         };
         if self.player.playback.passage_end(&session) != Some(stop) {
-            let (min_us, max_us) = if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
+            let (min_us, mut max_us) =
+                if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
+            if self.figure.is_none() && stop <= story.result_position() {
+                max_us = max_us.min(RESULT_DUE_US.saturating_sub(self.moves.played_us).max(HURRIED_STOP_US));
+            }
             // The move must have been read before its result replaces it.
             let (view, last_stop) = (self.narrator_view(), planned.unwrap_or(story.result_position()));
             let replaced = view.sentence.as_ref().filter(|_| self.figure.is_none() && stop == last_stop);

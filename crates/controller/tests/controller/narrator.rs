@@ -727,3 +727,14 @@ fn start_again_returns_to_the_start_or_to_the_users_setup() {
         assert_eq!((page.session().spec_without_cursor(), page.said()), start);
     }
 }
+
+#[test]
+fn result_of_a_long_story_comes_within_nine_seconds() {
+    let mut page = play("raft");
+    for action in ["cut.n1_n2_c1", "do.c1.write.x.2", "crash.n5"] {
+        large_sentences(&mut page, Intent::Act(Action::parse(action).unwrap()));
+    }
+    page.send(Intent::Press(HEAL));
+    page.listen(9);
+    assert_ne!(page.controller.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
+}
