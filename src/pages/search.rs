@@ -18,8 +18,8 @@ const SECTIONS: [(Kind, LocalizedText); 5] = [
     (Kind::Lab, places::TOPICS),
     (Kind::Setup, Place::Case.title()),
     (Kind::Practice, Place::Practice.title()),
-    (Kind::Lesson, Place::Lessons.title()),
     (Kind::Term, strings::FOUND_TERMS),
+    (Kind::Lesson, Place::Lessons.title()),
 ];
 
 /// The search page. Its address holds the query, so that Back returns to the results.
