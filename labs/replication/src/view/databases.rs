@@ -70,7 +70,8 @@ pub(super) fn draw(
                 None => (strings::APPLIED_UP_TO, query::applied_lsn(node, server)),
             };
             diagram.describe(node.id, || fill!(text, lang, lsn));
-            ticked_end = lsn;
+            // Otherwise a primary's unacknowledged record would gain a tick when it steps down.
+            ticked_end = lsn.min(history.acknowledged_end(&server.log));
         }
         diagram.part("logs", |diagram| stacks.draw(node, ticked_end, diagram, inside));
     }

@@ -7,11 +7,12 @@ mod skills;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{
-    all_series, assert_agrees, assert_shows, body_of, counterexample, node_labels, observe, open,
-    oracle_trials, play, property_of, random_trial, sent_messages, session_at, state_of, texts_at,
-    trial_values, violated_properties, violations_of, visit_forwards_and_backwards,
+    DESKTOP, all_series, assert_agrees, assert_shows, body_of, counterexample, diagram_at, marks_of,
+    node_labels, observe, open, oracle_trials, play, property_of, random_trial, sent_messages, session_at,
+    state_of, texts_at, trial_values, violated_properties, violations_of, visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
+use faultscope_lab::prelude::ColorToken;
 use faultscope_protocol::replication::{Message, Reply, Stable, Write};
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
 use lab_replication::{EXPERIMENTS, LAB};
@@ -290,4 +291,21 @@ fn crashed_primary_is_not_a_standby() {
     let session = play(&LAB, "replication:sync;r1;s1;@1000crash.n1;@2000crash.n2", 10_000);
     assert!(state_of(&session, NodeId::server(1))["role"].is_null());
     assert_eq!(state_of(&session, NodeId::server(2))["role"], "standby");
+}
+
+#[test]
+fn unacknowledged_order_has_no_tick_on_any_server() {
+    for (fault, has_tick) in [("", true), (";@500crash.n3", false)] {
+        let spec = format!("replication:sync;r1;s1;clients=1;operations=0{fault};@1000do.c1.write");
+        let session = session_at(&LAB, &spec, 300_000);
+        assert_eq!(state_of(&session, NodeId::server(2))["applied"], 1);
+        let scene = diagram_at(&session, DESKTOP);
+        for id in [1, 2].map(NodeId::server) {
+            assert_eq!(
+                marks_of(&scene, id).any(|mark| mark.style.stroke == Some(ColorToken::Ok)),
+                has_tick,
+                "{id} in {spec}"
+            );
+        }
+    }
 }
