@@ -70,6 +70,10 @@ impl QuorumHistory {
             }
             let operation = &request.operation;
             let is_write = !matches!(operation.command, Command::Read { .. });
+            if is_write && matches!(request.reply, Some(Reply::Unavailable)) {
+                // The outline of the client's earlier write would pass for that of the failed one.
+                self.write.take_if(|write| write.client == id);
+            }
             if has_grown && is_write && request.is_closed {
                 merge(self.acknowledged.entry(operation.command.key()).or_default(), &operation.records);
             }

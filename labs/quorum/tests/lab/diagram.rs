@@ -102,3 +102,12 @@ fn one_outline_holds_a_quorum_with_gaps() {
     let mut outlines = marks_of(&scene, None).filter(|mark| mark.style.stroke.is_some());
     assert!(outlines.any(|mark| mark.bounds().contains_rect(first.union(last))));
 }
+
+#[test]
+fn failed_write_is_not_joined_to_an_earlier_quorum() {
+    let spec = "quorum:strict;r1;s1;commands=0;@1000do.c1.write.1.1;@100000cut.c1;@101000do.c1.write.1.2";
+    for (at_us, has_outline) in [(99_000, true), (3_000_000, false)] {
+        let texts = texts_at(&session_at(&LAB, spec, at_us), DESKTOP);
+        assert_eq!(texts.iter().any(|text| text.starts_with("Write quorum")), has_outline, "{texts:?}");
+    }
+}
