@@ -283,7 +283,8 @@ fn place_side_by_side(mut area: Rect, count: usize) -> (Vec<Rect>, Rect) {
 
 /// Places the clients in a row above the counter.
 fn place_in_rows(mut area: Rect, count: usize) -> (Vec<Rect>, Rect) {
-    let gap = (0.17 * area.height).min(52.0);
+    // The boxes need 140 px for a client to show both its token and a warning.
+    let gap = (0.17 * area.height).min(((area.height - 140.0) / 2.0).clamp(30.0, 52.0));
     area.take_top(gap);
     let counter = area.take_bottom((0.4 * area.height).clamp(68.0, 116.0)).centered(190.0, 116.0);
     area.take_bottom(gap);
