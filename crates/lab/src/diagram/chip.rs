@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use faultscope_scene::{Anchor, ColorToken, Icon, MarkRole, Pen, Point, Rect, Style, TextStyle, digest};
 
-use super::{Tint, WidgetPainter, font};
+use super::{Tint, WidgetPainter, elide, font};
 
 /// The state of a datum.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl ChipState {
 /// One datum, such as a key, record or amount. It looks the same at rest and in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chip {
-    /// The label, shown if it fits in full.
+    /// The label. If it does not fit, a wide chip shortens it, and a narrow one shows only its colour.
     pub label: String,
     /// The fill and outline colours.
     pub tint: Tint,
@@ -114,6 +114,9 @@ impl Chip {
     fn draw_with_label(&self, pen: &mut Pen<'_>, rect: Rect, label: &str) {
         let (style, color) = self.style();
         pen.rect(rect, 3.0_f64.min(rect.width / 4.0), style);
+        let is_shortened = rect.width >= MIN_SHORTENED_WIDTH && font::CAPTION.width_of(label) > rect.width;
+        let shortened = is_shortened.then(|| elide(label, font::CAPTION, rect.width - 2.0)).flatten();
+        let label = shortened.as_deref().unwrap_or(label);
         let font = [font::BODY, font::CAPTION].into_iter().find(|font| {
             font.width_of(label) <= rect.width && 1.15 * f64::from(font.size) <= rect.height + 0.5
         });
@@ -194,6 +197,8 @@ impl StripWindow {
 }
 
 const CELL_GAP: f64 = 3.0;
+/// The width from which a part of a label is enough to recognise it, in pixels.
+const MIN_SHORTENED_WIDTH: f64 = 60.0;
 
 impl WidgetPainter<'_> {
     /// Draws a chip that fills the rectangle. Under a [name](Self::named), it moves with its label; without one or a

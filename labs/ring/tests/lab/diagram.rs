@@ -566,3 +566,12 @@ fn lookup_shows_its_position_among_those_of_the_servers() {
         assert!(positions.iter().any(|position| *position != positions[0]), "{variant}: {positions:?}");
     }
 }
+
+#[test]
+fn long_key_is_shortened_in_its_chip() {
+    for variant in ["ring", "mod-n"] {
+        let spec = format!("ring:{variant};r1;s1;clients=1;look_up=somewhat+overlong+key+name");
+        let texts = texts_at(&session_at(&LAB, &spec, 10_000), (390.0, 400.0));
+        assert!(texts.iter().any(|text| text.starts_with("some")), "{variant}: {texts:?}");
+    }
+}
