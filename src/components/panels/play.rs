@@ -205,7 +205,8 @@ fn challenges(view: &NarratorView, panel: &PanelProps, is_folded: bool) -> Html 
     if !is_folded {
         return list;
     }
-    let trigger = html! { <>{ strings::PLAY_CHALLENGES.get(lang) }{ count }{ icon(Icon::ChevronDown) }</> };
+    let label = if view.are_challenges_hard { strings::HARD_CHALLENGES_SHORT } else { title };
+    let trigger = html! { <>{ label.get(lang) }{ count }{ icon(Icon::ChevronDown) }</> };
     let class = classes!("challenges-menu", view.achievement.is_some().then_some("just-met"));
     html! { <Menu {class} {trigger}>{ list }{ close_button(lang) }</Menu> }
 }
