@@ -37,8 +37,9 @@ for (const home of document.querySelectorAll('.home')) {
     const action = actions[current];
     const button = live.querySelector(`[data-lab="${cards[current].dataset.topic}"] .direct-controls .btn`);
     const label = button?.textContent ?? '';
-    const isNew = label && !action.lastChild.textContent;
-    if (action.lastChild.textContent !== label) action.lastChild.textContent = label;
+    const isNew = label && !action.dataset.label;
+    // An unchanged label keeps a browser's translation.
+    if (action.dataset.label !== label) action.querySelector('b').textContent = action.dataset.label = label;
     if (button && action.hasAttribute('aria-busy')) {
       action.removeAttribute('aria-busy');
       button.click();

@@ -27,7 +27,7 @@
 
   // Translates all text that is new, and returns the number of elements that had some.
   window.translatePage = (name) => {
-    const elements = [...document.querySelectorAll('#app :not(textarea, svg *)')]
+    const elements = [...document.querySelectorAll(':is(#app, .home) :not(textarea, svg *)')]
       .filter((element) => element.translate && [...element.childNodes].some(isTranslatable));
     for (const element of elements) {
       translators[name](element);
