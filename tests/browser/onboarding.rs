@@ -180,6 +180,10 @@ fn page_keys_drive_lesson_in_presentation_mode() {
     assert!(area_fraction.as_f64().unwrap() > 0.45, "{area_fraction}");
     let size = page.eval("parseFloat(getComputedStyle(document.querySelector('.narration')).fontSize)");
     assert!(size.as_f64().unwrap() >= 24.0, "{size} px");
+    // The lesson opens with an exercise. The key plays its solution, skips to the end of that, and moves on.
+    page.key("PageDown");
+    page.wait_for("document.querySelector('.goal-status.shown')");
+    page.key("PageDown");
     page.key("PageDown");
     page.wait_for("document.querySelectorAll('.lesson .step-dots .visited').length === 1");
     wait_for_lesson_text(&mut page);

@@ -75,6 +75,9 @@ fn app_start_causes_no_layout_shift() {
     let (_folder, site) = site_without_wasm();
     for view in VIEWS {
         let mut shell = open(&site, "", view);
+        // A page that is merely loading has no error message above its content.
+        shell.wait_for("document.querySelector('#loading[data-failed]')");
+        shell.eval("document.querySelector('#loading').remove(), true");
         let before = shell.eval(TOP_EDGES_JS);
         drop(shell.close());
         let mut page = Page::open("", view);
