@@ -257,9 +257,11 @@ impl Story {
         Self { acknowledgement, button, events, result, rest, rest_line, is_situation_new, successes }
     }
 
-    /// Returns the position from which the result is told.
-    pub const fn result_position(&self) -> CursorPosition {
-        self.result
+    /// Returns the number of [stops](Self::next_stop) after the session's cursor, up to that at which the result is told.
+    pub fn stops_to_result(&self, session: &Session) -> usize {
+        let mut steps = Vec::from_iter(self.events.iter().map(Event::step).chain([self.rest.step]));
+        steps.dedup();
+        steps.into_iter().filter(|&step| session.step() < step && step <= self.result.step).count()
     }
 
     /// Returns the next position at which there is more to say, or `None` once the run has come to rest.
@@ -452,7 +454,11 @@ fn working_copy(session: &Session, drops_future: bool) -> Session {
 
 /// Returns whether a move has effects, and is not a request that a fault's button has added.
 fn is_chosen(made: &Move) -> bool {
-    made.kind.has_effects() && !matches!(made.kind, MoveKind::Actions(_, Some(strings::NARRATOR_AUTOMATIC)))
+    made.kind.has_effects()
+        && !matches!(
+            made.kind,
+            MoveKind::Actions(_, Some(strings::NARRATOR_AUTOMATIC | strings::NARRATOR_FOLLOWED))
+        )
 }
 
 fn is_brief(clause: &LocalizedString) -> bool {

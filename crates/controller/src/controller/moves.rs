@@ -24,10 +24,12 @@ use crate::reopen::{self, ReopenedRun};
 const FIRST_STOP_US: (u64, u64) = (800_000, 2_700_000);
 /// The least and the most real time from one event to the next, or to the situation, in microseconds.
 const LATER_STOP_US: (u64, u64) = (1_500_000, 4_000_000);
-/// The real time after a move from which *Play* gives each further event only [`HURRIED_STOP_US`], in microseconds.
-const RESULT_DUE_US: u64 = 5_000_000;
-/// The time to read an event's label, in microseconds.
-const HURRIED_STOP_US: u64 = 1_000_000;
+/// The real time that the stops from a move in *Play* to its result share, in microseconds.
+const RESULT_DUE_US: u64 = 6_000_000;
+/// The least share of one stop, which is the time to read a label, in microseconds.
+const MIN_SHARE_US: u64 = 750_000;
+/// The number of stops that are expected after the last move of a press, before its story is known.
+const EXPECTED_STOPS: usize = 2;
 
 /// What the user has done to the displayed run.
 #[derive(Default)]
@@ -45,8 +47,10 @@ pub(super) struct UserMoves {
     pub(super) pending_start: Option<PendingStart>,
     /// The step, and whether playback ran, when the narrator last spoke. Nothing else changes its words within a frame.
     narrated: Option<(u64, bool)>,
-    /// The real time for which the latest move has played, in microseconds.
+    /// The real time for which the latest move or press has played, in microseconds.
     pub(super) played_us: u64,
+    /// The part of that time before the press made its fault, and the sentence named it.
+    waited_us: u64,
 }
 
 /// What becomes of the history entry of a run that is not the user's own.
@@ -66,11 +70,6 @@ pub(super) struct LabNarrator {
 }
 
 impl UserMoves {
-    /// Returns whether a request is playing only to bring about the moment of a fault.
-    fn awaits_fault(&self) -> bool {
-        self.plan.iter().any(|it| it.is_chosen)
-    }
-
     /// Keeps the moves for `next`, which is about to be displayed and repeats their actions from the start.
     pub(super) fn carry_over(&mut self, change: Option<MoveKind>, next: &Session) {
         self.next_log = Some(self.log.restarted(change, next));
@@ -263,7 +262,7 @@ impl Controller {
         let story = self
             .narrator()
             .and_then(Narrator::story)
-            .filter(|_| self.figure.is_none() && !self.moves.awaits_fault());
+            .filter(|_| self.figure.is_none() && self.moves.plan.is_empty());
         let session = self.run.read();
         let label = story.and_then(|it| it.label(&session));
         if label != session.focus().note.as_ref().filter(|it| it.is_label) {
@@ -287,26 +286,37 @@ impl Controller {
             .iter()
             .flat_map(FigureState::stops)
             .chain(planned)
-            .chain(story.and_then(|it| it.next_stop(&session)).filter(|_| !self.moves.awaits_fault()));
+            .chain(story.and_then(|it| it.next_stop(&session)).filter(|_| planned.is_none()));
         let Some((story, stop)) = story.zip(stops.min_by_key(|stop| (stop.now_us, stop.step))) else {
             return;
         };
         if self.player.playback.passage_end(&session) != Some(stop) {
-            let (min_us, mut max_us) =
-                if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
-            if self.figure.is_none() && stop <= story.result_position() {
-                max_us = max_us.min(RESULT_DUE_US.saturating_sub(self.moves.played_us).max(HURRIED_STOP_US));
-            }
-            // The move must have been read before its result replaces it.
-            let (view, last_stop) = (self.narrator_view(), planned.unwrap_or(story.result_position()));
-            let replaced = view.sentence.as_ref().filter(|_| self.figure.is_none() && stop == last_stop);
-            let unread_us =
-                replaced.map_or(0, |it| reading_us(&it.text()).saturating_sub(self.moves.played_us));
-            let min_us = min_us.max(unread_us).min(max_us);
+            let limits_us = if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
+            let (min_us, max_us) = self.shared_limits_us(limits_us, story.stops_to_result(&session));
             self.player
                 .playback
                 .set_passage(CursorTransition::towards(&session, stop, min_us, max_us), &session);
         }
+    }
+
+    /// Narrows the least and the most real time to the next stop in *Play*, so that a result that is `story_stops` stops away
+    /// comes soon, but not before the move has been read.
+    fn shared_limits_us(&self, (min_us, max_us): (u64, u64), story_stops: usize) -> (u64, u64) {
+        let UserMoves { plan, played_us, waited_us, .. } = &self.moves;
+        let (stops, replaces_sentence) = match plan.first() {
+            Some(next) => (plan.len() + EXPECTED_STOPS, next.is_chosen),
+            None => (story_stops, story_stops == 1),
+        };
+        if self.figure.is_some() || stops == 0 {
+            return (min_us, max_us);
+        }
+        let view = self.narrator_view();
+        let replaced = view.sentence.as_ref().filter(|_| replaces_sentence);
+        let unread_us =
+            replaced.map_or(0, |it| (waited_us + reading_us(&it.text())).saturating_sub(*played_us));
+        let share_us = RESULT_DUE_US.saturating_sub(*played_us) / stops as u64;
+        let max_us = max_us.min(share_us.max(MIN_SHARE_US).max(unread_us));
+        (min_us.max(unread_us).min(max_us), max_us)
     }
 
     /// Returns whether playback waits because the menu of a message is open in *Play*.
@@ -341,7 +351,7 @@ impl Controller {
         {
             narrator.ignored_suggestions = narrator.ignored_suggestions.saturating_add(1);
         }
-        self.moves.played_us = 0;
+        (self.moves.played_us, self.moves.waited_us) = (0, 0);
         self.moves.plan.clear();
         self.moves.log.record(kind, &self.run.read());
         (self.moves.refusal, self.moves.pending_start) = (None, None);
@@ -388,7 +398,8 @@ impl Controller {
             return;
         }
         let mut plan = std::mem::take(&mut self.moves.plan);
-        let PlannedMove { position, actions, label, .. } = plan.remove(0);
+        let PlannedMove { position, actions, label, is_chosen } = plan.remove(0);
+        let UserMoves { played_us, waited_us, .. } = self.moves;
         let made = self.run.edit(|session| {
             session.go_to(position, u64::MAX);
             session.extend_edit(&actions).map(|()| MoveKind::latest_actions(actions.len(), label, session))
@@ -396,7 +407,8 @@ impl Controller {
         match made {
             Ok(kind) => {
                 self.after_edit(Some(kind));
-                self.moves.plan = plan;
+                (self.moves.plan, self.moves.played_us) = (plan, played_us);
+                self.moves.waited_us = if is_chosen { played_us } else { waited_us };
             }
             Err(error) => self.report_rejection(&error),
         }

@@ -6,7 +6,7 @@ use faultscope_controller::view::panels::context_actions::node_actions;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::Correctness;
 use faultscope_lab::control::ControlKind;
-use faultscope_lesson::narrator::{Remark, RemarkKind, retargeted_spec};
+use faultscope_lesson::narrator::{Remark, RemarkKind, Script, retargeted_spec};
 use faultscope_sim::{Property, StepKind};
 
 use crate::prelude::*;
@@ -729,12 +729,23 @@ fn start_again_returns_to_the_start_or_to_the_users_setup() {
 }
 
 #[test]
-fn result_of_a_long_story_comes_within_nine_seconds() {
+fn result_of_a_long_story_comes_within_seven_seconds() {
     let mut page = play("raft");
     for action in ["cut.n1_n2_c1", "do.c1.write.x.2", "crash.n5"] {
         large_sentences(&mut page, Intent::Act(Action::parse(action).unwrap()));
     }
     page.send(Intent::Press(HEAL));
-    page.listen(9);
+    page.listen(7);
+    assert_ne!(page.controller.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
+}
+
+#[test]
+fn request_after_a_fault_keeps_the_fault_in_the_sentence() {
+    let mut page = play("lock");
+    let script = Script::parse(&crate::driver::narrator_text("lock")).unwrap();
+    let index = script.control_ids(&page.session()).iter().position(|id| id == "freeze-holder").unwrap();
+    page.send(Intent::Press(index));
+    page.listen(7);
+    assert!(page.said().starts_with("You froze Client c1, and a request follows."), "{}", page.said());
     assert_ne!(page.controller.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
 }

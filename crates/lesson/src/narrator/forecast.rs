@@ -25,7 +25,7 @@ pub(super) struct Forecast<'a> {
     /// The run, with its cursor at the end of the effects.
     session: &'a Session,
     /// The move, and then the earlier ones.
-    moves: &'a [&'a Move],
+    pub(super) moves: &'a [&'a Move],
     /// The state just before the move.
     before: SimState,
     steps: OnceCell<Vec<Step>>,

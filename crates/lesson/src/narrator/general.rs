@@ -12,6 +12,7 @@ use faultscope_lab::units::{format_duration, format_thousands};
 use faultscope_sim::{Action, Property, ScheduledAction, Status, World};
 
 use super::forecast::Forecast;
+use super::is_chosen;
 use super::script::Script;
 use crate::moves::has_effect;
 use crate::strings;
@@ -176,7 +177,19 @@ pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &Mov
         MoveKind::Actions(_, Some(strings::NARRATOR_AUTOMATIC)) => {
             strings::NARRATOR_AUTOMATIC.get(lang).to_owned()
         }
-        MoveKind::Undo(_, Some(strings::NARRATOR_AUTOMATIC)) => strings::NARRATOR_UNDID.get(lang).to_owned(),
+        MoveKind::Actions(_, Some(strings::NARRATOR_FOLLOWED)) => {
+            match forecast.moves.iter().find(|it| is_chosen(it)) {
+                Some(fault) => fill!(
+                    strings::NARRATOR_FOLLOWED,
+                    lang,
+                    action = describe_kind(script, forecast, &fault.kind, lang)
+                ),
+                None => strings::NARRATOR_AUTOMATIC.get(lang).to_owned(),
+            }
+        }
+        MoveKind::Undo(_, Some(strings::NARRATOR_AUTOMATIC | strings::NARRATOR_FOLLOWED)) => {
+            strings::NARRATOR_UNDID.get(lang).to_owned()
+        }
         MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
             let has = |is_match: fn(&Action) -> bool| actions.iter().any(|it| is_match(&it.action));
             let repairs = [

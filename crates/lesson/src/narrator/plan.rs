@@ -90,8 +90,13 @@ pub(crate) fn plan(
         planner.moves.last_mut()?.is_chosen = true;
         // The fault stands even if it leaves nobody to make the request.
         _ = planner.make_requests(&rule.after);
-        for request in planner.moves.iter_mut().filter(|it| !it.is_chosen) {
-            request.label = Some(strings::NARRATOR_AUTOMATIC);
+        let mut label = strings::NARRATOR_AUTOMATIC;
+        for planned in &mut planner.moves {
+            if planned.is_chosen {
+                label = strings::NARRATOR_FOLLOWED;
+            } else {
+                planned.label = Some(label);
+            }
         }
         Some(planner.moves)
     };
