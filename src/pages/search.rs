@@ -2,7 +2,7 @@
 
 use faultscope_catalogue::TITLES;
 use faultscope_catalogue::places::{self, Place};
-use faultscope_controller::view::search::{fragment_for, query_of, result_url};
+use faultscope_controller::view::search::{fragment_for, query_of, result_url, take_exact_term};
 use faultscope_search::{Index, Kind, Target};
 
 use crate::components::header::{place_links, site_header};
@@ -47,7 +47,7 @@ pub(crate) fn SearchPage(props: &PageProps) -> Html {
         event.prevent_default();
         focus::set_within(&gloo::utils::document_element(), ".search-result");
     };
-    let hits = (*index).as_ref().map(|index| index.search(&query)).unwrap_or_default();
+    let mut hits = (*index).as_ref().map(|index| index.search(&query)).unwrap_or_default();
     let (class, status) = match &*index {
         Err(reason) => (None, reason.get(lang).to_owned()),
         Ok(_) if query.trim().is_empty() => (None, strings::FIND_EXAMPLES.get(lang).to_owned()),
@@ -56,6 +56,7 @@ pub(crate) fn SearchPage(props: &PageProps) -> Html {
         }
         Ok(_) => (Some("visually-hidden"), fill!(strings::FOUND_COUNT, lang, count = hits.len())),
     };
+    let exact_term = take_exact_term(&mut hits, &query);
     html! {
         <div class="app home-page">
             { site_header(lang, props.theme, &props.on_intent) }
@@ -67,6 +68,7 @@ pub(crate) fn SearchPage(props: &PageProps) -> Html {
                         aria-label={strings::FIND.get(lang)} placeholder={strings::FIND.get(lang)} />
                 </form>
                 <p role="status" {class}>{ status }</p>
+                if let Some(term) = exact_term { <ul>{ result_item(&term, lang) }</ul> }
                 <div class="search-results">{ for SECTIONS.iter().map(|&(kind, title)| section(&hits, kind, title, lang)) }</div>
             </main>
         </div>

@@ -17,6 +17,13 @@ pub fn fragment_for(query: &str) -> String {
     format!("{SEARCH_FRAGMENT}:{query}")
 }
 
+/// Removes and returns the best term whose name is the whole query, which the page shows first.
+pub fn take_exact_term<'a>(hits: &mut Vec<Target<'a>>, query: &str) -> Option<Target<'a>> {
+    let is_query = |name: &&str| name.eq_ignore_ascii_case(query.trim());
+    let index = hits.iter().position(|hit| hit.kind == Kind::Term && hit.title.iter().any(is_query))?;
+    Some(hits.remove(index))
+}
+
 /// Returns the relative URL of a result. A lab's is that of its essay, if the site `has_essays`.
 pub fn result_url(hit: &Target<'_>, has_essays: bool, lang: Lang) -> String {
     match (hit.kind, hit.lesson) {
@@ -31,6 +38,15 @@ pub fn result_url(hit: &Target<'_>, has_essays: bool, lang: Lang) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_term_with_the_name_of_the_query_comes_first() {
+        let term = Target { kind: Kind::Term, title: ["Quorum", ""], ..Target::default() };
+        let others = [Target { kind: Kind::Lab, ..term }, Target { title: ["Sloppy quorum", ""], ..term }];
+        let mut hits = vec![others[0], others[1], term];
+        assert_eq!(take_exact_term(&mut hits, "quorum "), Some(term));
+        assert_eq!(hits, others);
+    }
 
     #[test]
     fn results_lead_to_their_places() {
