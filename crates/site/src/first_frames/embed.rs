@@ -27,9 +27,10 @@ pub(super) fn lesson_metadata(title: &str, lesson: &LessonProgress, lang: Lang) 
 fn first_sentence(text: &str) -> &str {
     let ends = text.match_indices(['.', '?', '!', '。', '？', '！']).filter_map(|(index, mark)| {
         let end = index + mark.len();
-        // A full stop also occurs in numbers and abbreviations.
-        let next = text[end..].strip_prefix(' ');
-        (!mark.is_ascii() || next.is_some_and(|next| !next.starts_with(char::is_lowercase))).then_some(end)
+        // A full stop also occurs in numbers and abbreviations. A sentence may start with a name such as `c1`.
+        let next = text[end..].strip_prefix(' ').and_then(|rest| rest.split(' ').next());
+        let can_start = |word: &str| !word.starts_with(char::is_lowercase) || word.contains(char::is_numeric);
+        (!mark.is_ascii() || next.is_some_and(can_start)).then_some(end)
     });
     &text[..ends.min().unwrap_or(text.len())]
 }
@@ -50,6 +51,7 @@ mod tests {
     fn first_sentence_does_not_end_in_a_number_or_abbreviation() {
         for (text, expected) in [
             ("It takes 1.5 s, e.g. here. Then it ends.", "It takes 1.5 s, e.g. here."),
+            ("It has one copy. c1 writes.", "It has one copy."),
             ("Who leads? Nobody.", "Who leads?"),
             ("五台服务器。没有领导者。", "五台服务器。"),
             ("Only one.", "Only one."),
