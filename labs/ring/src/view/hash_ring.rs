@@ -514,7 +514,8 @@ impl RingGeometry {
                 .find(|disc| disc.server == arc.after && disc.origin.is_none())
                 .and_then(|disc| disc.turn);
             let Some(end) = end else { return };
-            sweep = (end - arc.start).rem_euclid(1.0);
+            // The arc starts at its heir if that is the only server left, and the arrow then goes all the way round.
+            sweep = Some((end - arc.start).rem_euclid(1.0)).filter(|&turns| turns > 1e-9).unwrap_or(1.0);
             self.draw_departure(cluster, diagram, ArcOwners { sweep, ..*arc }, places.diameter / 2.0);
             fill!(strings::CLOCKWISE_TO, diagram.lang(), server = heir)
         } else if cluster.is_switched() && !cluster.is_preview {
