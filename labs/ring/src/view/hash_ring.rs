@@ -580,7 +580,9 @@ fn draw_status(
     let inwards = geometry.center - disc.center();
     let across = Point::new(((disc.width + width) / 2.0 + 3.0).copysign(inwards.x), 0.0);
     let down = Point::new(0.0, ((disc.height + height) / 2.0 + 2.0).copysign(inwards.y));
-    let offsets = if inwards.x.abs() > inwards.y.abs() {
+    // Beside a server in a corner, the text would continue the name of a key.
+    let is_in_corner = cluster.has_left(server) && inwards.length() > geometry.radius + 1.0;
+    let offsets = if inwards.x.abs() > inwards.y.abs() && !is_in_corner {
         [across, down, down * -1.0]
     } else {
         [down, across, down * -1.0]
