@@ -259,7 +259,7 @@ impl App {
             }
             Route::Run(spec) => {
                 if let Some(run) = self.open(expand_lab_id(spec)) {
-                    run.0.restore_branches();
+                    run.0.restore_state();
                     self.page = Page::Lab(run);
                 }
             }

@@ -52,8 +52,8 @@ pub(crate) trait LoadedRun {
     fn spec(&self) -> String;
     /// Renders the run's lab page.
     fn page(&self, context: PageContext) -> Html;
-    /// Restores the branches stored in the current history entry.
-    fn restore_branches(&self);
+    /// Restores the state stored in the current history entry.
+    fn restore_state(&self);
     /// Pushes a history entry for the run.
     fn push_history(&self);
     /// Writes the run to the URL immediately, before navigating away.

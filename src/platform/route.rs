@@ -66,9 +66,9 @@ pub(crate) fn state() -> String {
     history.and_then(|history| history.state().ok()?.as_string()).unwrap_or_default()
 }
 
-/// Restores the branches stored in the current history entry.
-pub(crate) fn restore_branches(session: &mut Session) {
-    url::restore_branches(session, &state());
+/// Restores the state stored in the current history entry.
+pub(crate) fn restore_state(session: &mut Session) {
+    url::restore_state(session, &state());
 }
 
 fn write_history(entry: &HistoryEntry, update: impl FnOnce(&History, &JsValue, &str) -> Result<(), JsValue>) {

@@ -51,7 +51,6 @@ fn crash_and_restart_are_recorded_in_url(lab: &'static Lab) {
     assert_eq!(diagram_svg(&mut page), crashed, "the URL should reproduce the diagram");
     assert_eq!(native_session(&mut page).step(), at);
 
-    // Actions loaded from the URL cannot be undone, but new ones can.
     select_node(&mut page, server);
     page.click(RESTART_BUTTON);
     wait_until_hatched(&mut page, node, false);

@@ -14,6 +14,7 @@ mod lesson_code;
 mod lessons;
 mod moves;
 mod opening;
+mod page_state;
 mod player;
 mod publish;
 mod run_until;
@@ -203,7 +204,9 @@ impl Controller {
         // Dropping the file that a run needs acts like *Run*.
         let needs_file = self.run.read().settings().needs_file();
         let plays = needs_file && !self.environment.is_embedded && self.lesson.state == LessonState::About;
-        self.start_loading(if plays { AfterLoading::Play } else { AfterLoading::Stay });
+        let next = if plays { AfterLoading::Play } else { AfterLoading::Stay };
+        let was_playing = self.restore_moves();
+        self.start_loading(if was_playing { AfterLoading::Resume } else { next });
         self.start_opening();
         if std::mem::take(&mut self.resumes_playback) {
             self.play();

@@ -27,21 +27,21 @@ pub struct HistoryEntry {
 impl HistoryEntry {
     /// Creates the entry for a run as it is now.
     pub fn new(session: &Session) -> Self {
-        Self { fragment: fragment(&session.displayed_link()), state: serialize_branches(session) }
+        Self { fragment: fragment(&session.displayed_link()), state: serialize_state(session) }
     }
 }
 
-/// Serialises the inactive branches, one per line: the run spec, a tab and the name.
-fn serialize_branches(session: &Session) -> String {
+/// Serialises the page's state, and then the inactive branches, one per line: the run spec, a tab and the name.
+fn serialize_state(session: &Session) -> String {
     let lines = session
         .saved_branches()
         .into_iter()
-        .map(|branch| format!("{}\t{}", branch.run, branch.name.unwrap_or_default()));
-    lines.collect::<Vec<_>>().join("\n")
+        .map(|branch| format!("\n{}\t{}", branch.run, branch.name.unwrap_or_default()));
+    lines.fold(session.page_state.clone(), |state, line| state + &line)
 }
 
-/// Restores serialised branches into a session. Skips invalid lines, which may come from another build.
-pub fn restore_branches(session: &mut Session, serialized: &str) {
+/// Restores [`HistoryEntry::state`] into a session. Skips invalid lines, which may come from another build.
+pub fn restore_state(session: &mut Session, serialized: &str) {
     let parse_line = |line: &str| {
         let (run, name) = line.split_once('\t')?;
         Some(SavedBranch {
@@ -49,7 +49,9 @@ pub fn restore_branches(session: &mut Session, serialized: &str) {
             run: run.parse().ok()?,
         })
     };
-    session.restore_branches(serialized.lines().filter_map(parse_line).collect());
+    let mut lines = serialized.lines();
+    lines.next().unwrap_or_default().clone_into(&mut session.page_state);
+    session.restore_branches(lines.filter_map(parse_line).collect());
 }
 
 /// The page that a URL refers to.
@@ -146,10 +148,10 @@ mod tests {
                 session.rename(session.current_branch(), "a name");
             }
             let mut restored = faultscope_catalogue::open(&session.spec().to_string()).unwrap();
-            restore_branches(&mut restored, &serialize_branches(&session));
+            restore_state(&mut restored, &serialize_state(&session));
             assert_eq!(restored.saved_branches(), session.saved_branches());
             assert_eq!(restored.saved_branches().len(), 2);
-            restore_branches(&mut restored, "nonsense\nraft\tx");
+            restore_state(&mut restored, "nonsense\nraft\tx");
             assert_eq!(restored.branches().len(), 3);
         }
     }

@@ -421,6 +421,35 @@ impl LessonProgress {
         }
     }
 
+    /// Returns the index of each step whose answer has been revealed, and of the chosen option, if any.
+    pub fn choices(&self) -> &[(usize, Option<usize>)] {
+        &self.choices
+    }
+
+    /// Restores one of [`Self::choices`] in a lesson that has been resumed in `session`.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the step cannot be played.
+    pub fn restore_choice(
+        &mut self,
+        step: usize,
+        choice: Option<usize>,
+        session: &Session,
+    ) -> Result<(), LessonError> {
+        // A question's placeholders take their values from its own step.
+        let mut then = self.clone();
+        then.go_to_step(step, &mut session.fork())?;
+        match choice {
+            Some(choice) => then.choose(choice),
+            None => then.reveal(),
+        }
+        (self.predictions, self.open_tasks) = (then.predictions, then.open_tasks);
+        self.choices.push((step, choice));
+        self.reset_step();
+        self.finish_transition();
+        Ok(())
+    }
+
     fn prediction(&self) -> Option<Prediction> {
         let question = self.question()?;
         let fill = |text: &LocalizedString| LocalizedString {

@@ -87,7 +87,7 @@ impl RunLoader for Loader {
                 TimeoutFuture::new(0).await;
                 steps *= 2;
             }
-            route::restore_branches(&mut session);
+            route::restore_state(&mut session);
             Some(SessionHandle::new(session).into())
         })
     }
@@ -134,8 +134,8 @@ impl LoadedRun for SessionHandle {
         html! { <LabPage opened={self.clone()} kind={PageKind::LAB} {lang} {theme} {resolved_theme} {url_writer} {on_show_run} {on_intent} {error_card} /> }
     }
 
-    fn restore_branches(&self) {
-        self.write(route::restore_branches);
+    fn restore_state(&self) {
+        self.write(route::restore_state);
     }
 
     fn push_history(&self) {

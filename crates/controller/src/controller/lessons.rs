@@ -355,11 +355,12 @@ impl Controller {
     }
 
     fn resume_lesson(&mut self, text: &str, step: usize) -> Result<(), LessonError> {
+        let state = self.run.read().page_state.clone();
         let lesson = self.run.edit(|session| LessonProgress::resume(text, step, session))?;
         self.open_progress(lesson);
         self.hide_future();
         self.highlight_step_nodes();
-        Ok(())
+        self.restore_answers(&state)
     }
 
     fn open_progress(&mut self, progress: LessonProgress) {
@@ -394,12 +395,16 @@ impl Controller {
         if self.lesson.recorded_run.is_some() {
             return self.leave_lesson();
         }
+        if self.lesson.state.lesson().is_some_and(LessonProgress::is_solved) {
+            self.record_completion();
+        }
+        self.show_recap();
+    }
+
+    pub(super) fn show_recap(&mut self) {
         let Some(lesson) = self.lesson.state.lesson_mut() else { return };
         lesson.end();
         self.run.edit(|session| session.set_focus(Focus::default()));
-        if lesson.is_solved() {
-            self.record_completion();
-        }
         self.selection.lesson_nodes.clear();
         self.run.edit(Session::play_initial_span);
     }

@@ -22,6 +22,8 @@ pub(super) enum AfterLoading {
     Stay,
     /// Playback starts, if the cursor is at the start.
     Play,
+    /// Playback starts, wherever the cursor is.
+    Resume,
     /// The cursor moves back to this step.
     Seek(u64),
 }
@@ -271,9 +273,10 @@ impl Controller {
                 let has_failed = self.stops_at_failures() && failure_after(&self.run.read(), 0).is_some();
                 if let AfterLoading::Seek(step) = next {
                     self.run.edit(|session| session.seek_step(step));
-                } else if next == AfterLoading::Play
-                    && !has_failed
-                    && self.run.read().step() <= self.run.read().boot_steps()
+                } else if next == AfterLoading::Resume
+                    || (next == AfterLoading::Play
+                        && !has_failed
+                        && self.run.read().step() <= self.run.read().boot_steps())
                 {
                     self.play();
                 }

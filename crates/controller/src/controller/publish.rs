@@ -125,6 +125,9 @@ impl Controller {
         // Frames paint without waiting for a render, which may come much later on a slow device.
         let paints = matches!(cause, Cause::Scrub | Cause::Frame { .. } | Cause::IdleFrame);
         let renders = refreshes || cause == Cause::Request;
+        if renders {
+            self.store_page_state();
+        }
         if let Some(comparison) = self.comparison.as_mut().filter(|_| paints || renders) {
             comparison.follow(&self.run.read(), renders || cause == Cause::IdleFrame);
         }

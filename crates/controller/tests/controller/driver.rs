@@ -46,7 +46,7 @@ fn load(entry: &HistoryEntry) -> SessionHandle {
     let (link, user_lesson) = import::resolve_link(&url::expand_lab_id(link)).unwrap();
     let mut session = catalogue::open_lenient(&link).unwrap();
     session.set_user_lesson(user_lesson.map(Into::into));
-    url::restore_branches(&mut session, &entry.state);
+    url::restore_state(&mut session, &entry.state);
     SessionHandle::new(session)
 }
 

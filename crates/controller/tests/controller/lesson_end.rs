@@ -25,6 +25,18 @@ fn first_response_to_a_question_is_kept_until_the_end() {
         assert_eq!((prediction.is_correct, prediction.choice.is_some()), (choice == right, choice.is_some()));
         assert_eq!(prediction.choice.as_ref() == Some(&prediction.answer), choice == right);
         assert!(!prediction.question.get(Lang::Zh).contains('{'));
+
+        let mut page = Page::open(&lesson_link(&lesson, index));
+        page.send_lesson(choice.map_or(LessonIntent::RevealAnswers, LessonIntent::Choose));
+        page.reload();
+        assert_eq!((page.lesson().is_revealed(), page.lesson().choice()), (true, choice));
+        while !page.lesson().has_ended() {
+            page.leave_step();
+        }
+        page.navigate("play:raft");
+        page.go_back();
+        assert!(page.lesson().has_ended());
+        assert_eq!(page.lesson().predictions().first(), Some(prediction));
     }
 }
 

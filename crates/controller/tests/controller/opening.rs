@@ -125,6 +125,36 @@ fn back_returns_to_each_place_as_it_was_left() {
 }
 
 #[test]
+fn play_keeps_its_moves_and_playback_in_the_history_but_not_in_the_link() {
+    let is_anothers =
+        |page: &Page| page.controller.narrator_view().remarks.iter().any(|it| it.text().contains("omeone"));
+    for (link, is_playing) in
+        [("play:raft", true), ("play:raft", false), ("play:ring", true), ("play:commit", true)]
+    {
+        let (mut page, mut earlier) = (Page::open(link), Vec::new());
+        for node in [2, 3] {
+            page.frame();
+            earlier.push(page.session().spec_at_cursor());
+            page.send(Intent::Act(Action::Crash { node: NodeId::server(node), keep: 0 }));
+        }
+        if !is_playing {
+            page.key(" ");
+        }
+        let shared = Page::open(&page.url());
+        assert!(is_anothers(&shared) && !shared.session().can_undo() && !shared.is_playing(), "{link}");
+        page.navigate("paxos");
+        page.go_back();
+        assert!(!is_anothers(&page) && page.is_playing() == is_playing, "{link}");
+        while let Some(expected) = earlier.pop() {
+            page.reload();
+            page.send(Intent::Undo);
+            assert_eq!(page.session().spec_at_cursor(), expected);
+        }
+        assert!(!page.session().can_undo(), "{link}");
+    }
+}
+
+#[test]
 fn named_runs_stay_paused_at_their_start() {
     let opening = faultscope_catalogue::lab("raft").unwrap().opening;
     let embedded = Environment { is_embedded: true, ..Environment::default() };

@@ -13,7 +13,7 @@ use crate::run::session::Session;
 pub const VARIANT_KEY: &str = "variant";
 
 /// The number of moves that are remembered.
-const MAX_MOVES: usize = 64;
+pub const MAX_MOVES: usize = 64;
 /// The number of latest steps in which requests are compared. A slider replays them many times a second.
 const COMPARED_STEPS: u64 = 5_000;
 
@@ -183,6 +183,21 @@ pub struct MoveLog {
 }
 
 impl MoveLog {
+    /// Records the actions that the session can undo as the user's moves, without the buttons that made them.
+    pub fn restore(&mut self, session: &Session) {
+        let mut history = session.run().actions();
+        for (count, _) in session.undo_points() {
+            // One press may act at several times.
+            for actions in
+                history.get(count..).unwrap_or_default().chunk_by(|a, b| a.time.at_us == b.time.at_us).rev()
+            {
+                let kind = MoveKind::Actions(actions.to_vec(), None);
+                self.moves.insert(0, Move { kind, at_us: actions[0].time.at_us, history: history.to_vec() });
+                history = &history[..history.len() - actions.len()];
+            }
+        }
+    }
+
     /// Notes that the run was edited by a move of this kind, which ended at the session's cursor, or else in some
     /// other way. Either outdates an earlier move without effects, such as an undo.
     pub fn record(&mut self, mut kind: Option<MoveKind>, session: &Session) {

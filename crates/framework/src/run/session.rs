@@ -95,6 +95,8 @@ pub struct Session {
     panels: Vec<String>,
     /// The link displayed instead of the run's, which names only a lab or a step of a lesson.
     scenario_link: Option<String>,
+    /// One line that the page stores in its history entry, but not in the link.
+    pub page_state: String,
     /// The text of the user's lesson that the link carries.
     user_lesson: Option<Arc<str>>,
     names: node_names::Names,
@@ -247,6 +249,7 @@ impl Session {
             tree: BranchTree::new(),
             panels: spec.panels.clone(),
             scenario_link: None,
+            page_state: String::new(),
             user_lesson: None,
             names: node_names::Names::new(spec),
             focus: Focus::default(),

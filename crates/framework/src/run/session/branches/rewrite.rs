@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::collections::sort_by_key;
 use faultscope_lab::config_builder::at;
+use faultscope_lab::cursor::CursorPosition;
 use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 use super::super::{
@@ -100,6 +101,28 @@ impl Session {
         (self.names, self.focus) = (replaced.names.clone(), replaced.focus.clone());
         (self.comparison, self.hides_verdicts) = (replaced.comparison.clone(), replaced.hides_verdicts);
         Edit::Reopened(Arc::new(replaced))
+    }
+
+    /// Returns the number of actions and the cursor to which each undo would return, latest first. It ends at an edit that did
+    /// anything but append actions.
+    pub fn undo_points(&self) -> impl Iterator<Item = (usize, CursorPosition)> {
+        self.tree.undo.iter().rev().map_while(|edit| {
+            let (actions, position) = match edit {
+                Edit::Extended { other, .. } => (&other.actions[..], other.position),
+                Edit::Forked { from, position, .. } => {
+                    (self.branch_state(self.tree.get(*from)?).run.actions(), *position)
+                }
+                Edit::Reopened(_) | Edit::Deleted { .. } => return None,
+            };
+            self.run().actions().starts_with(actions).then_some((actions.len(), position))
+        })
+    }
+
+    /// Restores one of [`Session::undo_points`] as the oldest edit.
+    pub fn restore_undo_point(&mut self, action_count: usize, position: CursorPosition) {
+        let Some(actions) = self.run().actions().get(..action_count).map(<[_]>::to_vec) else { return };
+        let other = BranchVersion { actions, position, end_us: position.now_us, len: position.step };
+        self.tree.undo.insert(0, Edit::Extended { branch: self.tree.current, other });
     }
 
     /// Returns all inactive branches, so that they can be restored after reopening the run.
