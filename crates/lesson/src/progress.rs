@@ -506,6 +506,12 @@ impl LessonProgress {
         self.player.step().map(|_| self.player.narration(lang))
     }
 
+    /// Returns the text that the current step shows first, without markup: its first beat, less a `result` that waits.
+    pub fn first_text(&self, lang: Lang) -> Option<String> {
+        let beat = self.player.beats().first()?;
+        Some(if beat.opening(lang).is_empty() { beat.text(lang) } else { beat.opening(lang).to_owned() })
+    }
+
     /// Substitutes bound node names into lesson text.
     pub fn interpolate(&self, text: &LocalizedString, lang: Lang) -> String {
         self.player.interpolate(text, lang)

@@ -19,20 +19,8 @@ pub(super) fn standalone(markup: &str, metadata: Option<Value>) -> String {
 
 /// Returns the texts beside the frame of a lesson that has just begun.
 pub(super) fn lesson_metadata(title: &str, lesson: &LessonProgress, lang: Lang) -> Value {
-    let narration = lesson.narration(lang).unwrap_or_default();
-    json!({ "title": title, "stepCount": lesson.lesson().steps.len(), "sentence": first_sentence(&narration) })
-}
-
-/// Returns `text` up to the end of its first sentence.
-fn first_sentence(text: &str) -> &str {
-    let ends = text.match_indices(['.', '?', '!', '。', '？', '！']).filter_map(|(index, mark)| {
-        let end = index + mark.len();
-        // A full stop also occurs in numbers and abbreviations. A sentence may start with a name such as `c1`.
-        let next = text[end..].strip_prefix(' ').and_then(|rest| rest.split(' ').next());
-        let can_start = |word: &str| !word.starts_with(char::is_lowercase) || word.contains(char::is_numeric);
-        (!mark.is_ascii() || next.is_some_and(can_start)).then_some(end)
-    });
-    &text[..ends.min().unwrap_or(text.len())]
+    let sentence = lesson.first_text(lang).unwrap_or_default();
+    json!({ "title": title, "stepCount": lesson.lesson().steps.len(), "sentence": sentence })
 }
 
 #[cfg(test)]
@@ -45,18 +33,5 @@ mod tests {
         let expected = "<svg id=\"dark\" fill=\"var(--ink)\"><style>:root{--ink:#1B1D20;}:target{--ink:#ECE9E2;}\
             </style><metadata>\"\\u003c\\u0026\\u003e\"</metadata></svg>";
         assert_eq!(frame, expected);
-    }
-
-    #[test]
-    fn first_sentence_does_not_end_in_a_number_or_abbreviation() {
-        for (text, expected) in [
-            ("It takes 1.5 s, e.g. here. Then it ends.", "It takes 1.5 s, e.g. here."),
-            ("It has one copy. c1 writes.", "It has one copy."),
-            ("Who leads? Nobody.", "Who leads?"),
-            ("五台服务器。没有领导者。", "五台服务器。"),
-            ("Only one.", "Only one."),
-        ] {
-            assert_eq!(first_sentence(text), expected);
-        }
     }
 }
