@@ -48,6 +48,7 @@ fn search_finds_essays_setups_lessons_and_terms() {
     for (query, result) in [
         ("how servers agree", "li:first-child > [href='book/raft.html']"),
         ("What is Dynamo?", "li:first-child > [href='book/quorum.html']"),
+        ("arcs are not equal", "li:first-child > [href='book/ring.html']"),
         ("enter logs", "li:first-child > [href='#setup:raft/logs']"),
         ("xylophone", ".no-results"),
         ("hinted handoff", ".search-result p"),

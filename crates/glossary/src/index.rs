@@ -74,6 +74,9 @@ fn lab_document(lab: &Lab) -> Document<'static> {
         }
     }
     texts.extend(lab.properties.iter().map(|property| property.title));
+    for line in faultscope_catalogue::chapter_texts(lab).into_iter().flat_map(str::lines) {
+        keywords.extend(line.strip_prefix("## ").and_then(|heading| heading.split(" {#").next()));
+    }
     let essay_title = faultscope_catalogue::chapter_texts(lab)
         .map(|text| text.lines().find_map(|line| line.strip_prefix("# ")).unwrap_or_default());
     Document {
