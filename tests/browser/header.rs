@@ -8,12 +8,16 @@ checks![
     Once(search_finds_essays_setups_lessons_and_terms, MainPath)
 ];
 
-/// An expression for the header's height, the addresses of its places and pages, its topics, and its visible controls.
+/// An expression for the header's height, the addresses of its places and pages, its topics, its visible controls, and the
+/// elements and classes on which its styles rely.
 const HEADER_JS: &str = "(header => [
     header.offsetHeight,
     [...header.querySelectorAll('.places a, .toolbar a:not([hreflang])')].map(it => it.pathname + it.hash),
     [...header.querySelectorAll('.topics a')].map(it => it.textContent),
     [...header.querySelectorAll('a, button, summary')].filter(it => it.checkVisibility()).length,
+    [...header.querySelectorAll('div, nav, details, summary, hr, .brand, .logo, .theme-switch')]
+        .map(it => `${it.parentElement.className} > ${it.tagName}.${it.classList}`),
+    [...header.querySelectorAll('.logo *')].map(it => it.getAttribute('d') ?? it.getAttribute('r')),
 ])(document.querySelector('.top-bar'))";
 
 fn places_share_one_header_and_back_retraces_them() {
