@@ -25,6 +25,7 @@ use anyhow::{Context, Result};
 use askama::Template;
 use faultscope_npm::minify;
 use faultscope_site_shared::Fragments;
+use faultscope_site_shared::featured::{self, FeaturedRun};
 use faultscope_site_shared::paths::{self, BOOK_FOLDER, EMBED_PAGE, HOME_PAGE, TEACHERS_PAGE};
 use flate2::Crc;
 use fs_err as fs;
@@ -41,6 +42,13 @@ pub(crate) enum BuildMode {
     Release,
     /// Optimised for fast local rebuilds.
     Development,
+}
+
+/// The home page of `serve` until the generated content is ready.
+#[derive(Template)]
+#[template(path = "shell/home-pending.html")]
+struct PendingHome {
+    featured: Vec<FeaturedRun>,
 }
 
 /// Post-processes the site in Trunk's staging directory.
@@ -81,8 +89,8 @@ pub(crate) fn finish_site(
         embed::add_lab_titles(site, &content.fragments.lab_titles)?;
         page = fill_shell(&page, &content.fragments).context(HOME_PAGE)?;
     } else {
-        let note = fs::read_to_string(workspace::root().join("static/templates/shell/home-pending.html"))?;
-        page = html::fill_placeholder(&page, "home", &note)?;
+        let home = PendingHome { featured: featured::load(&workspace::root())? };
+        page = html::fill_placeholder(&page, "home", &home.render()?)?;
     }
     // This must follow `add_lab_titles`, which looks for a line of the source.
     for name in ["worker.js", "fault-scope.js"] {
