@@ -1,7 +1,7 @@
 //! The catalogue declares the fields that runs have, so that predicates accept those and no others.
 
 use faultscope_framework::run::predicate::Predicate;
-use faultscope_lab::fields::{FieldOwners, FieldSchema, FieldType};
+use faultscope_lab::fields::{Activity, FieldOwners, FieldSchema, FieldType};
 use faultscope_sim::Status;
 use serde_json::Map;
 
@@ -39,6 +39,7 @@ pub fn fields_and_notes_are_declared(lab: &'static Lab) {
         session
     });
     let mut found = BTreeMap::new();
+    let mut undeclared = Vec::new();
     for session in with_faults.chain(lab.lessons.iter().flat_map(|lesson| played_runs(lab, lesson.text))) {
         let (variant, interval) = (session.variant(), session.len() / STATES_PER_RUN + 1);
         let (id, notes) = (variant.info().id, variant.note_names());
@@ -67,7 +68,27 @@ pub fn fields_and_notes_are_declared(lab: &'static Lab) {
                 );
             }
         };
+        let mut seen = Vec::new();
         session.run().replay(1, session.len(), |state, step| {
+            let messages = step
+                .sent
+                .iter()
+                .flat_map(|it| [(it.from, Activity::Sends, &it.body), (it.to, Activity::Receives, &it.body)]);
+            let emitted = step.notes.iter().filter_map(|note| Some((step.node?, Activity::Notes, note)));
+            for (node, activity, body) in messages.chain(emitted) {
+                let role =
+                    session.run().config().nodes.iter().find(|it| it.id == node).map_or(0, |it| it.role);
+                let event = (FieldOwners::role(node.is_client(), role), activity, body.name());
+                if !seen.contains(&event) {
+                    seen.push(event);
+                    if activity
+                        .names(variant.fields(), event.0)
+                        .is_some_and(|names| !names.contains(&event.2))
+                    {
+                        undeclared.push(format!("{id}: {node}, role {role}: {activity:?} {}", event.2));
+                    }
+                }
+            }
             assert!(step.notes.iter().all(|note| notes.contains(&note.name())), "{id}: {:?}", step.notes);
             if step.number % interval == 0 || step.kind == StepKind::Crash {
                 check(None, 0, variant.summary(state, session.settings()));
@@ -77,7 +98,10 @@ pub fn fields_and_notes_are_declared(lab: &'static Lab) {
             }
         });
     }
-    assert!(found.is_empty(), "add these to the catalogue's `fields` blocks: {found:?}");
+    assert!(
+        found.is_empty() && undeclared.is_empty(),
+        "add these to the catalogue's `fields` blocks: {found:?} {undeclared:?}"
+    );
 }
 
 /// Asserts that `NODE.path = value` is valid for `owners`, and for another node only if its own role declares it too.
@@ -111,6 +135,7 @@ pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
                 FieldType::Node => "n1",
                 FieldType::Choice(options) => options,
                 FieldType::Text | FieldType::Any => "text",
+                FieldType::Activity(..) => continue,
             };
             for path in group.paths.split(' ') {
                 let path = path.replace("NODE", "n1").replace("INDEX", "last").replace("NUMBER", "1");
@@ -130,7 +155,7 @@ pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
         }
         for note in variant.note_names() {
             assert!(
-                is_valid(&format!("note \"{note}\"")) && !is_valid(&format!("note \"{note}q\"")),
+                is_valid(&format!("note \"{note}\" at n1")) && !is_valid(&format!("note \"{note}q\"")),
                 "{note}"
             );
         }

@@ -407,7 +407,10 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
             &["en:", "zh:", "type", "default", "param", "at-most", "help", "option", "from", "unlisted"]
         }
         "command" => &["en:", "zh:", "target", "takes", "repeats", "unlisted"],
-        "fields" => &["number", "boolean", "node", "text", "choice", "any", "from", "target"],
+        "fields" => &[
+            "number", "boolean", "node", "text", "choice", "any", "sends", "receives", "notes", "from",
+            "target",
+        ],
         "argument" => &["en:", "zh:", "type", "default", "options", "ids"],
         "experiment" => &["en:", "zh:", "question", "method", "source"],
         "scope" => &["modelled", "omitted"],

@@ -168,6 +168,9 @@
 //! A `target` line, as in a command, limits a block to some roles: `target Role(protocol::COORDINATOR)`, or `ClientRole` for
 //! clients. A node has the fields and values of every block that applies to it.
 //!
+//! The lines `sends`, `receives` and `notes` list the message types and notes of a block's nodes, as in
+//! `notes voted, became leader`. Without any such line, every node may have them all.
+//!
 //! # Properties, evidence and rules
 //!
 //! Lab code never spells a property id, an evidence key or a rule id, so it cannot misspell one.

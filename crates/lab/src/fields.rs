@@ -68,6 +68,37 @@ pub enum FieldType {
     Choice(&'static str),
     /// Any JSON value, such as the state of a user's program.
     Any,
+    /// Not a field, and without a path: message types or notes, which commas separate.
+    Activity(Activity, &'static str),
+}
+
+/// What a node does with a message type or a note.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Activity {
+    /// It sends the message.
+    Sends,
+    /// The message is addressed to it.
+    Receives,
+    /// It emits the note.
+    Notes,
+}
+
+impl Activity {
+    /// Returns the names that any of `owners` declares. Returns `None` if the protocol does not limit this activity by
+    /// role, and always in WebAssembly, whose download omits the names.
+    pub fn names(self, groups: &[FieldGroup], owners: FieldOwners) -> Option<Vec<&'static str>> {
+        let mut names: Option<Vec<_>> = None;
+        for group in groups {
+            if let FieldType::Activity(activity, list) = group.value_type
+                && activity == self
+            {
+                names
+                    .get_or_insert_default()
+                    .extend(list.split(',').filter(|_| owners.intersects(group.owners)));
+            }
+        }
+        names
+    }
 }
 
 /// Fields with the same owners and type.

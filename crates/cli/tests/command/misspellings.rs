@@ -155,6 +155,21 @@ fn field_or_value_of_another_role_is_an_error() {
 }
 
 #[test]
+fn message_or_note_of_another_role_is_an_error() {
+    const ERROR: &str = "this node's role";
+    assert_blocks(
+        "senders.md",
+        &[
+            ("lab commit|control transfer|check assert never message Prepare from n2", ERROR),
+            ("lab commit|control transfer|check assert never arrives Yes to n2", ERROR),
+            ("lab raft|control write|check assert never message RequestVote from c1", ERROR),
+            ("lab raft|control write|check assert never note \"became leader\" at c1", ERROR),
+            ("lab commit|control transfer|check assert never message No from n2 to n1", ""),
+        ],
+    );
+}
+
+#[test]
 fn server_is_absent_until_it_joins() {
     assert_blocks(
         "absent.md",

@@ -23,14 +23,25 @@ pub(super) fn groups(block: &Entry<'_>) -> Result<String, CodegenError> {
     let mut groups = String::new();
     for line in block.children.iter().filter(|line| !matches!(line.keyword, "from" | "target")) {
         let text = line.text();
+        let name = line.keyword[..1].to_uppercase() + &line.keyword[1..];
         let (paths, value_type) = match (line.keyword, text.split_once(" = ")) {
+            ("sends" | "receives" | "notes", _) => {
+                groups += "#[cfg(not(target_family = \"wasm\"))] ";
+                (
+                    "",
+                    format!(
+                        "Activity(faultscope_lab::fields::Activity::{name}, {:?})",
+                        text.replace(", ", ",")
+                    ),
+                )
+            }
             ("choice", Some((paths, options))) => {
                 (paths, format!("Choice({:?})", options.replace(", ", ",")))
             }
             ("choice", None) | (_, Some(_)) => {
                 return Err(CodegenError::new(line.line, "expected choice PATH… = VALUE, VALUE…"));
             }
-            (name, None) => (text.as_str(), name[..1].to_uppercase() + &name[1..]),
+            (_, None) => (text.as_str(), name),
         };
         groups += &format!(
             "faultscope_lab::fields::FieldGroup {{ owners: faultscope_lab::fields::FieldOwners::{owner}{roles}, \

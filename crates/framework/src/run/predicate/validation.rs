@@ -1,7 +1,7 @@
 //! Rejects a predicate that names something which no run of the protocol can have.
 
 use faultscope_core::NodeId;
-use faultscope_lab::fields::{FieldOwners, FieldSchema, FieldType};
+use faultscope_lab::fields::{Activity, FieldOwners, FieldSchema, FieldType};
 use faultscope_lab::i18n::{Lang, excerpt, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::{Setting, SettingKind};
@@ -50,8 +50,15 @@ impl Vocabulary<'_> {
             }
             ConditionKind::Summary(field) => self.check_field(field, FieldOwners::RUN),
             ConditionKind::Setting(field) => self.check_setting(field),
-            ConditionKind::Note { name, .. } => self.check_note(name),
-            ConditionKind::Message { name, .. } => self.check_message_type(name),
+            ConditionKind::Note { name, at } => {
+                self.check_note(name)?;
+                self.check_role(*at, Activity::Notes, name)
+            }
+            ConditionKind::Message { name, from, to, .. } => {
+                self.check_message_type(name)?;
+                self.check_role(*from, Activity::Sends, name)?;
+                self.check_role(*to, Activity::Receives, name)
+            }
             ConditionKind::Property { test, id } => self.check_property(*test, id),
             ConditionKind::Time(_)
             | ConditionKind::Idle
@@ -70,6 +77,16 @@ impl Vocabulary<'_> {
         // A server that joins has role 0.
         let role = self.config.nodes.iter().find(|spec| spec.id == node).map_or(0, |spec| spec.role);
         FieldOwners::role(node.is_client(), role)
+    }
+
+    fn check_role(&self, selector: NodeSelector, activity: Activity, name: &str) -> Result<(), NameError> {
+        if cfg!(not(target_family = "wasm"))
+            && let NodeSelector::Node(node) = selector
+            && let Some(known) = activity.names(self.variant.fields(), self.owners(node))
+        {
+            return NameError::check(strings::OTHER_ROLE, name, &known);
+        }
+        Ok(())
     }
 
     pub(crate) fn check_node(&self, node: NodeId) -> Result<(), NameError> {
@@ -179,7 +196,9 @@ impl Vocabulary<'_> {
             }
             Some(FieldType::Node) => "n1, c1, null".to_owned(),
             Some(FieldType::Text | FieldType::Any) => format!("{path} = \"{word}\""),
-            None => format!("{path}.len | {path}.{}", schema.keys().join(&format!(" | {path}."))),
+            None | Some(FieldType::Activity(..)) => {
+                format!("{path}.len | {path}.{}", schema.keys().join(&format!(" | {path}.")))
+            }
         };
         Err(wrong_value(test, &|_| expected.clone()))
     }
