@@ -19,6 +19,10 @@ const sharedScope = (() => {
 // The list and its promises belong to that window, because a frame can be removed at any time.
 sharedScope.faultscopeModules ??= new sharedScope.Map();
 
+// Leaving a page cancels its downloads, which looks like a network failure. Such a page runs no further task.
+/** @param {unknown} reason @returns {Promise<never>} */
+const rejectUnlessUnloading = (reason) => new Promise((_, reject) => setTimeout(reject, 0, reason));
+
 // Compiles the packed module that `download` returns, unless it is listed under `key`.
 /** @param {string} key @param {() => Promise<ArrayBuffer>} download @returns {Promise<WebAssembly.Module>} */
 const compileOnce = async (key, download) => {
@@ -30,7 +34,7 @@ const compileOnce = async (key, download) => {
   } catch (reason) {
     console.debug('failed to share a module:', reason);
   }
-  const compiled = download().then(compilePacked);
+  const compiled = download().then(compilePacked, rejectUnlessUnloading);
   modules.set(key, new sharedScope.Promise((resolve) => {
     // Whoever is waiting then loads the file itself, and reports its own failure.
     const withdraw = () => {

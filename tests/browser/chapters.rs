@@ -11,6 +11,7 @@ checks![
     Once(lesson_anchors_lead_to_a_heading_or_the_closing_list),
     Once(figure_works_in_place),
     Once(every_block_replaces_its_still_without_moving_the_text),
+    Once(leaving_while_figures_load_is_no_error),
     Once(blocks_are_stills_without_javascript),
     Once(unread_chapter_prints_every_still),
     Once(chapters_fit_a_phone),
@@ -122,6 +123,17 @@ fn every_block_replaces_its_still_without_moving_the_text() {
         assert_eq!(page.eval(heights), before, "{path}");
         page.finish();
     }
+}
+
+fn leaving_while_figures_load_is_no_error() {
+    let mut page = open_chapter("../teachers.html", View { height: 3000, ..View::DESKTOP });
+    // Nothing resumes these requests, so they are pending when the reader leaves.
+    page.call("Fetch.enable", json!({ "patterns": [{ "urlPattern": "*_bg.wasm*" }] }));
+    page.navigate(&format!("{}book/ring.html", built_site().url()));
+    page.wait_for("[...window.faultscopeModules?.keys() ?? []].some(key => key.includes('_bg.wasm'))");
+    page.navigate(&format!("{}teachers.html", built_site().url()));
+    page.wait_for("!document.querySelector('fault-scope')");
+    page.finish();
 }
 
 fn blocks_are_stills_without_javascript() {
