@@ -186,7 +186,9 @@ impl Motion {
 
                     let is_at_destination = destinations.iter().any(|body| body.intersects(place));
                     let (wait, duration) = match identity.role {
-                        MarkRole::Extent | MarkRole::Coin => (wait_of(hit_target), 1.0),
+                        MarkRole::Extent | MarkRole::Coin if fate == Fate::Fades => {
+                            (wait_of(hit_target), 1.0)
+                        }
                         // What scrolls out of a list is gone before the next item reaches its place.
                         _ if is_whole_object && new.time_to_clear(hit_target) > 0.0 => (0.0, FADE / 2.0),
                         _ if fate == Fate::GivesWay => (wait_of(hit_target), 0.0),

@@ -203,14 +203,20 @@ fn replaces_drifting_mark(track: &Track, old: &TrackedFrame, pairing: &Pairing) 
 }
 
 /// Returns whether a new text takes the place of old ones, which then give way at once so that it never blinks.
+/// So do the old icons and thin bars that it would be printed on.
 fn replaces_text(track: &Track, old: &TrackedFrame, pairing: &mut Pairing) -> bool {
     let Shape::Text(text) = &track.mark.shape else { return false };
     let (bounds, mut replaces) = (text.bounds(), false);
     for (index, other) in old.tracks.iter().enumerate() {
-        if pairing.is_left_over(old, index)
-            && matches!(&other.mark.shape, Shape::Text(other) if other.bounds().intersects(bounds))
-        {
-            (pairing.fates[index], replaces) = (Fate::GivesWay, true);
+        let is_text = match other.mark.shape {
+            Shape::Text(_) => true,
+            Shape::Glyph { .. } => false,
+            Shape::Rect { rect, .. } if rect.height < bounds.height => false,
+            _ => continue,
+        };
+        if pairing.is_left_over(old, index) && other.mark.shape.bounds().intersects(bounds) {
+            pairing.fates[index] = Fate::GivesWay;
+            replaces |= is_text;
         }
     }
     replaces

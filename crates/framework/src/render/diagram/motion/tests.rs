@@ -286,6 +286,12 @@ fn text_changes_at_once() {
 }
 
 #[test]
+fn text_is_not_printed_on_a_bar_that_leaves() {
+    let lease = frame(&|widgets| widgets.bar(cell(0.0).centered(40.0, 8.0), 0.5, 0.0, Tint::Ok));
+    assert_eq!(picture(&lease, &text_at(0.0, "free"), HALF_US / 2).len(), 1);
+}
+
+#[test]
 fn new_color_extends_over_an_arc_from_its_end() {
     let ring = |tint| {
         let arc = HashRingArc { start: 0.0, sweep: 1.0, tint, is_pending: false };
