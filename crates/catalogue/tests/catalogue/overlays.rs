@@ -6,7 +6,7 @@ use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, outline, render
 use faultscope_framework::run::focus::Focus;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::diagram::parts::groups_of;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Scene, Shape, flatten};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, MarkRole, Rect, Scene, Shape, flatten};
 
 use crate::{lab_of, reference_lab};
 
@@ -215,6 +215,26 @@ fn wire_swings_to_the_new_site() {
         before = after;
     }
     panic!("the client never changed sites");
+}
+
+#[test]
+fn balances_and_their_total_change_together() {
+    let amounts = |scene: &Scene| {
+        let is_amount = |mark: &&Mark| {
+            matches!(&mark.shape, Shape::Text(text) if text.content.contains('$') && text.text_style.size > 14.0)
+                && matches!(mark.identity.role, MarkRole::Plain | MarkRole::Exact)
+        };
+        texts_of(scene.marks().filter(is_amount))
+    };
+    for spec in ["saga:orchestrated;r1;s1", "commit:2pc;r1;s1", "recovery:coordinated;r1;s1"] {
+        let (mut session, mut motion) = (session_at(lab_of(spec), spec, 0), Motion::default());
+        for now_us in (0..400_000).step_by(2_000) {
+            session.advance(now_us, 1_000);
+            let scene = diagram_at(&session, (730.0, 520.0));
+            let shown = amounts(&motion.advance(&scene, session.cursor_position(), Some(50_000)));
+            assert!(shown.len() > 1 && shown == amounts(&scene), "{spec} at {now_us} µs: {shown:?}");
+        }
+    }
 }
 
 #[test]

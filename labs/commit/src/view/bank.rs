@@ -71,7 +71,8 @@ pub(super) fn draw(
     let fitted = |label: String| {
         if font::CAPTION.width_of(&label) > width { label.replace(['$', ','], "") } else { label }
     };
-    widgets.value(
+    // The total changes at once, so its terms must not wait for a chip that is still moving.
+    widgets.nested(()).exact().value(
         text.take_top((0.45 * (text.height - if has_caption { 16.0 } else { 0.0 })).max(14.0)),
         &fitted(dollars(balance)),
         // A shorter balance must not be drawn larger than its neighbours.

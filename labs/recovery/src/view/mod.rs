@@ -312,7 +312,8 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
     }
     // A shorter balance must not be drawn larger than its neighbours.
     let size = (inside.width / TextStyle::sans(1.0).width_of("$100")).floor().min(28.0) as f32;
-    widgets.value(inside, &dollars(balance), size, Anchor::Middle, ColorToken::Ink);
+    // The total changes at once, so its terms must not wait for a chip that is still moving.
+    widgets.nested(()).exact().value(inside, &dollars(balance), size, Anchor::Middle, ColorToken::Ink);
 }
 
 /// Returns whether this branch recently caused the `answers-kept` violation by undoing an acknowledged request.

@@ -119,7 +119,8 @@ pub(super) fn draw(
     }
     // A shorter balance must not be drawn larger than its neighbours.
     let size = (top.width / TextStyle::sans(1.0).width_of(&dollars(params.money))).floor().min(28.0) as f32;
-    widgets.value(top, &dollars(balance), size, Anchor::End, ColorToken::Ink);
+    // The total changes at once, so its terms must not wait for a chip that is still moving.
+    widgets.nested(()).exact().value(top, &dollars(balance), size, Anchor::End, ColorToken::Ink);
 
     let rule = inside.take_top((0.1 * inside.height).max(3.0));
     widgets.pen().line(rule.at(0.0, 0.5), rule.at(1.0, 0.5), Stroke::stroke(ColorToken::Hair, 1.0));
