@@ -35,7 +35,7 @@ impl ChipState {
 /// One datum, such as a key, record or amount. It looks the same at rest and in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chip {
-    /// The label. If it does not fit, a wide chip shortens it, and a narrow one shows only its colour.
+    /// The label. If it does not fit, it is shortened, and a chip narrower than 22 px shows only its colour.
     pub label: String,
     /// The fill and outline colours.
     pub tint: Tint,
@@ -84,7 +84,7 @@ impl Chip {
         (font::BODY.width_of(&self.label) + 8.0).max(Self::HEIGHT)
     }
 
-    /// Returns the width below which the label is not shown, in pixels.
+    /// Returns the width below which the label is not shown in full, in pixels.
     pub fn min_width(&self) -> f64 {
         font::CAPTION.width_of(&self.label)
     }
@@ -114,8 +114,8 @@ impl Chip {
     fn draw_with_label(&self, pen: &mut Pen<'_>, rect: Rect, label: &str) {
         let (style, color) = self.style();
         pen.rect(rect, 3.0_f64.min(rect.width / 4.0), style);
-        let is_shortened = rect.width >= MIN_SHORTENED_WIDTH && font::CAPTION.width_of(label) > rect.width;
-        let shortened = is_shortened.then(|| elide(label, font::CAPTION, rect.width - 2.0)).flatten();
+        let is_shortened = rect.width >= Self::HEIGHT && font::CAPTION.width_of(label) > rect.width;
+        let shortened = is_shortened.then(|| shortened_label(label, rect.width));
         let label = shortened.as_deref().unwrap_or(label);
         let font = [font::BODY, font::CAPTION].into_iter().find(|font| {
             font.width_of(label) <= rect.width && 1.15 * f64::from(font.size) <= rect.height + 0.5
@@ -129,6 +129,13 @@ impl Chip {
             draw_cross(pen, if font.is_some() { rect.at(1.0, 0.0) } else { rect.center() });
         }
     }
+}
+
+/// Shortens a label for a chip `width` pixels wide, at worst to an ellipsis, so that the chip never looks empty.
+fn shortened_label(label: &str, width: f64) -> String {
+    let has_number = label.contains(|ch: char| ch.is_ascii_digit());
+    let is_telling = |short: &String| width >= MIN_SHORTENED_WIDTH || !(has_number && short.ends_with('…'));
+    elide(label, font::CAPTION, width - 2.0).filter(is_telling).unwrap_or_else(|| "…".to_owned())
 }
 
 fn draw_cross(pen: &mut Pen<'_>, at: Point) {
@@ -197,7 +204,7 @@ impl StripWindow {
 }
 
 const CELL_GAP: f64 = 3.0;
-/// The width from which a part of a label is enough to recognise it, in pixels.
+/// The width from which a label can be recognised without its number, in pixels.
 const MIN_SHORTENED_WIDTH: f64 = 60.0;
 
 impl WidgetPainter<'_> {
@@ -363,6 +370,13 @@ impl WidgetPainter<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn narrow_chip_is_not_blank() {
+        let width = font::CAPTION.width_of("elep…") + 2.5;
+        let shown = ["elephants", "fencing 34", "count=123456"].map(|label| shortened_label(label, width));
+        assert_eq!(shown, ["elep…", "34", "…"]);
+    }
 
     #[test]
     fn window_shows_the_newest_cells() {
