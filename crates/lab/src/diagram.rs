@@ -74,6 +74,8 @@ const MARGIN: f64 = 12.0;
 pub struct MessageStyle {
     /// The text of the message's pill, such as `PREPARE`. If empty, the payload travels alone.
     pub label: String,
+    /// What a narrow diagram shows instead of a long label, unless a lesson names the type.
+    pub short_label: Option<&'static str>,
     /// The data that the message carries, drawn as it is when stored. When space is short, the label is dropped
     /// first. If neither fits, the message is a dot in the payload's colour.
     pub payload: Option<Chip>,

@@ -52,6 +52,12 @@ fn parallel_messages_look_alike() {
 }
 
 #[test]
+fn phone_shows_short_labels() {
+    let scene = diagram_at(&session_at(reference_lab(), ELECTION, 13_000), (390.0, 400.0));
+    assert_eq!(labeled(&scene, "vote?").len(), 4);
+}
+
+#[test]
 fn duplicate_is_drawn_apart_from_its_original_and_shares_its_label() {
     let duplicates = ["n2", "n3", "n4", "n5"].map(|to| format!(";@11000duplicate.n1-{to}.1")).concat();
     let scene = diagram_at(&session_at(reference_lab(), &format!("{ELECTION}{duplicates}"), 13_000), DESKTOP);

@@ -20,7 +20,10 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
     let carrying = |style: MessageStyle, label: String| style.with_payload(Chip::new(label, Tint::Neutral));
     let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
     let style = match *message {
-        Message::RequestVote { .. } | Message::PreVote { .. } => named(),
+        Message::RequestVote { .. } => {
+            MessageStyle { short_label: Some(strings::ASKS_VOTE.get(wording.lang)), ..named() }
+        }
+        Message::PreVote { .. } => named(),
         Message::RequestVoteReply { vote_granted: true, .. } => {
             let is_late = recipient.is_some_and(|server| server.role == Role::Leader);
             MessageStyle { is_background: is_late, ..localized(strings::VOTE) }

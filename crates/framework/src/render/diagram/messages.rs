@@ -281,6 +281,8 @@ fn place_labels(diagram: &mut Diagram<'_>, focus: &Focus, prominent: &[&Traveler
         let is_named = is_required && focus.watches(message.body.name());
         if is_payload_only || style.is_broadcast && !is_named && !diagram.is_wide() {
             style.label.clear();
+        } else if let Some(short) = style.short_label.filter(|_| !is_named && !diagram.is_wide()) {
+            short.clone_into(&mut style.label);
         }
         let plan = |forms| {
             Flight::plan(view, &obstacles, route, &style, forms).or_else(|| {
