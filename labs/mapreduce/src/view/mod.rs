@@ -64,12 +64,12 @@ impl LabView for MapReduceModel {
     fn draw(&self, world: World<'_>, history: &TaskHistory, diagram: &mut Diagram<'_>) {
         let Some(job) = Job::new(world, history) else { return diagram.peers() };
         let mut area = diagram.area().centered(1_060.0, f64::MAX);
-        // In a lower diagram, the cards need the height for their words.
-        if diagram.options.height >= 520.0 {
+        // Five columns are narrow, so in a low diagram their cards need the height for their words.
+        if area.width < MIN_FULL_WIDTH || diagram.options.height >= 520.0 {
             let headline = fill!(strings::HEADLINE, diagram.lang(), count = job.counted_words());
             diagram.optional_headline(&mut area, &headline, Tint::Neutral);
         }
-        let is_short = diagram.is_short();
+        let is_short = area.height < 396.0;
         machines::draw(&job, diagram, area.take_bottom(if is_short { 74.0 } else { 82.0 }));
         area.take_bottom(if is_short { 4.0 } else { 26.0 });
         let shares = if area.width >= MIN_FULL_WIDTH {

@@ -12,6 +12,7 @@ use super::model::SnowflakeModel;
 use super::query::worker_index;
 use super::strings::{self, command, setting, variant};
 use super::{Node, WORKERS, World};
+use crate::strings::property;
 
 /// The worker on which the buttons act.
 const FIRST_WORKER: NodeId = NodeId::server(1);
@@ -46,6 +47,11 @@ impl LabView for SnowflakeModel {
 
     fn draw(&self, world: World<'_>, history: &IdHistory, diagram: &mut Diagram<'_>) {
         let mut area = diagram.area().centered(720.0, 600.0);
+        let (headline, tint) = match diagram.is_violated(property::UNIQUE_IDS) {
+            true => (strings::HEADLINE_REPEATED, Tint::Danger),
+            false => (strings::HEADLINE_UNIQUE, Tint::Neutral),
+        };
+        diagram.optional_headline(&mut area, headline.get(diagram.lang()), tint);
         let (height, gap) = if diagram.is_short() { (84.0, 30.0) } else { (104.0, 0.14 * area.height) };
         let latest = world.node(APPLICATION).and_then(latest_id);
         draw_application(diagram, area.take_top(height).centered(440.0, height), latest, history);

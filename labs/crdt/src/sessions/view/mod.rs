@@ -55,6 +55,11 @@ impl LabView for SessionsModel {
 
     fn draw(&self, world: World<'_>, recent: &Recent, diagram: &mut Diagram<'_>) {
         let (mut area, is_wide, is_short) = (diagram.area(), diagram.is_wide(), diagram.is_short());
+        let is_current =
+            |&id: &NodeId| query::replica(world, id).is_some_and(|it| it.received.covers(recent.newest));
+        let count = REPLICAS.into_iter().filter(is_current).count();
+        let headline = fill!(strings::HEADLINE, diagram.lang(), count);
+        diagram.optional_headline(&mut area, &headline, Tint::Neutral);
         // An exercise cannot change a setting.
         if !diagram.is_hidden("buttons") && diagram.options.exercise_verbs.is_none() {
             let rect = area.take_top(if is_wide { 28.0 } else { 48.0 });

@@ -86,6 +86,10 @@ impl LabView for MonitorModel {
     fn draw(&self, world: World<'_>, history: &MonitorHistory, diagram: &mut Diagram<'_>) {
         let mut rest = diagram.area();
         let is_landscape = rest.width > 1.25 * rest.height && rest.width >= 480.0;
+        let is_running = |&id: &NodeId| world.node(id).is_some_and(|node| node.status == Status::Up);
+        let count = [SHOP, CART_ID, SEARCH_ID, DATABASE_ID].into_iter().filter(is_running).count();
+        let headline = fill!(strings::HEADLINE, diagram.lang(), count);
+        diagram.optional_headline(&mut rest, &headline, Tint::Neutral);
         let has_logs = world.params().is_some_and(|params| {
             params.locate == Localization::Trace && params.is_enabled(Rule::TraceCalls)
         });

@@ -1,4 +1,4 @@
-//! The view: the clients and the timestamp oracle above the two rows, and the latest snapshot below them.
+//! The view: the latest snapshot as a headline, then the clients and the timestamp oracle, and the two rows.
 
 mod client;
 mod fields;
@@ -55,7 +55,7 @@ impl LabView for PercolatorModel {
 
     fn draw(&self, world: World<'_>, recent: &Recent, diagram: &mut Diagram<'_>) {
         let (mut area, is_wide, is_short) = (diagram.area(), diagram.is_wide(), diagram.is_short());
-        draw_footer(diagram, area.take_bottom(if is_short { 24.0 } else { 54.0 }), recent);
+        draw_header(diagram, area.take_top(if is_short { 24.0 } else { 54.0 }), recent);
         let rows = area.take_bottom((0.4 * area.height).max(118.0));
         let mut clients = area.take_top(area.height - (0.24 * area.height).min(area.height - 126.0));
         let oracle = if is_wide {
@@ -105,15 +105,14 @@ fn draw_oracle(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
 }
 
 /// Draws the verdict and, if there is space, the latest note.
-fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
+fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
     let (lang, (text, color)) = (diagram.lang(), verdict(diagram, recent));
-    rect.take_top(if diagram.is_short() { 4.0 } else { 8.0 });
-    let size = if diagram.is_wide() { 22.0 } else { 16.0 };
-    diagram.widgets(None).value(rect.take_top(28.0), &text, size, Anchor::Middle, color);
+    rect.take_bottom(if diagram.is_short() { 4.0 } else { 8.0 });
+    diagram.widgets(None).value(rect.take_top(28.0), &text, 24.0, Anchor::Start, color);
     if let Some((id, note)) = recent.note.filter(|_| !diagram.is_masked("commentary")) {
         let name = diagram.name(id);
         let text = fill!(strings::LABELED, lang, name, text = strings::note(&note, diagram.wording()));
-        diagram.widgets(None).first_fitting(rect, &[&text], font::BODY.middle(), ColorToken::InkSoft);
+        diagram.widgets(None).first_fitting(rect, &[&text], font::BODY, ColorToken::InkSoft);
     }
 }
 
