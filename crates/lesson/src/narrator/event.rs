@@ -1,6 +1,5 @@
 //! Finds the events that follow a move, merges equal ones, and chooses those that are told.
 
-use std::cmp::Reverse;
 use std::ops::Range;
 
 use faultscope_core::NodeId;
@@ -50,7 +49,7 @@ pub(super) struct Event {
     /// The position after the first occurrence.
     pub(super) position: CursorPosition,
     pub(super) is_violation: bool,
-    /// Whether it is the last of the move's consequences that the script marks as an `outcome`.
+    /// Whether it is the main one of the move's consequences that the script marks as an `outcome`.
     pub(super) is_outcome: bool,
     /// Whether its line would also have been told without the move, which made no request.
     pub(super) is_routine: bool,
@@ -179,11 +178,10 @@ pub(super) fn choose(
         event.is_routine = !is_request && unrelated.iter().any(|it| it.line == event.line);
     }
     let is_marked = |event: &Event| lines.iter().any(|it| it.is_outcome && Some(it.number) == event.line);
-    let outcomes = events
-        .iter_mut()
-        .filter(|it| is_marked(it) && !is_unrelated(it) && it.prefix != Some(Prefix::Replay));
-    if let Some(last) = outcomes.max_by_key(|it| (it.step(), Reverse(it.line))) {
-        last.is_outcome = true;
+    let outcomes =
+        events.iter().filter(|it| is_marked(it) && !is_unrelated(it) && it.prefix != Some(Prefix::Replay));
+    if let Some(line) = main_outcome(&Vec::from_iter(outcomes), is_request) {
+        events.iter_mut().for_each(|it| it.is_outcome = it.line == Some(line));
     }
     let first = (0..events.len()).min_by_key(|&index| (is_unrelated(&events[index]), events[index].step()));
     let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
@@ -200,6 +198,16 @@ pub(super) fn choose(
     ranked.extend(reasons.into_iter().enumerate());
     sort_by_key(&mut ranked, |(index, event)| (event.step(), *index));
     ranked.into_iter().map(|(_, event)| event).collect()
+}
+
+/// Returns the line of the outcome that answers a move. A request ends with its last. Otherwise each node's latest outcome
+/// replaces its earlier ones, and the first in the file is the most important.
+fn main_outcome(outcomes: &[&Event], is_request: bool) -> Option<usize> {
+    let node = |event: &Event| event.occurrences.first().map(|(_, [node, ..])| *node);
+    let is_replaced = |event: &Event| {
+        outcomes.iter().any(|it| it.step() > event.step() && (is_request || node(it) == node(event)))
+    };
+    outcomes.iter().filter(|it| !is_replaced(it)).filter_map(|it| it.line).min()
 }
 
 /// Returns the events before the move that tell how a replayed request ended: the most important one while it was open, and
