@@ -265,10 +265,11 @@ fn merged_us(state: &SimState) -> u64 {
     MERGED_LATENCIES.saturating_mul(state.world.network().latency.range_us.end)
 }
 
-/// Returns the first event of each line after step `steps.start` of `run`, up to and including `steps.end`.
+/// Returns the first event of each line after step `steps.start` of `run`, up to and including `steps.end`. An outcome
+/// counts as new once a reply has ended one request, while the user waits for another.
 fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec<Event> {
     let (mut scanner, mut before) = (
-        Scanner { evaluator: Evaluator::new(session), lines, events: Vec::new() },
+        Scanner { evaluator: Evaluator::new(session), lines, events: Vec::new(), closed_step: 0 },
         run.state_after(steps.start),
     );
     // Copying a state takes longer than a step.
@@ -278,6 +279,15 @@ fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec
             || !step.notes.is_empty()
             || step.kind == StepKind::Reply;
         scanner.observe([&before, state], step, is_notable);
+        if step.kind == StepKind::Reply {
+            let is_users = |called_us: u64| run.actions().iter().any(|it| it.time.at_us == called_us);
+            let mut open = state.world.pending_commands();
+            if !open.any(|(_, it)| step.node == Some(it.node) && is_users(it.called_us)) {
+                scanner.closed_step = 0;
+            } else if step.called_us.is_some_and(is_users) {
+                scanner.closed_step = step.number;
+            }
+        }
         if reads_before {
             before = state.clone();
         }
@@ -353,6 +363,8 @@ struct Scanner<'a> {
     evaluator: Evaluator<'a>,
     lines: &'a [&'a Line],
     events: Vec<Event>,
+    /// The step up to which outcomes belong to an earlier request, and so can be replaced.
+    closed_step: u64,
 }
 
 impl Scanner<'_> {
@@ -406,8 +418,12 @@ impl Scanner<'_> {
         is_match: &dyn Fn(&Trigger) -> bool,
     ) {
         let merged_us = merged_us(states[1]);
-        let told =
-            |events: &[Event], line: &Line| events.iter().position(|event| event.line == Some(line.number));
+        let closed_step = self.closed_step;
+        let told = |events: &[Event], line: &Line| {
+            events
+                .iter()
+                .position(|it| it.line == Some(line.number) && (!line.is_outcome || it.step() > closed_step))
+        };
         let lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
         let is_over = |line: &&Line| {
             told(&self.events, line)
@@ -425,7 +441,10 @@ impl Scanner<'_> {
         }
         let prefix = scope(&self.evaluator, self.lines, states[1]);
         match told(&self.events, line) {
-            None => self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) }),
+            None => {
+                self.events.retain(|it| it.line != Some(line.number));
+                self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) });
+            }
             Some(index) if self.events[index].text == text && self.events[index].prefix == prefix => {
                 self.events[index].merge(step.number, nodes);
             }
