@@ -220,13 +220,13 @@ impl Story {
         };
         // Rescheduled actions arrive one by one, and each would repeat this work.
         let judged = own.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
-        for (index, earlier) in judged.enumerate().skip(1).filter(|(_, it)| is_chosen(it)) {
+        for (index, earlier) in judged.enumerate().skip(1).filter(|(_, it)| it.kind.is_chosen()) {
             if open.iter().flat_map(|challenge| &challenge.reach).any(|it| forecast::may_apply(it, earlier)) {
                 judge(&Forecast::new(&mut copy, &own[index..], session.step()), &mut open);
             }
         }
         let forecast = Forecast::new(&mut copy, &moves, session.step());
-        if own.first().is_some_and(|it| is_chosen(it)) {
+        if own.first().is_some_and(|it| it.kind.is_chosen()) {
             judge(&forecast, &mut open);
         }
         let changed = forecast.changed_requests(script.start_actions(session));
@@ -452,15 +452,6 @@ fn working_copy(session: &Session, drops_future: bool) -> Session {
     copy
 }
 
-/// Returns whether a move has effects, and is not a request that a fault's button has added.
-fn is_chosen(made: &Move) -> bool {
-    made.kind.has_effects()
-        && !matches!(
-            made.kind,
-            MoveKind::Actions(_, Some(strings::NARRATOR_AUTOMATIC | strings::NARRATOR_FOLLOWED))
-        )
-}
-
 fn is_brief(clause: &LocalizedString) -> bool {
     clause.en.split(' ').count() <= MAX_BRIEF_WORDS
 }
@@ -478,7 +469,7 @@ fn acknowledge(
     let state = session.run().state_after(forecast.move_step());
     // The general words would quote a setup's command.
     let has_command = general::has_command(made.actions());
-    let is_users = is_chosen(made) && is_own_setup.is_none_or(|is_own| is_own && has_command);
+    let is_users = made.kind.is_chosen() && is_own_setup.is_none_or(|is_own| is_own && has_command);
     let mut lines = script
         .lines(Role::Move, session)
         .filter(|_| is_users && general::has_changed_anything(forecast, made));
@@ -522,7 +513,9 @@ fn earlier_situation(
     made: &Move,
 ) -> Option<(usize, LocalizedString)> {
     match made.kind {
-        MoveKind::Actions(..) => situation_in(script, &Evaluator::new(forecast.session()), forecast.before()),
+        MoveKind::Actions(..) | MoveKind::Automatic { .. } => {
+            situation_in(script, &Evaluator::new(forecast.session()), forecast.before())
+        }
         MoveKind::Change(..) => {
             let previous = working_copy(forecast.session().before_reopening()?, false);
             situation_in(script, &Evaluator::new(&previous), previous.state())

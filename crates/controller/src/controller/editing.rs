@@ -5,8 +5,8 @@ use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::open_error::OpenError;
+use faultscope_lesson::narrator::PlannedMove;
 use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 use super::Controller;
@@ -25,8 +25,8 @@ use crate::view_mode::ViewMode;
 
 impl Controller {
     /// Applies actions at the cursor as one edit, without pausing playback. In an exercise, also starts playback.
-    /// `label` is that of the button that chose them, if any.
-    pub(super) fn apply_actions(&mut self, actions: &[Action], label: Option<LocalizedText>) {
+    /// `planned` is the move of a button that has them, if any.
+    pub(super) fn apply_actions(&mut self, actions: &[Action], planned: Option<&PlannedMove>) {
         if (self.exercise_code.refuses_actions)(self, actions) {
             return;
         }
@@ -34,8 +34,10 @@ impl Controller {
         let mut kind = None;
         match self.run.edit(|session| session.apply_actions(actions)) {
             Ok(()) => {
-                kind = (!actions.is_empty())
-                    .then(|| MoveKind::latest_actions(actions.len(), label, &self.run.read()));
+                kind = (!actions.is_empty()).then(|| match planned {
+                    Some(planned) => planned.kind(&self.run.read()),
+                    None => MoveKind::latest_actions(actions.len(), None, &self.run.read()),
+                });
                 self.notice =
                     self.mirror_actions(actions).or_else(|| self.take_notifications()).map(Notice::from);
                 self.on_exercise_action();
@@ -49,11 +51,11 @@ impl Controller {
     }
 
     /// Applies a direct control's actions and starts playback, unless one was rejected.
-    pub(super) fn act_and_play(&mut self, actions: &[Action], label: Option<LocalizedText>) {
+    pub(super) fn act_and_play(&mut self, actions: &[Action], planned: Option<&PlannedMove>) {
         // An exercise starts and stops playback itself.
         let is_exercise = self.exercise_rules().is_some();
         let before = self.run.read().spec_without_cursor();
-        self.apply_actions(actions, label);
+        self.apply_actions(actions, planned);
         if !is_exercise && self.run.read().spec_without_cursor() != before {
             self.selection.shows_popover = false;
             self.play();

@@ -283,8 +283,7 @@ impl Controller {
         let ([mut own, mut other], comparison) =
             (std::mem::take(&mut state.progress.plans), self.comparison.take());
         for planned in own.extract_if(.., |it| is_due(it)) {
-            self.run.edit(|main| main.go_to(planned.position, u64::MAX));
-            self.act_and_play(&planned.actions, planned.label);
+            self.make_planned_move(&planned, false);
             is_automatic[0] = !planned.is_chosen;
         }
         self.comparison = comparison;
@@ -293,7 +292,7 @@ impl Controller {
             self.edit_second_run(&|second| {
                 second.go_to(planned.position, u64::MAX);
                 second.apply_actions(&planned.actions)?;
-                Ok(Some(MoveKind::latest_actions(planned.actions.len(), planned.label, second)))
+                Ok(Some(planned.kind(second)))
             });
         }
         for run in self.comparison.iter().map(|it| &it.handle).chain([&self.run.handle]) {

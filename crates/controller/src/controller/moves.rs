@@ -345,7 +345,7 @@ impl Controller {
             self.selection.in_picture.clear();
         }
         if let Some(narrator) = &mut self.narrator.narrator
-            && matches!(kind, Some(MoveKind::Actions(..)))
+            && matches!(kind, Some(MoveKind::Actions(..) | MoveKind::Automatic { .. }))
             && narrator.view.is_finished
             && matches!(narrator.view.advice, Some(Advice::Suggestion(_)))
         {
@@ -376,9 +376,7 @@ impl Controller {
             };
         }
         drop(session);
-        let first = plan.remove(0);
-        self.run.edit(|session| session.go_to(first.position, u64::MAX));
-        self.act_and_play(&first.actions, first.label);
+        self.make_planned_move(&plan.remove(0), false);
         self.moves.plan = plan;
         if let Some(narrator) =
             self.narrator.narrator.as_mut().filter(|it| it.view.suggested_control == Some(index))
@@ -394,22 +392,28 @@ impl Controller {
         let is_due = |next: &PlannedMove| {
             now.step >= next.position.step && (now.now_us >= next.position.now_us || self.player.is_idle)
         };
-        if !self.moves.plan.first().is_some_and(is_due) {
-            return;
+        if self.moves.plan.first().is_some_and(is_due) {
+            self.make_next_move();
         }
+    }
+
+    /// Makes the first move of the plan, which must have one.
+    fn make_next_move(&mut self) {
         let mut plan = std::mem::take(&mut self.moves.plan);
-        let PlannedMove { position, actions, label, is_chosen } = plan.remove(0);
-        let UserMoves { played_us, waited_us, .. } = self.moves;
-        let made = self.run.edit(|session| {
-            session.go_to(position, u64::MAX);
-            session.extend_edit(&actions).map(|()| MoveKind::latest_actions(actions.len(), label, session))
-        });
-        match made {
-            Ok(kind) => {
-                self.after_edit(Some(kind));
-                (self.moves.plan, self.moves.played_us) = (plan, played_us);
-                self.moves.waited_us = if is_chosen { played_us } else { waited_us };
-            }
+        let (next, UserMoves { played_us, waited_us, .. }) = (plan.remove(0), &self.moves);
+        let times_us = (*played_us, if next.is_chosen { *played_us } else { *waited_us });
+        self.make_planned_move(&next, true);
+        (self.moves.plan, (self.moves.played_us, self.moves.waited_us)) = (plan, times_us);
+    }
+
+    /// Goes to the position of a move and makes it, as an edit of its own unless it `extends_edit`.
+    pub(super) fn make_planned_move(&mut self, planned: &PlannedMove, extends_edit: bool) {
+        self.run.edit(|session| session.go_to(planned.position, u64::MAX));
+        if !extends_edit {
+            return self.act_and_play(&planned.actions, Some(planned));
+        }
+        match self.run.edit(|session| session.extend_edit(&planned.actions).map(|()| planned.kind(session))) {
+            Ok(kind) => self.after_edit(Some(kind)),
             Err(error) => self.report_rejection(&error),
         }
     }

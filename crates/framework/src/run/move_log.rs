@@ -100,6 +100,13 @@ impl Baseline {
 pub enum MoveKind {
     /// Applied actions together, with the label of the button that did so, if any.
     Actions(Vec<ScheduledAction>, Option<LocalizedText>),
+    /// Made a request that goes with a button's fault, and that the user did not choose.
+    Automatic {
+        /// The actions of the request.
+        actions: Vec<ScheduledAction>,
+        /// Whether the fault came first.
+        follows_fault: bool,
+    },
     /// Changed the setting with this key, or the variant.
     Change(&'static str, Baseline),
     /// Removed or rescheduled actions, or added some in the future.
@@ -143,8 +150,13 @@ impl MoveKind {
         Self::Undo(removed.to_vec(), label)
     }
 
-    /// Returns whether the move has effects to follow, and so can meet a challenge.
+    /// Returns whether the move has effects to follow.
     pub const fn has_effects(&self) -> bool {
+        self.is_chosen() || matches!(self, Self::Automatic { .. })
+    }
+
+    /// Returns whether the move has effects that the user has chosen, and so can meet a challenge.
+    pub const fn is_chosen(&self) -> bool {
         matches!(self, Self::Actions(..) | Self::Change(..))
     }
 }
@@ -164,7 +176,7 @@ impl Move {
     /// Returns the actions that the move applied.
     pub fn actions(&self) -> &[ScheduledAction] {
         match &self.kind {
-            MoveKind::Actions(actions, _) => actions,
+            MoveKind::Actions(actions, _) | MoveKind::Automatic { actions, .. } => actions,
             _ => &[],
         }
     }

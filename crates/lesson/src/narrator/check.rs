@@ -17,7 +17,7 @@ use super::retarget::retargeted_spec;
 use super::script::Section;
 use super::start::{open_leniently, set};
 use super::words::Words;
-use super::{Challenge, PlannedMove, Remark, RemarkKind, Script, Story, body, random_moves, working_copy};
+use super::{Challenge, Remark, RemarkKind, Script, Story, body, random_moves, working_copy};
 use crate::condition::{BODY, Condition, Test};
 use crate::moves::{Actor, Instruction, InstructionKind, Place, Scope, find_button_id};
 use crate::scope::{Bindings, PLACEHOLDER, PredicateTemplate};
@@ -277,18 +277,18 @@ impl Actor for Visitor<'_> {
             let moves = std::mem::take(&mut self.moves).join("; ");
             self.pending = Some(Report { moves, answer: remarks.first().cloned(), remarks, met: Vec::new() });
         }
-        for PlannedMove { position, actions, label, is_chosen } in moves {
-            self.session.go_to(position, u64::MAX);
+        for planned in moves {
+            self.session.go_to(planned.position, u64::MAX);
             let (before, earlier, latest) = (self.session.fork(), self.pending.take(), self.latest.take());
-            self.session.apply_actions(&actions).map_err(LessonErrorKind::Run)?;
-            self.record(before, MoveKind::latest_actions(actions.len(), label, &self.session));
-            if !is_chosen {
+            self.session.apply_actions(&planned.actions).map_err(LessonErrorKind::Run)?;
+            self.record(before, planned.kind(&self.session));
+            if !planned.is_chosen {
                 self.latest = latest;
             }
             if let Some((report, earlier)) = self.pending.as_mut().zip(earlier) {
                 // Only the last move of a press comes to rest.
                 let is_past = |it: &Remark| match it.kind {
-                    RemarkKind::Event(step) => step <= position.step,
+                    RemarkKind::Event(step) => step <= planned.position.step,
                     kind => kind == RemarkKind::Move,
                 };
                 report.remarks.splice(..0, earlier.remarks.into_iter().filter(is_past));

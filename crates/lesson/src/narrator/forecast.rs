@@ -170,7 +170,9 @@ impl<'a> Forecast<'a> {
         let is_new = move |property: &&Property| match self.made().map(|it| &it.kind) {
             None => true,
             Some(MoveKind::Change(_, known)) => !known.violated.contains(&property.id),
-            Some(MoveKind::Actions(..)) => violation_step(property) > Some(self.start()),
+            Some(MoveKind::Actions(..) | MoveKind::Automatic { .. }) => {
+                violation_step(property) > Some(self.start())
+            }
             Some(_) => violation_step(property) > Some(self.step_after(0)),
         };
         let violated = self.session.state().properties.iter().filter(|property| property.is_violated());

@@ -12,7 +12,6 @@ use faultscope_lab::units::{format_duration, format_thousands};
 use faultscope_sim::{Action, Property, ScheduledAction, Status, World};
 
 use super::forecast::Forecast;
-use super::is_chosen;
 use super::script::Script;
 use crate::moves::has_effect;
 use crate::strings;
@@ -174,11 +173,8 @@ pub(super) fn has_command(actions: &[ScheduledAction]) -> bool {
 pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &MoveKind, lang: Lang) -> String {
     let template = |label: &LocalizedText| forecast.session().template(label.get(lang), lang);
     match kind {
-        MoveKind::Actions(_, Some(strings::NARRATOR_AUTOMATIC)) => {
-            strings::NARRATOR_AUTOMATIC.get(lang).to_owned()
-        }
-        MoveKind::Actions(_, Some(strings::NARRATOR_FOLLOWED)) => {
-            match forecast.moves.iter().find(|it| is_chosen(it)) {
+        MoveKind::Automatic { follows_fault, .. } => {
+            match forecast.moves.iter().find(|it| *follows_fault && it.kind.is_chosen()) {
                 Some(fault) => fill!(
                     strings::NARRATOR_FOLLOWED,
                     lang,
@@ -186,9 +182,6 @@ pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &Mov
                 ),
                 None => strings::NARRATOR_AUTOMATIC.get(lang).to_owned(),
             }
-        }
-        MoveKind::Undo(_, Some(strings::NARRATOR_AUTOMATIC | strings::NARRATOR_FOLLOWED)) => {
-            strings::NARRATOR_UNDID.get(lang).to_owned()
         }
         MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
             let has = |is_match: fn(&Action) -> bool| actions.iter().any(|it| is_match(&it.action));

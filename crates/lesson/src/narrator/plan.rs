@@ -5,7 +5,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::move_log::MoveLog;
+use faultscope_framework::run::move_log::{MoveKind, MoveLog};
 use faultscope_framework::run::predicate::{Predicate, PredicateMatcher};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::{Control, ControlKind};
@@ -15,7 +15,7 @@ use faultscope_sim::{Action, World};
 use super::control::{ControlRule, lab_controls};
 use super::{Script, Story};
 use crate::moves::{Actor, Instruction, InstructionKind};
-use crate::{LessonError, LessonErrorKind, strings};
+use crate::{LessonError, LessonErrorKind};
 
 /// The most virtual time by which a move follows the step for which it has waited, in microseconds.
 const MAX_DELAY_US: u64 = 20_000;
@@ -27,10 +27,24 @@ pub struct PlannedMove {
     pub position: CursorPosition,
     /// The actions, of which there is at least one.
     pub actions: Vec<Action>,
-    /// The label of the lab's button that has these actions, if any. An automatic request has one of its own.
+    /// The label of the lab's button that has these actions, if any.
     pub label: Option<LocalizedText>,
     /// Whether this is what the reader asked for, rather than a request that goes with it.
     pub is_chosen: bool,
+    /// Whether such a request comes after what the reader asked for.
+    follows_fault: bool,
+}
+
+impl PlannedMove {
+    /// Returns the move for the log of `session`, which has just applied the actions.
+    pub fn kind(&self, session: &Session) -> MoveKind {
+        match MoveKind::latest_actions(self.actions.len(), self.label, session) {
+            MoveKind::Actions(actions, _) if !self.is_chosen => {
+                MoveKind::Automatic { actions, follows_fault: self.follows_fault }
+            }
+            kind => kind,
+        }
+    }
 }
 
 /// A button, as a function of the run's state.
@@ -55,6 +69,7 @@ impl Script {
             actions: buttons::actions(&ready, ready.state(), index),
             label,
             is_chosen: true,
+            follows_fault: false,
         })
     }
 
@@ -90,14 +105,6 @@ pub(crate) fn plan(
         planner.moves.last_mut()?.is_chosen = true;
         // The fault stands even if it leaves nobody to make the request.
         _ = planner.make_requests(&rule.after);
-        let mut label = strings::NARRATOR_AUTOMATIC;
-        for planned in &mut planner.moves {
-            if planned.is_chosen {
-                label = strings::NARRATOR_FOLLOWED;
-            } else {
-                planned.label = Some(label);
-            }
-        }
         Some(planner.moves)
     };
     // A request may already be under way. Another fault may keep the moment from coming at all.
@@ -176,7 +183,14 @@ impl Actor for Planner<'_> {
         let controls = lab_controls(&self.session, self.session.world());
         let label = controls.iter().find(|it| it.kind == kind).map(|it| it.label);
         self.session.apply_actions(actions).map_err(LessonErrorKind::Run)?;
-        self.moves.push(PlannedMove { position, actions: actions.to_vec(), label, is_chosen: false });
+        let follows_fault = self.moves.iter().any(|it| it.is_chosen);
+        self.moves.push(PlannedMove {
+            position,
+            actions: actions.to_vec(),
+            label,
+            is_chosen: false,
+            follows_fault,
+        });
         Ok(())
     }
 
