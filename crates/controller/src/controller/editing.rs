@@ -30,6 +30,7 @@ impl Controller {
         if (self.exercise_code.refuses_actions)(self, actions) {
             return;
         }
+        self.hasten_fault(actions);
         self.selection.lesson_nodes.clear();
         let mut kind = None;
         match self.run.edit(|session| session.apply_actions(actions)) {
@@ -124,6 +125,7 @@ impl Controller {
 
     /// Changes a setting at the cursor's time. Consecutive values from one slider or text field are one edit.
     pub(super) fn adjust_setting(&mut self, key: &'static str, value: &str) {
+        self.hasten_fault(&[]);
         let session = self.run.read();
         let is_gradual =
             |it: &Control| it.setting_key() == Some(key) && !matches!(it.kind, ControlKind::Switch(_));

@@ -61,6 +61,7 @@ impl Controller {
             }
             Interaction::Act(actions) => self.on_intent(Intent::ActAndPlay(actions)),
             Interaction::Insert(added) => {
+                self.hasten_fault(&[]);
                 let actions = self.run.read().actions_with(&added);
                 let now_us = self.run.read().now_us();
                 self.on_intent(Intent::ReplaceActions(actions));
@@ -69,6 +70,7 @@ impl Controller {
             }
             Interaction::Set(key, value) => self.on_intent(Intent::AdjustSetting(key, value)),
             Interaction::Variant(id) => {
+                self.hasten_fault(&[]);
                 self.skip_animation();
                 let reopened = self.with_variant(id);
                 self.reopen_at_same_time(reopened, VARIANT_KEY);

@@ -11,7 +11,7 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
 use faultscope_lesson::narrator::{PlannedMove, Script};
 use faultscope_lesson::sentence::reading_us;
-use faultscope_sim::RunSpec;
+use faultscope_sim::{Action, RunSpec};
 
 use super::figure::{FigureState, MoveProgress};
 use super::{Controller, SelectionState};
@@ -39,8 +39,10 @@ pub(super) struct UserMoves {
     next_log: Option<MoveLog>,
     /// The key of the setting whose slider or text field the user has used, with no other request since.
     pub(super) adjusted: Option<&'static str>,
-    /// The moves that the latest press has yet to make. Any other edit cancels them.
+    /// The moves that the latest press has yet to make. Any other edit cancels them, so see [`Controller::hasten_fault`].
     plan: Vec<PlannedMove>,
+    /// The index of the button whose moves they are.
+    pressed: usize,
     /// The latest attempt, if it was impossible.
     pub(super) refusal: Option<Refusal>,
     /// How the displayed run gives way to the lab's start, once the narrator's file has arrived.
@@ -203,6 +205,7 @@ impl Controller {
             self.layout.overlay = None;
             return;
         }
+        self.hasten_fault(&[]);
         let reopened = self.with_variant(id);
         let is_untouched = |script: &Script| {
             let session = self.run.read();
@@ -361,6 +364,11 @@ impl Controller {
     /// Presses the button at `index` among the lab's controls. If it cannot act yet but soon can, the cursor skips to that
     /// moment. In *Play*, a fault also makes the requests that it needs.
     pub(super) fn press(&mut self, index: usize) {
+        let is_repeated = self.has_pending_fault() && self.moves.pressed == index;
+        self.hasten_fault(&[]);
+        if is_repeated {
+            return self.play();
+        }
         let (general, session) = (Script::default(), self.run.read());
         let script = self.script().unwrap_or(&general);
         let mut plan = match self.figure {
@@ -377,7 +385,7 @@ impl Controller {
         }
         drop(session);
         self.make_planned_move(&plan.remove(0), false);
-        self.moves.plan = plan;
+        (self.moves.plan, self.moves.pressed) = (plan, index);
         if let Some(narrator) =
             self.narrator.narrator.as_mut().filter(|it| it.view.suggested_control == Some(index))
         {
@@ -393,6 +401,27 @@ impl Controller {
             now.step >= next.position.step && (now.now_us >= next.position.now_us || self.player.is_idle)
         };
         if self.moves.plan.first().is_some_and(is_due) {
+            self.make_next_move();
+        }
+    }
+
+    /// Returns whether the latest press in *Play* has started its request, but has yet to make its fault.
+    pub fn has_pending_fault(&self) -> bool {
+        self.moves.plan.iter().any(|it| it.is_chosen)
+    }
+
+    /// Makes a pending fault before the user's next move, which has `actions`, could cancel it. The cursor skips to the fault's
+    /// moment, unless the move is on a message or timer, which might be gone by then.
+    pub(super) fn hasten_fault(&mut self, actions: &[Action]) {
+        use Action::{Delay, Deliver, Drop, Duplicate, Fire, Hold};
+        let stays =
+            matches!(actions, [Drop(_) | Hold(_) | Deliver(_) | Duplicate(_) | Delay { .. } | Fire { .. }]);
+        // A user who has gone back in time is choosing another future.
+        let is_current = self.run.read().state().actions_applied() == self.run.read().run().actions().len();
+        while is_current && self.has_pending_fault() {
+            if stays {
+                self.moves.plan[0].position = self.run.read().cursor_position();
+            }
             self.make_next_move();
         }
     }

@@ -714,6 +714,17 @@ fn fault_starts_its_request_and_one_undo_takes_back_both() {
     page.send(Intent::Press(TRANSFER));
     page.send(Intent::Press(CRASH_COORDINATOR));
     assert!(page.url().contains("crash.n1"), "a press during a request should act at once");
+
+    for next in [
+        Intent::Press(TRANSFER),
+        Intent::Press(CRASH_COORDINATOR),
+        Intent::Act(Action::crash(NodeId::server(2))),
+    ] {
+        let mut page = play("commit");
+        page.send(Intent::Press(CRASH_COORDINATOR));
+        page.send(next.clone());
+        assert!(page.url().contains("crash.n1"), "{next:?} should not cancel the fault");
+    }
 }
 
 #[test]
