@@ -194,10 +194,11 @@ fn first_consequence_of_every_button_and_crash_is_told_within_three_seconds() {
         for intent in buttons.map(|(index, _)| Intent::Press(index)).chain(crashes) {
             let mut page = play(lab.id);
             page.send(intent.clone());
-            // A press may go on to its next move.
-            let first = page.remarks().remove(0);
+            // The fault that follows a press's request has a history of its own, and a new large sentence.
+            let sentence = |page: &Page| page.controller.narrator_view().sentence.as_ref().map(Remark::text);
+            let first = sentence(&page);
             let is_answered =
-                |page: &Page| page.remarks() != std::slice::from_ref(&first) || page.refusal().is_some();
+                |page: &Page| page.remarks().len() > 1 || sentence(page) != first || page.refusal().is_some();
             let moved_ms = page.now_ms;
             while !is_answered(&page) && page.now_ms - moved_ms < RESPONSE_MS && page.frame() {}
             late.extend((!is_answered(&page)).then(|| format!("{}: {intent:?}: {}", lab.id, page.said())));

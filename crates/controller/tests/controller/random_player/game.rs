@@ -205,7 +205,7 @@ impl Game {
     /// Plays for a time in milliseconds, or until the narrator has finished.
     fn watch(&mut self, pace_ms: Option<f64>, has_acted: bool) {
         let (start_ms, mut checked_step, mut is_late) = (self.screen.page.now_ms, None, false);
-        let (made, mut has_responded) = (self.screen.page.session().run().actions().len(), false);
+        let (first, mut has_responded) = (self.screen.page.controller.narrator_view(), false);
         loop {
             let step = self.screen.page.session().step();
             if checked_step.replace(step) != Some(step) {
@@ -214,8 +214,8 @@ impl Game {
             }
             let page = &mut self.screen.page;
             let (view, elapsed_ms) = (page.controller.narrator_view(), page.now_ms - start_ms);
-            // A press may go on to its next move, which has a history of its own.
-            has_responded |= view.remarks.len() >= 2 || page.session().run().actions().len() > made;
+            // A press may go on to its next move, which counts only if the large sentence says so.
+            has_responded |= view.remarks.len() >= 2 || view.sentence != first.sentence;
             is_late |= elapsed_ms >= RESPONSE_MS && !has_responded;
             if elapsed_ms >= pace_ms.unwrap_or(if view.is_finished { 0.0 } else { STORY_MS }) || !page.frame()
             {
