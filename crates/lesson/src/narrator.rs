@@ -167,6 +167,8 @@ struct Acknowledgement {
     own: LocalizedString,
     /// For the time in which the move plays.
     brief: LocalizedString,
+    /// What a repair or a setting has changed, which its result may not mention.
+    change: Option<LocalizedString>,
     /// The line of the script that has `own`, if any.
     line: Option<usize>,
     /// Whether `own` says more than the move's general name.
@@ -486,6 +488,10 @@ fn acknowledge(
     let (is_outcome, is_linked) = (line.is_some_and(|it| it.is_outcome), is_own_setup.is_some());
     Acknowledgement {
         full: general::mention_replay(own.clone(), script, session, made, changed_requests),
+        change: match made.kind {
+            MoveKind::Change(..) => Some(name.clone()),
+            _ => general::describe_repair(forecast, made),
+        },
         has_reason: own != name,
         brief: if is_brief(&own) || is_outcome || is_linked || has_command { own.clone() } else { name },
         own,

@@ -20,6 +20,12 @@ impl Remark {
         text.chars().count() + text.matches(is_chinese).count() <= MAX_COLUMNS
     }
 
+    /// Returns whether the sentence names every node that `other` does, or `None` if that names none.
+    fn names_nodes_of(&self, other: &Self) -> Option<bool> {
+        let nodes = other.text.0.iter().filter(|(role, _)| matches!(role, Role::Node(_)));
+        nodes.map(|(role, _)| self.text.0.iter().any(|(own, _)| own == role)).min()
+    }
+
     /// Puts `first` before this sentence, if both fit.
     fn after(&self, first: &Self, lang: Lang) -> Option<Self> {
         let mut text = first.text.clone();
@@ -56,10 +62,21 @@ impl Story {
         session: &Session,
         lang: Lang,
     ) -> Option<Remark> {
+        let voice = Voice { script, session, lang };
+        let change = self.acknowledgement.as_ref().and_then(|it| Some(it.remark(it.change.as_ref()?, voice)));
+        self.answer_after(change.as_ref(), remarks, voice)
+    }
+
+    /// Returns the answer. `change` comes before a result that does not mention it, if both fit.
+    fn answer_after(&self, change: Option<&Remark>, remarks: &[Remark], voice: Voice<'_>) -> Option<Remark> {
+        let Voice { script, session, lang } = voice;
         let Some(made) = &self.acknowledgement else {
             return remarks.last().filter(|it| it.fits()).or_else(|| remarks.first()).cloned();
         };
-        let voice = Voice { script, session, lang };
+        let introduce = |result: &Remark| {
+            let change = change.filter(|it| result.names_nodes_of(it) != Some(true));
+            change.and_then(|it| result.after(it, lang)).unwrap_or_else(|| result.clone())
+        };
         let told = |event: &Event| {
             remarks.iter().find(|it| (it.kind, it.line) == (RemarkKind::Event(event.step()), event.line))
         };
@@ -70,17 +87,21 @@ impl Story {
                 None if made.is_outcome || session.step() < self.result.step => None,
                 None => script.situation(session, lang).filter(|it| it.line == self.rest_line),
             };
-            return early.or_else(|| self.brief_move(script, session, lang));
+            return early.as_ref().map(introduce).or_else(|| self.brief_move(script, session, lang));
         }
         let situation = remarks.last().filter(|it| it.kind == RemarkKind::Situation && it.line.is_some());
         // The run has moved on from the result.
         if situation.is_some_and(|it| it.line != self.rest_line) {
-            return situation.cloned();
+            return situation.map(introduce);
         }
         if let Some(event) = result {
-            return told(event).cloned();
+            return told(event).map(introduce);
         }
         let mut action = made.remark(&made.own, voice);
+        if let Some(change) = change.filter(|it| !made.has_reason && action.names_nodes_of(it) == Some(false))
+        {
+            action.clone_from(change);
+        }
         if made.is_switch && !action.fits() {
             // An opening without conditions gives the variant's idea in fewer words.
             let openings =
@@ -93,9 +114,12 @@ impl Story {
             _ if made.is_outcome => action,
             (Some(situation), _) if self.is_situation_new => {
                 let is_move_unread = self.events.is_empty() && !made.is_linked;
-                situation.after(&action, lang).filter(|_| is_move_unread).unwrap_or_else(|| situation.clone())
+                situation
+                    .after(&action, lang)
+                    .filter(|_| is_move_unread)
+                    .unwrap_or_else(|| introduce(situation))
             }
-            (_, Some(event)) => event.clone(),
+            (_, Some(event)) => introduce(event),
             (Some(situation), None) => {
                 let mut old = Remark { kind: RemarkKind::Unchanged, ..situation.clone() };
                 let space = if lang == Lang::En { " " } else { "" };
@@ -120,7 +144,7 @@ impl Story {
         let remark = if self.next_stop(session).is_some() || self.is_situation_new && !has_outcome {
             self.latest_remark(&remarks, |_| true).cloned()
         } else {
-            self.answer(&remarks, script, session, lang)
+            self.answer_after(None, &remarks, Voice { script, session, lang })
         };
         remark.as_ref().map(Remark::text).unwrap_or_default()
     }

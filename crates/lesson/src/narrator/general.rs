@@ -165,6 +165,29 @@ pub(super) fn describe_linked_move(
     })
 }
 
+/// Returns a clause that says who is back after a repair, or else that the partition has ended.
+pub(super) fn describe_repair(forecast: &Forecast<'_>, made: &Move) -> Option<LocalizedString> {
+    let is_up = |id: NodeId| forecast.session().world().node(id).is_some_and(|it| it.status == Status::Up);
+    let (mut nodes, mut has_healed) = (Vec::new(), false);
+    for scheduled in made.actions().iter().filter(|it| has_effect(&it.action, &forecast.before().world)) {
+        match scheduled.action {
+            Action::Restart(id) | Action::Resume(id) if is_up(id) => nodes.push(format!("{{{id}}}")),
+            Action::Heal => has_healed = true,
+            _ => {}
+        }
+    }
+    let template = match nodes.len() {
+        0 => {
+            return has_healed.then(|| {
+                LocalizedString::from_fn(&|lang| strings::NARRATOR_RECONNECTED.get(lang).to_owned())
+            });
+        }
+        1 => strings::NARRATOR_IS_BACK,
+        _ => strings::NARRATOR_ARE_BACK,
+    };
+    Some(LocalizedString::from_fn(&|lang| fill!(template, lang, nodes = format_list(&nodes, lang))))
+}
+
 pub(super) fn has_command(actions: &[ScheduledAction]) -> bool {
     actions.iter().any(|it| matches!(it.action, Action::Command { .. }))
 }
