@@ -142,6 +142,10 @@ fn link_to_a_run_keeps_it_and_says_what_its_author_did() {
     page.send(Intent::Play);
     page.listen(15);
     assert_eq!(page.met(), [false; 3], "a link's actions are not the user's");
+
+    let mut page = play("raft:basic;r1;s5;clients=1;commands=0;@600000do.c1.write.x.9");
+    page.send(Intent::SeekTime(600_000));
+    assert!(page.said().starts_with("In this run, someone made a request."), "{}", page.said());
 }
 
 #[test]

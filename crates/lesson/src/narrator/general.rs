@@ -11,6 +11,7 @@ use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Unit};
 use faultscope_lab::units::{format_duration, format_thousands};
 use faultscope_sim::{Action, Property, ScheduledAction, Status, World};
 
+use super::control::lab_controls;
 use super::forecast::Forecast;
 use super::script::Script;
 use crate::moves::has_effect;
@@ -142,7 +143,18 @@ pub(super) fn describe_linked_move(
     is_own_setup: bool,
 ) -> LocalizedString {
     let who = if is_own_setup { strings::NARRATOR_BY_SETUP } else { strings::NARRATOR_BY_SOMEONE };
+    let button = ControlKind::Button(made.actions().iter().map(|it| it.action.clone()).collect());
+    let session = forecast.session();
+    let pressed = lab_controls(session, &forecast.before().world).into_iter().find(|it| it.kind == button);
     LocalizedString::from_fn(&|lang| match made.actions() {
+        // The text of a command means little to a reader who has not typed it.
+        actions if has_command(actions) && !is_own_setup => match &pressed {
+            Some(control) => {
+                let label = session.template(control.label.get(lang), lang);
+                fill!(strings::NARRATOR_LINKED_PRESS, lang, who = who.get(lang), label)
+            }
+            None => fill!(strings::NARRATOR_LINKED_REQUEST, lang, who = who.get(lang)),
+        },
         // A step is atomic, so this is how a setup crashes a node between two sends.
         actions @ [
             ScheduledAction { action: Action::Crash { .. }, .. },
