@@ -62,25 +62,28 @@ pub fn random_moves_get_the_labs_own_sentences(lab: &'static Lab) {
     limit("too long", 5, Report::is_long);
 }
 
-/// If a button makes a request that gets a reply, the lab's start has a finished one.
+/// If a button makes a request that gets a reply, the variant's start has a finished one.
 pub fn play_opens_on_a_finished_operation(lab: &'static Lab) {
     const MAX_STEPS: u64 = 500;
     let has_reply = |session: &Session, steps: u64| {
         session.run().index().iter().take(steps as usize).any(|it| it.kind == StepKind::Reply)
     };
-    let variant = lab.variants[0].info().id;
-    let start = script(lab).open_start(lab, variant, None).expect("the start should open");
-    if has_reply(&start, start.step()) {
-        return;
+    let (script, mut problems) = (script(lab), Vec::new());
+    for variant in variants(lab).map(|variant| variant.info().id) {
+        let start = script.open_start(lab, variant, None).expect("the start should open");
+        if has_reply(&start, start.step()) {
+            continue;
+        }
+        for (index, id) in script.control_ids(&start).iter().enumerate() {
+            let mut pressed = start.fork();
+            pressed
+                .apply_actions(&buttons::actions(&start, start.state(), index))
+                .expect("the button should act");
+            pressed.play_ahead(u64::MAX, MAX_STEPS);
+            problems.extend(has_reply(&pressed, pressed.len()).then(|| format!("{variant}: {id}")));
+        }
     }
-    for (index, id) in script(lab).control_ids(&start).iter().enumerate() {
-        let mut pressed = start.fork();
-        pressed
-            .apply_actions(&buttons::actions(&start, start.state(), index))
-            .expect("the button should act");
-        pressed.play_ahead(u64::MAX, MAX_STEPS);
-        assert!(!has_reply(&pressed, pressed.len()), "{variant} starts before any request, such as {id}");
-    }
+    assert!(problems.is_empty(), "these variants start before any such request: {problems:?}");
 }
 
 /// Ten random moves meet a hard challenge in fewer than a tenth of the games.
