@@ -51,7 +51,7 @@ pub(super) struct Event {
     pub(super) is_violation: bool,
     /// Whether it is the main one of the move's consequences that the script marks as an `outcome`.
     pub(super) is_outcome: bool,
-    /// Whether its line would also have been told without the move, which made no request.
+    /// Whether its line would also have been told without the move: at the same time, if that is a request.
     pub(super) is_routine: bool,
     /// Its words in the picture, beside the node of the first occurrence.
     pub(super) label: Option<FocusNote>,
@@ -174,8 +174,13 @@ pub(super) fn choose(
         unrelated.iter().any(|it| (it.line, it.position.now_us) == (event.line, event.position.now_us))
     };
     let is_request = forecast.made().is_some_and(|made| general::has_command(made.actions()));
+    let has_consequence = !events.iter().all(is_unrelated);
     for event in &mut events {
-        event.is_routine = !is_request && unrelated.iter().any(|it| it.line == event.line);
+        event.is_routine = if is_request {
+            has_consequence && is_unrelated(event)
+        } else {
+            unrelated.iter().any(|it| it.line == event.line)
+        };
     }
     let is_marked = |event: &Event| lines.iter().any(|it| it.is_outcome && Some(it.number) == event.line);
     let outcomes =
