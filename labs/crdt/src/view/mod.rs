@@ -85,7 +85,14 @@ impl LabView for CrdtModel {
             Data::Register(writes) => writes.len() as u64,
             _ => 0,
         });
+        // The values as the devices show them, for the narrator's sentence in each language.
+        let values = |lang| {
+            let [n1, n2, n3] = frame.replicas.map(|it| strings::value_text(&it.state.value(), lang));
+            json!({ "n1": n1, "n2": n2, "n3": n3 })
+        };
         let figures = json!({
+            "value_en": values(Lang::En),
+            "value_zh": values(Lang::Zh),
             "distinct": frame.distinct_values(),
             "synced": frame.has_same_edits(),
             "lagging": Vec::from_iter(REPLICAS.into_iter().filter(|&id| frame.is_lagging(id))),
