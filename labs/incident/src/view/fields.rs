@@ -7,7 +7,7 @@ use faultscope_protocol::incident::{
 };
 
 use super::timeline::Timeline;
-use crate::query::{balancer, purchases, responsive_hosts, responsive_replicas, stage_durations};
+use crate::query::{balancer, monitor, purchases, responsive_hosts, responsive_replicas, stage_durations};
 use crate::{Node, World};
 
 /// Returns a node's state as JSON fields.
@@ -78,10 +78,13 @@ fn reachability(world: World<'_>) -> Value {
     let is_silent = |node: &Node<'_>, to| node.status != Status::Up || !world.is_connected(node.id, to);
     let hosts = world.servers().filter(|node| node.role() == HOST && is_silent(node, MONITOR_ID));
     let customers = world.clients().filter(|node| node.role() != CONSOLE && is_silent(node, BALANCER_ID));
+    let hosts: Vec<NodeId> = hosts.map(|node| node.id).collect();
+    let suspect = monitor(world).and_then(|it| it.incident.host);
     json!({
+        "is_suspect_silent": suspect.is_some_and(|id| hosts.contains(&id)),
         "shops": shops,
         "stocks": stocks,
-        "silent_hosts": hosts.map(|node| node.id).collect::<Vec<_>>(),
+        "silent_hosts": hosts,
         "silent_customers": customers.map(|node| node.id).collect::<Vec<_>>(),
     })
 }
