@@ -12,7 +12,7 @@ use crate::components::panels::{
     EventLog, Inspector, PanelProps, Rules, StatisticsPanel, Verdicts, fault_bar,
 };
 use crate::components::playback_controls::{playback_controls, run_to_buttons, speed_slider};
-use crate::components::spacetime::SpaceTimeProps;
+use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::timeline::{TimelineProps, comparison_row, timeline};
 use crate::prelude::*;
 
@@ -111,7 +111,7 @@ impl LabPage {
     }
 
     fn view_spacetime(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        let view = LazyView::SpaceTime(SpaceTimeProps {
+        let props = SpaceTimeProps {
             handle: self.controller.session().clone(),
             lang: ctx.props().lang,
             theme: ctx.props().resolved_theme,
@@ -121,8 +121,8 @@ impl LabPage {
             highlight: self.controller.selection().highlight,
             spacetime: self.timeline.spacetime.clone(),
             on_intent: on_intent.clone(),
-        });
-        html! { <LazyPanel {view} /> }
+        };
+        html! { <SpaceTime ..props /> }
     }
 }
 

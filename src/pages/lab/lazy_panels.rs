@@ -17,7 +17,6 @@ use crate::components::panels::{
     ShareSheet, ShortcutsSheet, VariantsSheet, about_sheet, cost_table, selection_popover, selection_sheet,
 };
 use crate::components::sentence::SentenceView;
-use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::prelude::*;
 
 /// A lazily loaded view, with its properties.
@@ -37,8 +36,6 @@ pub(crate) enum LazyView {
     Popover(PanelProps, NodeRef),
     /// The cost table of a comparison. It loads with the sheet that starts one.
     Costs(SessionHandle, ComparisonSummary, PanelProps),
-    /// The space-time diagram.
-    SpaceTime(SpaceTimeProps),
     /// The lesson recorder.
     Recorder(PanelProps),
     /// The editor of a coding task.
@@ -98,9 +95,7 @@ fn load_editor_chunk() -> Result<Renderer, ChunkLoadError> {
 impl LazyView {
     fn chunk(&self) -> Chunk {
         match self {
-            Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) | Self::SpaceTime(_) | Self::Costs(..) => {
-                Chunk::Sheets
-            }
+            Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) | Self::Costs(..) => Chunk::Sheets,
             Self::Editor(_) | Self::Binary(_) => Chunk::Editor,
             _ => Chunk::Panels,
         }
@@ -120,7 +115,6 @@ impl LazyView {
             | Self::Costs(_, _, panel)
             | Self::Sheet(_, panel) => (panel.lang, &panel.on_intent),
             Self::Binary(props) => (props.lang, &props.on_intent),
-            Self::SpaceTime(props) => (props.lang, &props.on_intent),
         }
     }
 
@@ -199,7 +193,6 @@ fn render_panel(view: LazyView) -> Html {
         LazyView::Console(panel) => html! { <ConsolePanel ..panel /> },
         LazyView::Popover(panel, node) => selection_popover(&panel, node),
         LazyView::Placeholder(_)
-        | LazyView::SpaceTime(_)
         | LazyView::Sheet(..)
         | LazyView::Share(_)
         | LazyView::Costs(..)
@@ -213,7 +206,6 @@ fn render_sheet(view: LazyView) -> Html {
     let (overlay, panel) = match view {
         LazyView::Sheet(overlay, panel) => (overlay, panel),
         LazyView::Share(props) => return html! { <ShareSheet ..props /> },
-        LazyView::SpaceTime(props) => return html! { <SpaceTime ..props /> },
         LazyView::Recorder(panel) => return html! { <Recorder ..panel /> },
         LazyView::Costs(comparison, summary, PanelProps { handle, lang, on_intent, .. }) => {
             return cost_table(&handle.read(), &comparison.read(), &summary, lang, &on_intent);
