@@ -73,12 +73,7 @@ impl PageKind {
     pub(crate) const LAB: Self = Self {
         new_controller: |run, environment| {
             let lesson = embed::take_requested_lesson();
-            Controller::with_exercise_code(
-                lazy_panels::EXERCISE_CODE.get(),
-                run,
-                lesson.as_deref(),
-                environment,
-            )
+            Controller::with_exercise_code(lazy_panels::exercise_code(), run, lesson.as_deref(), environment)
         },
         view: LabPage::view_lab,
     };
@@ -257,7 +252,7 @@ impl LabPage {
 
     fn update_environment(&mut self, ctx: &Context<Self>) {
         self.controller.environment = environment(ctx, self.screen_class);
-        self.controller.exercise_code = lazy_panels::EXERCISE_CODE.get();
+        self.controller.exercise_code = lazy_panels::exercise_code();
     }
 
     /// Paints the canvases and updates the readouts.

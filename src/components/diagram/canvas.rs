@@ -8,7 +8,7 @@ use faultscope_framework::render::diagram::Motion;
 use faultscope_framework::run::session::CursorPosition;
 use faultscope_lab::appearance::{FigurePhase, RenderOptions, ScreenClass};
 use faultscope_lab::interaction::Hotspot;
-use faultscope_scene::{HitTarget, Point, Scene, SvgOptions, svg};
+use faultscope_scene::{HitTarget, Point, Scene, SvgOptions};
 use serde_json::json;
 use wasm_bindgen::JsValue;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
@@ -23,17 +23,12 @@ use crate::prelude::*;
 /// nearly 3% of the screen's height.
 const PRESENTATION_LAYOUT_SIZE: (f64, f64) = (480.0, 340.0);
 
-type SvgWriter = fn(&Scene, Theme, &SvgOptions<'_>) -> String;
+/// The signature of [`faultscope_scene::svg()`].
+pub(crate) type SvgWriter = fn(&Scene, Theme, &SvgOptions<'_>) -> String;
 
 thread_local! {
-    static SVG_WRITER: Cell<Option<SvgWriter>> = const { Cell::new(None) };
-}
-
-/// Enables [`DiagramCanvas::svg`]. The chunks of the panels and of embeds call this, so that the first picture does not
-/// wait for the writer's code.
-pub(crate) fn install_svg_writer() {
-    // The optimiser would otherwise see that the pointer has only one value, and call the writer directly.
-    SVG_WRITER.set(std::hint::black_box(Some(svg)));
+    /// The writer, which arrives with the panels or the script API so that the first picture does not wait for it.
+    pub(crate) static SVG_WRITER: Cell<Option<SvgWriter>> = const { Cell::new(None) };
 }
 
 /// Display options for one paint.
@@ -284,7 +279,7 @@ impl DiagramCanvas {
         serde_json::Value::Object(targets).to_string()
     }
 
-    /// Returns the current scene as SVG, or nothing before the first paint or [`install_svg_writer`].
+    /// Returns the current scene as SVG, or nothing before the first paint or without [`SVG_WRITER`].
     pub(crate) fn svg(&self, use_css_variables: bool) -> String {
         let scene = &self.surface.borrow().scene;
         let options =

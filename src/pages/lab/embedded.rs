@@ -8,7 +8,7 @@ use wasm_split_helpers::wasm_split;
 
 use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
-use crate::components::diagram::canvas::install_svg_writer;
+use crate::components::diagram::canvas::{SVG_WRITER, SvgWriter};
 use crate::components::error_card::LoadFailure;
 use crate::components::icons::icon;
 use crate::components::panels::assumption_warning;
@@ -24,13 +24,14 @@ type Execute = fn(&mut Controller, &str) -> (Result<(), String>, Vec<Effect>);
 pub(crate) struct ScriptApi {
     execute: Execute,
     state: fn(&Controller) -> String,
+    write_svg: SvgWriter,
 }
 
-static SCRIPT_API: ScriptApi = ScriptApi { execute: script_api::execute, state: script_api::state };
+static SCRIPT_API: ScriptApi =
+    ScriptApi { execute: script_api::execute, state: script_api::state, write_svg: faultscope_scene::svg };
 
 #[wasm_split(embed, fallible)]
 fn load_script_api() -> Result<&'static ScriptApi, ChunkLoadError> {
-    install_svg_writer();
     Ok(&SCRIPT_API)
 }
 
@@ -47,7 +48,10 @@ impl EmbedHost {
         let (link, lang) = (ctx.link().clone(), ctx.props().lang);
         spawn_local(async move {
             link.send_message(match load_script_api().await {
-                Ok(api) => Msg::ScriptApiLoaded(api),
+                Ok(api) => {
+                    SVG_WRITER.set(Some(api.write_svg));
+                    Msg::ScriptApiLoaded(api)
+                }
                 Err(_) => {
                     Msg::Input(Input::ScriptApiFailed(LoadFailure::last().message().get(lang).to_owned()))
                 }

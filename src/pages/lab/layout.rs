@@ -12,7 +12,7 @@ use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::progress::LessonProgress;
 
-use super::lazy_panels::{INSPECT, LazyPanel, LazyView};
+use super::lazy_panels::{LazyPanel, LazyView, PANELS};
 use super::{LabPage, Msg};
 use crate::components::icons::icon;
 use crate::components::panels::{DirectControls, LessonProps, PanelProps, PlayProps, tool_hint};
@@ -130,8 +130,8 @@ impl LabPage {
 
     /// Renders *Inspect*, or starts to load its code.
     fn view_lazy_inspect(&self, ctx: &Context<Self>, panel: PanelProps) -> Html {
-        match INSPECT.get() {
-            Some(render) => render(self, ctx, &panel),
+        match PANELS.get() {
+            Some(code) => (code.view_inspect)(self, ctx, &panel),
             None => html! { <LazyPanel view={LazyView::Placeholder(panel)} /> },
         }
     }

@@ -8,7 +8,7 @@ use wasm_split_helpers::wasm_split;
 
 use super::LabPage;
 use crate::components::binary_card::{BinaryCard, BinaryProps};
-use crate::components::diagram::canvas::install_svg_writer;
+use crate::components::diagram::canvas::{SVG_WRITER, SvgWriter};
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
@@ -49,7 +49,6 @@ pub(crate) enum LazyView {
 }
 
 type Renderer = fn(LazyView) -> Html;
-type InspectRenderer = fn(&LabPage, &Context<LabPage>, &PanelProps) -> Html;
 
 /// A chunk of views.
 #[derive(Clone, Copy, PartialEq)]
@@ -59,23 +58,35 @@ enum Chunk {
     Editor,
 }
 
+/// What the page calls in the panels' chunk. A direct call would add the code to the first download.
+#[derive(Clone, Copy)]
+pub(super) struct PanelsCode {
+    render: Renderer,
+    write_svg: SvgWriter,
+    pub(super) view_inspect: fn(&LabPage, &Context<LabPage>, &PanelProps) -> Html,
+    exercises: ExerciseCode,
+}
+
 thread_local! {
-    /// The renderer of *Inspect*, once the panels have loaded.
-    pub(super) static INSPECT: Cell<Option<InspectRenderer>> = const { Cell::new(None) };
-    /// The exercises load with the panel that shows them.
-    pub(super) static EXERCISE_CODE: Cell<ExerciseCode> = const { Cell::new(ExerciseCode::NOT_LOADED) };
+    /// The panels' code, once it has loaded.
+    pub(super) static PANELS: Cell<Option<PanelsCode>> = const { Cell::new(None) };
     /// The renderer of each [`Chunk`] that has loaded.
     static RENDERERS: [Cell<Option<Renderer>>; 3] = const { [const { Cell::new(None) }; 3] };
 }
 
 #[wasm_split(panels, fallible)]
-fn load_panels_chunk() -> Result<Renderer, ChunkLoadError> {
-    install_svg_writer();
-    // The optimiser would otherwise see that the pointer has only one value, and call it directly.
-    let render: InspectRenderer = LabPage::view_inspect;
-    INSPECT.set(std::hint::black_box(Some(render)));
-    EXERCISE_CODE.set(std::hint::black_box(ExerciseCode::default()));
-    Ok(render_panel)
+fn load_panels_chunk() -> Result<PanelsCode, ChunkLoadError> {
+    Ok(PanelsCode {
+        render: render_panel,
+        write_svg: faultscope_scene::svg,
+        view_inspect: LabPage::view_inspect,
+        exercises: ExerciseCode::default(),
+    })
+}
+
+/// Returns the exercises' code, which loads with the panel that shows them.
+pub(super) fn exercise_code() -> ExerciseCode {
+    PANELS.get().map_or(ExerciseCode::NOT_LOADED, |code| code.exercises)
 }
 
 #[wasm_split(sheets, fallible)]
@@ -126,7 +137,12 @@ impl LazyView {
 
 async fn load_renderer(chunk: Chunk) -> Result<(), ChunkLoadError> {
     let renderer = match chunk {
-        Chunk::Panels => load_panels_chunk().await?,
+        Chunk::Panels => {
+            let code = load_panels_chunk().await?;
+            PANELS.set(Some(code));
+            SVG_WRITER.set(Some(code.write_svg));
+            code.render
+        }
         Chunk::Sheets => load_sheets_chunk().await?,
         Chunk::Editor => {
             host::load_editor().await.map_err(|_| ChunkLoadError)?;
