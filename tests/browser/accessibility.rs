@@ -180,7 +180,7 @@ fn unvisited_controls(page: &mut Page) -> Vec<String> {
 
 fn tab_reaches_every_control_without_traps() {
     for (tab, sheet) in
-        [("", None), ("verdicts", None), ("inspect", None), ("log", Some("f")), ("time", Some("?"))]
+        [("", None), ("properties", None), ("node", None), ("events", Some("f")), ("spacetime", Some("?"))]
     {
         let mut page = match tab {
             "" => Page::open("", View::DESKTOP),
@@ -225,7 +225,7 @@ fn shortcut_help_lists_every_aria_shortcut() {
     for (lang, language) in [("en", Language::English), ("zh", Language::Chinese)] {
         let mut page = open_at(raft(), 60, View { language, ..View::DESKTOP });
         unfold_controls(&mut page);
-        open_tab(&mut page, "inspect");
+        open_tab(&mut page, "node");
         page.key("?");
         page.wait_for("document.querySelector('.sheet.shortcuts')");
         let listed = page.eval("[...document.querySelectorAll('.shortcuts kbd')].map(it => it.textContent)");
@@ -291,13 +291,13 @@ fn keys_select_message_and_open_actions() {
 
 fn arrow_keys_switch_tabs() {
     let mut page = open_at(raft(), 60, View::PHONE);
-    page.eval("document.querySelector('#tab-verdicts').focus(), true");
+    page.eval("document.querySelector('#tab-properties').focus(), true");
     for tab in TABS {
         page.key("ArrowRight");
         page.wait_for(&format!("document.activeElement.matches('#tab-{tab}[aria-selected=true]')"));
     }
     page.key("ArrowLeft");
-    page.wait_for("document.activeElement.matches('#tab-time')");
+    page.wait_for("document.activeElement.matches('#tab-spacetime')");
     page.finish();
 }
 

@@ -227,7 +227,7 @@ fn labs_have_no_violations() {
             // The rest of the page is the same in every tab.
             for tab in TABS {
                 open_tab(&mut audit.page, tab);
-                if tab != "verdicts" {
+                if tab != "properties" {
                     audit.check_within("#panel", &format!("{}, {tab}", lab.id));
                 }
             }

@@ -38,9 +38,9 @@ fn explanation_links_each_cause_to_its_step() {
     assert!(text_content(&mut page, ".causes [role=status]").contains("verified"));
     for number in 1..=count {
         page.click(&format!(".causes ol li:nth-child({number}) button"));
-        open_tab(&mut page, "time");
+        open_tab(&mut page, "spacetime");
         page.wait_for(&format!("{CAUSE_NUMBERS_JS}.includes({number})"));
-        open_tab(&mut page, "verdicts");
+        open_tab(&mut page, "properties");
     }
     let last = text_content(&mut page, ".app .causes ol li:last-child");
     assert!(last.ends_with('.'), "{last}");
@@ -54,20 +54,20 @@ fn explanation_links_each_cause_to_its_step() {
     // Changing the run discards the explanation.
     page.key("h");
     page.wait_for("!document.querySelector('.causes ol')");
-    open_tab(&mut page, "time");
+    open_tab(&mut page, "spacetime");
     page.wait_for(&format!("{CAUSE_NUMBERS_JS}.length === 0"));
     page.finish();
 }
 
 fn explanation_survives_tab_switch_on_phone() {
     let mut page = open_violating_run(View::PHONE);
-    page.tap("#tab-verdicts");
+    page.tap("#tab-properties");
     page.tap(".verdict-list .bad .causes .context-action");
     page.wait_for("document.querySelector('.causes ol li')");
     page.tap(".causes ol li button");
-    page.tap("#tab-time");
+    page.tap("#tab-spacetime");
     page.wait_for(&format!("{CAUSE_NUMBERS_JS}.length > 0"));
-    page.tap("#tab-verdicts");
+    page.tap("#tab-properties");
     page.wait_for("document.querySelector('.causes ol li')");
     page.finish();
 }

@@ -25,7 +25,7 @@ const RESTART_BUTTON: &str = ".inspector .context-actions button:not(.fault)[ari
 /// Clicks a node and waits until the inspector shows it.
 fn select_node(page: &mut Page, (node, at): (NodeId, Point)) {
     page.click_at(at.0, at.1);
-    open_tab(page, "inspect");
+    open_tab(page, "node");
     page.wait_for(&format!(
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'
             && document.querySelector('.inspector .selection-header b')?.innerText.match(/\\b{node}\\b/)"
@@ -149,7 +149,7 @@ fn line_that_separates_no_nodes_is_refused() {
 
 fn in_flight_message_can_be_inspected_and_dropped(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
-    open_tab(&mut page, "inspect");
+    open_tab(&mut page, "node");
     let (message_id, at) = step_to_clickable_message(&mut page);
     select_message(&mut page, at);
     page.wait_for(&format!(
@@ -163,7 +163,7 @@ fn in_flight_message_can_be_inspected_and_dropped(lab: &'static Lab) {
 
     page.click(".inspector .context-actions button.fault[aria-keyshortcuts=D]");
     wait_for_url(&mut page, "drop.", true);
-    open_tab(&mut page, "log");
+    open_tab(&mut page, "events");
     page.wait_for("document.querySelector('.log li.faulty.now')");
     let run = native_session(&mut page);
     let row = run.rows(run.step(), run.step(), Lang::En).pop().unwrap();

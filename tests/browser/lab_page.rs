@@ -94,7 +94,7 @@ pub(crate) fn set_inspect(page: &mut Page, is_open: bool) {
 }
 
 /// The names of the tabs of *Inspect*, from the second to the first.
-pub(crate) const TABS: [&str; 4] = ["inspect", "log", "time", "verdicts"];
+pub(crate) const TABS: [&str; 4] = ["node", "events", "spacetime", "properties"];
 
 /// Shows one of the [`TABS`], and leaves the focus and the pointer where they are.
 pub(crate) fn open_tab(page: &mut Page, name: &str) {

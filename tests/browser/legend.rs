@@ -35,7 +35,7 @@ fn symbol_key_describes_every_mark(lab: &'static Lab) {
 
 fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::TALL);
-    open_tab(&mut page, "time");
+    open_tab(&mut page, "spacetime");
     let session = faultscope_catalogue::open(&spec_at_step(lab, 60)).unwrap();
     let sent: Vec<&str> = session.run().head().stats.messages().iter().map(|kind| kind.name).collect();
     let shown = page
@@ -45,10 +45,10 @@ fn legend_lists_and_highlights_sent_messages(lab: &'static Lab) {
 
     assert_eq!(page.eval("document.querySelectorAll('.diagram .legend').length"), 0);
     for is_pressed in [true, false] {
-        open_tab(&mut page, "time");
+        open_tab(&mut page, "spacetime");
         page.click(".legend button");
         page.wait_for(&format!("document.querySelector('.legend button').ariaPressed === '{is_pressed}'"));
-        open_tab(&mut page, "log");
+        open_tab(&mut page, "events");
         assert_eq!(page.eval("!!document.querySelector('.log .dim')"), is_pressed);
     }
     page.finish();
@@ -59,7 +59,7 @@ fn lesson_references_highlight_their_targets() {
     open_place(&mut page, "lessons");
     page.click(".lesson-list [data-lesson$=log-replication]");
     wait_for_lesson_text(&mut page);
-    open_tab(&mut page, "log");
+    open_tab(&mut page, "events");
     page.click(".lesson-step .node-reference");
     page.wait_for("document.querySelector('.log .dim')");
     page.wait_for(&format!("{COUNT_OUTLINES_JS} === 1"));

@@ -63,7 +63,7 @@ fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
     wait_for_lab(&mut page, lab.id);
     wait_for_step(&mut page, step);
     assert_eq!(diagram_svg(&mut page), crashed, "the link should reproduce the diagram");
-    open_tab(&mut page, "log");
+    open_tab(&mut page, "events");
     let row = session.rows(step, step, Lang::En).pop().unwrap();
     assert_eq!(text_content(&mut page, ".log li.now .log-text"), row.description);
     page.finish();

@@ -29,14 +29,14 @@ fn toggle_panel(page: &mut Page, pane: &str, is_open: bool) {
 fn collapsed_state_survives_reload() {
     let lab = raft();
     let mut page = open_at(lab, 20, View::DESKTOP);
-    open_tab(&mut page, "log");
+    open_tab(&mut page, "events");
     toggle_panel(&mut page, "rules", true);
     let before = height_of(&mut page, ".events");
     toggle_panel(&mut page, "rules", false);
     assert!(height_of(&mut page, ".rules") < 48.0, "a collapsed panel should show only its heading");
     assert!(height_of(&mut page, ".events") >= before, "other panels should take the freed space");
     toggle_panel(&mut page, "statistics", true);
-    wait_for_url(&mut page, "plog", true);
+    wait_for_url(&mut page, "pevents", true);
     reload(&mut page, lab.id);
     let is_open = |page: &mut Page, pane: &str| {
         page.eval(&format!(
@@ -50,7 +50,7 @@ fn collapsed_state_survives_reload() {
 
 fn inspector_shows_changes_and_steps_by_node(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::DESKTOP);
-    open_tab(&mut page, "inspect");
+    open_tab(&mut page, "node");
     page.key("End");
     page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
     let session = native_session_at_cursor(&mut page, lab);
@@ -91,7 +91,7 @@ fn fired_rule_is_highlighted_and_navigable(lab: &'static Lab) {
         return;
     }
     let mut page = open_at(lab, 0, View::DESKTOP);
-    open_tab(&mut page, "log");
+    open_tab(&mut page, "events");
     toggle_panel(&mut page, "rules", true);
     let mut session = native_session(&mut page);
     session.play_ahead(u64::MAX, 4_000);
@@ -123,7 +123,7 @@ fn fired_rule_is_highlighted_and_navigable(lab: &'static Lab) {
 
 fn statistics_match_native(lab: &'static Lab) {
     let mut page = open_at(lab, 150, View::DESKTOP);
-    open_tab(&mut page, "log");
+    open_tab(&mut page, "events");
     toggle_panel(&mut page, "statistics", true);
     let session = native_session_at_cursor(&mut page, lab);
     let statistics = session.statistics();

@@ -121,7 +121,7 @@ fn every_sheet_fits_a_phone() {
 /// Paxos has a command that can be sent either to a client or directly to a proposer.
 fn command_form_lists_only_eligible_nodes() {
     let mut page = Page::open("#paxos:single", View::PHONE);
-    open_tab(&mut page, "inspect");
+    open_tab(&mut page, "node");
     page.wait_for("document.querySelector('.commands > select')?.checkVisibility()");
     let recipients_js =
         "[...document.querySelectorAll('.command .at :is(option, b)')].map(it => it.textContent).join()";

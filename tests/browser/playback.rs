@@ -178,7 +178,7 @@ fn runs_to_next_message_and_decision(lab: &'static Lab) {
 /// Runs to the next event of kind `stop` and asserts that the event log highlights it.
 fn run_to(page: &mut Page, lab: &Lab, stop: &str) {
     unfold_controls(page);
-    open_tab(page, "log");
+    open_tab(page, "events");
     let before = current_step(page);
     page.click(&format!("[data-stop={stop}]"));
     // The move is animated, so wait for it to finish.

@@ -114,7 +114,7 @@ fn native_session_for_window(page: &mut Page) -> Session {
 
 fn open(lab: &'static Lab) -> (Page, Session) {
     let mut page = open_at(lab, first_isolated_delivery(lab), View::TALL);
-    open_tab(&mut page, "time");
+    open_tab(&mut page, "spacetime");
     page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     wait_for_url(&mut page, lab.id, true);
     let session = native_session_for_window(&mut page);
@@ -193,7 +193,7 @@ fn key_jumps_from_delivery_to_send() {
 /// A cut shows the total across all nodes and, if it is inconsistent, the reason.
 fn dragged_cut_reports_consistency() {
     let mut page = Page::open("#recovery:independent;r1;s1;t60", View::TALL);
-    open_tab(&mut page, "time");
+    open_tab(&mut page, "spacetime");
     page.wait_for("document.querySelector('.spacetime-tools')");
     page.settle();
     page.click(".spacetime-tools [data-key=across]");
@@ -236,7 +236,7 @@ fn click_seeks_and_drag_pans(lab: &'static Lab) {
 
 fn wheel_scrolls_and_control_wheel_zooms() {
     let mut page = open_at(raft(), START_STEP, View::PHONE);
-    page.tap("#tab-time");
+    page.tap("#tab-spacetime");
     page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     let before = visible_window(&mut page);
     let lane = lane_names(&mut page)[0].clone();
@@ -290,7 +290,7 @@ fn lane_name_selects_its_node() {
 fn tab_survives_reload() {
     let lab = raft();
     let (mut page, _) = open(lab);
-    wait_for_url(&mut page, "ptime", true);
+    wait_for_url(&mut page, "pspacetime", true);
     reload(&mut page, lab.id);
     page.wait_for("document.querySelector('.spacetime-plot canvas')?.width > 0");
     page.finish();
@@ -326,7 +326,7 @@ fn million_step_run_can_be_panned() {
     let spec = Workload::by_name("raft").unwrap().spec;
     let mut page = Page::open(&format!("#{spec};t{LONG_RUN_STEPS}"), View::TALL);
     page.fast_forward_until(&format!("document.querySelector('.app')?.dataset.step === '{LONG_RUN_STEPS}'"));
-    open_tab(&mut page, "time");
+    open_tab(&mut page, "spacetime");
     let near = spacetime_state(&mut page);
     assert_eq!(near["is_single"], true, "individual steps should be drawn near the cursor");
     benchmark_panning(&mut page, "single steps");

@@ -297,10 +297,10 @@ impl Tab {
     /// Returns the tab's name in links and style sheets.
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Properties => "verdicts",
-            Self::Node => "inspect",
-            Self::Events => "log",
-            Self::SpaceTime => "time",
+            Self::Properties => "properties",
+            Self::Node => "node",
+            Self::Events => "events",
+            Self::SpaceTime => "spacetime",
         }
     }
 }

@@ -19,7 +19,7 @@ fn drawer_opens_for_panels_comparisons_and_those_who_left_it_open() {
         ("raft", Some("first-election"), Learn, Learn),
         ("raft:forget-vote", None, Play, Inspect),
         ("raft:basic;r1;s7;@1000crash.n1;t40", None, Play, Inspect),
-        ("raft:basic;r1;s7;t40;plog", None, Inspect, Inspect),
+        ("raft:basic;r1;s7;t40;pevents", None, Inspect, Inspect),
         ("raft:basic;r1;s7&vs=forget-vote", None, Inspect, Inspect),
     ] {
         for (prefers_inspect, expected) in [(false, first_visit), (true, with_preference)] {
@@ -109,7 +109,7 @@ fn recorder_has_the_timeline() {
 fn drawer_opens_for_a_link_that_is_followed_within_the_page() {
     for (link, expected) in [
         ("raft:basic;r1;s7;t40", Play),
-        ("raft:basic;r1;s7;t40;plog", Inspect),
+        ("raft:basic;r1;s7;t40;pevents", Inspect),
         ("raft:basic;r1;s7&vs=forget-vote", Inspect),
     ] {
         let mut page = Page::open("raft:forget-vote");
