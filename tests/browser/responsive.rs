@@ -25,9 +25,10 @@ checks![
 ];
 
 /// Width, height, touch input, and the minimum percentage of the viewport that the diagram must fill.
-const VIEWPORTS: [(u32, u32, bool, u32); 5] = [
+const VIEWPORTS: [(u32, u32, bool, u32); 6] = [
     (360, 640, true, 36),
     (390, 664, true, 34),
+    (390, 844, true, 34),
     (844, 390, true, 38),
     (960, 540, false, 44),
     (1280, 720, false, 28),
@@ -101,19 +102,23 @@ fn diagram_stays_large_and_nothing_is_clipped() {
 
 fn every_view_gives_the_diagram_its_size() {
     let laptop = View { height: 720, ..View::DESKTOP };
+    let tall_phone = View { height: 844, ..View::PHONE };
     let landscape = View { width: 844, height: 390, ..View::PHONE };
     let mut page = Page::open_with_script("#raft", laptop, FIRST_VISIT_JS);
     let (learn, play) = ("[data-place=lessons]", "[data-place=play]");
     let cases = [
         (laptop, vec![(learn, (860, 590)), (play, (860, 580))]),
         (View::DESKTOP, vec![(".inspect-handle", (640, 480))]),
-        (View::PHONE, vec![(learn, (390, 280)), (play, (390, 400)), (".inspect-handle", (390, 250))]),
-        (landscape, vec![(learn, (344, 320)), (play, (344, 320)), (".inspect-handle", (344, 280))]),
+        (tall_phone, vec![(learn, (390, 400)), (play, (390, 400)), (".inspect-handle", (390, 360))]),
+        (View::PHONE, vec![(learn, (390, 320)), (play, (390, 400)), (".inspect-handle", (390, 280))]),
+        (landscape, vec![(learn, (344, 320)), (play, (344, 320)), (".inspect-handle", (344, 320))]),
     ];
     for (view, modes) in cases {
         page.set_view(view);
         for (button, (width, height)) in modes {
             page.eval(&format!("document.querySelector('{button}').click()"));
+            // The previous view's canvas may be large enough too.
+            page.settle();
             page.wait_for(&format!(
                 "(it => it.clientWidth >= {width} && it.clientHeight >= {height})(document.querySelector('.diagram-canvas'))"
             ));
