@@ -68,6 +68,13 @@ pub(crate) const CONTROLS_JS: &str = "[...document.querySelectorAll('a[href], bu
 fn assert_at_most_five_controls(page: &mut Page) {
     let controls = page.eval(CONTROLS_JS);
     assert!((2..=5).contains(&controls.as_array().unwrap().len()), "{controls}");
+    // The header has the five places and five other controls. The list has the core lessons and a button for the rest.
+    for (part, max) in [(".top-bar", 10), (".lesson-list", 6)] {
+        let count = page.eval(&format!(
+            "[...document.querySelectorAll('{part} :is(a[href], button, input, select, summary)')].filter(it => it.checkVisibility()).length"
+        ));
+        assert!(count.as_u64().unwrap() <= max, "{part} has {count} controls");
+    }
 }
 
 fn learn_shows_at_most_five_controls() {

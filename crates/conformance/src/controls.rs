@@ -24,7 +24,7 @@ pub fn controls_apply_and_go_into_the_link(lab: &'static Lab) {
             controls(session).iter().map(|control| discriminant(&control.kind)).collect::<Vec<_>>()
         };
         let initial = kinds(&session);
-        let max = 4 + usize::from(controls(&session).iter().any(Control::is_heal));
+        let max = 4 + usize::from(controls(&session).iter().position(Control::is_heal) == Some(4));
         assert!((2..=max).contains(&initial.len()), "{spec} has {} controls", initial.len());
         let mut enabled = 0;
         for at_us in [400_000, 1_500_000] {
