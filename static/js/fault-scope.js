@@ -553,7 +553,8 @@
 
     // Returns whether the embed is a setup, an experiment or an exercise, whose frame reports its height.
     #isFitted() {
-      return this.#isSet('exercise') || /^(setup|experiment)(\s|$)/m.test(this.#options.blockText ?? '');
+      const { run, blockText } = this.#options;
+      return this.#isSet('exercise') || /(^|#)setup:/.test(run ?? '') || /^(setup|experiment)(\s|$)/m.test(blockText ?? '');
     }
 
     // Returns whether the embed is a clip, a lesson or practice questions, which can be started and resumed.

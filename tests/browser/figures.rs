@@ -181,6 +181,7 @@ fn setups_exercises_and_charts_work_in_place() {
     let summary = run.report(&samples).summary(Lang::En);
     let cases = [
         ("lab commit\nsetup", ".setup-target button", "the coordinator crashes before", "#setup:commit:"),
+        ("setup:commit", ".setup-target button", "the coordinator crashes before", "#setup:commit:"),
         (
             "lab ring\nexperiment ring-balance\nset trials 5",
             ".btn",

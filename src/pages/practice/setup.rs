@@ -92,7 +92,7 @@ impl Component for SetupPage {
             }
         };
         let content = match &self.content {
-            Ok(form) if form.borrow().is_block() => return view_block(ctx, form),
+            Ok(form) if form.borrow().is_block() || host::is_embedded() => return view_block(ctx, form),
             Err(Unopened::Invalid(message)) if host::is_embedded() => {
                 return mistake_card(message.get(lang), lang);
             }
@@ -111,7 +111,7 @@ impl Component for SetupPage {
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
         // A block leaves the focus, the scroll position and its URL alone.
-        if self.content.as_ref().is_ok_and(|form| form.borrow().is_block()) {
+        if host::is_embedded() || self.content.as_ref().is_ok_and(|form| form.borrow().is_block()) {
             return;
         }
         gloo::utils::document()
