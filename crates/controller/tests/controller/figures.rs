@@ -348,11 +348,9 @@ fn every_control_acts_and_comes_to_rest() {
             }
         }
     }
-    // The flaws of the first two leave no leader and no holder. In the last, the waiting booking takes the freed room.
+    // The flaw of the first leaves no leader. In the last, the waiting booking takes the freed room.
     let expected = [
         "lab raft|variant fixed-timeout|control crash-leader: does not act",
-        "lab lock|variant setex-first|control freeze-holder: does not act",
-        "lab lock|variant setex-first|control crash-holder: does not act",
         "lab saga|variant outbox|control fail-step: is not repaired",
     ];
     assert!(problems == expected, "{}", problems.join("\n"));
