@@ -3,6 +3,9 @@
 //! It is the convex hull of that side's nodes and panels, without the surroundings of all others. Where the two sides are
 //! close, its border runs midway between them. The area is sampled on a grid, and its border is traced by marching squares.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use faultscope_scene::{Point, Rect, Segment, edge_distance, unit_vector};
 
 /// The number of sides of the hull.
@@ -15,9 +18,18 @@ const MIN_PITCH: f64 = 4.0;
 const MAX_SAMPLES: f64 = 8_000.0;
 /// The distance from a straight line within which a point of the border is left out, in pixels.
 const TOLERANCE: f64 = 0.15;
+/// The number of areas that are kept for later frames.
+const CACHE_SIZE: usize = 6;
+
+thread_local! {
+    /// The latest areas, each with the footprints inside and outside it, its margin and its frame.
+    static CACHE: RefCell<Vec<(CacheKey, Rc<Enclosure>)>> = const { RefCell::new(Vec::new()) };
+}
+
+type CacheKey = ([Vec<Footprint>; 2], f64, Rect);
 
 /// The space that a node or a panel takes: all points within `radius` pixels of `core`.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub(super) struct Footprint {
     core: Rect,
     radius: f64,
@@ -64,8 +76,27 @@ pub(super) struct Enclosure {
 }
 
 impl Enclosure {
+    /// Like [`Enclosure::new`], but reuses the area of a recent frame, because sampling is costly.
+    pub(super) fn cached(
+        inside: Vec<Footprint>,
+        outside: Vec<Footprint>,
+        margin: f64,
+        frame: Rect,
+    ) -> Rc<Self> {
+        let key = ([inside, outside], margin, frame);
+        CACHE.with_borrow_mut(|cache| {
+            if let Some((_, area)) = cache.iter().find(|(known, _)| *known == key) {
+                return Rc::clone(area);
+            }
+            let area = Rc::new(Self::new(&key.0[0], &key.0[1], margin, frame));
+            cache.insert(0, (key, Rc::clone(&area)));
+            cache.truncate(CACHE_SIZE);
+            area
+        })
+    }
+
     /// Encloses `inside` with a `margin` in pixels, but nothing of `outside` or beyond `frame`.
-    pub(super) fn new(inside: &[Footprint], outside: &[Footprint], margin: f64, frame: Rect) -> Self {
+    fn new(inside: &[Footprint], outside: &[Footprint], margin: f64, frame: Rect) -> Self {
         let bounds = inside.iter().map(Footprint::bounds).reduce(Rect::union);
         let bounds = bounds.and_then(|it| it.inflated(margin).intersection(frame)).unwrap_or_default();
         let pitch = (bounds.area() / MAX_SAMPLES).sqrt().max(MIN_PITCH);

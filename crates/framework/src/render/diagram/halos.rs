@@ -52,6 +52,9 @@ pub(super) fn add(scene: &mut Scene) {
 /// Returns whether a straight line passes through a rectangle.
 fn touches(from: Point, to: Point, rect: Rect) -> bool {
     let is_left = |at: Point| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x);
-    Rect::from_corners(from, to).inflated(0.5).intersects(rect)
+    // This runs for each text and each edge of a partition, so it avoids `min` and `max`, which are calls in WebAssembly.
+    let meets = |a: f64, b: f64, low: f64, high: f64| (a > low || b > low) && (a < high || b < high);
+    meets(from.y, to.y, rect.y - 0.5, rect.bottom() + 0.5)
+        && meets(from.x, to.x, rect.x - 0.5, rect.right() + 0.5)
         && rect.corners().windows(2).any(|side| is_left(side[0]) != is_left(side[1]))
 }

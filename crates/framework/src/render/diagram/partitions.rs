@@ -3,6 +3,8 @@
 //!
 //! A partition avoids only nodes and their fixed panels, so it stays in place while the run plays.
 
+use std::rc::Rc;
+
 use faultscope_core::NodeId;
 use faultscope_lab::diagram::{Diagram, NodePlacement, font};
 use faultscope_scene::{
@@ -25,7 +27,7 @@ const OVERHANG: f64 = 5.0;
 pub(super) struct PartitionShape {
     partition: NetworkPartition,
     /// The area around one side, or `None` if the links have bars.
-    enclosure: Option<Enclosure>,
+    enclosure: Option<Rc<Enclosure>>,
 }
 
 impl PartitionShape {
@@ -84,7 +86,7 @@ fn enclose(
     world: &World,
     NetworkPartition { from, to, .. }: &NetworkPartition,
     hidden: &[NodeId],
-) -> Option<Enclosure> {
+) -> Option<Rc<Enclosure>> {
     let is_partial = world.servers().any(|server| !from.contains(&server.id) && !to.contains(&server.id));
     if is_partial && from.len() * to.len() <= MAX_BARS {
         return None;
@@ -109,7 +111,7 @@ fn enclose(
     }
     let used = inside.iter().chain(&outside).map(Footprint::bounds).reduce(Rect::union)?;
     let frame = used.inflated(OVERHANG).intersection(diagram.scene.viewport().inset(3.0, 3.0))?;
-    Some(Enclosure::new(&inside, &outside, MARGIN, frame))
+    Some(Enclosure::cached(inside, outside, MARGIN, frame))
 }
 
 fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segment>) {
@@ -180,7 +182,7 @@ fn draw_label(
         };
         diagram.is_free(*bounds)
             && !diagram.scene.layer(Layer::Links).iter().any(is_on_outline)
-            && !shapes.iter().filter_map(|shape| shape.enclosure.as_ref()).any(is_crossed)
+            && !shapes.iter().filter_map(|shape| shape.enclosure.as_deref()).any(is_crossed)
     };
     let mut free = places.filter(is_free);
     let first = free.next();
