@@ -71,6 +71,11 @@ impl Event {
         self.position.step
     }
 
+    /// Returns the node of the first occurrence.
+    fn node(&self) -> Option<NodeId> {
+        self.occurrences.first()?.1[0]
+    }
+
     /// Returns the step of the last occurrence, from which the clause is complete.
     pub(super) fn last_step(&self) -> u64 {
         self.occurrences.last().map_or_else(|| self.step(), |(step, _)| *step)
@@ -208,9 +213,8 @@ pub(super) fn choose(
 /// Returns the line of the outcome that answers a move. A request ends with its last. Otherwise each node's latest outcome
 /// replaces its earlier ones, and the first in the file is the most important.
 fn main_outcome(outcomes: &[&Event], is_request: bool) -> Option<usize> {
-    let node = |event: &Event| event.occurrences.first().map(|(_, [node, ..])| *node);
     let is_replaced = |event: &Event| {
-        outcomes.iter().any(|it| it.step() > event.step() && (is_request || node(it) == node(event)))
+        outcomes.iter().any(|it| it.step() > event.step() && (is_request || it.node() == event.node()))
     };
     outcomes.iter().filter(|it| !is_replaced(it)).filter_map(|it| it.line).min()
 }
@@ -423,11 +427,18 @@ impl Scanner<'_> {
         is_match: &dyn Fn(&Trigger) -> bool,
     ) {
         let merged_us = merged_us(states[1]);
-        let closed_step = self.closed_step;
+        let (closed_step, all_lines) = (self.closed_step, self.lines);
+        let is_outcome =
+            |event: &Event| all_lines.iter().any(|it| it.is_outcome && event.line == Some(it.number));
         let told = |events: &[Event], line: &Line| {
-            events
-                .iter()
-                .position(|it| it.line == Some(line.number) && (!line.is_outcome || it.step() > closed_step))
+            let index = events.iter().position(|it| it.line == Some(line.number))?;
+            let (step, node) = (events[index].step(), events[index].node());
+            // Once a leader has stepped down, for example, another's election is news.
+            let has_passed = || {
+                node != nodes[0]
+                    && events.iter().any(|it| it.step() > step && it.node() == node && is_outcome(it))
+            };
+            (!line.is_outcome || step > closed_step && !has_passed()).then_some(index)
         };
         let lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
         let is_over = |line: &&Line| {
