@@ -1,5 +1,6 @@
 //! The catalogue declares the fields that runs have, so that predicates accept those and no others.
 
+use faultscope_core::Shape;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_lab::fields::{Activity, FieldOwners, FieldSchema, FieldType};
 use faultscope_sim::Status;
@@ -118,6 +119,14 @@ fn assert_valid_by_role(session: &Session, owners: FieldOwners, path: &str, valu
     }
 }
 
+fn message_types(shape: Shape) -> Vec<&'static str> {
+    match shape {
+        Shape::OneOf(shapes) => shapes.iter().copied().flat_map(message_types).collect(),
+        Shape::Named(names, _) => names.to_vec(),
+        _ => Vec::new(),
+    }
+}
+
 /// Every declared field and value is valid before the first step, and none is with another letter or at a node whose
 /// role lacks it.
 pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
@@ -152,6 +161,10 @@ pub fn only_misspelt_fields_and_values_are_rejected(lab: &'static Lab) {
                     }
                 }
             }
+        }
+        // The placeholder may have any role, so these fail for a name that no role declares, however rare it is in runs.
+        for name in message_types(variant.bodies().expect("a native build should have shapes")[0]) {
+            assert!(is_valid(&format!("message {name} from n1 to n1")), "no role sends or receives {name}");
         }
         for note in variant.note_names() {
             assert!(
