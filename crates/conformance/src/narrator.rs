@@ -65,6 +65,9 @@ pub fn random_moves_get_the_labs_own_sentences(lab: &'static Lab) {
 /// If a button makes a request that gets a reply, the variant's start has a finished one.
 pub fn play_opens_on_a_finished_operation(lab: &'static Lab) {
     const MAX_STEPS: u64 = 500;
+    /// Buttons whose reply only acknowledges a fault, or the start of an election like the one on which *Play* opens.
+    const ACKNOWLEDGED: [(&str, &str); 3] =
+        [("detector", "freeze-member"), ("detector", "slow-cart"), ("election", "start-election")];
     let has_reply = |session: &Session, steps: u64| {
         session.run().index().iter().take(steps as usize).any(|it| it.kind == StepKind::Reply)
     };
@@ -80,7 +83,9 @@ pub fn play_opens_on_a_finished_operation(lab: &'static Lab) {
                 .apply_actions(&buttons::actions(&start, start.state(), index))
                 .expect("the button should act");
             pressed.play_ahead(u64::MAX, MAX_STEPS);
-            problems.extend(has_reply(&pressed, pressed.len()).then(|| format!("{variant}: {id}")));
+            let is_request =
+                has_reply(&pressed, pressed.len()) && !ACKNOWLEDGED.contains(&(lab.id, id.as_str()));
+            problems.extend(is_request.then(|| format!("{variant}: {id}")));
         }
     }
     assert!(problems.is_empty(), "these variants start before any such request: {problems:?}");
