@@ -23,6 +23,8 @@ mod retarget;
 mod script;
 mod start;
 
+use std::cell::OnceCell;
+
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::focus::FocusNote;
@@ -196,7 +198,9 @@ pub struct Story {
     rest: CursorPosition,
     /// The line of the situation there, if any.
     rest_line: Option<usize>,
-    /// Whether its words differ from those of the situation before the move.
+    /// The last step that was forecast, and the situation there once the cursor has passed it.
+    horizon: (u64, OnceCell<Option<(usize, LocalizedString)>>),
+    /// Whether the words at rest differ from those of the situation before the move.
     is_situation_new: bool,
     /// The id of each challenge that the moves meet, and the step at which they do.
     successes: Vec<(String, u64)>,
@@ -232,7 +236,7 @@ impl Story {
             judge(&forecast, &mut open);
         }
         let changed = forecast.changed_requests(script.start_actions(session));
-        let events = event::choose(script, &forecast, session, changed.last());
+        let mut events = event::choose(script, &forecast, session, changed.last());
         let told_step = events.iter().map(Event::last_step).fold(forecast.move_step(), u64::max);
         let is_own_setup = linked.is_some().then_some(log.is_own_setup);
         let acknowledgement = forecast.made().map(|made| {
@@ -249,6 +253,14 @@ impl Story {
         let evaluator = Evaluator::new(ended);
         let situation_at = |step| situation_in(script, &evaluator, &ended.run().state_after(step));
         let at_rest = situation_at(rest.step);
+        // An outcome has been undone if its node has done more, and has ceased to be what the situation is about.
+        for event in events.iter_mut().filter(|it| it.is_outcome && it.superseded_step.is_some()) {
+            let name = event.node().map(|node| format!("{{{node}}}")).unwrap_or_default();
+            let is_named = |step| situation_at(step).is_some_and(|(_, clause)| clause.en.contains(&name));
+            if is_named(event.step()) && !is_named(ended.step()) {
+                (event.is_outcome, event.is_routine) = (false, true);
+            }
+        }
         let is_situation_new =
             own.first().and_then(|made| earlier_situation(script, &forecast, made)) != at_rest;
         let is_settled = |event: &&Event| is_situation_new && situation_at(event.step()) == at_rest;
@@ -256,7 +268,17 @@ impl Story {
             answer::result_event(&events).or_else(|| events.iter().rev().take_while(is_settled).last());
         let result = result.map_or(rest, |event| event.position);
         let rest_line = at_rest.map(|(line, _)| line);
-        Self { acknowledgement, button, events, result, rest, rest_line, is_situation_new, successes }
+        Self {
+            acknowledgement,
+            button,
+            events,
+            result,
+            rest,
+            rest_line,
+            horizon: (ended.step(), OnceCell::new()),
+            is_situation_new,
+            successes,
+        }
     }
 
     /// Returns the number of [stops](Self::next_stop) after the session's cursor, up to that at which the result is told.
@@ -368,6 +390,15 @@ impl Story {
         let lines = open.flat_map(|challenge| &challenge.suggestions).filter(is_new);
         let (remark, line) = Voice { script, session, lang }.first_remark(RemarkKind::Suggestion, lines)?;
         Some((remark, line.button.as_ref().and_then(|id| script.find_button(session, id).ok())))
+    }
+
+    /// Returns whether the situation has changed since the end of the forecast, so that its events may no longer hold.
+    fn is_outdated(&self, script: &Script, session: &Session) -> bool {
+        let ((step, known), evaluator) = (&self.horizon, Evaluator::new(session));
+        let situation = |state: &SimState| situation_in(script, &evaluator, state);
+        session.step() > *step
+            && *known.get_or_init(|| situation(&session.run().state_after(*step)))
+                != situation(session.state())
     }
 
     /// Returns the step by which the run rests and the moves have met their challenges.

@@ -91,7 +91,7 @@ impl Story {
         }
         let situation = remarks.last().filter(|it| it.kind == RemarkKind::Situation && it.line.is_some());
         // The run has moved on from the result.
-        if situation.is_some_and(|it| it.line != self.rest_line) {
+        if situation.is_some_and(|it| it.line != self.rest_line || self.is_outdated(script, session)) {
             return situation.map(introduce);
         }
         if let Some(event) = result {

@@ -72,7 +72,7 @@ impl Event {
     }
 
     /// Returns the node of the first occurrence.
-    fn node(&self) -> Option<NodeId> {
+    pub(super) fn node(&self) -> Option<NodeId> {
         self.occurrences.first()?.1[0]
     }
 
@@ -427,18 +427,15 @@ impl Scanner<'_> {
         is_match: &dyn Fn(&Trigger) -> bool,
     ) {
         let merged_us = merged_us(states[1]);
-        let (closed_step, all_lines) = (self.closed_step, self.lines);
-        let is_outcome =
-            |event: &Event| all_lines.iter().any(|it| it.is_outcome && event.line == Some(it.number));
+        let closed_step = self.closed_step;
         let told = |events: &[Event], line: &Line| {
             let index = events.iter().position(|it| it.line == Some(line.number))?;
-            let (step, node) = (events[index].step(), events[index].node());
+            let event = &events[index];
             // Once a leader has stepped down, for example, another's election is news.
-            let has_passed = || {
-                node != nodes[0]
-                    && events.iter().any(|it| it.step() > step && it.node() == node && is_outcome(it))
-            };
-            (!line.is_outcome || step > closed_step && !has_passed()).then_some(index)
+            let has_passed = event.superseded_step.is_some()
+                && event.node() != nodes[0]
+                && step.at_us - event.position.now_us > merged_us;
+            (!line.is_outcome || event.step() > closed_step && !has_passed).then_some(index)
         };
         let lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
         let is_over = |line: &&Line| {
