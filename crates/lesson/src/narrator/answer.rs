@@ -29,7 +29,12 @@ impl Remark {
     /// Puts `first` before this sentence, if both fit.
     fn after(&self, first: &Self, lang: Lang) -> Option<Self> {
         let mut text = first.text.clone();
-        text.0.extend((lang == Lang::En).then(|| (Role::Plain, " ".to_owned())));
+        // "to 5. 1 of 12" would read as one number.
+        let is_digit = |it: char| it.is_ascii_digit();
+        let joins_numbers =
+            first.text().trim_end_matches('.').ends_with(is_digit) && self.text().starts_with(is_digit);
+        let space = if joins_numbers { " Now " } else { " " };
+        text.0.extend((lang == Lang::En).then(|| (Role::Plain, space.to_owned())));
         text.0.extend_from_slice(&self.text.0);
         Some(Self { text, ..*self }).filter(Self::fits)
     }
