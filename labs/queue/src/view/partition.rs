@@ -145,7 +145,7 @@ impl<'a> PartitionView<'a> {
                 &mut widgets,
                 watermark,
                 x,
-                &[strings::HIGH_WATERMARK.get(lang)],
+                &[&fill!(strings::HIGH_WATERMARK, lang, offset = high_watermark)],
                 ColorToken::InkSoft,
             );
             diagram.describe(None, || fill!(strings::WATERMARK_AT, lang, offset = high_watermark));
