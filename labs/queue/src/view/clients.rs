@@ -34,7 +34,7 @@ fn draw_assignments(diagram: &mut Diagram<'_>, id: NodeId, rect: Rect, owned: &[
     let lang = diagram.lang();
     for (index, &partition) in owned.iter().enumerate() {
         diagram.describe(id, || fill!(strings::OWNS, lang, partition));
-        let stripe = rect.inset(8.0, -2.5).take_top(5.0).column(index, owned.len(), 4.0);
+        let stripe = rect.inset(8.0, -3.0).take_top(4.0).column(index, owned.len(), 4.0);
         let style = Style::fill(partition_tint(partition).stroke());
         diagram.widgets(id).named(("owns", usize::from(partition))).pen().rect(stripe, 2.0, style);
     }
