@@ -428,14 +428,13 @@ impl Scanner<'_> {
     ) {
         let merged_us = merged_us(states[1]);
         let closed_step = self.closed_step;
+        // Once a leader has stepped down, for example, another's election is news.
+        let has_passed = |event: &Event| event.superseded_step.is_some() && event.node() != nodes[0];
         let told = |events: &[Event], line: &Line| {
             let index = events.iter().position(|it| it.line == Some(line.number))?;
             let event = &events[index];
-            // Once a leader has stepped down, for example, another's election is news.
-            let has_passed = event.superseded_step.is_some()
-                && event.node() != nodes[0]
-                && step.at_us - event.position.now_us > merged_us;
-            (!line.is_outcome || event.step() > closed_step && !has_passed).then_some(index)
+            let is_replaceable = has_passed(event) && step.at_us - event.position.now_us > merged_us;
+            (!line.is_outcome || event.step() > closed_step && !is_replaceable).then_some(index)
         };
         let lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
         let is_over = |line: &&Line| {
@@ -454,14 +453,14 @@ impl Scanner<'_> {
         }
         let prefix = scope(&self.evaluator, self.lines, states[1]);
         match told(&self.events, line) {
-            None => {
-                self.events.retain(|it| it.line != Some(line.number));
-                self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) });
-            }
             Some(index) if self.events[index].text == text && self.events[index].prefix == prefix => {
                 self.events[index].merge(step.number, nodes);
             }
-            Some(_) => {}
+            Some(index) if !line.is_outcome || !has_passed(&self.events[index]) => {}
+            _ => {
+                self.events.retain(|it| it.line != Some(line.number));
+                self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) });
+            }
         }
     }
 }
