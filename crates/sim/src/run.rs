@@ -9,10 +9,12 @@
 //! than 64 MB.
 
 use std::collections::VecDeque;
+use std::hash::Hasher;
 use std::sync::Arc;
 
 use crate::SimConfig;
 use crate::action::{Action, ActionTime, ScheduledAction, sort_by_time};
+use crate::hash::StableHasher;
 use crate::monitor::{ChangeFilter, Property};
 use crate::node::EffectList;
 use crate::recent_states::RecentStates;
@@ -478,6 +480,51 @@ impl SimState {
         !self.pending_parts.is_empty()
     }
 
+    /// Returns a hash of the world and the monitors that ignores times and the numbers of messages.
+    pub fn content_hash(&self) -> u64 {
+        let mut hasher = StableHasher::new(0);
+        self.world.hash_content(&mut hasher);
+        for property in &self.properties {
+            property.hash_into(&mut hasher);
+        }
+        hasher.finish()
+    }
+
+    /// Applies an action outside any run, at a time before which no event is due. Under manual scheduling, also emits the
+    /// replies. Calls `observer` with each step and the state after it, and returns the action as a run would schedule it.
+    pub fn apply(
+        &mut self,
+        at_us: u64,
+        action: Action,
+        observer: &mut dyn FnMut(&Self, &Step),
+    ) -> ScheduledAction {
+        let mut finish = |state: &mut Self| {
+            let mut step = Step::default();
+            while (state.is_within_action() || state.world.is_manual()) && state.play(at_us, &mut step) {
+                observer(state, &step);
+            }
+        };
+        finish(self);
+        let scheduled =
+            ScheduledAction { time: ActionTime { at_us, after_steps: self.world.steps_at(at_us) }, action };
+        self.begin_action(&scheduled);
+        finish(self);
+        scheduled
+    }
+
+    /// Executes the next event outside any run, and describes it in `step`. Returns `false` if none is due by `until_us`.
+    pub fn play(&mut self, until_us: u64, step: &mut Step) -> bool {
+        self.advance(&[], until_us, step, &mut EffectList::new()).is_some()
+    }
+
+    fn begin_action(&mut self, scheduled: &ScheduledAction) {
+        self.world.set_time(scheduled.time.at_us.max(self.world.now_us()));
+        match self.world.expand_action(&scheduled.action) {
+            Some(parts) if !parts.is_empty() => self.pending_parts = parts.into(),
+            _ => self.pending_parts.push_back(scheduled.action.clone()),
+        }
+    }
+
     /// Executes the next event or action if it is due by `until_us`. Returns whether it violated an
     /// invariant, or `None` if nothing was due.
     pub(crate) fn advance(
@@ -499,11 +546,7 @@ impl SimState {
                         return None;
                     }
                     self.next_action += 1;
-                    self.world.set_time(scheduled.time.at_us.max(self.world.now_us()));
-                    match self.world.expand_action(&scheduled.action) {
-                        Some(parts) if !parts.is_empty() => self.pending_parts = parts.into(),
-                        _ => self.pending_parts.push_back(scheduled.action.clone()),
-                    }
+                    self.begin_action(scheduled);
                 }
                 _ if event_us.is_none_or(|at_us| at_us > until_us) => return None,
                 _ if self.world.play_event(step, effects) => break,

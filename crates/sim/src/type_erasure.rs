@@ -6,7 +6,7 @@
 
 use std::any::Any;
 use std::fmt::{self, Debug};
-use std::hash::Hash;
+use std::hash::{Hash, Hasher};
 use std::marker::PhantomData;
 use std::ops::Range;
 use std::sync::Arc;
@@ -103,6 +103,13 @@ impl Payload {
             Value::String(_) => Value::Object(serde_json::Map::new()),
             other => other,
         }
+    }
+
+    /// Returns a platform-independent hash of the value.
+    pub fn content_hash(&self) -> u64 {
+        let mut hasher = StableHasher::new(0);
+        self.hash_into(&mut hasher);
+        hasher.finish()
     }
 
     pub(crate) fn hash_into(&self, hasher: &mut StableHasher) {

@@ -4,7 +4,7 @@
 //! During a search, scheduling is manual and time does not advance. Transitions are ordinary actions, so
 //! every path can be written as a run spec.
 
-use std::hash::{Hash, Hasher};
+use std::hash::Hash;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
@@ -149,6 +149,22 @@ impl World {
         self.nodes().any(|node| node.id.is_client() && next_delay(node).is_some())
     }
 
+    /// Hashes the nodes, the set of messages, the partitions and the pending commands, without their times.
+    pub(crate) fn hash_content(&self, hasher: &mut StableHasher) {
+        for node in self.nodes() {
+            node.hash_canonical(self.overdue_by_us(), hasher);
+        }
+        let messages = self
+            .messages_in_flight
+            .iter()
+            .map(|it| stable_hash(&(it.key(), self.is_fifo().then_some(it.ordinal))));
+        hasher.write_word(messages.fold(0, u64::wrapping_add));
+        for partition in &self.partitions {
+            (&partition.from, &partition.to, partition.one_way).hash(hasher);
+        }
+        self.hash_commands(hasher);
+    }
+
     /// Hashes the pending commands.
     pub(crate) fn hash_commands(&self, hasher: &mut StableHasher) {
         for (&op, pending) in &self.pending_commands {
@@ -180,9 +196,7 @@ impl InFlightMessage {
     }
 
     pub(crate) fn key(&self) -> MessageKey {
-        let mut hasher = StableHasher::new(0);
-        self.body.hash_into(&mut hasher);
-        MessageKey { from: self.from, to: self.to, body: hasher.finish() }
+        MessageKey { from: self.from, to: self.to, body: self.body.content_hash() }
     }
 }
 
