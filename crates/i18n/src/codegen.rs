@@ -347,27 +347,9 @@ impl Generator {
             text_exprs(lab, ["title", "description", "problem", "broken-by"])?;
         let family = required_child(lab, "family")?.rest;
         let keywords = child(lab, "keywords").map(Entry::text).unwrap_or_default();
-        let mut lessons = String::new();
-        let ids = |keyword| child(lab, keyword).map(Entry::text).unwrap_or_default();
-        let (core_ids, more_ids) = (ids("lessons"), ids("more-lessons"));
-        let core = core_ids.split_whitespace().map(|id| (id, true));
-        for (id, is_core) in core.chain(more_ids.split_whitespace().map(|id| (id, false))) {
-            let listed = child(lab, if is_core { "lessons" } else { "more-lessons" });
-            let path = Path::new("lessons").join(id).with_extension("lesson");
-            let error =
-                |line, message: &str| CodegenError::new(line, format!("{}: {message}", path.display()));
-            let line = listed.map_or(lab.line, |listed| listed.line);
-            println!("cargo::rerun-if-changed={}", path.display());
-            let lesson = fs::read_to_string(&path).map_err(|_| error(line, "cannot be read"))?;
-            let lesson = parse(&lesson).map_err(|cause| error(line, &cause.to_string()))?;
-            let title = lesson.iter().find(|entry| entry.keyword == "title");
-            let title = text_expr(title.ok_or_else(|| error(line, "has no title"))?)?;
-            lessons += &format!(
-                "faultscope_lab::LessonSource {{ id: {id:?}, title: {title}, is_core: {is_core}, text: faultscope_lab::embedded(include_str!(\
-                 concat!(env!(\"CARGO_MANIFEST_DIR\"), {:?}))) }},\n",
-                format!("/{}", path.display())
-            );
-        }
+        let lessons =
+            lesson_sources(lab, "lessons", "lessons")? + &lesson_sources(lab, "more-lessons", "lessons")?;
+        let puzzles = lesson_sources(lab, "puzzles", "puzzles")?;
         let Self { properties, rules, kinds, timers, legend_symbols, glossary, field_labels, claims, .. } =
             self;
         let scope = if self.model_scope.is_empty() { "None" } else { &self.model_scope };
@@ -378,7 +360,7 @@ impl Generator {
              main_settings: &[],\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], field_labels: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
-             scope: {scope}, claims: &[\n{claims}],\n\
+             puzzles: &[\n{puzzles}], scope: {scope}, claims: &[\n{claims}],\n\
              variants: &[], tools: &[], experiments: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\", warm_up_us: 1_000_000, opening_exceptions: &[],\n}};\n",
             location_comment(&self.file, lab),
             lab.rest,
@@ -398,6 +380,7 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
             "keywords",
             "lessons",
             "more-lessons",
+            "puzzles",
             "import",
         ],
         "property" => &["en:", "zh:", "description", "evidence", "unmet"],
@@ -427,6 +410,28 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
         )),
         None => Ok(()),
     }
+}
+
+/// Generates a `LessonSource` for each file of `folder` that the lab lists after `keyword`.
+fn lesson_sources(lab: &Entry<'_>, keyword: &'static str, folder: &str) -> Result<String, CodegenError> {
+    let (mut lessons, is_core) = (String::new(), keyword != "more-lessons");
+    let Some(listed) = child(lab, keyword) else { return Ok(lessons) };
+    for id in listed.text().split_whitespace() {
+        let path = Path::new(folder).join(id).with_extension("lesson");
+        let error = |line, message: &str| CodegenError::new(line, format!("{}: {message}", path.display()));
+        let line = listed.line;
+        println!("cargo::rerun-if-changed={}", path.display());
+        let lesson = fs::read_to_string(&path).map_err(|_| error(line, "cannot be read"))?;
+        let lesson = parse(&lesson).map_err(|cause| error(line, &cause.to_string()))?;
+        let title = lesson.iter().find(|entry| entry.keyword == "title");
+        let title = text_expr(title.ok_or_else(|| error(line, "has no title"))?)?;
+        lessons += &format!(
+            "faultscope_lab::LessonSource {{ id: {id:?}, title: {title}, is_core: {is_core}, text: faultscope_lab::embedded(include_str!(\
+             concat!(env!(\"CARGO_MANIFEST_DIR\"), {:?}))) }},\n",
+            format!("/{}", path.display())
+        );
+    }
+    Ok(lessons)
 }
 
 /// Generates the entries of a pseudocode listing.

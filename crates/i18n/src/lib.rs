@@ -52,7 +52,8 @@
 //!
 //! Constants are in upper snake case. A second word overrides the name: `variant 2pc two-phase` defines
 //! `variant::TWO_PHASE`. A `lab` may also have `keywords A, B…` for search, `lessons ID…` for its core path,
-//! `more-lessons ID…` for the others, and `import NAME`, which adds the messages, rules and timers of `NAME.i18n`.
+//! `more-lessons ID…` for the others, `puzzles ID…` for the files in `puzzles/`,
+//! and `import NAME`, which adds the messages, rules and timers of `NAME.i18n`.
 //! The properties and these blocks become part of `LAB`:
 //!
 //! | Block | Describes | Children |

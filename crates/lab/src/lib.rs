@@ -144,6 +144,8 @@ pub struct Lab {
     pub field_labels: &'static [(&'static str, &'static str)],
     /// The lesson files, starting with the core path.
     pub lessons: &'static [LessonSource],
+    /// The puzzle files, easiest first. No lesson has the id of one.
+    pub puzzles: &'static [LessonSource],
     /// Lab-specific command-line tools.
     pub tools: &'static [Tool],
     /// Strings for the experiments, which reproduce published figures and formulas. The experiments themselves are the
@@ -201,9 +203,9 @@ impl Lab {
         self.variants.iter().copied().find(|variant| variant.info().id == id)
     }
 
-    /// Looks up a lesson by id.
+    /// Looks up a lesson or puzzle by id.
     pub fn lesson(&self, id: &str) -> Option<&'static LessonSource> {
-        self.lessons.iter().find(|lesson| lesson.id == id)
+        self.lessons.iter().chain(self.puzzles).find(|lesson| lesson.id == id)
     }
 
     /// Looks up a property's strings by id.

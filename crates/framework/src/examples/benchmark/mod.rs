@@ -92,6 +92,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     timers: &[],
     field_labels: &[],
     lessons: &[],
+    puzzles: &[],
     tools: &[],
     experiments: &[],
     scope: None,
