@@ -31,12 +31,7 @@ pub(super) fn parse_goal(block: &Entry<'_>, scope: &Scope) -> Result<Goal, Lesso
                 set_once(&mut condition, predicate, entry)?;
                 goal.reach_line = entry.line;
             }
-            "within" => {
-                let syntax = LessonErrorKind::Syntax("within 10s");
-                let us =
-                    parse_duration_us(entry.expect_argument("within 10s")?).filter(|&us| us <= MAX_UNTIL_US);
-                set_once(&mut within_us, us.ok_or_else(|| entry.error(syntax))?, entry)?;
-            }
+            "within" => set_once(&mut within_us, parse_time_limit(entry)?, entry)?,
             "allow" => goal.allowed.push(parse_fault_budget(entry)?),
             "offer" => goal.offers.push(parse_offer(entry, scope)?),
             "progress" => set_once(&mut goal.progress, parse_translations(entry, entry.rest)?, entry)?,
@@ -63,6 +58,13 @@ pub(super) fn parse_goal(block: &Entry<'_>, scope: &Scope) -> Result<Goal, Lesso
         }
     }
     Ok(goal)
+}
+
+/// Parses a `within` line, in microseconds.
+pub(super) fn parse_time_limit(entry: &Entry<'_>) -> Result<u64, LessonError> {
+    const SYNTAX: &str = "within 10s";
+    let limit_us = parse_duration_us(entry.expect_argument(SYNTAX)?).filter(|&us| us <= MAX_UNTIL_US);
+    limit_us.ok_or_else(|| entry.error(LessonErrorKind::Syntax(SYNTAX)))
 }
 
 fn parse_fault_budget(entry: &Entry<'_>) -> Result<(String, u32), LessonError> {

@@ -2,6 +2,7 @@
 //!
 //! - [`Lesson`] is a parsed lesson file, [`Player`] plays it, and [`progress`] follows a reader through it.
 //! - [`exercise`] has a goal's moves, [`attempt`] judges them as they are made, and [`grade`] by replay.
+//! - [`stepping`] lets the user schedule a run by hand, and a [`puzzle`] sets a goal for that.
 //! - [`narrator`] chooses the sentences of *Play*.
 //! - [`block`] reads the fenced blocks that describe figures.
 //!
@@ -127,11 +128,13 @@ mod parser;
 mod placeholders;
 mod player;
 pub mod progress;
+pub mod puzzle;
 pub mod review;
 mod scope;
 pub mod sentence;
 pub mod settings;
 mod step_focus;
+pub mod stepping;
 mod strings;
 mod syntax;
 

@@ -9,7 +9,7 @@
 //! state at the cursor.
 
 mod answer;
-mod body;
+pub(crate) mod body;
 pub mod check;
 mod condition;
 pub(super) mod control;

@@ -37,7 +37,7 @@ fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, Le
     Ok(NodeName { node, name, line: entry.line })
 }
 
-fn parse_run(entry: &Entry<'_>, names: &[NodeName]) -> Result<RunSpec, LessonError> {
+pub(super) fn parse_run(entry: &Entry<'_>, names: &[NodeName]) -> Result<RunSpec, LessonError> {
     let source = entry.expect_argument("run LAB:VARIANT;…")?.trim_start_matches('#');
     parse_spec(source, &in_all_languages(names))
         .map_err(|error| entry.error(LessonErrorKind::Run(OpenError::Syntax(error))))
@@ -162,7 +162,7 @@ fn placeholder_keys(block: &Entry<'_>) -> Vec<String> {
 }
 
 /// Returns the placeholders of a block as [`LessonStep::queries`] has them.
-fn queries(block: &Entry<'_>, scope: &Scope) -> Vec<(usize, Result<Query, String>)> {
+pub(super) fn queries(block: &Entry<'_>, scope: &Scope) -> Vec<(usize, Result<Query, String>)> {
     // The names that a goal's lines bind are not in the step's scope.
     let is_local = |name: &str| {
         let mut bound = block.children.iter().flat_map(|line| line.rest.split(" as ").skip(1));

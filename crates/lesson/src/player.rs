@@ -24,7 +24,7 @@ use super::moves::{Instruction, first_match};
 use super::placeholders::{self, Placeholder};
 use super::scope::resolve_node;
 use super::sentence::{MarkedText, append_sentence};
-use super::step_focus::Named;
+use super::step_focus::{Named, check_hidden};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, is_free_action};
 
 /// The state needed to return to a lesson step and replay the transition to it.
@@ -131,7 +131,7 @@ impl Player {
             check_controls(step, session)?;
             step.check_names(session)?;
         }
-        lesson.check_hidden(&runs)?;
+        check_hidden(&lesson.hidden, &runs)?;
         let session = runs.swap_remove(0);
         if lesson.title == LocalizedString::default() {
             let [en, zh] = [Lang::En, Lang::Zh].map(|lang| lab.title.get(lang).to_owned());

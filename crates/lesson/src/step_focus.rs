@@ -10,7 +10,7 @@ use faultscope_lab::diagram::parts;
 use faultscope_lab::i18n::{LocalizedString, LocalizedText};
 
 use super::beat_parser::NOTE_SYNTAX;
-use super::model::{Lesson, LessonStep, Spotlight, Word};
+use super::model::{LessonStep, Spotlight, Word};
 use super::moves::{Instruction, InstructionKind};
 use super::placeholders::check_literal;
 use super::scope::resolve_node;
@@ -152,20 +152,18 @@ fn check_nodes(words: &[Word], runs: &[Session]) -> Result<(), LessonError> {
     Ok(())
 }
 
-impl Lesson {
-    /// Rejects the first node or part under `hide` that none of the lesson's runs has.
-    pub(super) fn check_hidden(&self, runs: &[Session]) -> Result<(), LessonError> {
-        let mut parts = Vec::new();
-        for session in runs {
-            for part in session.variant().parts() {
-                if !parts.contains(&part) {
-                    parts.push(part);
-                }
+/// Rejects the first node or part under `hide` that none of the lesson's runs has.
+pub(super) fn check_hidden(hidden: &[Word], runs: &[Session]) -> Result<(), LessonError> {
+    let mut parts = Vec::new();
+    for session in runs {
+        for part in session.variant().parts() {
+            if !parts.contains(&part) {
+                parts.push(part);
             }
         }
-        check_nodes(&self.hidden, runs)?;
-        check(&self.hidden, &parts, strings::LESSON_UNKNOWN_PART, &runs[0])
     }
+    check_nodes(hidden, runs)?;
+    check(hidden, &parts, strings::LESSON_UNKNOWN_PART, &runs[0])
 }
 
 impl LessonStep {

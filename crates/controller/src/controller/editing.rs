@@ -75,7 +75,7 @@ impl Controller {
     }
 
     pub(super) fn inject_random_faults(&mut self, actions: Vec<ScheduledAction>) {
-        let count = self.run.edit(|session| session.inject_random_faults(actions));
+        let count = self.run.edit(|session| session.schedule_actions(actions));
         self.notice =
             (count == 0).then(|| strings::NO_FAULTS_GENERATED.get(self.environment.lang).to_owned().into());
         self.after_edit((count > 0).then_some(MoveKind::Reschedule));

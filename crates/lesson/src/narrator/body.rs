@@ -44,6 +44,10 @@ fn body_fields(line: &Line, variant: &dyn Variant) -> Vec<(&'static str, Shape)>
         None if line.role == Role::Move => alternatives(command, "any"),
         Some(Trigger::Timer(_)) | None => Vec::new(),
     };
+    fields_of_bodies(bodies)
+}
+
+fn fields_of_bodies(bodies: Vec<Shape>) -> Vec<(&'static str, Shape)> {
     let mut known = Vec::new();
     for body in bodies {
         let contents = match body {
@@ -70,8 +74,21 @@ fn body_fields(line: &Line, variant: &dyn Variant) -> Vec<(&'static str, Shape)>
 
 /// Checks what follows `body.` in a line: a path, and then perhaps a comparison or `as NAME`.
 pub(super) fn check(text: &str, line: &Line, variant: &dyn Variant) -> Result<(), String> {
+    check_among(text, body_fields(line, variant))
+}
+
+/// Like [`check`], for the messages of the type `name`, or of `any`.
+pub(crate) fn check_message_field(text: &str, name: &str, variant: &dyn Variant) -> Result<(), String> {
+    // The web build has no shapes, and need not download this code.
+    let Some([message, ..]) = variant.bodies().filter(|_| cfg!(not(target_family = "wasm"))) else {
+        return Ok(());
+    };
+    check_among(text, fields_of_bodies(alternatives(*message, name)))
+}
+
+fn check_among(text: &str, mut known: Vec<(&'static str, Shape)>) -> Result<(), String> {
     let (path, test) = text.split_once(' ').unwrap_or((text, ""));
-    let (mut known, mut shapes) = (body_fields(line, variant), Vec::new());
+    let mut shapes = Vec::new();
     for key in path.split('.') {
         let is_key = |own: &str| own == key || own.is_empty() || (own == LAST && key.parse::<u64>().is_ok());
         shapes = known

@@ -283,9 +283,9 @@ impl Session {
         faults.actions(self.variant, &self.settings, self.run().config(), self.now_us())
     }
 
-    /// Schedules the result of [`Self::random_fault_actions`] and returns the number of actions added. They are
+    /// Schedules actions after the cursor, such as [`Self::random_fault_actions`], and returns their number. They are
     /// ordinary actions in the run spec and form one undo entry.
-    pub fn inject_random_faults(&mut self, actions: Vec<ScheduledAction>) -> usize {
+    pub fn schedule_actions(&mut self, actions: Vec<ScheduledAction>) -> usize {
         let count = actions.len();
         if count > 0 {
             let until_us = actions.last().map_or(0, |last| last.time.at_us);

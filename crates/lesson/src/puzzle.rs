@@ -1,0 +1,393 @@
+//! Puzzles: goals that the player reaches [step by step](crate::stepping), often under a changed rule.
+//!
+//! `docs/reference/puzzles.md` describes the file. A [`Puzzle`] never changes. A game is a [`Session`] that begins with
+//! [`Puzzle::start`], and its moves are those before the cursor, so going back is seeking.
+
+mod conditions;
+mod game;
+mod parser;
+mod pattern;
+mod search;
+mod trials;
+
+use std::fmt;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use faultscope_framework::run::move_log::applied_actions;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{LocalizedString, LocalizedText};
+use faultscope_sim::{Action, ParseErrorKind, RunSpec, ScheduledAction, StepKind, stable_hash};
+
+pub use self::game::Outcome;
+use self::game::{Game, Position};
+pub use self::parser::run_spec;
+use self::pattern::NamedMove;
+pub use self::pattern::write_move;
+use self::search::{Line, Solver};
+use crate::grade::{Grade, Rejection};
+use crate::placeholders::{self, Placeholder};
+use crate::stepping::{MadeMove, Move, Refusal, made_moves, split_moves};
+use crate::{LessonError, strings};
+
+/// The work of a hint's search from the player's position: about 3,000 moves. Each earlier position gets a third of
+/// what the next one had.
+const HINT_WORK: usize = 240_000;
+/// The least work for an earlier position, which is enough to follow a solution.
+const MIN_HINT_WORK: usize = 3_000;
+
+/// Returns whether a lesson file is a puzzle, which [`Lesson`](crate::Lesson) does not parse.
+pub fn is_puzzle(text: &str) -> bool {
+    text.strip_prefix('\u{feff}').unwrap_or(text).lines().any(|line| line.starts_with("puzzle "))
+}
+
+/// A puzzle, with its prepared position. The placeholders of its public texts are filled.
+pub struct Puzzle {
+    /// The id. For a built-in puzzle, it matches the file name.
+    pub id: String,
+    /// The goal, in a few words.
+    pub title: LocalizedString,
+    /// What the player needs to know at the start.
+    pub introduction: LocalizedString,
+    /// The first hint.
+    pub idea: LocalizedString,
+    /// The rule that has changed, if any.
+    pub rule: Option<ChangedRule>,
+    /// The moves that are buttons, with their labels.
+    pub offers: Vec<(LocalizedString, Action)>,
+    progress: Option<LocalizedString>,
+    explanation: LocalizedString,
+    game: Game,
+    solutions: Vec<Line>,
+    best: Vec<Move>,
+    flaw: Option<LessonError>,
+}
+
+/// A rule of the protocol, in words.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChangedRule {
+    /// The real rule.
+    pub original: LocalizedString,
+    /// The puzzle's version.
+    pub changed: LocalizedString,
+}
+
+/// What a page shows of a game.
+#[derive(Clone)]
+pub struct Standing {
+    /// Whether the game is won, or why not.
+    pub outcome: Outcome,
+    /// The number of moves made.
+    pub move_count: usize,
+    /// The legal moves, except for commands and partitions that are not offered. Empty once the game is won.
+    pub moves: Vec<Move>,
+    /// The kinds of move that are allowed a limited number of times.
+    pub budgets: Vec<Budget>,
+    /// A clause on where the goal stands.
+    pub progress: Option<LocalizedString>,
+    /// The explanation of a win, or why this is none.
+    pub remark: Option<LocalizedString>,
+    position: Position,
+}
+
+/// A limit on one kind of move.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Budget {
+    /// The kind, such as "Crashes".
+    pub label: LocalizedString,
+    /// The number of such moves that remain.
+    pub left: u32,
+    /// Their number at the start.
+    pub total: u32,
+}
+
+/// A game's moves under the real rule.
+pub struct RealReplay {
+    /// The run, with its cursor at the end.
+    pub session: Session,
+    /// The step of its prepared position.
+    pub start_step: u64,
+    /// Why it ends there.
+    pub ending: Ending,
+}
+
+/// The reason why a [`RealReplay`] ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ending {
+    /// Its last move caused other messages, notes or replies than the player's.
+    Differs,
+    /// The player's next move does not exist.
+    Impossible,
+    /// Every move got the same answer. Only the nodes' states, or what follows when the clock resumes, can differ.
+    Same,
+}
+
+/// A winning line. Keep it while the player follows it: a new search might choose another, and never arrive.
+///
+/// As text, it is the number and the moves, separated by semicolons: `2;crash.n2 restart.n2;deliver.n3-n2.1`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Hint {
+    /// The number of the player's moves after which it starts. If there are more, no win was found after them, which
+    /// does not prove that there is none.
+    pub kept_moves: usize,
+    /// The moves from there.
+    pub moves: Vec<Move>,
+}
+
+impl fmt::Display for Hint {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}", self.kept_moves)?;
+        for (index, action) in self.moves.iter().flat_map(|actions| actions.iter().enumerate()) {
+            write!(formatter, "{}{action}", if index == 0 { ';' } else { ' ' })?;
+        }
+        Ok(())
+    }
+}
+
+impl FromStr for Hint {
+    type Err = ParseErrorKind;
+
+    fn from_str(text: &str) -> Result<Self, ParseErrorKind> {
+        let mut parts = text.split(';');
+        let count = parts.next().unwrap_or_default();
+        let kept_moves = count.parse().map_err(|_| ParseErrorKind::BadNumber(count.to_owned()))?;
+        let moves = parts.map(|part| part.split(' ').map(Action::parse).collect::<Result<Move, _>>());
+        Ok(Self { kept_moves, moves: moves.collect::<Result<_, _>>()? })
+    }
+}
+
+impl Puzzle {
+    /// Checks that the start is not won, and that each solution wins with its last move.
+    ///
+    /// # Errors
+    /// Returns the line at which that fails.
+    pub fn verify(&self) -> Result<(), LessonError> {
+        self.flaw.clone().map_or(Ok(()), Err)
+    }
+
+    /// Returns a new game.
+    pub fn start(&self) -> Session {
+        self.game.session.fork()
+    }
+
+    /// Returns the step of the prepared position.
+    pub fn start_step(&self) -> u64 {
+        self.game.session.step()
+    }
+
+    /// Returns the best known solution, which need not be the shortest.
+    pub fn solution(&self) -> &[Move] {
+        &self.best
+    }
+
+    /// Returns the virtual time for which the goal must last once the clock resumes, in microseconds, if it must.
+    pub fn clock_us(&self) -> Option<u64> {
+        self.game.goal.afterwards.as_ref().map(|_| self.game.goal.within_us)
+    }
+
+    fn solver(&self) -> Solver<'_> {
+        Solver::new(&self.game, &self.solutions)
+    }
+
+    fn made_moves(&self, session: &Session) -> Vec<MadeMove> {
+        let mut moves = made_moves(session, self.start_step());
+        moves.retain(|made| made.last_step <= session.step());
+        moves
+    }
+
+    fn position(&self, session: &Session) -> Position {
+        let moves = Vec::from_iter(self.made_moves(session).into_iter().map(|made| made.actions));
+        self.position_after(self.game.start(), &moves)
+    }
+
+    fn position_after(&self, mut position: Position, moves: &[Move]) -> Position {
+        for actions in moves {
+            self.game.play(&mut position, actions);
+        }
+        position
+    }
+
+    /// Judges a game at its cursor, by replaying its moves.
+    pub fn standing(&self, session: &Session) -> Standing {
+        let position = self.position(session);
+        let outcome = self.game.outcome(&position);
+        let own = |text: LocalizedText| LocalizedString::from_fn(&|lang| text.get(lang).to_owned());
+        let remark = match (outcome, self.game.miss(&position)) {
+            (Outcome::Won, _) => Some(filled(&self.explanation, session)),
+            (Outcome::RealRuleToo, _) => Some(own(strings::OUTCOME_REAL_RULE_TOO)),
+            (_, Some(miss)) => Some(filled(miss, session)),
+            (Outcome::Recovers, None) => Some(own(strings::OUTCOME_RECOVERS)),
+            (Outcome::Open, None) => None,
+        };
+        let budgets =
+            self.game.goal.allowances.iter().zip(&position.left).filter_map(|(allowance, &left)| {
+                let total = allowance.limit.filter(|&limit| limit > 0)?;
+                Some(Budget { label: allowance.label.clone(), left: left?, total })
+            });
+        Standing {
+            outcome,
+            move_count: position.line.len(),
+            moves: if outcome == Outcome::Won { Vec::new() } else { self.game.legal_moves(&position, &[]) },
+            budgets: budgets.collect(),
+            progress: self.progress.as_ref().map(|text| filled(text, session)),
+            remark,
+            position,
+        }
+    }
+
+    /// Checks a move without making it.
+    ///
+    /// # Errors
+    /// Returns why it is not legal.
+    pub fn permits(&self, standing: &Standing, actions: &[Action]) -> Result<(), Refusal> {
+        self.game.permits(&standing.position, actions)
+    }
+
+    /// Makes a move at the cursor, in place of any later ones. It creates no branch and no undo entry.
+    ///
+    /// # Errors
+    /// Returns why it is not legal. The game is then unchanged.
+    pub fn make_move(&self, session: &mut Session, actions: &[Action]) -> Result<(), Refusal> {
+        let mut position = self.position(session);
+        self.game.permits(&position, actions)?;
+        session.seek_step(position.state.world.steps());
+        extend(session, &self.game.play(&mut position, actions));
+        Ok(())
+    }
+
+    /// Returns a new game after these moves.
+    ///
+    /// # Errors
+    /// Returns why one of them is not legal.
+    pub fn play(&self, moves: &[Move]) -> Result<Session, Refusal> {
+        let (mut session, mut position, mut played) = (self.start(), self.game.bare_start(), Vec::new());
+        for actions in moves {
+            self.game.permits(&position, actions)?;
+            played.extend(self.game.play(&mut position, actions));
+        }
+        extend(&mut session, &played);
+        Ok(session)
+    }
+
+    /// Returns the run spec of a game's moves, with its cursor after the last.
+    pub fn spec(&self, session: &Session) -> RunSpec {
+        let step = self.made_moves(session).last().map_or(self.start_step(), |made| made.last_step);
+        let mut spec = RunSpec { cursor: Some(step), ..session.spec_without_cursor() };
+        spec.actions.retain(|scheduled| scheduled.time.at_us <= session.position_after(step).now_us);
+        spec
+    }
+
+    /// Returns the game that a run spec records, after its last move. What follows a resumed clock is left out.
+    ///
+    /// # Errors
+    /// Fails if the run has another start, an illegal move, or other follow-ups.
+    pub fn restore(&self, run: &RunSpec) -> Result<Session, Rejection> {
+        let (mut session, mut position) = (self.start(), self.game.bare_start());
+        let given = Session::at_start(session.lab(), run).map_err(Rejection::Run)?;
+        let [own, other] =
+            [&session, &given].map(|it| RunSpec { actions: Vec::new(), ..it.spec_without_cursor() });
+        let moves =
+            run.actions.strip_prefix(session.run().actions()).filter(|_| own == other && own.lab == run.lab);
+        let mut played = Vec::new();
+        for (actions, instant) in split_moves(moves.ok_or(Rejection::AlteredStart)?) {
+            if self.game.permits(&position, &actions).is_err()
+                || self.game.play(&mut position, &actions) != instant
+            {
+                return Err(Rejection::NotOffered(instant[0].action.clone()));
+            }
+            played.extend_from_slice(instant);
+        }
+        extend(&mut session, &played);
+        Ok(session)
+    }
+
+    /// Replays a submitted game, and grades its last position.
+    pub fn grade(&self, run: &RunSpec) -> Grade {
+        match self.restore(run) {
+            Ok(session) if self.game.is_won(&self.position(&session)) => Grade::Reached(session.now_us()),
+            Ok(_) => Grade::Missed,
+            Err(rejection) => Grade::Rejected(rejection),
+        }
+    }
+
+    /// Makes a game's moves under the real rule, up to the first that is answered differently. Returns `None` if no
+    /// rule has changed.
+    pub fn replay_with_real_rule(&self, session: &Session) -> Option<RealReplay> {
+        let real = self.game.real.as_ref()?;
+        let mut replay = RealReplay {
+            session: real.session.fork(),
+            start_step: real.session.step(),
+            ending: Ending::Same,
+        };
+        let mut position = real.bare_start();
+        for (model, made) in self.position(session).line.iter().zip(self.made_moves(session)) {
+            let Some(played) = real.imitate(&mut position, model) else {
+                return Some(RealReplay { ending: Ending::Impossible, ..replay });
+            };
+            let first_step = replay.session.step() + 1;
+            extend(&mut replay.session, &played);
+            if answer(&replay.session, first_step, replay.session.step())
+                != answer(session, made.first_step, made.last_step)
+            {
+                return Some(RealReplay { ending: Ending::Differs, ..replay });
+            }
+        }
+        Some(replay)
+    }
+
+    /// Returns a winning line from the cursor or, if a bounded search finds none, from the latest earlier position for
+    /// which it does. The puzzle must be [verified](Self::verify).
+    pub fn hint(&self, session: &Session) -> Hint {
+        let (mut position, mut positions) = (self.game.bare_start(), Vec::new());
+        for made in self.made_moves(session) {
+            self.game.play(&mut position, &made.actions);
+            positions.push(position.clone());
+        }
+        if self.game.is_won(&position) {
+            return Hint { kept_moves: positions.len(), moves: Vec::new() };
+        }
+        let (solver, mut work) = (self.solver(), HINT_WORK);
+        for start in positions.iter().rev() {
+            if let Some(won) = solver.solve(start, work) {
+                return Hint { kept_moves: start.line.len(), moves: moves_of(&won.line[start.line.len()..]) };
+            }
+            work = (work / 3).max(MIN_HINT_WORK);
+        }
+        Hint { kept_moves: 0, moves: self.best.clone() }
+    }
+}
+
+fn moves_of(line: &[Arc<NamedMove>]) -> Vec<Move> {
+    line.iter().map(|named| named.actions.clone()).collect()
+}
+
+/// Fills a text's placeholders from the state at the cursor.
+fn filled(text: &LocalizedString, session: &Session) -> LocalizedString {
+    LocalizedString::from_fn(&|lang| {
+        placeholders::fill(text.get(lang), &|key| {
+            Placeholder::evaluate(key, session, &[], lang).into_text(lang)
+        })
+    })
+}
+
+/// Replaces the actions after the cursor of a run whose clock has stopped, and moves the cursor to the end.
+fn extend(session: &mut Session, played: &[ScheduledAction]) {
+    let actions = [applied_actions(session), played].concat();
+    session.switch_to_actions(&actions, false);
+    session.play_ahead(u64::MAX, u64::MAX);
+    session.seek_step(session.len());
+}
+
+/// Hashes the messages, notes and replies of the steps `first..=last`. Their order depends on disk writes, and is ignored.
+fn answer(session: &Session, first: u64, last: u64) -> u64 {
+    let mut sum = 0;
+    session.run().replay(first, last, |_, step| {
+        let reply = step.body.iter().filter(|_| step.kind == StepKind::Reply);
+        let local = step.notes.iter().chain(reply).map(|body| (None, body));
+        let outputs = local.chain(step.sent.iter().map(|sent| (Some(sent.to), &sent.body)));
+        sum = outputs
+            .map(|(to, body)| stable_hash(&(step.node, to, body.content_hash())))
+            .fold(sum, u64::wrapping_add);
+    });
+    sum
+}

@@ -1,0 +1,86 @@
+//! Conditions that are evaluated step by step, because a search has no run to replay.
+
+use faultscope_framework::run::predicate::Predicate;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{SimState, Step};
+
+use crate::LessonErrorKind;
+use crate::condition::{Condition, Test, Topic};
+use crate::scope::Scope;
+
+/// The conditions of one line.
+pub(super) struct Conditions(Vec<Clause>);
+
+/// The `once`, `never` and `then` clauses of a line whose predicates have held, with one bit for each clause.
+pub(super) type Seen = u64;
+
+struct Clause {
+    predicate: Predicate,
+    tense: Tense,
+    is_expected: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Tense {
+    Now,
+    Once,
+    Then,
+}
+
+impl Conditions {
+    /// Parses conditions, and checks their names against a run.
+    pub(super) fn parse(text: &str, session: &Session) -> Result<Self, LessonErrorKind> {
+        const SYNTAX: LessonErrorKind = LessonErrorKind::Syntax("[once | never | then] PREDICATE and …");
+        let mut clauses = Vec::new();
+        for Condition { test, is_expected } in
+            Condition::parse_all(text, Topic::Effects, &mut Scope::of(session))?
+        {
+            let (tense, template) = match test {
+                Test::Now(template) => (Tense::Now, template),
+                Test::Once(template) => (Tense::Once, template),
+                Test::Then(template) => (Tense::Then, template),
+                _ => return Err(SYNTAX),
+            };
+            template.validate(session)?;
+            let predicate = Some(template.resolve(&[])?).filter(|it| it.binding().is_none()).ok_or(SYNTAX)?;
+            clauses.push(Clause { predicate, tense, is_expected });
+        }
+        if (1..=Seen::BITS as usize).contains(&clauses.len()) { Ok(Self(clauses)) } else { Err(SYNTAX) }
+    }
+
+    pub(super) fn predicates(&self) -> impl Iterator<Item = &Predicate> {
+        self.0.iter().map(|clause| &clause.predicate)
+    }
+
+    /// Returns what has been seen after a further state, which `step`, if any, reached.
+    pub(super) fn observe(
+        &self,
+        mut seen: Seen,
+        session: &Session,
+        state: &SimState,
+        step: Option<&Step>,
+    ) -> Seen {
+        let mut awaits_earlier = false;
+        for (index, clause) in self.0.iter().enumerate().filter(|(_, it)| it.tense != Tense::Now) {
+            let bit = 1 << index;
+            let is_open = seen & bit == 0 && (clause.tense == Tense::Once || !awaits_earlier);
+            if is_open && clause.predicate.holds(session, state, step).is_some() {
+                seen |= bit;
+            }
+            awaits_earlier |= clause.is_expected && seen & bit == 0;
+        }
+        seen
+    }
+
+    /// Returns whether something has been seen that must never happen.
+    pub(super) fn is_refuted(&self, seen: Seen) -> bool {
+        self.0.iter().enumerate().any(|(index, clause)| !clause.is_expected && seen & (1 << index) != 0)
+    }
+
+    pub(super) fn hold(&self, seen: Seen, session: &Session, state: &SimState) -> bool {
+        self.0.iter().enumerate().all(|(index, clause)| match clause.tense {
+            Tense::Now => clause.predicate.holds(session, state, None).is_some(),
+            Tense::Once | Tense::Then => (seen & (1 << index) != 0) == clause.is_expected,
+        })
+    }
+}

@@ -1,0 +1,261 @@
+//! The rules of a puzzle: which moves are legal, what follows them, and when they win.
+
+use std::mem::discriminant;
+use std::sync::Arc;
+
+use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::LocalizedString;
+use faultscope_sim::{Action, ScheduledAction, SimState, Step, World, stable_hash};
+
+use super::conditions::{Conditions, Seen};
+use super::pattern::{NamedMove, Pattern};
+use crate::MAX_UNTIL_STEPS;
+use crate::stepping::{self, MOVE_INTERVAL_US, Move, Refusal};
+
+/// The maximum number of moves in a game, which bounds its link and the time to grade it.
+const MAX_MOVES: usize = 200;
+
+/// The lines of a puzzle's `goal` that decide a game.
+#[derive(Default)]
+pub(super) struct Goal {
+    /// The alternative targets.
+    pub(super) reach: Vec<Conditions>,
+    /// What must hold after the clock has resumed for `within_us`.
+    pub(super) afterwards: Option<Conditions>,
+    pub(super) within_us: u64,
+    pub(super) allowances: Vec<Allowance>,
+    pub(super) offers: Vec<(LocalizedString, Action)>,
+    pub(super) automatic: Vec<Pattern>,
+    pub(super) misses: Vec<(Conditions, LocalizedString)>,
+}
+
+/// An `allow` line.
+pub(super) struct Allowance {
+    pub(super) pattern: Pattern,
+    pub(super) limit: Option<u32>,
+    pub(super) label: LocalizedString,
+}
+
+impl Goal {
+    /// Returns the next action that happens by itself.
+    pub(super) fn follow_up(&self, world: &World) -> Option<Action> {
+        let is_left_to_player = |action: &Action| {
+            self.allowances
+                .iter()
+                .any(|it| it.pattern.prefix.starts_with("finish") && it.pattern.matches(action, world))
+        };
+        let write = stepping::pending_writes(world).find(|it| !is_left_to_player(it));
+        let due = write.or_else(|| stepping::next_loss(world));
+        if due.is_some() || self.automatic.is_empty() {
+            return due;
+        }
+        stepping::scheduling_actions(world)
+            .into_iter()
+            .find(|action| self.automatic.iter().any(|it| it.matches(action, world)))
+    }
+
+    /// Returns the conditions of each `reach`, and then of each `miss`.
+    fn lines(&self) -> impl Iterator<Item = &Conditions> {
+        self.reach.iter().chain(self.misses.iter().map(|(conditions, _)| conditions))
+    }
+}
+
+/// How a game stands. It goes on unless it is won.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The goal is not reached.
+    Open,
+    /// It is reached, but does not last once the clock resumes.
+    Recovers,
+    /// The same moves also reach it under the real rule, and so say nothing about the changed one.
+    RealRuleToo,
+    /// The puzzle is solved.
+    Won,
+}
+
+/// The state of a game between two moves.
+#[derive(Clone)]
+pub(super) struct Position {
+    pub(super) state: SimState,
+    /// The moves that led here.
+    pub(super) line: Vec<Arc<NamedMove>>,
+    /// What is left of each allowance that has a limit.
+    pub(super) left: Vec<Option<u32>>,
+    /// The history of each of the goal's [lines](Goal::lines).
+    seen: Vec<Seen>,
+}
+
+impl Position {
+    /// Returns a hash that ignores time and the order of independent moves.
+    pub(super) fn key(&self) -> u64 {
+        // A lab's summary may count what commands have cost, which depends on their order.
+        let commands =
+            self.line.iter().filter(|it| matches!(it.actions.last(), Some(Action::Command { .. })));
+        stable_hash(&(
+            self.state.content_hash(),
+            &self.left,
+            &self.seen,
+            Vec::from_iter(commands.map(|it| it.content)),
+        ))
+    }
+}
+
+/// A goal in one protocol.
+pub(super) struct Game {
+    /// The run at the prepared position.
+    pub(super) session: Session,
+    pub(super) goal: Arc<Goal>,
+    /// The same goal under the real rule, if one has changed.
+    pub(super) real: Option<Box<Self>>,
+}
+
+impl Game {
+    pub(super) fn start(&self) -> Position {
+        let state = self.session.state().clone();
+        let seen = self.goal.lines().map(|it| it.observe(0, &self.session, &state, None)).collect();
+        Position {
+            state,
+            line: Vec::new(),
+            left: self.goal.allowances.iter().map(|it| it.limit).collect(),
+            seen,
+        }
+    }
+
+    /// Returns the start without the monitors, history and misses on which no outcome depends. It plays faster.
+    pub(super) fn bare_start(&self) -> Position {
+        let predicates =
+            || self.goal.reach.iter().chain(&self.goal.afterwards).flat_map(Conditions::predicates);
+        let mut start = self.start();
+        start.seen.truncate(self.goal.reach.len());
+        start.state.properties.retain(|property| predicates().any(|it| it.tests_property(property.id)));
+        if predicates().all(|it| it.summary_keys().next().is_none()) {
+            start.state.recorder = None;
+        }
+        start
+    }
+
+    pub(super) fn permits(&self, position: &Position, actions: &[Action]) -> Result<(), Refusal> {
+        match actions {
+            [_] | [Action::Join(_), Action::Command { .. }] => {}
+            [Action::Crash { node, .. }, Action::Restart(same)] if node == same => {}
+            _ => return Err(Refusal::NotAllowed),
+        }
+        actions.iter().try_for_each(|action| self.allows(position, action))?;
+        stepping::check(&self.session, &position.state.world, actions)
+    }
+
+    fn allows(&self, position: &Position, action: &Action) -> Result<(), Refusal> {
+        use Action::{Automatic, Crash, Deliver, Drop, Heal, Manual, Restart, Resume, Zone};
+
+        let mut is_allowed = matches!(action, Deliver(_) | Drop(_) | Restart(_) | Resume(_) | Heal);
+        for (allowance, left) in self.goal.allowances.iter().zip(&position.left) {
+            if allowance.pattern.matches(action, &position.state.world) {
+                match (allowance.limit, left) {
+                    (Some(0), _) => return Err(Refusal::NotAllowed),
+                    (_, Some(0)) => return Err(Refusal::BudgetSpent),
+                    _ => is_allowed = true,
+                }
+            }
+        }
+        let offers = || self.goal.offers.iter().map(|(_, offered)| offered);
+        is_allowed &= match action {
+            Zone { .. } | Automatic | Manual => false,
+            Crash { node, .. } if node.is_client() => false,
+            _ => {
+                offers().any(|it| it == action) || offers().all(|it| discriminant(it) != discriminant(action))
+            }
+        };
+        match is_allowed {
+            false => Err(Refusal::NotAllowed),
+            true if position.line.len() >= MAX_MOVES => Err(Refusal::TooManyMoves),
+            true => Ok(()),
+        }
+    }
+
+    /// Returns the legal moves on messages, timers and nodes, and those among the offers and `others`.
+    pub(super) fn legal_moves(&self, position: &Position, others: &[Move]) -> Vec<Move> {
+        let mut moves = stepping::possible_moves(&position.state.world);
+        moves.retain(|actions| actions.iter().all(|action| self.allows(position, action).is_ok()));
+        let offers = self.goal.offers.iter().map(|(_, action)| std::slice::from_ref(action));
+        for actions in offers.chain(others.iter().map(Vec::as_slice)) {
+            if moves.iter().all(|it| it != actions) && self.permits(position, actions).is_ok() {
+                moves.push(actions.to_vec());
+            }
+        }
+        moves
+    }
+
+    /// Makes a legal move, and returns its actions and follow-ups.
+    pub(super) fn play(&self, position: &mut Position, actions: &[Action]) -> Vec<ScheduledAction> {
+        let Position { state, line, left, seen } = position;
+        line.push(Arc::new(NamedMove::new(actions.to_vec(), &state.world)));
+        for (allowance, left) in self.goal.allowances.iter().zip(left) {
+            if actions.iter().any(|action| allowance.pattern.matches(action, &state.world)) {
+                *left = left.map(|count| count.saturating_sub(1));
+            }
+        }
+        let at_us = state.world.now_us() + MOVE_INTERVAL_US;
+        stepping::play(state, at_us, actions, &|world| self.goal.follow_up(world), &mut |state, step| {
+            for (conditions, seen) in self.goal.lines().zip(seen.iter_mut()) {
+                *seen = conditions.observe(*seen, &self.session, state, Some(step));
+            }
+        })
+    }
+
+    /// Makes the counterpart of a move from another game, if it has a legal one.
+    pub(super) fn imitate(&self, position: &mut Position, model: &NamedMove) -> Option<Vec<ScheduledAction>> {
+        let actions = model.counterpart(&position.state.world)?.actions;
+        self.permits(position, &actions).ok()?;
+        Some(self.play(position, &actions))
+    }
+
+    pub(super) fn outcome(&self, position: &Position) -> Outcome {
+        let mut targets = self.goal.reach.iter().zip(&position.seen);
+        if !targets.any(|(conditions, seen)| conditions.hold(*seen, &self.session, &position.state)) {
+            Outcome::Open
+        } else if !self.outlasts_clock(position) {
+            Outcome::Recovers
+        } else if self.real.as_ref().is_some_and(|real| real.is_won_by(&position.line)) {
+            Outcome::RealRuleToo
+        } else {
+            Outcome::Won
+        }
+    }
+
+    pub(super) fn is_won(&self, position: &Position) -> bool {
+        self.outcome(position) == Outcome::Won
+    }
+
+    fn is_won_by(&self, line: &[Arc<NamedMove>]) -> bool {
+        let mut position = self.bare_start();
+        for model in line {
+            self.imitate(&mut position, model);
+        }
+        self.is_won(&position)
+    }
+
+    /// Resumes the clock on a copy, and returns whether `afterwards` holds. A run that is too long to finish does not count.
+    fn outlasts_clock(&self, position: &Position) -> bool {
+        let Some(conditions) = &self.goal.afterwards else { return true };
+        let (mut state, mut step, mut seen) = (position.state.clone(), Step::default(), 0);
+        let at_us = state.world.now_us() + MOVE_INTERVAL_US;
+        state.apply(at_us, Action::Automatic, &mut |state, step| {
+            seen = conditions.observe(seen, &self.session, state, Some(step));
+        });
+        for _ in 0..MAX_UNTIL_STEPS {
+            if conditions.is_refuted(seen) || !state.play(at_us + self.goal.within_us, &mut step) {
+                return conditions.hold(seen, &self.session, &state);
+            }
+            seen = conditions.observe(seen, &self.session, &state, Some(&step));
+        }
+        false
+    }
+
+    /// Returns the text of the first `miss` that applies.
+    pub(super) fn miss(&self, position: &Position) -> Option<&LocalizedString> {
+        let mut misses = self.goal.misses.iter().zip(&position.seen[self.goal.reach.len()..]);
+        misses.find_map(|((conditions, text), seen)| {
+            conditions.hold(*seen, &self.session, &position.state).then_some(text)
+        })
+    }
+}

@@ -1,0 +1,333 @@
+//! Reads a puzzle file. Its run is opened first, so that each name is checked as it is read.
+
+use std::sync::Arc;
+
+use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::session::Session;
+use faultscope_i18n::Entry;
+use faultscope_lab::Lab;
+use faultscope_lab::i18n::{LocalizedString, fill};
+use faultscope_sim::{Action, RunSpec, World};
+
+use super::conditions::Conditions;
+use super::game::{Allowance, Game, Goal};
+use super::pattern::{Pattern, read_actions, read_move};
+use super::search::Line;
+use super::{ChangedRule, Puzzle, filled};
+use crate::beat_parser::parse_words;
+use crate::goal_parser::{parse_time_limit, targets};
+use crate::moves::Instruction;
+use crate::parser::{parse_run, queries};
+use crate::scope::Scope;
+use crate::step_focus::{Named, check_hidden};
+use crate::stepping::{self, MOVE_INTERVAL_US};
+use crate::syntax::{EntryExt, Translations, parse_translations};
+use crate::{LessonError, LessonErrorKind, LessonStep, MAX_LESSON_BYTES, MAX_UNTIL_STEPS, strings};
+
+const FILE_KEYWORDS: &[&str] = &["puzzle", "title", "run", "hide", "rule", "step"];
+const STEP_KEYWORDS: &[&str] =
+    &["text:", "en:", "zh:", "goal", "do", "deliver", "drop", "duplicate", "fire", "until", "wait", "assert"];
+const GOAL_KEYWORDS: &[&str] = &[
+    "reach",
+    "afterwards",
+    "within",
+    "allow",
+    "offer",
+    "auto",
+    "progress",
+    "miss",
+    "hint",
+    "solve",
+    "or",
+    "explanation",
+];
+/// The time for which the clock resumes unless the goal gives one, in microseconds.
+const DEFAULT_CLOCK_US: u64 = 2_000_000;
+
+/// The lines of a file, or those below one of its lines.
+#[derive(Clone, Copy)]
+struct Block<'a> {
+    line: usize,
+    entries: &'a [Entry<'a>],
+}
+
+impl<'a> Block<'a> {
+    fn new(
+        line: usize,
+        entries: &'a [Entry<'a>],
+        keywords: &'static [&'static str],
+    ) -> Result<Self, LessonError> {
+        match entries.iter().find(|entry| !keywords.contains(&entry.keyword)) {
+            Some(entry) => Err(entry.unknown_keyword(keywords)),
+            None => Ok(Self { line, entries }),
+        }
+    }
+
+    fn below(entry: &'a Entry<'a>, keywords: &'static [&'static str]) -> Result<Self, LessonError> {
+        entry.expect_no_argument()?;
+        Self::new(entry.line, &entry.children, keywords)
+    }
+
+    fn optional(self, keyword: &str) -> Result<Option<&'a Entry<'a>>, LessonError> {
+        let mut found = self.entries.iter().filter(|entry| entry.keyword == keyword);
+        match (found.next(), found.next()) {
+            (_, Some(second)) => Err(second.error(LessonErrorKind::Repeated(keyword.to_owned()))),
+            (first, None) => Ok(first),
+        }
+    }
+
+    fn required(self, keyword: &'static str) -> Result<&'a Entry<'a>, LessonError> {
+        self.optional(keyword)?.ok_or_else(|| self.missing(keyword))
+    }
+
+    const fn missing(self, keyword: &'static str) -> LessonError {
+        LessonError::new(self.line, LessonErrorKind::Missing(keyword))
+    }
+
+    fn text(self, keyword: &'static str) -> Result<LocalizedString, LessonError> {
+        let entry = self.required(keyword)?;
+        parse_translations(entry, entry.rest)
+    }
+
+    /// Opens the block's `run`, without playing it.
+    fn open_run(self, lab: &'static Lab) -> Result<Session, LessonError> {
+        let entry = self.required("run")?;
+        let run = parse_run(entry, &[])?;
+        if run.lab != lab.id {
+            return Err(entry.error(LessonErrorKind::StepRun));
+        }
+        Session::at_start(lab, &run).map_err(|error| entry.error(LessonErrorKind::Run(error)))
+    }
+}
+
+fn parse_entries(text: &str) -> Result<Vec<Entry<'_>>, LessonError> {
+    if text.len() > MAX_LESSON_BYTES {
+        return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
+    }
+    faultscope_i18n::parse(text.trim_start_matches('\u{feff}'))
+        .map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))
+}
+
+/// Returns the run spec of a puzzle file, which names its lab.
+///
+/// # Errors
+/// Returns [`LessonError`] unless the file has one well-formed `run`.
+pub fn run_spec(text: &str) -> Result<RunSpec, LessonError> {
+    let entries = parse_entries(text)?;
+    parse_run(Block::new(1, &entries, FILE_KEYWORDS)?.required("run")?, &[])
+}
+
+impl Puzzle {
+    /// Parses a puzzle file of `lab`, and plays its prepared position. See also [`Puzzle::verify`].
+    ///
+    /// # Errors
+    /// Returns the first line that is malformed, names what the run does not have, or cannot be prepared.
+    pub fn open(lab: &'static Lab, text: &str) -> Result<Self, LessonError> {
+        let entries = parse_entries(text)?;
+        let file = Block::new(1, &entries, FILE_KEYWORDS)?;
+        let step = Block::below(file.required("step")?, STEP_KEYWORDS)?;
+        let goal = Block::below(step.required("goal")?, GOAL_KEYWORDS)?;
+        let mut game = prepare(file.open_run(lab)?, file, step, goal)?;
+        // The innermost lines come first, so that an error has the number of its own.
+        let (lines, scope) =
+            (goal.entries.iter().chain(step.entries).chain(file.entries), Scope::of(&game.session));
+        LessonStep {
+            queries: lines.flat_map(|entry| queries(entry, &scope)).collect(),
+            ..LessonStep::default()
+        }
+        .check_names(&game.session)?;
+        let mut rule = None;
+        if let Some(entry) = file.optional("rule")? {
+            let block = Block::below(entry, &["run", "original", "changed"])?;
+            let [original, changed] =
+                [block.text("original")?, block.text("changed")?].map(|it| filled(&it, &game.session));
+            rule = Some(ChangedRule { original, changed });
+            game.real = Some(Box::new(prepare(block.open_run(lab)?, file, step, goal)?));
+        }
+        let mut introduction = Translations::default();
+        for entry in step.entries {
+            introduction.accept(entry)?;
+        }
+        let (solutions, flaw) = play_solutions(goal, &game)?;
+        let best = solutions.iter().min_by_key(|line| line.len()).into_iter().flatten();
+        Ok(Self {
+            id: file.required("puzzle")?.expect_argument("puzzle ID")?.to_owned(),
+            title: filled(&file.text("title")?, &game.session),
+            introduction: filled(&introduction.finish(file.required("step")?)?, &game.session),
+            idea: filled(&goal.text("hint")?, &game.session),
+            rule,
+            offers: game.goal.offers.clone(),
+            progress: goal.optional("progress")?.map(|_| goal.text("progress")).transpose()?,
+            explanation: goal.text("explanation")?,
+            best: best.map(|named| named.actions.clone()).collect(),
+            solutions,
+            flaw,
+            game,
+        })
+    }
+}
+
+/// Plays a new run to the prepared position, and sets the goal in it.
+fn prepare(
+    mut session: Session,
+    file: Block<'_>,
+    step: Block<'_>,
+    goal: Block<'_>,
+) -> Result<Game, LessonError> {
+    while (session.step() < session.boot_steps() || session.run().has_pending_action())
+        && session.step() < MAX_UNTIL_STEPS
+        && session.step_forward()
+    {}
+    if session.run().has_pending_action() {
+        return Err(LessonError::new(step.line, LessonErrorKind::ActsInThePast));
+    }
+    let goal = parse_goal(goal, &session)?;
+    play_step(step, &mut session, &|world| goal.follow_up(world))?;
+    // A new session has no history in which the preparation could be undone.
+    let mut start = Session::open(session.lab(), &session.spec_at_cursor())
+        .map_err(|error| LessonError::new(step.line, LessonErrorKind::Run(error)))?;
+    if let Some(entry) = file.optional("hide")? {
+        let words = parse_words(entry, "hide NODE… PART…", &Scope::of(&start))?;
+        check_hidden(&words, std::slice::from_ref(&start))?;
+        let Named { nodes, parts, .. } = Named::resolve(&words, &start, &[]);
+        start.set_focus(Focus { hidden_nodes: nodes, hidden_parts: parts, ..Focus::default() });
+    }
+    Ok(Game { session: start, goal: Arc::new(goal), real: None })
+}
+
+/// Executes a step's lines: as a lesson's instructions while the clock runs, and then as moves.
+fn play_step(
+    step: Block<'_>,
+    session: &mut Session,
+    follow_up: &dyn Fn(&World) -> Option<Action>,
+) -> Result<(), LessonError> {
+    let (mut scope, mut bindings) = (Scope::of(session), Vec::new());
+    for entry in step.entries.iter().filter(|entry| entry.keyword != "goal" && !entry.keyword.ends_with(':'))
+    {
+        let is_manual = session.world().is_manual();
+        if is_manual || matches!(entry.keyword, "deliver" | "duplicate" | "fire") {
+            stepping::begin_with(session, follow_up);
+        }
+        if is_manual && matches!(entry.keyword, "until" | "wait") {
+            return Err(entry.unknown_keyword(&["do", "deliver", "drop", "duplicate", "fire", "assert"]));
+        }
+        if (!is_manual || entry.keyword == "assert")
+            && let Some(instruction) = Instruction::parse_entry(entry, &mut scope)?
+        {
+            instruction.validate(session, &[])?;
+            instruction.execute(session, &mut bindings)?;
+            continue;
+        }
+        let text = format!("{} {}", entry.keyword, entry.text());
+        let actions = read_move(&text, session, session.world()).map_err(|kind| entry.error(kind))?;
+        let actions = actions.filter(|it| stepping::check(session, session.world(), it).is_ok());
+        let actions = actions.ok_or_else(|| entry.error(LessonErrorKind::NoTarget(text)))?;
+        stepping::apply(session, session.now_us() + MOVE_INTERVAL_US, &actions, follow_up);
+    }
+    stepping::begin_with(session, follow_up);
+    // Replies need no action, so one may still be due.
+    while session.step_forward() {}
+    Ok(())
+}
+
+fn parse_goal(block: Block<'_>, session: &Session) -> Result<Goal, LessonError> {
+    const AUTO_SYNTAX: &str = "auto deliver … | auto drop … | auto fire …";
+    let mut goal = Goal { within_us: DEFAULT_CLOCK_US, ..Goal::default() };
+    let conditions =
+        |entry: &Entry<'_>, text: &str| Conditions::parse(text, session).map_err(|kind| entry.error(kind));
+    for entry in block.entries {
+        match entry.keyword {
+            "reach" => goal.reach.push(conditions(entry, entry.expect_argument("reach CONDITIONS")?)?),
+            "miss" => goal.misses.push((conditions(entry, entry.rest)?, parse_translations(entry, "")?)),
+            "allow" => goal.allowances.push(parse_allowance(entry, session)?),
+            "auto" => {
+                let pattern = Pattern::parse(entry.expect_argument(AUTO_SYNTAX)?, session)
+                    .map_err(|kind| entry.error(kind))?;
+                if !matches!(pattern.prefix.as_str(), "deliver" | "drop" | "fire") {
+                    return Err(entry.error(LessonErrorKind::Syntax(AUTO_SYNTAX)));
+                }
+                goal.automatic.push(pattern);
+            }
+            _ => {}
+        }
+    }
+    for entry in block.entries.iter().filter(|entry| entry.keyword == "offer") {
+        add_offers(entry, &mut goal, session)?;
+    }
+    if let Some(entry) = block.optional("afterwards")? {
+        goal.afterwards = Some(conditions(entry, entry.expect_argument("afterwards CONDITIONS")?)?);
+    }
+    if let Some(entry) = block.optional("within")? {
+        block.required("afterwards")?;
+        goal.within_us = parse_time_limit(entry)?;
+    }
+    if goal.reach.is_empty() { Err(block.missing("reach")) } else { Ok(goal) }
+}
+
+fn parse_allowance(entry: &Entry<'_>, session: &Session) -> Result<Allowance, LessonError> {
+    // A number after an operator is a field's value.
+    let last_word = entry.rest.rsplit_once(' ').filter(|(text, _)| !text.ends_with(['=', '<', '>']));
+    let limited = last_word.and_then(|(text, count)| Some((text, count.parse::<u32>().ok()?)));
+    let pattern = Pattern::parse(limited.map_or(entry.rest, |(text, _)| text), session)
+        .map_err(|kind| entry.error(kind))?;
+    let label = match entry.children.is_empty() {
+        true => LocalizedString::from_fn(&|lang| pattern.label(session, lang)),
+        false => filled(&parse_translations(entry, "")?, session),
+    };
+    Ok(Allowance { pattern, limit: limited.map(|(_, count)| count), label })
+}
+
+fn add_offers(entry: &Entry<'_>, goal: &mut Goal, session: &Session) -> Result<(), LessonError> {
+    let actions = read_actions(entry.rest, session).map_err(|kind| entry.error(kind))?;
+    let text = filled(&parse_translations(entry, "")?, session);
+    for action in &actions {
+        if !goal.allowances.iter().any(|it| it.pattern.matches(action, session.world())) {
+            return Err(entry.error(LessonErrorKind::OfferNotAllowed(action.verb())));
+        }
+        let nodes = Vec::from_iter(targets(&action.to_string())).join(", ");
+        let label = LocalizedString::from_fn(&|lang| match actions.len() {
+            1 => text.get(lang).to_owned(),
+            _ => fill!(
+                strings::OFFER_WITH_NAME,
+                lang,
+                label = text.get(lang),
+                name = session.with_node_names(&nodes, lang)
+            ),
+        });
+        if goal.offers.iter().any(|(other, offered)| *other == label && offered.node() == action.node()) {
+            return Err(entry.error(LessonErrorKind::AmbiguousOffer));
+        }
+        goal.offers.push((label, action.clone()));
+    }
+    Ok(())
+}
+
+/// Plays each solution as far as it is legal. Also returns the first claim of the goal that fails, if any.
+fn play_solutions(goal: Block<'_>, game: &Game) -> Result<(Vec<Line>, Option<LessonError>), LessonError> {
+    let mut flaw =
+        game.is_won(&game.bare_start()).then(|| LessonError::new(goal.line, LessonErrorKind::TrivialGoal));
+    let mut solutions = Vec::new();
+    if let Some(entry) = goal.entries.iter().find(|it| it.keyword == "or" && !it.text().is_empty()) {
+        return Err(entry.error(LessonErrorKind::Syntax("or")));
+    }
+    for entries in goal.entries.split(|entry| entry.keyword == "or") {
+        let (lines, mut position) =
+            (Vec::from_iter(entries.iter().filter(|it| it.keyword == "solve")), game.bare_start());
+        let last = lines.last().ok_or_else(|| goal.missing("solve"))?;
+        for entry in &lines {
+            let text = entry.expect_argument("solve MOVE")?;
+            let actions =
+                read_move(text, &game.session, &position.state.world).map_err(|kind| entry.error(kind))?;
+            let Some(actions) =
+                actions.filter(|it| game.permits(&position, it).is_ok() && !game.is_won(&position))
+            else {
+                break;
+            };
+            game.play(&mut position, &actions);
+        }
+        let failed = lines.get(position.line.len()).or_else(|| (!game.is_won(&position)).then_some(last));
+        flaw = flaw.or_else(|| failed.map(|entry| entry.error(LessonErrorKind::SolutionFails)));
+        solutions.push(position.line);
+    }
+    Ok((solutions, flaw))
+}

@@ -1,0 +1,243 @@
+//! Names moves by what they act on. An action has only the number of its message or timer, which depends on every
+//! earlier move.
+
+use std::mem::discriminant;
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::names::NameError;
+use faultscope_framework::run::predicate::BodyTest;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{Lang, fill};
+use faultscope_sim::{Action, Payload, World, stable_hash};
+
+use crate::goal_parser::targets;
+use crate::narrator::body::check_message_field;
+use crate::scope::Scope;
+use crate::stepping::{Move, scheduling_actions};
+use crate::{LessonErrorKind, strings};
+
+const SYNTAX: LessonErrorKind = LessonErrorKind::Syntax(
+    "deliver|drop|duplicate [TYPE] [from NODE] [to NODE] [and body.FIELD = VALUE] | fire [\"TIMER\"] [at NODE]",
+);
+
+/// The message or timer on which an action acts.
+struct Target<'a> {
+    verb: &'static str,
+    name: &'static str,
+    /// The sender and the receiver, or the timer's node twice.
+    nodes: [NodeId; 2],
+    body: Option<&'a Payload>,
+}
+
+impl<'a> Target<'a> {
+    fn of(action: &Action, world: &'a World) -> Option<Self> {
+        let (verb, id) = match *action {
+            Action::Deliver(id) => ("deliver", id),
+            Action::Drop(id) => ("drop", id),
+            Action::Duplicate(id) => ("duplicate", id),
+            Action::Fire { node, index } => {
+                let owner = world.node(node)?;
+                let name = owner.timer_name(owner.timers().nth(index as usize)?);
+                return Some(Self { verb: "fire", name, nodes: [node; 2], body: None });
+            }
+            _ => return None,
+        };
+        let body = &world.messages_in_flight().find(|it| it.message_id() == id)?.body;
+        Some(Self { verb, name: body.name(), nodes: [id.from, id.to], body: Some(body) })
+    }
+}
+
+const fn has_target(action: &Action) -> bool {
+    matches!(action, Action::Deliver(_) | Action::Drop(_) | Action::Duplicate(_) | Action::Fire { .. })
+}
+
+/// Writes a move in `world` as a `solve` line has it, followed by the body of its message, if any.
+pub fn write_move(actions: &[Action], world: &World) -> String {
+    match actions.first().and_then(|action| Target::of(action, world)) {
+        Some(Target { verb, name, nodes: [from, to], body: Some(body) }) => {
+            format!("{verb} {name} from {from} to {to}  {}", body.fields())
+        }
+        Some(Target { name, nodes: [node, _], .. }) => format!("fire \"{name}\" at {node}"),
+        None => format!("do {}", Vec::from_iter(actions.iter().map(ToString::to_string)).join(" ")),
+    }
+}
+
+/// A move, with what identifies it in another position or under another rule.
+#[derive(Clone)]
+pub(super) struct NamedMove {
+    pub(super) actions: Move,
+    /// The hash of the verb, and of the name of the message type, timer or command.
+    kind: u64,
+    pub(super) nodes: Vec<NodeId>,
+    /// The hash of the message's body, or else of the actions.
+    pub(super) content: u64,
+}
+
+impl NamedMove {
+    /// Names a move that has at least one action.
+    pub(super) fn new(actions: Move, world: &World) -> Self {
+        let last = &actions[actions.len() - 1];
+        let target = Target::of(last, world);
+        let name = match last {
+            Action::Command { tokens, .. } => tokens.first().map(String::as_str),
+            _ => target.as_ref().map(|it| it.name),
+        };
+        let content =
+            target.and_then(|it| it.body).map_or_else(|| stable_hash(&actions), Payload::content_hash);
+        Self {
+            kind: stable_hash(&(actions.len(), discriminant(last), name)),
+            nodes: last.nodes(),
+            content,
+            actions,
+        }
+    }
+
+    /// Returns whether the moves differ at most in their content, such as a message's term.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        self.kind == other.kind && self.nodes == other.nodes
+    }
+
+    /// Returns the same move in `world`, or else the oldest that is like it.
+    pub(super) fn counterpart(&self, world: &World) -> Option<Self> {
+        if !has_target(&self.actions[0]) {
+            return Some(self.clone());
+        }
+        let possible = scheduling_actions(world).into_iter().map(|action| Self::new(vec![action], world));
+        possible.filter(|it| it.is_like(self)).min_by_key(|it| it.content != self.content)
+    }
+}
+
+/// A set of actions, such as `deliver Prepare to n2` or `crash.n1`.
+#[derive(Default)]
+pub(super) struct Pattern {
+    /// The verb of an action on a message or timer, or the first parts of any other action.
+    pub(super) prefix: String,
+    name: Option<String>,
+    nodes: [Option<NodeId>; 2],
+    body: Vec<BodyTest>,
+}
+
+impl Pattern {
+    /// Parses a pattern, and checks its names against a run.
+    pub(super) fn parse(text: &str, session: &Session) -> Result<Self, LessonErrorKind> {
+        let names = session.node_names();
+        let text = names.hyphenate(text);
+        let mut clauses = text.split(" and ");
+        let head = clauses.next().unwrap_or_default();
+        let (verb, rest) = head.split_once(' ').unwrap_or((head, ""));
+        let mut pattern = Self { prefix: names.in_action(verb), ..Self::default() };
+        if !pattern.has_target() {
+            session
+                .check_action_prefix(&pattern.prefix)
+                .and(session.check_recipient(&pattern.prefix))
+                .map_err(LessonErrorKind::Name)?;
+            let is_numbered = Action::parse(&pattern.prefix).is_ok_and(|it| has_target(&it));
+            return if verb == text && !is_numbered { Ok(pattern) } else { Err(SYNTAX) };
+        }
+        let (name, rest) = match (rest.strip_prefix('"'), rest.split_once(' ').unwrap_or((rest, ""))) {
+            (Some(quoted), _) => quoted.split_once('"').ok_or(SYNTAX)?,
+            (None, ("from" | "to" | "at", _)) => ("", rest),
+            (None, words) => words,
+        };
+        for pair in Vec::from_iter(rest.split_whitespace()).chunks(2) {
+            let (end, word) = match (verb == "fire", pair) {
+                (true, &["at", word]) | (false, &["from", word]) => (0, word),
+                (false, &["to", word]) => (1, word),
+                _ => return Err(SYNTAX),
+            };
+            let node = names.node(word).filter(|&node| session.check_node(node).is_ok());
+            let node = node.ok_or_else(|| LessonErrorKind::Name(NameError::unknown_node(word, &names)))?;
+            if pattern.nodes[end].replace(node).is_some() {
+                return Err(SYNTAX);
+            }
+        }
+        if !name.is_empty() {
+            let timers = Vec::from_iter(session.lab().timers.iter().map(|(timer, _)| *timer));
+            if verb != "fire" {
+                Scope::of(session).predicate(&format!("message {name} {rest}"))?.validate(session)?;
+            } else if !timers.contains(&name) && !session.traits().is_untested {
+                return Err(LessonErrorKind::Name(NameError::unknown(
+                    strings::PUZZLE_UNKNOWN_TIMER,
+                    name,
+                    &timers,
+                )));
+            }
+            pattern.name = Some(name.to_owned());
+        }
+        for clause in clauses {
+            let test = clause.strip_prefix("body.").filter(|_| verb != "fire").ok_or(SYNTAX)?;
+            pattern.body.push(BodyTest::parse(test).map_err(LessonErrorKind::Predicate)?);
+            check_message_field(test, pattern.name.as_deref().unwrap_or("any"), session.variant())
+                .map_err(LessonErrorKind::Refused)?;
+        }
+        Ok(pattern)
+    }
+
+    fn has_target(&self) -> bool {
+        matches!(self.prefix.as_str(), "deliver" | "drop" | "duplicate" | "fire")
+    }
+
+    pub(super) fn matches(&self, action: &Action, world: &World) -> bool {
+        if !self.has_target() {
+            let ends_part = |rest: &str| rest.is_empty() || rest.starts_with('.');
+            return !has_target(action)
+                && action.to_string().strip_prefix(&self.prefix).is_some_and(ends_part);
+        }
+        Target::of(action, world).is_some_and(|target| {
+            let holds = |test: &BodyTest| {
+                target.body.is_some_and(|it| it.fields().as_object().is_some_and(|fields| test.holds(fields)))
+            };
+            target.verb == self.prefix
+                && self.name.as_ref().is_none_or(|name| name == target.name)
+                && self.nodes.iter().zip(target.nodes).all(|(own, node)| own.is_none_or(|own| own == node))
+                && self.body.iter().all(holds)
+        })
+    }
+
+    /// Returns the name of a budget for these actions, such as "Crashes (n1)".
+    pub(super) fn label(&self, session: &Session, lang: Lang) -> String {
+        let mut details = Vec::from_iter(self.name.iter().map(|name| {
+            let timer = session.lab().timers.iter().find(|(timer, _)| timer == name);
+            timer.map_or_else(|| name.clone(), |(_, label)| label.get(lang).to_owned())
+        }));
+        let nodes = targets(&self.prefix).filter_map(|word| word.parse::<NodeId>().ok());
+        details
+            .extend(nodes.chain(self.nodes.into_iter().flatten()).map(|node| session.node_name(node, lang)));
+        let label = match self.prefix.split('.').next().unwrap_or_default() {
+            "fire" => strings::ALLOWANCE_TIMERS.get(lang),
+            "crash" => strings::ALLOWANCE_CRASHES.get(lang),
+            "drop" => strings::ALLOWANCE_DROPS.get(lang),
+            "duplicate" => strings::ALLOWANCE_DUPLICATES.get(lang),
+            "cut" | "oneway" => strings::ALLOWANCE_PARTITIONS.get(lang),
+            "do" => strings::ALLOWANCE_REQUESTS.get(lang),
+            verb => verb,
+        };
+        if details.is_empty() {
+            return label.to_owned();
+        }
+        fill!(strings::ALLOWANCE_WITH_DETAILS, lang, label, details = details.join(" · "))
+    }
+}
+
+/// Returns the move that a line such as `deliver Prepare` or `do crash.n1` means in `world`, or `None` if it names a
+/// message or timer that is not there.
+pub(super) fn read_move(
+    text: &str,
+    session: &Session,
+    world: &World,
+) -> Result<Option<Move>, LessonErrorKind> {
+    if let Some(actions) = text.strip_prefix("do ") {
+        return read_actions(actions, session).map(Some);
+    }
+    let pattern = Some(Pattern::parse(text, session)?).filter(Pattern::has_target).ok_or(SYNTAX)?;
+    Ok(scheduling_actions(world).into_iter().find(|it| pattern.matches(it, world)).map(|action| vec![action]))
+}
+
+/// Parses at least one action, and checks the names against a run.
+pub(super) fn read_actions(text: &str, session: &Session) -> Result<Vec<Action>, LessonErrorKind> {
+    let templates = Scope::of(session).actions(text)?;
+    if templates.is_empty() {
+        return Err(LessonErrorKind::Syntax("ACTION…"));
+    }
+    templates.iter().map(|it| it.validate(session).and_then(|()| it.resolve(&[]))).collect()
+}

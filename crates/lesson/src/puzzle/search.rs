@@ -1,0 +1,227 @@
+//! Finds a winning line from any position.
+//!
+//! A blind search reaches only about six moves ahead in the time that a hint may take. This one follows *guides*: the
+//! stored solutions, under each renaming of servers with the same role. Following a guide is free, and so is skipping a
+//! move that the player has made. Any other deviation has a cost, and the cheapest lines are tried first. With an empty
+//! guide, the search is breadth-first.
+//!
+//! The simulator's model checker does not fit here: it knows neither a goal's conditions nor its follow-ups and offers.
+
+use std::sync::Arc;
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+use faultscope_sim::{Action, World};
+
+use super::game::{Game, Outcome, Position};
+use super::pattern::NamedMove;
+use crate::moves::needs_target;
+use crate::stepping::Move;
+
+/// The work of simulating a move, to which each of its actions adds a quarter. Queueing a task is the unit.
+const MOVE_WORK: usize = 40;
+/// The work of resuming the clock, or of a replay under the real rule.
+const TEST_WORK: usize = 10 * MOVE_WORK;
+/// The cost of a move that is not the guide's next. Skipping or repeating one of the guide's costs 1.
+const INSERTION_COST: usize = 2;
+/// The number of renamings from which no further server is renamed.
+const MAX_RENAMINGS: usize = 24;
+
+/// A sequence of moves.
+pub(super) type Line = Vec<Arc<NamedMove>>;
+
+/// The moves of a solution, each with whether the player has made one like it.
+type Guide = Vec<(NamedMove, bool)>;
+
+/// A game with its known solutions.
+pub(super) struct Solver<'a> {
+    game: &'a Game,
+    solutions: &'a [Line],
+    /// The solutions' commands and faults, which the game may not list.
+    pub(super) known_moves: Vec<Move>,
+    /// Whether dropping a message can differ from leaving it.
+    needs_drops: bool,
+}
+
+/// A position that the search has reached.
+struct Vertex {
+    position: Position,
+    /// The moves from here, each with the index of its vertex once it has been tried.
+    edges: Vec<(NamedMove, Option<usize>)>,
+    /// The guides, and the places in them, with which it has been expanded.
+    visits: Vec<(usize, usize)>,
+}
+
+/// A line to continue: from a vertex, perhaps along an edge, and then from a place in a guide.
+#[derive(Clone, Copy)]
+struct Task {
+    vertex: usize,
+    edge: Option<usize>,
+    guide: usize,
+    place: usize,
+}
+
+/// Tasks by cost. Among equals, the latest is first, so that a guide is followed to its end.
+#[derive(Default)]
+struct Queue {
+    by_cost: Vec<Vec<Task>>,
+    work: usize,
+}
+
+impl Queue {
+    fn push(&mut self, cost: usize, task: Task) {
+        self.by_cost.resize_with(self.by_cost.len().max(cost + 1), Vec::new);
+        self.by_cost[cost].push(task);
+        self.work += 1;
+    }
+
+    fn pop(&mut self) -> Option<(usize, Task)> {
+        self.by_cost.iter_mut().enumerate().find_map(|(cost, tasks)| Some((cost, tasks.pop()?)))
+    }
+
+    /// Queues every way to go on from the task's vertex.
+    fn expand(&mut self, cost: usize, task: Task, vertex: &Vertex, guide: &Guide) {
+        for edge in 0..vertex.edges.len() {
+            self.push(cost + INSERTION_COST, Task { edge: Some(edge), ..task });
+        }
+        let Some((model, is_made)) = guide.get(task.place) else { return };
+        let onwards = Task { edge: None, place: task.place + 1, ..task };
+        self.push(cost + usize::from(!is_made), onwards);
+        for is_exact in [false, true] {
+            for (edge, (named, _)) in vertex.edges.iter().enumerate() {
+                if named.is_like(model) && (named.content == model.content) == is_exact {
+                    self.push(cost + usize::from(*is_made), Task { edge: Some(edge), ..onwards });
+                }
+            }
+        }
+    }
+}
+
+impl<'a> Solver<'a> {
+    pub(super) fn new(game: &'a Game, solutions: &'a [Line]) -> Self {
+        let moves = || solutions.iter().flatten().map(|named| &named.actions);
+        let needs_drops = game.goal.afterwards.is_some()
+            || game.session.world().network().fifo
+            || moves().any(|actions| matches!(actions[0], Action::Drop(_)));
+        Self {
+            game,
+            solutions,
+            known_moves: moves().filter(|it| !needs_target(&it[0])).cloned().collect(),
+            needs_drops,
+        }
+    }
+
+    /// Returns whether a move can bring a win closer.
+    pub(super) fn is_useful(&self, actions: &[Action]) -> bool {
+        self.needs_drops || !matches!(actions, [Action::Drop(_)])
+    }
+
+    /// Returns a won position that follows `start`, if one is found near a solution within `max_work`.
+    pub(super) fn solve(&self, start: &Position, max_work: usize) -> Option<Position> {
+        let mut guides = Vec::new();
+        for renaming in renamings(self.game.session.world()) {
+            guides.extend(self.solutions.iter().map(|solution| guide(solution, &renaming, &start.line)));
+        }
+        Some(self.shorten(start, self.search(start, &guides, max_work)?))
+    }
+
+    /// Returns the first won position that a breadth-first search finds within `max_work`.
+    pub(super) fn solve_blindly(&self, max_work: usize) -> Option<Position> {
+        self.search(&self.game.bare_start(), &[Guide::new()], max_work)
+    }
+
+    fn vertex(&self, position: Position) -> Vertex {
+        let moves =
+            self.game.legal_moves(&position, &self.known_moves).into_iter().filter(|it| self.is_useful(it));
+        let edges = moves.map(|actions| (NamedMove::new(actions, &position.state.world), None)).collect();
+        Vertex { position, edges, visits: Vec::new() }
+    }
+
+    fn search(&self, start: &Position, guides: &[Guide], max_work: usize) -> Option<Position> {
+        let (mut vertices, mut indices) =
+            (vec![self.vertex(start.clone())], VecMap::from([(start.key(), 0)]));
+        let progress = |guide: &Guide| guide.iter().filter(|(_, is_made)| *is_made).count();
+        let (mut queue, furthest) = (Queue::default(), guides.iter().map(progress).max()?);
+        for (guide, moves) in guides.iter().enumerate().rev() {
+            queue.push(
+                usize::from(progress(moves) < furthest),
+                Task { vertex: 0, edge: None, guide, place: 0 },
+            );
+        }
+        while queue.work < max_work {
+            let (cost, mut task) = queue.pop()?;
+            if let Some(edge) = task.edge {
+                let parent = &vertices[task.vertex];
+                if let (named, None) = &parent.edges[edge] {
+                    let mut position = parent.position.clone();
+                    queue.work +=
+                        MOVE_WORK + MOVE_WORK / 4 * self.game.play(&mut position, &named.actions).len();
+                    let index = *indices.entry(position.key()).or_insert(vertices.len());
+                    if index == vertices.len() {
+                        match self.game.outcome(&position) {
+                            Outcome::Won => return Some(position),
+                            Outcome::Recovers | Outcome::RealRuleToo => queue.work += TEST_WORK,
+                            Outcome::Open => {}
+                        }
+                        vertices.push(self.vertex(position));
+                    }
+                    vertices[task.vertex].edges[edge].1 = Some(index);
+                }
+                task.vertex = vertices[task.vertex].edges[edge].1?;
+            }
+            let vertex = &mut vertices[task.vertex];
+            if !vertex.visits.contains(&(task.guide, task.place)) {
+                vertex.visits.push((task.guide, task.place));
+                queue.expand(cost, task, vertex, &guides[task.guide]);
+            }
+        }
+        None
+    }
+
+    /// Removes each move after `start` without which the game is still won.
+    pub(super) fn shorten(&self, start: &Position, mut won: Position) -> Position {
+        for omitted in (start.line.len()..won.line.len()).rev() {
+            let mut trial = start.clone();
+            let mut others = (start.line.len()..won.line.len()).filter(|&index| index != omitted);
+            if others.any(|index| {
+                self.game.imitate(&mut trial, &won.line[index]).is_some() && self.game.is_won(&trial)
+            }) {
+                won = trial;
+            }
+        }
+        won
+    }
+}
+
+/// Returns permutations of the servers that keep their roles, starting with the identity. Each has the new id of `n1`,
+/// of `n2`, and so on.
+fn renamings(world: &World) -> Vec<Vec<NodeId>> {
+    let servers = Vec::from_iter(world.servers());
+    let mut renamings = vec![Vec::from_iter(servers.iter().map(|server| server.id))];
+    for (index, server) in servers.iter().enumerate() {
+        if renamings.len() >= MAX_RENAMINGS {
+            break;
+        }
+        let earlier = renamings.clone();
+        for other in (0..index).filter(|&other| servers[other].role() == server.role()) {
+            for mut renaming in earlier.clone() {
+                renaming.swap(index, other);
+                renamings.push(renaming);
+            }
+        }
+    }
+    renamings
+}
+
+fn guide(solution: &Line, renaming: &[NodeId], made: &Line) -> Guide {
+    let (mut guide, mut unmatched) = (Guide::new(), made.clone());
+    for model in solution {
+        let mut model = NamedMove::clone(model);
+        for node in model.nodes.iter_mut().filter(|node| !node.is_client()) {
+            *node = renaming.get(usize::from(node.number()) - 1).copied().unwrap_or(*node);
+        }
+        let matched = unmatched.iter().position(|it| it.is_like(&model)).map(|index| unmatched.remove(index));
+        guide.push((model, matched.is_some()));
+    }
+    guide
+}

@@ -1,0 +1,88 @@
+//! Plays a puzzle at random and by search, to show its author how hard it is and how else it can be won.
+
+use faultscope_sim::{Action, KeyedRandom};
+
+use super::game::Position;
+use super::{Puzzle, moves_of};
+use crate::stepping::Move;
+
+/// The length of a random game, as a multiple of the solution's.
+const GAME_LENGTH_FACTOR: usize = 3;
+/// The largest number of random moves in a detour.
+const MAX_DETOUR_MOVES: usize = 3;
+/// The work of the search for a shorter solution: about 40,000 moves.
+const BLIND_SEARCH_WORK: usize = 2_500_000;
+
+impl Puzzle {
+    /// Returns every stored solution, as far as it is legal.
+    pub fn solutions(&self) -> Vec<Vec<Move>> {
+        self.solutions.iter().map(|line| moves_of(line)).collect()
+    }
+
+    /// Returns the first solution that a bounded breadth-first search finds, if any.
+    pub fn search_solution(&self) -> Option<Vec<Move>> {
+        Some(moves_of(&self.solver().solve_blindly(BLIND_SEARCH_WORK)?.line))
+    }
+
+    /// Plays at random for three times the solution's length, and returns the moves if they win. No move is wasted on
+    /// dropping a message that may as well wait.
+    pub fn random_win(&self, seed: u64) -> Option<Vec<Move>> {
+        let (solver, mut position) = (self.solver(), self.game.bare_start());
+        for _ in 0..GAME_LENGTH_FACTOR * self.best.len() {
+            self.play_at_random(&mut position, seed, &|actions| solver.is_useful(actions))?;
+            if self.game.is_won(&position) {
+                return Some(moves_of(&position.line));
+            }
+        }
+        None
+    }
+
+    /// Returns a winning line without the moves that it does not need.
+    pub fn shorten(&self, moves: &[Move]) -> Vec<Move> {
+        let won = self.position_after(self.game.bare_start(), moves);
+        moves_of(&self.solver().shorten(&self.game.bare_start(), won).line)
+    }
+
+    /// Returns lines that leave the best solution before each of its moves, by one, two and three random moves, and
+    /// have not won.
+    pub fn detours(&self, seed: u64) -> Vec<Vec<Move>> {
+        let mut detours = Vec::new();
+        for count in 0..self.best.len() {
+            let mut position = self.position_after(self.game.bare_start(), &self.best[..count]);
+            for _ in 0..MAX_DETOUR_MOVES {
+                if self.play_at_random(&mut position, seed, &|_| true).is_none()
+                    || self.game.is_won(&position)
+                {
+                    break;
+                }
+                detours.push(moves_of(&position.line));
+            }
+        }
+        detours
+    }
+
+    /// Makes one of the legal moves that `is_wanted`, or returns `None` if there is none.
+    fn play_at_random(
+        &self,
+        position: &mut Position,
+        seed: u64,
+        is_wanted: &dyn Fn(&[Action]) -> bool,
+    ) -> Option<()> {
+        let stream = position.state.world.fingerprint();
+        let random = |count: usize| KeyedRandom::new(seed, "puzzle", stream, count as u64);
+        // A command's last number, such as a position on a ring, is for the player to find.
+        let mut known = self.solver().known_moves;
+        let mut numbers = Vec::from_iter(known.iter_mut().flatten().filter_map(|action| match action {
+            Action::Command { tokens, .. } => tokens.last_mut().filter(|it| it.parse::<u16>().is_ok()),
+            _ => None,
+        }));
+        let largest = numbers.iter().filter_map(|it| it.parse::<u32>().ok()).max().unwrap_or(0);
+        for (index, number) in numbers.iter_mut().enumerate() {
+            **number = random(index + 1).below(largest + 1).to_string();
+        }
+        let mut moves = self.game.legal_moves(position, &known);
+        moves.retain(|actions| is_wanted(actions));
+        self.game.play(position, moves.get(random(0).below(moves.len().max(1) as u32) as usize)?);
+        Some(())
+    }
+}
