@@ -208,6 +208,8 @@ pub struct RenderOptions {
     pub dragged: Option<NodeId>,
     /// Whether the user plays freely, so that the view offers its gestures.
     pub accepts_gestures: bool,
+    /// Whether the run waits for the user to choose each step. A frame with a board implies it.
+    pub is_step_by_step: bool,
     /// The phase of the figure that shows the frame. `None` outside a figure.
     pub figure: Option<FigurePhase>,
     /// Whether the frame is for the text view, so that it includes what the view

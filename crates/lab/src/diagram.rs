@@ -76,6 +76,9 @@ pub struct MessageStyle {
     pub label: String,
     /// What a narrow diagram shows instead of a long label, unless a lesson names the type.
     pub short_label: Option<&'static str>,
+    /// What decides the recipient's answer, in full and in short, such as "term 2" and "T2". It is shown only
+    /// [step by step](Diagram::is_step_by_step), and may be empty.
+    pub details: [String; 2],
     /// The data that the message carries, drawn as it is when stored. When space is short, the label is dropped
     /// first. If neither fits, the message is a dot in the payload's colour.
     pub payload: Option<Chip>,
@@ -234,6 +237,11 @@ impl<'a> Diagram<'a> {
     /// Returns whether height is scarce: less than 420 px.
     pub fn is_short(&self) -> bool {
         self.options.height < 420.0
+    }
+
+    /// Returns whether the user chooses each step. Waiting messages then need room between the nodes, and deadlines mean nothing.
+    pub fn is_step_by_step(&self) -> bool {
+        self.options.is_step_by_step
     }
 
     /// Takes a row from the top of `area` for a headline, unless the diagram is less than 400 px high. The row stays

@@ -122,7 +122,15 @@ impl Bench {
         let (lab, variant, settings) = (&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, &Settings::defaults(&[]));
         let mut surface = self.canvas.surface.borrow_mut();
         surface.render(
-            Frame { lab, variant, settings, state: run.head(), custom_names: &[], focus: Focus::NONE },
+            Frame {
+                lab,
+                variant,
+                settings,
+                state: run.head(),
+                custom_names: &[],
+                focus: Focus::NONE,
+                board: None,
+            },
             frame,
         );
         let drawn_ms = now_ms();

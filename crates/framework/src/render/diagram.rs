@@ -1,6 +1,7 @@
 //! Renders the main diagram. The lab draws its nodes and data with [`faultscope_lab::diagram`]; this module adds links
 //! and partitions, applies a lesson's focus, adds its note, the messages and the selection, and scales the result.
 
+mod board;
 mod dimming;
 mod enclosure;
 mod halos;
@@ -19,6 +20,7 @@ mod route;
 mod tests;
 mod text_view;
 
+pub use board::{Board, MoveButton};
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_lab::appearance::RenderOptions;
@@ -53,6 +55,8 @@ pub struct Frame<'a> {
     pub custom_names: &'a [NodeName],
     /// What a lesson lights, hides and annotates, and the messages that it moves to the foreground or background.
     pub focus: &'a Focus,
+    /// The moves on offer, if the user schedules the run step by step.
+    pub board: Option<&'a Board>,
 }
 
 impl<'a> From<&'a Session> for Frame<'a> {
@@ -64,6 +68,7 @@ impl<'a> From<&'a Session> for Frame<'a> {
             state: session.state(),
             custom_names: session.custom_names(),
             focus: session.focus(),
+            board: None,
         }
     }
 }
@@ -100,13 +105,14 @@ pub fn render_with_hotspots(
     frame: Frame<'_>,
     options: &RenderOptions,
 ) -> (Scene, Vec<PlacedHotspot>) {
-    let Frame { lab, variant, settings, state, custom_names, focus } = frame;
+    let Frame { lab, variant, settings, state, custom_names, focus, board } = frame;
     let (world, lang, zoom) = (&state.world, options.lang, zoom(options));
     let layout = RenderOptions {
         width: options.width / zoom,
         height: options.height / zoom,
         hovered: options.hovered.map(|at| at * (1.0 / zoom)),
         pointer: options.pointer.map(|at| at * (1.0 / zoom)),
+        is_step_by_step: options.is_step_by_step || board.is_some(),
         ..options.clone()
     };
     scene.clear();
@@ -143,18 +149,23 @@ pub fn render_with_hotspots(
     dimming::conceal(&mut diagram, focus);
     if options.is_text_view {
         // Messages are listed separately, but a paused frame also names those that were just lost.
-        if options.is_paused && !options.is_dashboard {
+        if options.is_paused && !options.is_dashboard && !layout.is_step_by_step {
             messages::draw(&mut diagram, variant, focus, world, &barriers);
         }
         return (diagram.scene, Vec::new());
     }
     dimming::dim(&mut diagram, focus);
+    if let Some(board) = board {
+        (board.draw)(board, &mut diagram, variant, focus);
+    }
     halos::add(&mut diagram.scene);
     if let Some(note) = &focus.note {
         note::draw(&mut diagram, note);
     }
     if !options.is_dashboard {
-        messages::draw(&mut diagram, variant, focus, world, &barriers);
+        if board.is_none() {
+            messages::draw(&mut diagram, variant, focus, world, &barriers);
+        }
         draw_selection(&mut diagram);
     }
     let Diagram { mut scene, mut hotspots, .. } = diagram;

@@ -8,6 +8,7 @@
 //!   A text replaces another at once.
 //! - Whatever changes without a step follows virtual time, and is drawn as it is, unless it is a message's pill that
 //!   jumps.
+//! - A message with a name is a card that waits on a board. It comes out of its sender, and leaves into its recipient.
 //!
 //! Causes come before effects. While a datum or vote travels to its place, the changes that came with it wait. So do
 //! the messages that a vote has caused, but only while the cursor stands still, so that no part of a flight is hidden.
@@ -27,11 +28,11 @@ mod track;
 
 use std::borrow::Cow;
 
-use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Rect, Scene};
+use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Rect, Scene, digest};
 
 use self::dimming::Dimming;
 use self::entrances::{Journey, MessagePart};
-use self::object::{Object, TrackedFrame};
+use self::object::{Approach, Object, TrackedFrame};
 use self::overprinting::Precedence;
 use self::pairing::{Fate, Pairing};
 use self::pills::PillTrack;
@@ -111,6 +112,10 @@ impl Motion {
             }
         }
         arrived.retain(|part| !self.messages.iter().any(|other| other.message == part.message));
+        arrived.retain(|part| {
+            let marker = dropped_marker(part.message);
+            scene.layer(Layer::Messages).iter().all(|mark| mark.identity != marker)
+        });
         let change = match steps {
             0 if position.now_us == before.now_us => Change::Redraw,
             0 => Change::Time,
@@ -186,6 +191,13 @@ impl Motion {
 
                     let is_at_destination = destinations.iter().any(|body| body.intersects(place));
                     let (wait, duration) = match identity.role {
+                        MarkRole::Message(_, to) => {
+                            let is_delivered = arrived.iter().any(|part| part.message == hit_target);
+                            if let Some(recipient) = new.center_of(to).filter(|_| is_delivered) {
+                                track.exit = recipient - place.center();
+                            }
+                            (0.0, if is_whole_object { Approach::Delivery.duration() } else { 0.0 })
+                        }
                         MarkRole::Extent | MarkRole::Coin if fate == Fate::Fades => {
                             (wait_of(hit_target), 1.0)
                         }
@@ -258,6 +270,14 @@ impl Motion {
 
 /// Returns whether a mark is drawn as it is in the true frame, without a track.
 fn is_exact(mark: &Mark) -> bool {
-    matches!(mark.hit_target, HitTarget::Message(_))
-        || matches!(mark.identity.role, MarkRole::Exact | MarkRole::Message(..))
+    match mark.identity.role {
+        MarkRole::Exact => true,
+        MarkRole::Message(..) => mark.identity.name == 0,
+        _ => matches!(mark.hit_target, HitTarget::Message(_)),
+    }
+}
+
+/// Returns the identity of an invisible mark on [`Layer::Messages`], which says that a message was dropped and not delivered.
+pub(super) fn dropped_marker(message: HitTarget) -> Identity {
+    Identity { datum: digest(message), ..Identity::EXACT }
 }

@@ -60,6 +60,13 @@ impl Route {
         Self { points: straight(one, other), is_straight: true, ends: [one.bounds, other.bounds] }
     }
 
+    /// Moves the route sideways by up to `offset` pixels, so that it is apart from that in the opposite direction.
+    pub(super) fn lane(self, offset: f64) -> Self {
+        let limit = if self.is_straight { 0.28 * self.ends[0].width.min(self.ends[1].width) } else { 5.0 };
+        let shift = self.points[0].direction(self.points[3]).perpendicular() * offset.min(limit);
+        Self { points: self.points.map(|point| point + shift), ..self }
+    }
+
     /// Returns the point at a fraction of the route.
     pub(super) fn at(&self, progress: f64) -> Point {
         blossom(self.points, [progress; 3])

@@ -23,6 +23,8 @@ pub(super) struct MessagePart {
     /// The digest of the payload, or 0 for a body.
     datum: u32,
     bounds: Rect,
+    /// Whether it waits on a board, and so has yet to travel when it is delivered.
+    is_card: bool,
 }
 
 impl MessagePart {
@@ -34,6 +36,7 @@ impl MessagePart {
                 recipient: HitTarget::Node(to),
                 datum: mark.identity.datum,
                 bounds: mark.bounds(),
+                is_card: mark.identity.name != 0,
             }),
             _ => None,
         });
@@ -67,6 +70,13 @@ pub(super) fn start_journeys(
     arrived: &[MessagePart],
 ) -> Vec<Journey> {
     let mut journeys = Vec::new();
+    for part in arrived.iter().filter(|part| part.is_card) {
+        journeys.push(Journey {
+            owner: part.recipient,
+            is_vote: false,
+            remaining: Approach::Delivery.duration(),
+        });
+    }
     let mut claimed: Vec<HitTarget> = Vec::new();
     // Votes and data with the same key as a payload claim their messages, before log entries share the others.
     for is_sharing in [false, true] {
@@ -134,6 +144,10 @@ pub(super) fn start_in_place(
         if pairing.is_explained[index] {
             continue;
         }
+        if matches!(track.mark.identity.role, MarkRole::Message(..)) {
+            // A new card enters as a whole, and one that stays changes at once.
+            continue;
+        }
         track.follows_time = replaces_drifting_mark(track, old, pairing);
         let is_sudden = track.follows_time || replaces_text(track, old, pairing);
         let delay = if track.follows_time { 0.0 } else { wait_of(track.mark.hit_target) };
@@ -153,6 +167,11 @@ pub(super) fn start_in_place(
             )
         {
             delay = delay.max(new.time_to_clear(body.hit_target));
+        }
+        if let MarkRole::Message(from, _) = body.identity.role
+            && let Some(sender) = new.center_of(from)
+        {
+            start_scaled(&mut new.objects[index], sender, INITIAL_SCALE, Approach::Entrance, delay);
         }
         let is_extending = enter(&mut new.objects[index], delay);
         for track in new.tracks.iter_mut().filter(|track| track.object == Some(index)) {

@@ -6,7 +6,7 @@
 use std::mem::discriminant;
 
 use faultscope_core::collections::VecMap;
-use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Rect, Scene, Shape, digest};
+use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Point, Rect, Scene, Shape, digest};
 
 use super::track::{Change, Track, ease_out, smoothstep};
 
@@ -177,6 +177,13 @@ impl TrackedFrame {
     pub(super) fn time_to_clear(&self, owner: HitTarget) -> f64 {
         let own = self.objects.iter().filter(|object| object.body.hit_target == owner);
         own.map(Object::time_to_clear).fold(0.0, f64::max)
+    }
+
+    /// Returns the centre of the node with this code, if it is drawn.
+    pub(super) fn center_of(&self, node: u16) -> Option<Point> {
+        let object =
+            self.objects.iter().find(|it| it.is_node() && it.body.hit_target == HitTarget::Node(node))?;
+        Some(object.body.bounds().center())
     }
 
     /// Lets time pass.

@@ -1,7 +1,7 @@
 //! Finds what two consecutive frames have in common: objects with one identity, and marks that have not changed.
 
 use faultscope_core::collections::VecMap;
-use faultscope_scene::{Mark, Shape, Style};
+use faultscope_scene::{HitTarget, Mark, Shape, Style};
 
 use super::object::TrackedFrame;
 use super::track::{Change, FadeIn};
@@ -115,6 +115,8 @@ impl Pairing {
                         (other.mark.identity, other.mark.hit_target)
                             == (track.mark.identity, track.mark.hit_target)
                     }
+                    // A reply often takes the place of its request, but is another message.
+                    false if matches!(track.mark.hit_target, HitTarget::Message(_)) => false,
                     false => other.object.is_none_or(|object| !old.objects[object].is_displaced()),
                 };
                 may_pair && self.is_left_over(old, before) && look_alike(&other.mark, &track.mark)

@@ -42,6 +42,8 @@ pub(super) struct Track {
     left: Option<f64>,
     /// The time that leaving takes.
     leaving_time: f64,
+    /// The vector by which it moves while it leaves.
+    pub(super) exit: Point,
     /// Whether the mark changed when only time last passed.
     pub(super) follows_time: bool,
 }
@@ -60,6 +62,7 @@ impl Track {
     /// Creates the track of a mark that is at rest, and belongs to no object yet.
     pub(super) fn new(mark: Mark, order: usize) -> Self {
         Self {
+            exit: Point::new(0.0, if mark.identity.role == MarkRole::Coin { -COIN_RISE } else { 0.0 }),
             mark,
             order,
             object: None,
@@ -109,8 +112,8 @@ impl Track {
                 (MarkRole::Extent, Shape::Rect { rect, .. }) => rect.width *= 1.0 - smoothstep(progress),
                 _ => opacity *= 1.0 - progress * progress,
             }
-            if mark.identity.role == MarkRole::Coin {
-                mark.transform(1.0, Point::new(0.0, -COIN_RISE * smoothstep(progress)));
+            if self.exit != Point::default() {
+                mark.transform(1.0, self.exit * smoothstep(progress));
             }
         }
         mark.style = mark.style.faded(opacity as f32);

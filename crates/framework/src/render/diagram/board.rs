@@ -1,0 +1,65 @@
+//! The picture of a run that waits for the user's next move. Messages rest on their links as cards, and timers and other
+//! moves are buttons beside their nodes.
+
+mod buttons;
+mod cards;
+mod space;
+
+use faultscope_core::NodeId;
+use faultscope_lab::Variant;
+use faultscope_lab::diagram::Diagram;
+use faultscope_lab::interaction::Hotspot;
+
+use self::space::Space;
+use crate::run::focus::Focus;
+
+/// What a diagram offers while the user schedules the run step by step.
+///
+/// Each waiting message is a hit target. Equal messages on one link share a card, whose target is the oldest.
+#[derive(Clone, Debug)]
+pub struct Board {
+    /// The moves that have a button. Earlier ones stand closer to their nodes.
+    pub buttons: Vec<MoveButton>,
+    /// The id of the message that a hint lights.
+    pub lit_message: Option<u64>,
+    /// The drawing code, so that only a page that creates a board downloads it.
+    pub(super) draw: fn(&Self, &mut Diagram<'_>, &dyn Variant, &Focus),
+}
+
+/// A button beside a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MoveButton {
+    /// The node at which the move is made.
+    pub node: NodeId,
+    /// A short localised text.
+    pub text: String,
+    /// Whether it has a clock icon. If space is short, a node's only timer has no text.
+    pub is_timer: bool,
+    /// Whether a hint lights it.
+    pub is_lit: bool,
+    /// The accessible name and the effect.
+    pub hotspot: Hotspot,
+}
+
+impl Board {
+    /// Creates a board. Calling this links the code that draws it.
+    pub fn new(buttons: Vec<MoveButton>, lit_message: Option<u64>) -> Self {
+        // The optimiser would otherwise turn the only value of the pointer into a direct call.
+        std::hint::black_box(Self { buttons, lit_message, draw })
+    }
+}
+
+impl PartialEq for Board {
+    fn eq(&self, other: &Self) -> bool {
+        self.buttons == other.buttons && self.lit_message == other.lit_message
+    }
+}
+
+fn draw(board: &Board, diagram: &mut Diagram<'_>, variant: &dyn Variant, focus: &Focus) {
+    let mut space = Space::new(diagram, &focus.hidden_nodes);
+    for button in board.buttons.iter().filter(|button| !focus.hidden_nodes.contains(&button.node)) {
+        let timers = board.buttons.iter().filter(|other| other.is_timer && other.node == button.node);
+        buttons::draw(diagram, &mut space, button, button.is_timer && timers.count() == 1);
+    }
+    cards::draw(diagram, &space, variant, focus, board.lit_message);
+}

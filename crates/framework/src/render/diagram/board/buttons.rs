@@ -1,0 +1,65 @@
+//! Draws the buttons of timers and other moves.
+
+use faultscope_lab::diagram::{Diagram, font};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, Point, Rect, Style};
+
+use super::MoveButton;
+use super::space::{Space, Wish};
+
+/// The height of a button, and the width of one without a text, in pixels.
+const SIZE: f64 = 28.0;
+/// The width that an icon adds to a text, in pixels.
+const ICON_WIDTH: f64 = 16.0;
+/// The distance within which a button clearly belongs to a node, in pixels.
+const REACH: f64 = 24.0;
+
+/// Draws a button on the outer side of its node, where few messages pass.
+pub(super) fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveButton, may_omit_text: bool) {
+    let Some(node) = diagram.placement(button.node) else { return };
+    let body = node.bounds;
+    let side = if body.center().x > diagram.middle_of_nodes().x + body.width { 0.5 } else { -0.5 };
+    let place = |width: f64| {
+        // Boxes stand side by side, so a button between two could belong to either.
+        let offset = if node.is_round { side * (body.width + width) } else { 0.0 };
+        let bounds = Rect::from_center(body.center() + Point::new(offset, 0.0), width, SIZE);
+        let wish = Wish { bounds, along: Point::new(0.0, f64::from(!node.is_round)) };
+        space.find(wish).unwrap_or_else(|| space.ideal(wish))
+    };
+    let font = font::CAPTION.middle();
+    let icon_width = if button.is_timer { ICON_WIDTH } else { 0.0 };
+    let full = place((font.width_of(&button.text) + icon_width + 12.0).max(SIZE));
+    let is_cramped = !diagram.is_wide() || !full.intersects(body.inflated(REACH));
+    let has_text = !(may_omit_text && is_cramped);
+    let rect = if has_text { full } else { place(SIZE) };
+    space.take(rect);
+    diagram.occupied.push((rect, Some(button.node)));
+    diagram.hotspot(button.node, rect, button.hotspot.clone());
+
+    let (fill, ink) = match button.is_lit {
+        true => (ColorToken::Accent, ColorToken::OnAccent),
+        false if diagram.is_hovered(rect) => (ColorToken::WashStrong, ColorToken::Ink),
+        false => (ColorToken::Wash, ColorToken::Ink),
+    };
+    if !rect.intersects(body.inflated(REACH / 2.0)) {
+        let style = Style::stroke(ColorToken::Accent, 1.0).faded(0.5);
+        diagram.scene.pen(Layer::Links, HitTarget::None).line(body.center(), rect.center(), style);
+    }
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::None);
+    pen.identify(Identity::named((button.node, &button.text)));
+    pen.rect(rect, 6.0, Style::fill(fill).with_stroke(ColorToken::Accent, 1.0));
+    if button.is_lit {
+        pen.rect(rect.inflated(2.0), 8.0, Style::stroke(ColorToken::Accent, 4.0).faded(0.25));
+    }
+    if button.is_timer {
+        pen.glyph(
+            Icon::Clock,
+            rect.at(0.0, 0.5) + Point::new(SIZE / 2.0, 0.0),
+            18.0,
+            Style::stroke(ink, 1.5),
+        );
+    }
+    if has_text {
+        let at = rect.center() + Point::new(0.6 * icon_width, 3.8);
+        pen.text(at, button.text.clone(), font, Style::fill(ink));
+    }
+}

@@ -1,0 +1,278 @@
+//! Draws each waiting message as a card on a dotted arrow. All cards have the largest form in which they stay near their
+//! arrows. A card also names its sender and recipient, so it can be read wherever it stands.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort_by_key;
+use faultscope_lab::Variant;
+use faultscope_lab::diagram::{Chip, Diagram, MessageStyle, font};
+use faultscope_scene::{
+    ColorToken, HitTarget, Identity, Layer, MarkRole, Point, Rect, Style, TextStyle, digest,
+};
+use faultscope_sim::{InFlightMessage, Status};
+
+use super::space::{GAP, Space, Wish};
+use crate::render::diagram::motion::dropped_marker;
+use crate::render::diagram::names;
+use crate::render::diagram::pills::Look;
+use crate::render::diagram::route::Route;
+use crate::run::focus::Focus;
+
+/// The number of cards for which a place is sought. Further messages are dots, as are those that find none.
+const MAX_CARDS: usize = 40;
+/// The diameter of such a dot, in pixels.
+const DOT_SIZE: f64 = 16.0;
+/// The distance from its arrow beyond which a card calls for a smaller form, as a fraction of the diagram's width.
+const MAX_DISTANCE_FRACTION: f64 = 0.08;
+/// The distance of an arrow from the middle of its link, in pixels, if the nodes are large discs.
+const LANE_OFFSET: f64 = 22.0;
+
+/// A size of card. Lengths are pixels.
+struct Form {
+    title_font: TextStyle,
+    height: f64,
+    padding: f64,
+    /// The width of the second line beyond which the sender and recipient may move to the first.
+    max_line_width: f64,
+    has_short_details: bool,
+    has_short_label: bool,
+}
+
+const LARGE: Form = Form {
+    title_font: font::TITLE,
+    height: 40.0,
+    padding: 20.0,
+    max_line_width: 150.0,
+    has_short_details: false,
+    has_short_label: false,
+};
+const MEDIUM: Form = Form {
+    title_font: font::BODY.bold(),
+    height: 34.0,
+    padding: 8.0,
+    max_line_width: 100.0,
+    has_short_details: true,
+    ..LARGE
+};
+const SMALL: Form = Form {
+    title_font: font::CAPTION.bold(),
+    height: 30.0,
+    padding: 4.0,
+    max_line_width: 80.0,
+    has_short_label: true,
+    ..MEDIUM
+};
+
+/// The equal messages on one link.
+struct Stack<'a> {
+    oldest: &'a InFlightMessage,
+    count: usize,
+    is_lit: bool,
+    style: MessageStyle,
+    /// The path of the arrow.
+    lane: Route,
+}
+
+/// A stack's place, and its two lines unless it is a dot.
+struct Card {
+    bounds: Rect,
+    lines: Option<[String; 2]>,
+}
+
+impl Stack<'_> {
+    const fn link(&self) -> (NodeId, NodeId) {
+        (self.oldest.from, self.oldest.to)
+    }
+
+    fn color(&self) -> ColorToken {
+        if self.is_lit { ColorToken::Accent } else { Look::of(&self.style, false).color() }
+    }
+
+    fn lines(&self, diagram: &Diagram<'_>, form: &Form) -> [String; 2] {
+        let style = &self.style;
+        let label = style.short_label.filter(|_| form.has_short_label).unwrap_or(&style.label);
+        let (name, payload) =
+            (self.oldest.body.name(), style.payload.as_ref().map_or("", |chip| &chip.label));
+        let label = if label.is_empty() && !name.eq_ignore_ascii_case(payload) { name } else { label };
+        let count = if self.count > 1 { format!("×{}", self.count) } else { String::new() };
+        let title = join(&[label, payload, &count], " ");
+        let detail = &style.details[usize::from(form.has_short_details)];
+        let detail = diagram.with_custom_names(detail, font::CAPTION, form.max_line_width);
+        let [from, to] = [self.oldest.from, self.oldest.to].map(|id| node_name(diagram, id, form));
+        let ends = format!("{from}→{to}");
+        let usual = [title.clone(), join(&[&detail, &ends], if form.has_short_label { " " } else { " · " })];
+        let balanced = [join(&[&title, &ends], " "), detail];
+        let is_long = font::CAPTION.width_of(&usual[1]) > form.max_line_width;
+        if is_long && form.width(&balanced) < form.width(&usual) { balanced } else { usual }
+    }
+}
+
+impl Form {
+    fn width(&self, [title, detail]: &[String; 2]) -> f64 {
+        self.title_font.width_of(title).max(font::CAPTION.width_of(detail)) + self.padding
+    }
+}
+
+/// Joins the parts that are not empty.
+fn join(parts: &[&str], separator: &str) -> String {
+    Vec::from_iter(parts.iter().copied().filter(|part| !part.is_empty())).join(separator)
+}
+
+/// Returns a node's name. A small card shortens "Bank A" to "A" and "Coordinator" to "Coord.", unless that is ambiguous.
+fn node_name(diagram: &Diagram<'_>, id: NodeId, form: &Form) -> String {
+    let full = |id| diagram.with_custom_names(&diagram.name(id), font::CAPTION, form.max_line_width / 2.0);
+    if !form.has_short_details {
+        return full(id);
+    }
+    let shorten = |name: String| match name.rsplit_once(' ') {
+        Some((_, last)) if last.len() <= 2 => last.to_owned(),
+        _ if name.chars().count() > 8 => name.chars().take(5).chain(['.']).collect(),
+        _ => name,
+    };
+    let short = shorten(full(id));
+    let mut others = diagram.placements.iter().filter(|other| other.id != id);
+    if short != full(id) && others.any(|other| shorten(full(other.id)) == short) { full(id) } else { short }
+}
+
+pub(super) fn draw(
+    diagram: &mut Diagram<'_>,
+    space: &Space,
+    variant: &dyn Variant,
+    focus: &Focus,
+    lit_message: Option<u64>,
+) {
+    let stacks = stacks(diagram, variant, focus, lit_message);
+    let (mut form, mut cards) = (&LARGE, Vec::new());
+    for next in [&LARGE, &MEDIUM, &SMALL] {
+        if let Some(arranged) = arrange(diagram, space.clone(), &stacks, next) {
+            (form, cards) = (next, arranged);
+            break;
+        }
+    }
+    for (index, stack) in stacks.iter().enumerate() {
+        if stacks[index + 1..].iter().all(|later| later.link() != stack.link()) {
+            let lit = stacks.iter().find(|other| other.is_lit && other.link() == stack.link());
+            draw_arrow(diagram, lit.unwrap_or(stack));
+        }
+    }
+    for (stack, card) in stacks.iter().zip(cards) {
+        draw_card(diagram, stack, card, form);
+    }
+    for lost in diagram.source.world.recently_dropped() {
+        let mut pen = diagram.scene.pen(Layer::Messages, HitTarget::None);
+        pen.identify(dropped_marker(HitTarget::Message(lost.message.id)));
+        pen.circle(Point::default(), 0.0, Style::default());
+    }
+}
+
+/// Returns the stacks between the nodes that are drawn, the oldest first.
+fn stacks<'a>(
+    diagram: &Diagram<'a>,
+    variant: &dyn Variant,
+    focus: &Focus,
+    lit: Option<u64>,
+) -> Vec<Stack<'a>> {
+    let world = diagram.source.world;
+    let mut messages = Vec::from_iter(world.messages_in_flight());
+    sort_by_key(&mut messages, |message| message.id);
+    let mut stacks: Vec<Stack<'a>> = Vec::new();
+    for message in messages {
+        let (from, to, is_lit) = (message.from, message.to, lit == Some(message.id));
+        let is_equal = |stack: &&mut Stack<'_>| {
+            stack.link() == (from, to) && stack.oldest.body.content_hash() == message.body.content_hash()
+        };
+        if let Some(stack) = stacks.iter_mut().find(is_equal) {
+            stack.count += 1;
+            stack.is_lit |= is_lit;
+        } else if !focus.hidden_nodes.iter().any(|id| [from, to].contains(id))
+            && let Some(route) = Route::between(diagram, from, to)
+        {
+            let style = variant.message_style(world, message, diagram.wording());
+            let style = names::in_message(style, diagram.source.fit_names);
+            stacks.push(Stack { oldest: message, count: 1, is_lit, style, lane: route.lane(LANE_OFFSET) });
+        }
+    }
+    stacks
+}
+
+/// Places a card for each stack. Returns `None` if a smaller form should be tried.
+fn arrange(diagram: &Diagram<'_>, mut space: Space, stacks: &[Stack<'_>], form: &Form) -> Option<Vec<Card>> {
+    let (mut cards, max_distance) = (Vec::new(), MAX_DISTANCE_FRACTION * diagram.options.width);
+    for (index, stack) in stacks.iter().enumerate() {
+        let lines = stack.lines(diagram, form);
+        let wish = wish_of(stacks, index, form.width(&lines), form.height);
+        let find = |wish| if index < MAX_CARDS { space.find(wish) } else { None };
+        let place = find(wish);
+        let is_good = place.is_some_and(|it| wish.distance(it) <= max_distance && !space.is_on_node(it));
+        if !is_good && !form.has_short_label {
+            return None;
+        }
+        let dot = wish_of(stacks, index, DOT_SIZE, DOT_SIZE);
+        let bounds = place.or_else(|| find(dot)).unwrap_or_else(|| space.ideal(dot));
+        space.take(bounds);
+        cards.push(Card { bounds, lines: place.map(|_| lines) });
+    }
+    Some(cards)
+}
+
+/// Returns the ideal place of the card at `index`. A link's cards queue in its middle, the oldest nearest to the recipient.
+fn wish_of(stacks: &[Stack<'_>], index: usize, width: f64, height: f64) -> Wish {
+    let (lane, (from, to)) = (stacks[index].lane, stacks[index].link());
+    let count = |stacks: &[Stack<'_>]| stacks.iter().filter(|it| it.link() == (from, to)).count() as f64;
+    let along = lane.at(0.4).direction(lane.at(0.6));
+    let pitch = ((width + GAP) / along.x.abs()).min((height + GAP + 1.0) / along.y.abs()).min(lane.span());
+    let ahead = (count(&stacks[index + 1..]) - count(&stacks[..index])) / 2.0;
+    let mut center = lane.at((0.5 + ahead * pitch / lane.span().max(1.0)).clamp(0.15, 0.85));
+    if let Some(opposite) = stacks.iter().find(|it| from != to && it.link() == (to, from)) {
+        // The two directions keep to their own sides.
+        let needed = along.y.abs() * width + along.x.abs() * height + GAP;
+        let missing = (needed - lane.at(0.5).distance(opposite.lane.at(0.5))).max(0.0);
+        center = center + along.perpendicular() * (missing / 2.0);
+    }
+    Wish { bounds: Rect::from_center(center, width, height), along }
+}
+
+/// Draws the arrow of a link, without the ends that a crown or a caption would hide.
+fn draw_arrow(diagram: &mut Diagram<'_>, stack: &Stack<'_>) {
+    let lane = stack.lane;
+    let is_clear = |&fraction: &f64| diagram.is_uncovered(Rect::from_center(lane.at(fraction), 10.0, 10.0));
+    let mut clear = (1..40).map(|step| f64::from(step) / 40.0).filter(is_clear);
+    let Some((start, end)) = clear.next().zip(clear.next_back()) else { return };
+    let mut pen = diagram.scene.pen(Layer::Links, HitTarget::None);
+    lane.draw(&mut pen, start..end, Style::stroke(stack.color(), 1.6).dashed(1.5, 5.0).rounded());
+    pen.arrowhead(lane.at(end - 0.05), lane.at(end), 9.0, 9.0, Style::fill(stack.color()));
+}
+
+fn draw_card(diagram: &mut Diagram<'_>, stack: &Stack<'_>, Card { bounds, lines }: Card, form: &Form) {
+    let (world, options, InFlightMessage { id, from, to, .. }) =
+        (diagram.source.world, diagram.options, stack.oldest);
+    let is_blocked =
+        world.is_partitioned(*from, *to) || world.node(*to).is_none_or(|it| it.status != Status::Up);
+    let is_pointed = [options.hovered_message, options.selected_message].contains(&Some(*id));
+    let outline = Style::stroke(stack.color(), 1.5);
+    let (body, inks) = if stack.is_lit {
+        (outline.with_fill(ColorToken::Accent), [ColorToken::OnAccent; 2])
+    } else if is_blocked {
+        (
+            Style::stroke(ColorToken::Control, 1.0).dashed(4.0, 3.0).with_fill(ColorToken::Sunk),
+            [ColorToken::InkSoft; 2],
+        )
+    } else {
+        let fill = if is_pointed { ColorToken::Wash } else { ColorToken::Sheet };
+        (outline.with_fill(fill), [ColorToken::Ink, ColorToken::InkSoft])
+    };
+    diagram.occupied.push((bounds, None));
+    let corner = (form.padding + 5.0).min(bounds.height / 2.0);
+    if stack.is_lit {
+        let halo = Style::fill(ColorToken::Accent).faded(0.25);
+        let mut pen = diagram.scene.pen(Layer::Messages, HitTarget::None);
+        pen.identify(Identity::EXACT).rect(bounds.inflated(GAP), corner + GAP, halo);
+    }
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(*id));
+    let datum = stack.style.payload.as_ref().map_or(0, Chip::digest);
+    pen.identify(Identity { name: digest(id), datum, role: MarkRole::Message(from.code(), to.code()) });
+    pen.rect(bounds, corner, body);
+    let Some([title, detail]) = lines else { return };
+    let line = |offset: f64| bounds.center() + Point::new(0.0, offset);
+    pen.text(line(-2.5), title, form.title_font.middle(), Style::fill(inks[0]));
+    pen.text(line(5.5 + form.height / 6.0), detail, font::CAPTION.middle(), Style::fill(inks[1]));
+}
