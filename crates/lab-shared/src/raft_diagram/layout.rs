@@ -61,6 +61,8 @@ struct Contents {
     /// The largest number of seats above one server.
     seats: usize,
     clients: usize,
+    /// Whether messages wait between the servers, which then stand as far apart as they can.
+    is_spread: bool,
 }
 
 impl Layout {
@@ -71,6 +73,7 @@ impl Layout {
             directions: directions(cluster.initial_servers.min(count), count),
             seats: cluster.max_seats,
             clients: cluster.clients.len(),
+            is_spread: diagram.is_step_by_step(),
         };
         let headings = if cluster.table.title.is_empty() { 1.0 } else { 2.0 };
         let pitch = (area.height / 21.0).clamp(16.5, 24.0);
@@ -81,13 +84,13 @@ impl Layout {
         let table_width = (0.33 * area.width).clamp(210.0, 300.0).max(initial_width.min(0.48 * area.width));
         let is_large = cluster.table.initial_entries > 0 || cluster.table.rows.len() > 5;
         let width_below = if is_large { area.width } else { 304.0 };
-        let table =
-            (cluster.table.is_needed && !diagram.is_hidden("logs")).then(|| match area.width >= 490.0 {
-                true => area.take_right(table_width).take_right(table_width - 14.0),
-                false => area
-                    .take_bottom(table_height.min(height_share * area.height))
-                    .centered(width_below, table_height),
-            });
+        let is_beside = area.width >= 490.0 && !(contents.is_spread && count <= 3 && area.height >= 400.0);
+        let table = (cluster.table.is_needed && !diagram.is_hidden("logs")).then(|| match is_beside {
+            true => area.take_right(table_width).take_right(table_width - 14.0),
+            false => area
+                .take_bottom(table_height.min(height_share * area.height))
+                .centered(width_below, table_height),
+        });
         area.take_bottom(6.0);
         contents.fit(area, table, 14.0).unwrap_or_else(|| {
             // The servers leave no corner free, so the clients get a row above them.
@@ -165,6 +168,11 @@ impl Contents {
     fn arrange(&self, area: Rect, table: Option<Rect>, radius: f64) -> Layout {
         let side = (0.17 * area.width).clamp(104.0, 150.0);
         let (side, below) = match area.width - 2.0 * side >= (0.9 * area.height).min(420.0) {
+            // The sides are for the timers' buttons.
+            _ if self.is_spread => {
+                let below = if self.directions.len() <= 3 { (0.14 * area.height).max(44.0) } else { 36.0 };
+                (if area.width >= 596.0 { 122.0 } else { 23.0 }, below)
+            }
             true => (side + GAP, 0.0),
             // The lowest two of five have room beside them.
             false if self.directions.len() == 5 && area.height < 400.0 && area.width >= 350.0 => (0.0, 0.0),
@@ -177,13 +185,15 @@ impl Contents {
         let reach_y = self.directions.iter().fold(0.0, |reach: f64, direction| reach.max(direction.y));
         let margin = (radius + side).max(seats.right() - OVERHANG);
         let max_x = ((area.width / 2.0 - margin) / reach_x).min(area.width / 2.0);
-        let max_y =
-            ((area.height - above - radius - below) / (1.0 + reach_y)).min((area.height - above) / 2.0);
+        let max_y = (area.height - above - radius - below) / (1.0 + reach_y);
+        // The disc, which must fit too, is not drawn between spread servers.
+        let disc_radii = if self.is_spread { 1.0 } else { 2.0 };
+        let max_y = max_y.min((area.height - above) / disc_radii);
         // A small, crowded ring needs all the width that it can get.
-        let half_width =
-            max_x.min(max_y * if max_y < 110.0 && self.directions.len() > 5 { 1.5 } else { 1.15 }).max(1.0);
+        let stretch = if max_y < 110.0 && self.directions.len() > 5 { 1.5 } else { 1.15 };
+        let half_width = max_x.min(max_y * if self.is_spread { 2.5 } else { stretch }).max(1.0);
         let half_height = max_y.min(max_x * if side > 0.0 { 1.04 } else { 1.12 }).max(1.0);
-        let height = above + ((1.0 + reach_y) * half_height + radius + below).max(2.0 * half_height);
+        let height = above + ((1.0 + reach_y) * half_height + radius + below).max(disc_radii * half_height);
         let middle = area.centered(area.width, height).at(0.5, 0.0) + Point::new(0.0, above + half_height);
         let place = |direction: &Point| Place {
             center: middle + Point::new(direction.x * half_width, direction.y * half_height),
@@ -227,7 +237,9 @@ impl Contents {
                 false => (place.center.x + radius + GAP, Anchor::Start),
             };
             let beside = Rect::new(x, place.center.y - row, 132.0, 3.2 * row);
-            let below = Rect::new(place.center.x - 66.0, place.center.y + radius + 2.0, 132.0, 3.2 * row);
+            let width = if self.is_spread && area.width < 596.0 { 108.0 } else { 132.0 };
+            let below =
+                Rect::new(place.center.x - width / 2.0, place.center.y + radius + 2.0, width, 3.2 * row);
             // Below an upper server, a panel would be in the way of its messages.
             let alternative = match direction.y < -0.6 {
                 true => {
@@ -240,7 +252,13 @@ impl Contents {
             };
             let mut best = 0.0;
             let one_row = (Rect { height: row, ..alternative.0 }, alternative.1);
-            for (rect, anchor) in [(beside, anchor), alternative, one_row] {
+            let candidates = if self.is_spread && direction.y >= -0.6 {
+                let seats = Seats::extent(place.center, radius, self.seats);
+                [alternative, one_row, (Rect { y: seats.y - 20.0, height: 16.0, ..one_row.0 }, one_row.1)]
+            } else {
+                [(beside, anchor), alternative, one_row]
+            };
+            for (rect, anchor) in candidates {
                 let rect = rect.intersection(area).unwrap_or_default();
                 // The border of a partition must be able to pass between them.
                 let panel =

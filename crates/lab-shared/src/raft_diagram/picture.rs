@@ -100,7 +100,7 @@ fn draw_client<'a>(
 impl<'a> Picture<'a> {
     /// Draws the disc, with a gap around each server.
     fn draw_disc(&self, diagram: &mut Diagram<'_>) {
-        if self.cluster.servers.len() > 1 {
+        if self.cluster.servers.len() > 1 && !diagram.is_step_by_step() {
             diagram.backdrop(self.layout.ellipse);
         }
         self.draw_zones(diagram);
@@ -307,9 +307,15 @@ impl<'a> Picture<'a> {
         let (Server { id, role, tally, remark, .. }, place) =
             (&self.cluster.servers[position], &self.layout.servers[position]);
         let (id, tally, remark) = (*id, tally.as_ref(), remark.as_ref());
-        let replicas = tally.filter(|tally| !tally.is_vote);
+        // Step by step, votes also go below the title if they fit, so that they hide no arrow.
+        let has_votes_below = diagram.is_step_by_step() && place.panel.height >= 41.0;
+        let replicas = tally.filter(|tally| !tally.is_vote || has_votes_below);
         let (mut panel, row) = (place.panel, self.layout.row_height());
         diagram.panel(id, panel);
+        if place.anchor == Anchor::Middle && panel.y < place.center.y && *role == Some(Role::Follower) {
+            // A panel above a server leaves room for seats or a crown, which a follower does not have.
+            panel.y = place.center.y - self.layout.radius - 2.0 - panel.height;
+        }
         let mut spare = panel.height;
         let mut claim = |is_wanted: bool, min: f64, max: f64| {
             let height = if is_wanted && spare >= min { spare.min(max) } else { 0.0 };
@@ -326,8 +332,8 @@ impl<'a> Picture<'a> {
         let remark_height = claim(remark.is_some_and(has_width), 13.0, REMARK_HEIGHT);
         let title_height =
             leader_height + claim(true, 15.0, if place.anchor == Anchor::Middle { 0.8 * row } else { row });
-        if place.anchor != Anchor::Middle {
-            // The title is level with the server.
+        if place.anchor != Anchor::Middle && !diagram.is_step_by_step() {
+            // The title is level with the server, unless an arrow needs the space below it.
             panel.take_top((place.center.y - name_height.midpoint(title_height) - panel.y).min(spare));
         }
         let alignment = match place.anchor {

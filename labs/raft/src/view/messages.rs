@@ -2,7 +2,8 @@
 //! recipient something new.
 
 use faultscope_lab::prelude::*;
-use faultscope_lab_shared::raft_diagram::strings::VOTE_REFUSED;
+use faultscope_lab_shared::raft_diagram::strings::{TERM, VOTE_REFUSED};
+use faultscope_lab_shared::raft_diagram::term_label;
 use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
 
 use super::log::entry_chip;
@@ -40,7 +41,13 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
             let is_stored = recipient.is_some_and(|server| {
                 server.leader_id == Some(from) && server.log.get(last_index) == entries.last()
             });
-            MessageStyle { is_background: is_stored, is_broadcast: true, ..named().with_payload(chip) }
+            let short_label = Some(strings::APPEND_SHORT.get(wording.lang));
+            MessageStyle {
+                short_label,
+                is_background: is_stored,
+                is_broadcast: true,
+                ..named().with_payload(chip)
+            }
         }
         Message::AppendEntries { term, leader_commit, .. }
         | Message::Heartbeat { term, leader_commit, .. } => {
@@ -99,7 +106,37 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
             carrying(named(), strings::message(message, false, wording))
         }
     };
-    MessageStyle { tint: term_of(message).map_or(Tint::Neutral, Tint::Epoch), ..style }
+    let details = [false, true].map(|is_short| match term_of(message) {
+        Some(term) if world.is_manual() => detail(message, term, is_short, wording.lang),
+        _ => String::new(),
+    });
+    MessageStyle { details, tint: term_of(message).map_or(Tint::Neutral, Tint::Epoch), ..style }
+}
+
+/// Returns a message's term, and the places in the log to which it refers.
+fn detail(message: &Message, term: u64, is_short: bool, lang: Lang) -> String {
+    let mut parts = vec![if is_short { term_label(term) } else { fill!(TERM, lang, term) }];
+    let mut add = |text: LocalizedText, index: u64, term: u64| {
+        parts.extend((index > 0).then(|| fill!(text, lang, index, term)));
+    };
+    match *message {
+        Message::RequestVote { last_log_index, last_log_term, .. } => {
+            add(strings::DETAIL_LAST, last_log_index, last_log_term);
+        }
+        Message::AppendEntries { prev_log_index, leader_commit, .. } => {
+            add(strings::DETAIL_AFTER, prev_log_index, 0);
+            add(
+                if is_short { strings::DETAIL_COMMIT_SHORT } else { strings::DETAIL_COMMIT },
+                leader_commit,
+                0,
+            );
+        }
+        Message::AppendEntriesReply { success: true, match_index, .. } => {
+            add(strings::DETAIL_HAS, match_index, 0);
+        }
+        _ => {}
+    }
+    parts.join(if is_short { " " } else { " · " })
 }
 
 /// Returns the term that a message between servers carries. A pre-vote has none, because its term has not begun.

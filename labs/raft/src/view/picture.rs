@@ -25,8 +25,8 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
         max_seats: if params.allows_membership_changes() { 2 * servers.len() } else { servers.len() },
         clients: &clients,
         table: Table {
-            // A figure without clients is about elections, unless its reader writes at a server.
-            is_needed: diagram.options.figure.is_none()
+            // A figure or puzzle without clients is about elections, unless its user writes at a server.
+            is_needed: diagram.options.figure.is_none() && !diagram.is_step_by_step()
                 || !clients.is_empty()
                 || servers.iter().any(|server| server.log.last_index > 0),
             initial_entries: initial_entries(&params),
@@ -74,7 +74,7 @@ fn server(
         term: Some(term.unwrap_or(unstored.term.into())),
         role: Role::unless_faulty(server.map(shown_role), node.status),
         timer: ElectionTimer::of(node).map(|timer| Timer {
-            remaining: timer.remaining(diagram.now_us()),
+            remaining: if diagram.is_step_by_step() { 1.0 } else { timer.remaining(diagram.now_us()) },
             refilled_from: history.refilled_from(node.id),
         }),
         log: log.unwrap_or(Log { last_index, ..Log::default() }),
@@ -97,6 +97,7 @@ fn shown_tally(
         arrivals.succeeded_us.is_some_and(|at_us| diagram.now_us().saturating_sub(at_us) < duration_us)
     };
     let is_victory = match diagram.has_focus() {
+        _ if diagram.is_step_by_step() => false,
         true => diagram.is_lit("majority") && arrivals.succeeded_us.is_some(),
         // The moment ends before the first heartbeat arrives.
         false => is_vote && is_recent(world.network().latency.range_us.start),
@@ -104,6 +105,7 @@ fn shown_tally(
     let rival = rival(diagram, world, node).filter(|_| is_vote);
     let heartbeat_us = node.params().map_or(0, |params| params.heartbeat_us);
     let is_shown = is_victory
+        || diagram.is_step_by_step() && world.servers().len() <= 3
         || arrivals.succeeded_us.is_none()
         || rival.is_some()
         || !is_vote && (diagram.is_lit("seats") || is_recent(heartbeat_us));

@@ -5,7 +5,7 @@ use faultscope_lab::diagram::parts;
 use faultscope_lab::prelude::*;
 use faultscope_lab_shared::raft_diagram::Remark;
 use faultscope_lab_shared::raft_diagram::strings::SPLIT_BRAIN;
-use faultscope_protocol::raft::{Command, Raft, Reply, Role, Rule, Server, Value, key_name};
+use faultscope_protocol::raft::{Command, Message, Raft, Reply, Role, Rule, Server, Value, key_name};
 
 use super::appearance::{follower_status, is_non_member};
 use super::history::{CommittedEntry, LatestCommand, RaftHistory};
@@ -73,9 +73,31 @@ pub(super) fn remark(
             .filter(|_| node.status == Status::Up && !diagram.is_masked(parts::COUNTS))
             .map(|texts| Remark { texts, tint: Tint::Warn });
     }
+    if diagram.is_step_by_step() {
+        return Some(vote_remark(world, node.id, server, wording));
+    }
     let may_forget = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
     (may_forget && server.current_term > 0 && server.leader_id.is_none())
         .then(|| Remark::new(follower_status(server, wording), Tint::Neutral))
+}
+
+/// Says for whom a follower has voted. It is red if another server holds its vote in this term, or is about to.
+fn vote_remark(world: World<'_>, id: NodeId, server: &Server, wording: Wording<'_>) -> Remark {
+    let vote = Message::RequestVoteReply { term: server.current_term, vote_granted: true };
+    let holds_vote = |other: Node<'_>| {
+        let state = other
+            .machine()
+            .and_then(Raft::as_server)
+            .filter(|it| matches!(it.role, Role::Candidate | Role::Leader));
+        state.is_some_and(|it| it.current_term == server.current_term && it.votes_granted.contains(&id))
+            || world.messages_in_flight().any(|it| (it.from, it.to) == (id, other.id) && *it.body == vote)
+    };
+    let has_forgotten = world.servers().any(|other| Some(other.id) != server.voted_for && holds_vote(other));
+    let texts = match server.voted_for {
+        Some(n) => [strings::VOTED, strings::VOTED_SHORT].map(|text| fill!(text, wording, n)),
+        None => [strings::VOTED_NOBODY, strings::NO_VOTE].map(|text| text.get(wording.lang).to_owned()),
+    };
+    Remark { texts, tint: if has_forgotten { Tint::Danger } else { Tint::Neutral } }
 }
 
 /// Returns another leader in the same term as the leader `node`.
