@@ -2,6 +2,7 @@
 //!
 //! The tests of a single lab are in its own package.
 
+mod board;
 mod experiments;
 mod explain;
 mod faults;

@@ -1,0 +1,90 @@
+//! Tests of the cards and buttons of a run that the user schedules step by step.
+
+use faultscope_conformance::testing::{DESKTOP, render_options, session_at, texts_of};
+use faultscope_framework::render::diagram::{
+    Board, Frame, MOVEMENT_US, Motion, MoveButton, SETTLING_US, render_into,
+};
+use faultscope_framework::run::session::Session;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::{Hotspot, Interaction};
+use faultscope_scene::{HitTarget, Rect, Scene, out_of_view};
+
+use crate::reference_lab;
+
+const PHONE: (f64, f64) = (390.0, 380.0);
+
+/// Plays `actions` on three Raft servers, one each millisecond.
+fn after(actions: &str) -> Session {
+    let timed = Vec::from_iter(actions.split(' ').zip(1..).map(|(action, ms)| format!("@{ms}000{action}")));
+    let spec = format!("raft:forget-vote;r1;s1;servers=3;clients=0;disk_us=0-0;manual;{}", timed.join(";"));
+    session_at(reference_lab(), &spec, 1_000 * timed.len() as u64)
+}
+
+/// Draws a board with a timer at each server.
+fn picture(session: &Session, size: (f64, f64), lang: Lang) -> Scene {
+    let buttons = session.world().servers().map(|node| MoveButton {
+        node: node.id,
+        text: "election timeout".to_owned(),
+        is_timer: true,
+        is_lit: false,
+        hotspot: Hotspot::new(node.id.to_string(), Interaction::Act(Vec::new())),
+    });
+    let board = Board::new(buttons.collect(), None);
+    let options = RenderOptions { lang, ..render_options(session, size) };
+    render_into(Scene::default(), Frame { board: Some(&board), ..session.into() }, &options)
+}
+
+fn lines(scene: &Scene, target: HitTarget) -> Vec<String> {
+    texts_of(scene.marks().filter(|mark| mark.hit_target == target))
+}
+
+#[test]
+fn dozen_messages_can_be_read_and_tapped() {
+    let session = after("fire.n1.0 fire.n2.0 fire.n3.0 fire.n1.0 fire.n2.0 fire.n3.0");
+    for (size, lang) in [(DESKTOP, Lang::En), (PHONE, Lang::En), (PHONE, Lang::Zh)] {
+        let scene = picture(&session, size, lang);
+        let mut taken = Vec::from_iter((1..=3).map(|node| scene.body_of(HitTarget::Node(node)).unwrap()));
+        for target in (1..=12).map(HitTarget::Message) {
+            let card = scene.body_of(target).unwrap();
+            assert!(
+                card.height >= 30.0 && !taken.iter().any(|it| it.intersects(card)),
+                "{target} at {size:?}"
+            );
+            assert_eq!((lines(&scene, target).len(), scene.hit_test(card.center(), 22.0)), (2, Some(target)));
+            taken.push(card);
+        }
+        assert_eq!((scene.hidden_texts, out_of_view(&scene).len()), (0, 0));
+    }
+}
+
+#[test]
+fn equal_messages_share_a_card() {
+    let scene = picture(&after("fire.n1.0 duplicate.n1-n2.1"), DESKTOP, Lang::En);
+    assert_eq!(lines(&scene, HitTarget::Message(1)), ["RequestVote ×2", "term 1 · n1→n2"]);
+}
+
+#[test]
+fn follower_shows_its_vote_until_it_forgets_it() {
+    for (restart, remark) in [("", "voted for n1"), (" crash.n2 restart.n2", "voted for nobody")] {
+        let scene = picture(&after(&format!("fire.n1.0 deliver.n1-n2.1{restart}")), PHONE, Lang::En);
+        assert!(lines(&scene, HitTarget::Node(2)).iter().any(|line| line == remark), "{remark}");
+    }
+}
+
+#[test]
+fn only_a_delivered_card_travels_and_its_reply_waits_for_it() {
+    for (verb, travels) in [("deliver", true), ("drop", false)] {
+        let sessions = [after("fire.n1.0"), after(&format!("fire.n1.0 {verb}.n1-n2.1"))];
+        let [before, next] = sessions.each_ref().map(|session| picture(session, DESKTOP, Lang::En));
+        let (mut motion, position) = (Motion::default(), sessions[1].cursor_position());
+        motion.advance(&before, sessions[0].cursor_position(), None);
+        motion.advance(&next, position, Some(0));
+        let halfway = motion.advance(&next, position, Some(MOVEMENT_US / 3));
+        let center = |scene: &Scene, target| scene.body_of(target).map(Rect::center).unwrap();
+        let left = |scene| center(scene, HitTarget::Message(1)).distance(center(scene, HitTarget::Node(2)));
+        assert_eq!(left(&halfway) < 0.6 * left(&before), travels, "{verb}");
+        assert_eq!(halfway.body_of(HitTarget::Message(3)), None);
+        assert_eq!(*motion.advance(&next, position, Some(SETTLING_US)), next);
+    }
+}
