@@ -120,6 +120,7 @@ pub mod grade;
 pub mod import;
 mod miss;
 mod model;
+pub mod move_line;
 pub mod moves;
 mod name_colors;
 pub mod narrator;

@@ -1,0 +1,147 @@
+//! The numbered line that tells one move of a run that goes step by step.
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{Lang, describe_action, fill};
+use faultscope_sim::{Action, InFlightMessage, Payload, Step, StepKind, World};
+
+use crate::stepping::MadeMove;
+use crate::strings;
+
+/// The maximum number of notes that a line tells of the node that moves.
+const MAX_NOTES: usize = 2;
+
+/// Returns the message in flight that an action delivers, drops or duplicates.
+pub fn message_of<'a>(action: &Action, world: &'a World) -> Option<&'a InFlightMessage> {
+    let (Action::Deliver(id) | Action::Drop(id) | Action::Duplicate(id)) = action else { return None };
+    world.messages_in_flight().find(|it| it.message_id() == *id)
+}
+
+/// Returns the name that a waiting message has in the picture and, if `is_detailed`, its details in parentheses.
+pub fn message_name(
+    session: &Session,
+    world: &World,
+    message: &InFlightMessage,
+    is_detailed: bool,
+    lang: Lang,
+) -> String {
+    let style = session.variant().message_style(world, message, session.wording(lang));
+    let name = if style.label.is_empty() { message.body.name().to_owned() } else { style.label };
+    let details = &style.details[0];
+    if is_detailed && !details.is_empty() { fill!(strings::LINE_DETAILS, lang, name, details) } else { name }
+}
+
+/// Tells a move and what came of it, without a full stop: "n2 gets RequestVote from n1, and votes for n1 in term 1". The
+/// text does not depend on the cursor.
+pub fn describe(session: &Session, made: &MadeMove, lang: Lang) -> String {
+    let (before, mut steps) = (session.run().state_after(made.first_step.saturating_sub(1)), Vec::new());
+    let mut sent = None;
+    session.run().replay(made.first_step, made.last_step, |state, step| {
+        let mut messages = state.world.messages_in_flight();
+        if sent.is_none()
+            && let Some(message) = messages.find(|it| step.sent.iter().any(|new| new.id == it.id))
+        {
+            sent = Some((step.number, message_name(session, &state.world, message, false, lang)));
+        }
+        steps.push(step.clone());
+    });
+    // A node's answer may wait for its disk, so only the next input ends it.
+    let is_input = |step: &Step| matches!(step.kind, StepKind::Deliver | StepKind::Timer);
+    let count =
+        (made.actions.len()..steps.len()).find(|&index| is_input(&steps[index])).unwrap_or(steps.len());
+    let (direct, later) = steps.split_at(count);
+    let teller = Teller { session, lang };
+    let (node, mut line) = teller.input(&made.actions, &before.world, direct);
+    let notes = direct.iter().filter(|step| step.node == node).flat_map(|step| &step.notes);
+    let mut effects = Vec::from_iter(notes.map(|note| teller.note(note)));
+    effects.drain(..effects.len().saturating_sub(MAX_NOTES));
+    let is_command = matches!(made.actions.last(), Some(Action::Command { .. }));
+    if effects.is_empty() && node.is_some() && !is_command {
+        let sent = sent.filter(|(step, _)| *step < made.first_step + count as u64);
+        effects.extend(sent.map(|(_, message)| fill!(strings::LINE_SENDS, lang, message)));
+    }
+    for (index, effect) in effects.iter().enumerate() {
+        let template = if index + 1 < effects.len() { strings::LINE_COMMA } else { strings::LINE_AND };
+        line = fill!(template, lang, line, effect);
+    }
+    // A request may set off a long exchange, of which the last note is a detail.
+    let notes = || later.iter().flat_map(|step| step.notes.iter().map(move |note| (step.node, note)));
+    let note = notes().rfind(|(_, note)| note.is_decision()).or_else(|| notes().rfind(|_| !is_command));
+    let reply =
+        steps.iter().rfind(|step| step.kind == StepKind::Reply && step.node.is_some_and(NodeId::is_client));
+    let reply = reply.map(|step| (step.node, session.describe_step(step, lang)));
+    match reply.or_else(|| note.map(|(node, note)| (node, teller.note(note)))) {
+        Some((Some(node), effect)) => fill!(strings::LINE_THEN, lang, line, node = teller.name(node), effect),
+        _ => line,
+    }
+}
+
+/// Puts the parts of a line into words.
+struct Teller<'a> {
+    session: &'a Session,
+    lang: Lang,
+}
+
+impl Teller<'_> {
+    fn name(&self, node: NodeId) -> String {
+        self.session.node_name(node, self.lang)
+    }
+
+    fn note(&self, note: &Payload) -> String {
+        self.session.variant().describe_note(note, self.session.wording(self.lang))
+    }
+
+    /// Returns the clause about the move itself, which was made in `world` and took `steps`, and the node that is its subject.
+    fn input(&self, actions: &[Action], world: &World, steps: &[Step]) -> (Option<NodeId>, String) {
+        let Self { session, lang } = *self;
+        if let [action] = actions
+            && let Some(found) = message_of(action, world)
+        {
+            let (node, template) = match action {
+                Action::Deliver(_) => (Some(found.to), strings::LINE_GETS),
+                Action::Drop(_) => (None, strings::LINE_LOST),
+                _ => (None, strings::LINE_DUPLICATED),
+            };
+            let message =
+                message_name(session, world, found, steps.iter().all(|it| it.notes.is_empty()), lang);
+            return (
+                node,
+                fill!(template, lang, message, from = self.name(found.from), to = self.name(found.to)),
+            );
+        }
+        let (node, what) = match (actions, steps.first().and_then(|it| it.timer)) {
+            ([Action::Fire { node, .. }], Some(name)) => {
+                let is_timeout = session.lab().timer_label(name, Lang::En).ends_with("timeout");
+                let timer = session.lab().timer_label(name, lang);
+                (
+                    node,
+                    if is_timeout {
+                        strings::LINE_TIMES_OUT.get(lang).to_owned()
+                    } else {
+                        fill!(strings::LINE_TIMER, lang, timer)
+                    },
+                )
+            }
+            ([Action::Crash { node, .. }, Action::Restart(other)], _) if node == other => {
+                (node, strings::LINE_REBOOTS.get(lang).to_owned())
+            }
+            ([action @ (Action::Crash { node, .. } | Action::Restart(node))], _) => {
+                (node, describe_action(action, session.wording(lang)))
+            }
+            ([Action::FinishWrite(node)], _) => (node, strings::LINE_WRITES.get(lang).to_owned()),
+            ([Action::Command { node, tokens }] | [Action::Join(_), Action::Command { node, tokens }], _) => {
+                let describe =
+                    |body: Payload| session.variant().describe_command(&body, session.wording(lang));
+                let command = session.parse_command(tokens).map_or_else(|| tokens.join(" "), describe);
+                (node, fill!(strings::LINE_REQUEST, lang, command))
+            }
+            _ => {
+                return (
+                    None,
+                    session.describe_moves(actions, lang).trim_end_matches(['.', '。']).to_owned(),
+                );
+            }
+        };
+        (Some(*node), fill!(strings::LINE_SUBJECT, lang, node = self.name(*node), what))
+    }
+}
