@@ -17,6 +17,7 @@ mod opening;
 mod page_state;
 mod player;
 mod publish;
+pub mod puzzle;
 mod run_until;
 pub mod script_api;
 mod shortcuts;
@@ -39,6 +40,7 @@ use lessons::CurrentLesson;
 use moves::{LabNarrator, PendingStart, UserMoves};
 use player::{AfterLoading, Player};
 use publish::Cause;
+use puzzle::{PuzzleCode, Stepping};
 
 use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
@@ -64,6 +66,9 @@ pub struct Controller {
     lesson_code: &'static LessonCode,
     /// The code of the exercises. After replacing it, send [`Intent::PanelLoaded`].
     pub exercise_code: ExerciseCode,
+    /// The code of puzzles and of *Step by step*. After replacing it, send [`Intent::PanelLoaded`].
+    pub puzzle_code: PuzzleCode,
+    stepping: Stepping,
     moves: UserMoves,
     narrator: LabNarrator,
     selection: SelectionState,
@@ -137,10 +142,16 @@ impl Controller {
         requested_lesson: Option<&str>,
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
-        Self::with_exercise_code(ExerciseCode::default(), run, requested_lesson, environment)
+        let (mut controller, mut effects) =
+            Self::with_exercise_code(ExerciseCode::default(), run, requested_lesson, environment);
+        controller.puzzle_code = PuzzleCode::default();
+        if controller.is_step_by_step() {
+            effects.extend(controller.handle(Input::Intent(Intent::PanelLoaded)));
+        }
+        (controller, effects)
     }
 
-    /// Like [`Controller::new`], for a page that may load the exercises later.
+    /// Like [`Controller::new`], for a page that loads the puzzles later, and perhaps the exercises.
     pub fn with_exercise_code(
         exercise_code: ExerciseCode,
         run: SessionHandle,
@@ -172,6 +183,8 @@ impl Controller {
             lesson: CurrentLesson::default(),
             lesson_code,
             exercise_code,
+            puzzle_code: PuzzleCode::NOT_LOADED,
+            stepping: Stepping::default(),
             moves: UserMoves::default(),
             narrator: LabNarrator::default(),
             selection: SelectionState::default(),
@@ -213,7 +226,8 @@ impl Controller {
         }
         // A link that names only a lab or a variant has no run of its own.
         let is_named = self.environment.is_lab_link || views::is_default_run(&self.run.read());
-        self.moves.pending_start = (is_named && !self.is_inspecting()).then_some(PendingStart::Replace);
+        self.moves.pending_start =
+            (is_named && !self.is_inspecting() && !self.stepping.is_on).then_some(PendingStart::Replace);
         self.prepare_play();
         self.publish(&before, Cause::Load);
         self.take_effects()
@@ -246,6 +260,7 @@ impl Controller {
             Input::DragNode { node, is_far } => self.on_node_drag(node, is_far),
             Input::NarratorLoaded(lab, text) => self.on_narrator_loaded(lab, text.as_deref()),
             Input::SetupOpened { starts_playback } => self.on_setup_opened(starts_playback),
+            Input::HintFound(answer) => (self.puzzle_code.on_hint)(self, &answer),
             Input::DismissNotice => self.notice = None,
             Input::Frame(now_ms) => cause = self.on_frame(now_ms),
             Input::VisibilityChanged | Input::RefreshPanels => {}
@@ -273,6 +288,7 @@ impl Controller {
         (self.comparison, self.opening) = (None, None);
         self.player.stop();
         self.player.playback.reset_end_detection();
+        self.stepping = Stepping::default();
         self.reset_moves();
         self.live_region.reset();
     }

@@ -6,6 +6,7 @@
 use std::cell::Ref;
 use std::rc::Rc;
 
+use faultscope_framework::render::diagram::Frame;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
@@ -223,7 +224,8 @@ impl Screen {
         let (selection, is_paused) = (controller.selection().in_picture.clone(), !self.page.is_playing());
         let options = RenderOptions { selection, is_paused, ..self.options(&session) };
         self.surface.accepts_drags = controller.accepts_drags();
-        self.surface.render((&*session).into(), options);
+        let board = controller.board().map(Rc::as_ref);
+        self.surface.render(Frame { board, ..(&*session).into() }, options);
     }
 
     fn pointer_event(

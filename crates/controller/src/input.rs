@@ -37,6 +37,8 @@ pub enum Input {
         /// Whether they asked to play it.
         starts_playback: bool,
     },
+    /// The worker's answer to [`PuzzleView::hint_request`](crate::puzzle::PuzzleView::hint_request).
+    HintFound(String),
     /// The user closed the notice.
     DismissNotice,
     /// An animation frame, with its timestamp in milliseconds. This is the controller's only source of time.

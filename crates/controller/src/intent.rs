@@ -12,6 +12,7 @@ use faultscope_sim::{Action, ScheduledAction};
 
 use crate::highlight::Highlight;
 use crate::panes::Pane;
+use crate::puzzle::PuzzleIntent;
 use crate::view_mode::ViewMode;
 
 /// The item selected in the diagram, a lane or a list.
@@ -146,6 +147,8 @@ pub enum Intent {
     Tab(Tab),
     /// Opens or navigates a lesson.
     Lesson(LessonIntent),
+    /// Plays a puzzle, or a run that goes step by step.
+    Puzzle(PuzzleIntent),
     /// Opens a run spec and animates it up to its cursor.
     OpenAndPlay(String),
     /// Opens a run spec of the same lab, simulates it up to its cursor, and moves back to the step, if one is given. A run

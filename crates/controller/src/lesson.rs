@@ -24,6 +24,8 @@ pub enum LessonState {
     Failed(String),
     /// A lesson is open.
     Open(Rc<LessonProgress>),
+    /// A puzzle is open. The id of the user's own is empty.
+    Puzzle(&'static LessonSource),
 }
 
 impl PartialEq for LessonState {
@@ -31,7 +33,7 @@ impl PartialEq for LessonState {
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::About, Self::About) => true,
-            (Self::Loading(a, _), Self::Loading(b, _)) => a.id == b.id,
+            (Self::Loading(a, _), Self::Loading(b, _)) | (Self::Puzzle(a), Self::Puzzle(b)) => a.id == b.id,
             (Self::Failed(a), Self::Failed(b)) => a == b,
             (Self::Open(a), Self::Open(b)) => Rc::ptr_eq(a, b),
             _ => false,
@@ -83,6 +85,7 @@ impl LessonState {
                 step.map(|step| LessonProgress::format_link_token(source.id, step))
             }
             Self::Open(lesson) => Some(lesson.link_token()),
+            Self::Puzzle(source) => Some(LessonProgress::format_link_token(source.id, 1)),
             Self::About | Self::Failed(_) => None,
         }
     }
@@ -90,7 +93,7 @@ impl LessonState {
     /// Returns the title of the lesson that is loading or in progress.
     pub fn title(&self, lang: Lang) -> Option<String> {
         match self {
-            Self::Loading(source, _) => Some(source.title.get(lang).to_owned()),
+            Self::Loading(source, _) | Self::Puzzle(source) => Some(source.title.get(lang).to_owned()),
             Self::Open(lesson) if !lesson.has_ended() => {
                 Some(lesson.interpolate(&lesson.lesson().title, lang))
             }

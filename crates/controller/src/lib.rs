@@ -36,6 +36,6 @@ pub mod view;
 pub mod view_mode;
 pub mod worker;
 
-pub use controller::{Controller, ExerciseCode, SelectionState, figure, script_api};
+pub use controller::{Controller, ExerciseCode, SelectionState, figure, puzzle, script_api};
 pub use effect::Effect;
 pub use input::{Environment, Input};

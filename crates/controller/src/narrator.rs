@@ -40,6 +40,8 @@ pub struct NarratorView {
     pub hint: Option<String>,
     /// The switch for background traffic, if the variant has one.
     pub traffic: Option<Traffic>,
+    /// Whether the run can go step by step.
+    pub can_step: bool,
     /// The button that plays a flawed variant's counterexample.
     pub failure: Option<NoticeAction>,
     /// The title of each challenge on offer, and whether it has been met.
@@ -187,6 +189,7 @@ impl Narrator {
             suggested_control: suggestion.and_then(|(_, control)| control),
             hint: script.hint(session, lang),
             traffic: script.traffic(session),
+            can_step: !session.traits().is_untested,
             failure: counterexample_actions(session).into_iter().next(),
             challenges: challenges.iter().map(|it| (it.title_in(session, lang), is_met(&it.id))).collect(),
             are_challenges_hard: challenges.iter().any(|challenge| challenge.is_hard),

@@ -11,6 +11,7 @@ use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::Action;
 
 use super::Controller;
+use super::puzzle::PuzzleIntent;
 use crate::intent::{Intent, Overlay, Selection};
 use crate::lesson::LessonState;
 use crate::view_mode::ViewMode;
@@ -18,6 +19,9 @@ use crate::{actions, strings};
 
 impl Controller {
     pub(super) fn on_tap(&mut self, target: Selection) {
+        if self.is_step_by_step() {
+            return self.on_intent(Intent::Puzzle(PuzzleIntent::Tap(target)));
+        }
         // Looking at something must not cost the reader the rest of the step.
         let keeps_beats = self.are_beats_playing() && self.selection.tool.is_none();
         if self.is_playing_effects() {
@@ -99,7 +103,7 @@ impl Controller {
     pub fn accepts_drags(&self) -> bool {
         let is_inspecting =
             self.visible_mode() == ViewMode::Inspect && self.lesson.state == LessonState::About;
-        is_inspecting || self.shows_play_panel()
+        is_inspecting || self.shows_play_panel() || self.has_puzzle()
     }
 
     /// Returns the diagram as text, without what a lesson's question masks. `size` is the canvas's, or zero without one.
@@ -118,6 +122,7 @@ impl Controller {
             is_paused: !self.player.playback.is_playing(),
             is_dashboard: self.is_on_call(),
             accepts_gestures: self.accepts_drags(),
+            is_step_by_step: self.board().is_some(),
             figure: self.figure_phase(),
             ..RenderOptions::default()
         };

@@ -5,6 +5,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lesson::progress::LessonProgress;
 
 use super::Controller;
+use super::puzzle::PuzzleIntent;
 use crate::effect::Effect;
 use crate::highlight::ResolvedHighlight;
 use crate::intent::{Intent, LessonIntent};
@@ -16,7 +17,8 @@ impl Controller {
     pub(super) fn on_intent(&mut self, intent: Intent) {
         let lang = self.environment.lang;
         let is_handled =
-            self.figure.as_ref().map(|it| it.on_intent).is_some_and(|handle| handle(self, &intent));
+            self.figure.as_ref().map(|it| it.on_intent).is_some_and(|handle| handle(self, &intent))
+                || self.is_step_by_step() && (self.puzzle_code.on_intent)(self, &intent);
         if is_handled || self.refuses(&intent) || self.interrupt_animation(&intent) {
             return;
         }
@@ -150,7 +152,8 @@ impl Controller {
             Intent::Tab(tab) => self.open_tab(tab),
             Intent::TogglePane(pane) => self.effects.push(Effect::TogglePane(pane)),
             Intent::ViewChanged => self.run.is_edited = true,
-            Intent::PanelLoaded | Intent::PressInFigure(_) => {}
+            Intent::Puzzle(PuzzleIntent::StepByStep(is_on)) => self.set_step_by_step(is_on),
+            Intent::PanelLoaded | Intent::PressInFigure(_) | Intent::Puzzle(_) => {}
             Intent::Notify(text) => self.notice = Some(text.into()),
             Intent::Title(_)
             | Intent::Open(_)

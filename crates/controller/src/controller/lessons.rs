@@ -10,7 +10,7 @@ use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::{LocalizedText, fill, unknown_name_message};
 use faultscope_lesson::block::exercise_step;
 use faultscope_lesson::progress::LessonProgress;
-use faultscope_lesson::{LessonError, counterexample_lessons, progress};
+use faultscope_lesson::{LessonError, counterexample_lessons, progress, puzzle};
 use faultscope_sim::RunSpec;
 
 use super::Controller;
@@ -38,6 +38,8 @@ pub(super) struct CurrentLesson {
     pub(super) recorded_run: Option<Box<Session>>,
     /// The id and text of the lesson that is loading, if it needs no fetching.
     pub(super) available_text: Option<(&'static str, String)>,
+    /// The file of a puzzle that waits for its code, and whether the displayed run has its moves.
+    pub(super) puzzle_source: Option<(String, bool)>,
     pub(super) exercise: Option<CurrentExercise>,
     /// Whether the lesson that is loading was requested by a link, which already has a history entry.
     is_linked: bool,
@@ -324,12 +326,18 @@ impl Controller {
     pub(super) fn on_lesson_loaded(&mut self, id: &str, text: Result<String, String>) {
         let lang = self.environment.lang;
         // The user may have navigated away in the meantime.
-        let step = match &self.lesson.state {
-            LessonState::Loading(source, step) if source.id == id => *step,
+        let (source, step) = match &self.lesson.state {
+            LessonState::Loading(source, step) if source.id == id => (*source, *step),
             _ => return,
         };
         let result = match (text, step) {
             (Err(path), _) => Err(strings::LESSON_NOT_FETCHED.fill(lang, &[("path", &path)])),
+            (Ok(text), _) if puzzle::is_puzzle(&text) => {
+                self.player.stop();
+                (self.lesson.state, self.lesson.is_linked) = (LessonState::Puzzle(source), false);
+                self.lesson.puzzle_source = Some((text, step.is_some()));
+                Ok(())
+            }
             (Ok(text), Some(step)) => self.resume_lesson(&text, step).map_err(|error| error.message(lang)),
             (Ok(text), None) => self.begin_lesson(&text).map_err(|error| error.message(lang)),
         };

@@ -228,7 +228,7 @@ impl Controller {
 
     /// Brings the narrator to the cursor, and returns whether its panel has changed.
     pub(super) fn update_narrator(&mut self, is_frame: bool) -> bool {
-        let is_shown = self.shows_play_panel() && self.narrator().is_some();
+        let is_shown = self.shows_play_panel() && self.narrator().is_some() && !self.is_step_by_step();
         let Some(narrator) = &mut self.narrator.narrator else { return false };
         let session = self.run.read();
         if !is_shown || session.is_loading() {
@@ -455,6 +455,10 @@ impl Controller {
 
     /// Says why a gesture was impossible: in the narrator's panel if that is shown, and otherwise in a notice.
     pub(super) fn refuse_gesture(&mut self, reason: String) {
+        if self.is_step_by_step() {
+            self.stepping.refusal = Some(reason);
+            return;
+        }
         if self.player.is_idle && self.shows_play_panel() {
             self.play();
         }

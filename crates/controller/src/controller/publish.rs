@@ -5,6 +5,7 @@ use faultscope_framework::run::session::CursorPosition;
 use faultscope_lesson::progress::LessonProgress;
 
 use super::Controller;
+use super::puzzle::STEPS_PARAM;
 use crate::effect::Effect;
 use crate::input::Input;
 use crate::intent::{Intent, Overlay, Tab};
@@ -87,6 +88,7 @@ impl Controller {
         let was_stopped =
             cause != Cause::Load && !before.is_loading_link && self.stop_at_question(before.cursor);
         let is_frame = matches!(cause, Cause::Frame { .. } | Cause::IdleFrame);
+        self.sync_stepping();
         let mut has_new_remark = self.update_narrator(is_frame);
         self.update_label();
         if let Some(figure) = &self.figure {
@@ -100,6 +102,9 @@ impl Controller {
         let is_interrupted = before.is_moving || self.run.read().cursor_position() != before.cursor;
         if matches!(cause, Cause::Request | Cause::Scrub | Cause::Load) && is_interrupted {
             self.player.motion.stop();
+        }
+        if std::mem::take(&mut self.stepping.has_moved) {
+            self.player.motion.tick(0, !self.environment.prefers_reduced_motion);
         }
         let refreshes = match cause {
             _ if was_stopped || has_new_sentence => true,
@@ -169,6 +174,7 @@ impl Controller {
     pub(super) fn store_panels(&mut self) {
         let mut params = panel_params::encode(self.run.read().lab(), self.layout.tab, self.layout.overlay);
         params.extend(self.lesson.state.url_param());
+        params.extend((self.is_step_by_step() && !self.has_puzzle()).then(|| STEPS_PARAM.to_owned()));
         params.extend(self.layout.is_recording.then(|| RECORDER_PARAM.to_owned()));
         self.run.handle.write(|session| session.set_panels(params));
         self.store_lesson_link();
@@ -178,7 +184,7 @@ impl Controller {
     /// the opening scenario, if any.
     fn store_lesson_link(&mut self) {
         let link = self.lesson.state.active().and_then(LessonProgress::scenario_link);
-        let link = link.or(self.opening_link());
+        let link = link.or(self.opening_link()).or_else(|| self.stepping.link.clone());
         self.run.handle.write(|session| {
             session.set_scenario_link(link);
             session.set_user_lesson(self.lesson.user_text.clone());

@@ -36,6 +36,7 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
     let step_count = controller.lesson.state.lesson().map(|lesson| lesson.lesson().steps.len() as u64);
     let intent = match verb {
         "next" | "previous" | "lesson-step" if controller.lesson.is_only_exercise => return Err(invalid()),
+        "lesson-step" if controller.has_puzzle() && number()? == 1 => return Ok(()),
         "reset" if controller.lesson.is_only_exercise => Intent::Lesson(LessonIntent::Retry),
         "play" | "pause" if controller.player.playback.is_playing() == (verb == "play") => return Ok(()),
         "play" | "pause" => Intent::TogglePlay,
@@ -186,7 +187,11 @@ pub fn state(controller: &Controller) -> String {
             "isAnimating": lesson.is_in_transition(),
             "choice": lesson.choice(),
             "isGoalReached": lesson.goal().is_some_and(|(_, status)| status.is_achieved()),
-        })),
+        })).or_else(|| controller.has_puzzle().then(|| json!({
+            "step": 1,
+            "count": 1,
+            "isGoalReached": controller.puzzle_solution().is_some(),
+        }))),
     })
     .to_string()
 }

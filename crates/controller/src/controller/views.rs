@@ -6,6 +6,7 @@ use faultscope_sim::RunSpec;
 
 use super::Controller;
 use super::moves::{self, PendingStart};
+use super::puzzle::STEPS_PARAM;
 use crate::effect::Effect;
 use crate::input::Environment;
 use crate::intent::{Intent, LessonIntent, Tab};
@@ -64,13 +65,22 @@ fn names_panels(session: &Session) -> bool {
     session.panels().iter().any(|panel| Some(panel) != lesson_token && panel != RECORDER_PARAM)
 }
 
+/// Returns whether a run's link names *Step by step*, or leaves all of a manual run to the user.
+fn asks_for_steps(session: &Session) -> bool {
+    let is_unplayed = session.run().config().manual && session.run().actions().is_empty();
+    session.panels().iter().any(|panel| panel == STEPS_PARAM)
+        || is_unplayed && session.panels().is_empty() && session.user_lesson().is_none()
+}
+
 impl Controller {
     /// Opens the view to which the displayed run's link belongs. The projector view stays, and so does the drawer unless
     /// the link names only a place.
     pub(super) fn open_view_for_link(&mut self) {
         let is_presenting = self.layout.view_mode == ViewMode::Presentation;
         let is_reopened = std::mem::take(&mut self.is_reopening);
-        if self.environment.is_play_link && is_presenting {
+        if asks_for_steps(&self.run.read()) && !self.environment.is_embedded {
+            self.set_step_by_step(true);
+        } else if self.environment.is_play_link && is_presenting {
             self.layout.view_before_presentation = ViewMode::Play;
         } else if self.environment.is_play_link {
             (self.layout.view_mode, self.layout.tab) = (ViewMode::Play, Tab::default());
@@ -89,7 +99,7 @@ impl Controller {
         match self.layout.view_mode {
             _ if self.figure.is_some() => ViewMode::Play,
             ViewMode::Presentation => ViewMode::Presentation,
-            _ if self.clip.is_some() || self.is_on_call() => ViewMode::Learn,
+            _ if self.clip.is_some() || self.is_on_call() || self.has_puzzle() => ViewMode::Learn,
             view_mode => view_mode,
         }
     }
@@ -136,7 +146,7 @@ impl Controller {
             }
             ViewMode::Play => false,
         };
-        is_shown && !self.environment.is_embedded
+        is_shown && !self.environment.is_embedded && !self.has_puzzle()
     }
 
     /// Returns whether violations are given with their monitors' evidence. That is for *Inspect*, for the user's own

@@ -12,6 +12,7 @@ use faultscope_catalogue::bench::{WORKLOADS, Workload};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::config_builder::{build_config, nemesis};
 use faultscope_lab::i18n::Lang;
+use faultscope_lesson::puzzle::Puzzle;
 use faultscope_sim::{Run, RunSpec};
 
 use super::request::{Request, SeedRange};
@@ -63,6 +64,7 @@ fn parse_request(text: &str) -> Result<Request, String> {
 fn required_lab(request: &Request) -> Option<&str> {
     match request {
         Request::Fingerprint { run, .. }
+        | Request::Hint { run, .. }
         | Request::OpenAnalysis { run, .. }
         | Request::OpenMeasurement { run }
         | Request::CheckProgram { run, .. } => Some(run),
@@ -83,6 +85,7 @@ pub fn handle_request(request: Request) -> Result<String, String> {
         }
         Request::StoreRun { workload, steps } => return store_run(&workload, steps),
         Request::Seek { step } => return seek(step),
+        Request::Hint { run, puzzle } => return hint(&run, &puzzle),
         Request::OpenSearch(options) => search::open(&options),
         Request::RunSearch { id, states } => search::run(id, states),
         Request::StopSearch { id } => search::stop(id),
@@ -105,6 +108,14 @@ fn fingerprint(run: &str, steps: u64) -> Result<String, String> {
     check_step_limit(steps)?;
     let run = Run::new(session.run().config().clone(), session.run().actions().to_vec());
     Ok(simulate(run, steps))
+}
+
+fn hint(run: &str, source: &str) -> Result<String, String> {
+    let opened = open(run)?;
+    let puzzle = Puzzle::open(opened.lab(), source).map_err(|error| error.message(Lang::En))?;
+    let session =
+        puzzle.restore(&opened.spec_without_cursor()).map_err(|_| "the run is not a game of this puzzle")?;
+    Ok(puzzle.hint(&session).to_string())
 }
 
 fn bench(name: &str, seconds: u64, with_properties: bool) -> Result<String, String> {

@@ -33,6 +33,8 @@ pub enum Request {
         #[serde(with = "LangCode")]
         lang: Lang,
     },
+    /// Returns a [`Hint`](faultscope_lesson::puzzle::Hint) for the moves of `run`, given the text of the puzzle's file.
+    Hint { run: String, puzzle: String },
     /// Starts an experiment, replacing any other. Returns the completed and total trial counts as JSON.
     OpenExperiment(ExperimentOptions),
     /// Runs more trials and returns the counts.

@@ -23,6 +23,7 @@ mod opening;
 mod pacing;
 mod practice;
 mod prelude;
+mod puzzles;
 mod raft_and_commit;
 mod random_player;
 mod ring_gestures;

@@ -39,7 +39,7 @@ use crate::strings;
 pub const MAX_STEPS: u64 = 4_000;
 
 /// An inclusive range of virtual time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TimeWindow {
     /// The start, in microseconds.
     pub from_us: u64,

@@ -1,0 +1,132 @@
+//! Puzzles, and *Step by step* in *Play*: time stands still, and the user makes each move.
+//!
+//! This file is all that a page has before [`PuzzleCode`] loads. The submodules are reached only through that.
+
+mod game;
+mod view;
+
+use std::any::Any;
+use std::rc::Rc;
+
+use faultscope_framework::render::diagram::Board;
+use faultscope_sim::RunSpec;
+pub use view::{Button, PuzzleView};
+
+use super::Controller;
+use crate::intent::{Intent, Selection, Tab};
+use crate::lesson::LessonState;
+use crate::view_mode::ViewMode;
+
+/// The panel of a link that opens *Play* step by step, at the link's cursor.
+pub const STEPS_PARAM: &str = "steps";
+
+/// A request that only a run that goes step by step has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PuzzleIntent {
+    /// Stops the clock in *Play*, or resumes it.
+    StepByStep(bool),
+    /// Goes to the position after this many moves. The later ones stay until another is made.
+    GoTo(usize),
+    /// Shows the idea at first, and then a move.
+    Hint,
+    /// Delivers a message, or shows a node's moves.
+    Tap(Selection),
+    /// Switches whether the next tap on a message drops it.
+    ToggleDrop,
+    /// Switches whether the next tap on a message duplicates it.
+    ToggleDuplicate,
+    /// Shows the winning moves under the real rule, or the user's own run again.
+    ToggleReplay,
+}
+
+/// Pointers to the code of puzzles and of *Step by step*. The default has them all.
+#[derive(Clone, Copy, Debug)]
+pub struct PuzzleCode {
+    /// Returns whether the intent needs no further handling.
+    pub(super) on_intent: fn(&mut Controller, &Intent) -> bool,
+    pub(super) on_hint: fn(&mut Controller, &str),
+    sync: fn(&mut Controller),
+}
+
+impl PuzzleCode {
+    /// The behaviour until the panel has loaded: no move is taken.
+    pub const NOT_LOADED: Self = Self {
+        on_intent: |_, intent| matches!(intent, Intent::Act(_) | Intent::ActAndPlay(_) | Intent::TogglePlay),
+        on_hint: |_, _| (),
+        sync: |_| (),
+    };
+}
+
+impl Default for PuzzleCode {
+    fn default() -> Self {
+        Self { on_intent: game::on_intent, on_hint: game::on_hint, sync: game::sync }
+    }
+}
+
+/// What the rest of the controller knows of a run that goes step by step.
+#[derive(Default)]
+pub(super) struct Stepping {
+    /// Whether the switch in *Play* is on.
+    pub(super) is_on: bool,
+    /// Why the latest attempt was impossible, until the game has taken it.
+    pub(super) refusal: Option<String>,
+    /// Whether the input being handled has made a move, which the picture animates.
+    pub(super) has_moved: bool,
+    /// The link to a puzzle's position, which the displayed run may have left for a replay.
+    pub(super) link: Option<String>,
+    board: Option<Rc<Board>>,
+    solution: Option<RunSpec>,
+    has_used_hint: bool,
+    /// The game. Its type is erased, so that not even its destructor is downloaded before its code.
+    game: Option<Box<dyn Any>>,
+}
+
+impl Controller {
+    /// Returns whether a puzzle is open, or *Play* goes step by step, even if their code has yet to load.
+    pub fn is_step_by_step(&self) -> bool {
+        self.has_puzzle() || self.stepping.is_on && self.layout.view_mode == ViewMode::Play
+    }
+
+    pub(super) const fn has_puzzle(&self) -> bool {
+        matches!(self.lesson.state, LessonState::Puzzle(_))
+    }
+
+    /// Returns what the diagram adds while time stands still.
+    pub const fn board(&self) -> Option<&Rc<Board>> {
+        self.stepping.board.as_ref()
+    }
+
+    /// Returns the user's run while it wins the open puzzle.
+    pub const fn puzzle_solution(&self) -> Option<&RunSpec> {
+        self.stepping.solution.as_ref()
+    }
+
+    /// Returns whether a hint has given more than the idea of the open puzzle.
+    pub const fn has_used_puzzle_hint(&self) -> bool {
+        self.stepping.has_used_hint
+    }
+
+    /// Returns the content of the panel, once the code has loaded.
+    pub fn puzzle_view(&self) -> Option<Rc<PuzzleView>> {
+        Some(self.stepping.game.as_ref()?.downcast_ref::<game::Game>()?.view.clone())
+    }
+
+    /// Sets the switch in *Play*. The game starts once its code has loaded.
+    pub(super) fn set_step_by_step(&mut self, is_on: bool) {
+        self.stepping.is_on = is_on;
+        if is_on {
+            (self.layout.view_mode, self.layout.tab, self.layout.overlay) =
+                (ViewMode::Play, Tab::default(), None);
+            self.player.stop();
+        }
+    }
+
+    /// Starts, follows or ends the game after an input.
+    pub(super) fn sync_stepping(&mut self) {
+        if self.is_step_by_step() {
+            (self.puzzle_code.sync)(self);
+        } else {
+            self.stepping = Stepping { is_on: self.stepping.is_on, ..Stepping::default() };
+        }
+    }
+}

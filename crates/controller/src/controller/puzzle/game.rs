@@ -1,0 +1,385 @@
+//! Makes the user's moves, goes back among them, and keeps the hints and the replay.
+
+use std::rc::Rc;
+
+use faultscope_framework::run::move_log::MoveKind;
+use faultscope_framework::run::pacing::CursorTransition;
+use faultscope_framework::run::session::Session;
+use faultscope_framework::run::{buttons, link};
+use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::puzzle::{Ending, Hint, Outcome, Puzzle, Standing};
+use faultscope_lesson::stepping::{self, MadeMove, Move, Refusal};
+use faultscope_lesson::{LessonError, move_line};
+use faultscope_sim::{Action, InFlightMessage, RunSpec};
+
+use super::{PuzzleIntent, PuzzleView, view};
+use crate::controller::Controller;
+use crate::controller::embed::MAX_SEEK_STEPS;
+use crate::effect::Effect;
+use crate::intent::{Intent, Overlay, Selection, Tool};
+use crate::lesson::LessonState;
+use crate::strings;
+use crate::worker::request::Request;
+
+/// The least and the most real time for which the clock runs after a win against availability, in microseconds.
+const RESUMED_CLOCK_US: (u64, u64) = (1_000_000, 6_000_000);
+
+/// How much of a hint is shown at the current position.
+#[derive(Default, PartialEq, Eq)]
+pub(super) enum HintState {
+    #[default]
+    Hidden,
+    Idea,
+    /// The worker has yet to answer this request.
+    Searching(String),
+    /// The next move of the winning line, or the way back to that line.
+    Shown,
+}
+
+/// The state of a puzzle or of *Step by step*, besides the run.
+#[derive(Default)]
+pub(super) struct Game {
+    /// The puzzle, or `None` in *Play*.
+    pub(super) puzzle: Option<Puzzle>,
+    /// Its file, for the worker.
+    source: String,
+    /// The verdict on the user's own position.
+    pub(super) standing: Option<Standing>,
+    /// The moves that the panel lists, with their lines.
+    pub(super) made: Vec<(MadeMove, String)>,
+    /// The number of those that are before the cursor.
+    pub(super) position: usize,
+    /// The moves that can be made now.
+    pub(super) legal: Vec<Move>,
+    /// The user's run, while the page shows the replay or the resumed clock.
+    pub(super) own_run: Option<Session>,
+    /// The step at which the displayed replay starts, and how it ends.
+    pub(super) replay: Option<(u64, Ending)>,
+    /// The toggle that changes the next tap on a message, if one is pressed.
+    pub(super) toggle: Option<PuzzleIntent>,
+    pub(super) refusal: Option<String>,
+    pub(super) hint: HintState,
+    has_seen_idea: bool,
+    /// Moves that win from the start. Hints keep to them for as long as the user does, and so cannot go in circles.
+    pub(super) winning_line: Vec<Move>,
+    pub(super) view: Rc<PuzzleView>,
+    /// The language of the view, or `None` if that is out of date.
+    lang: Option<Lang>,
+}
+
+/// Calls `change` with the game, if one has started.
+fn with_game(page: &mut Controller, change: &mut dyn FnMut(&mut Game, &mut Controller)) {
+    let mut erased = page.stepping.game.take();
+    if let Some(game) = erased.as_mut().and_then(|it| it.downcast_mut()) {
+        change(game, page);
+    }
+    page.stepping.game = erased;
+}
+
+pub(super) fn on_intent(page: &mut Controller, intent: &Intent) -> bool {
+    let mut is_handled = false;
+    with_game(page, &mut |game, page| {
+        is_handled = game.on_intent(page, intent);
+        game.lang.take_if(|_| is_handled);
+    });
+    is_handled
+}
+
+/// Takes the worker's answer, unless the user has moved on.
+pub(super) fn on_hint(page: &mut Controller, answer: &str) {
+    with_game(page, &mut |game, page| {
+        if !matches!(game.hint, HintState::Searching(_)) {
+            return;
+        }
+        (game.hint, game.lang) = (HintState::Hidden, None);
+        if let Ok(hint) = answer.parse::<Hint>() {
+            let kept = game.made.iter().take(hint.kept_moves).map(|(made, _)| made.actions.clone());
+            (game.winning_line, game.hint) = (kept.chain(hint.moves).collect(), HintState::Shown);
+        } else {
+            let reason = answer.trim_start_matches("error ");
+            game.refusal = Some(fill!(strings::GAME_HINT_FAILED, page.environment.lang, reason));
+        }
+    });
+}
+
+/// Starts the game if that is due, and brings its view up to date.
+pub(super) fn sync(page: &mut Controller) {
+    if let Some((source, is_resumed)) = page.lesson.puzzle_source.take() {
+        if let Err(error) = open_puzzle(page, source, is_resumed) {
+            page.lesson.state = LessonState::Failed(error.message(page.environment.lang));
+        }
+    } else if page.stepping.game.is_none() && !page.run.read().is_loading() {
+        page.hasten_fault(&[]);
+        page.run.edit(stepping::begin);
+        page.record_move(None);
+        page.player.stop();
+        page.selection.select(Selection::Nothing, false);
+        page.notice = None;
+        page.stepping.game = Some(Box::new(Game::default()));
+    }
+    with_game(page, &mut Game::refresh);
+}
+
+/// Displays a puzzle at its start or, if it `is_resumed` from a link, after the moves of the displayed run.
+fn open_puzzle(page: &mut Controller, source: String, is_resumed: bool) -> Result<(), LessonError> {
+    let puzzle = Puzzle::open(page.run.read().lab(), &source)?;
+    if page.lesson.user_text.is_some() {
+        puzzle.verify()?;
+    }
+    let run = page.run.read().spec_without_cursor();
+    let restored =
+        if is_resumed && !run.actions.is_empty() { puzzle.restore(&run).ok() } else { Some(puzzle.start()) };
+    let refusal = restored.is_none().then(|| strings::GAME_BAD_LINK.get(page.environment.lang).to_owned());
+    page.replace_run(restored.unwrap_or_else(|| puzzle.start()));
+    let winning_line = puzzle.solution().to_vec();
+    page.stepping.game =
+        Some(Box::new(Game { puzzle: Some(puzzle), source, refusal, winning_line, ..Game::default() }));
+    Ok(())
+}
+
+impl Game {
+    pub(super) fn is_won(&self) -> bool {
+        self.standing.as_ref().is_some_and(|it| it.outcome == Outcome::Won)
+    }
+
+    /// Returns the number of the user's moves that follow the winning line.
+    pub(super) fn followed_moves(&self) -> usize {
+        let pairs = self.made.iter().take(self.position).zip(&self.winning_line);
+        pairs.take_while(|((made, _), winning)| made.actions == **winning).count()
+    }
+
+    /// Returns whether the intent needs no further handling.
+    fn on_intent(&mut self, page: &mut Controller, intent: &Intent) -> bool {
+        let lang = page.environment.lang;
+        match intent {
+            Intent::Act(action) => self.make_move(page, std::slice::from_ref(action)),
+            Intent::ActAndPlay(actions) => self.make_move(page, actions),
+            Intent::Press(index) => {
+                let session = page.run.read();
+                let actions = buttons::actions(&session, session.state(), *index);
+                self.refusal =
+                    page.script().and_then(|it| it.refusal(&session, *index, lang)).map(|it| it.text());
+                drop(session);
+                if !actions.is_empty() {
+                    self.make_move(page, &actions);
+                }
+            }
+            Intent::Undo | Intent::StepBack => self.go_to(page, self.position.saturating_sub(1)),
+            Intent::Redo | Intent::StepForward => self.go_to(page, self.position + 1),
+            Intent::Restart | Intent::StartOver => {
+                self.go_to(page, 0);
+                self.own_run = self.puzzle.as_ref().map(Puzzle::start);
+                self.show_own_run(page);
+            }
+            Intent::Puzzle(PuzzleIntent::GoTo(count)) => self.go_to(page, *count),
+            Intent::Puzzle(PuzzleIntent::Hint) => self.give_hint(page),
+            Intent::Puzzle(PuzzleIntent::Tap(target)) => self.tap(page, *target),
+            Intent::Puzzle(PuzzleIntent::ToggleReplay) => self.toggle_replay(page),
+            Intent::Puzzle(toggle @ (PuzzleIntent::ToggleDrop | PuzzleIntent::ToggleDuplicate)) => {
+                (self.toggle, self.refusal) = (Some(*toggle).filter(|it| self.toggle != Some(*it)), None);
+            }
+            Intent::Puzzle(PuzzleIntent::StepByStep(false)) if self.puzzle.is_none() => {
+                page.stepping.is_on = false;
+                page.run.edit(stepping::resume_clock);
+                let kind = MoveKind::latest_actions(1, None, &page.run.read());
+                page.after_edit(Some(kind));
+                page.play();
+            }
+            Intent::Tool(Some(Tool::Drop)) => self.toggle = Some(PuzzleIntent::ToggleDrop),
+            Intent::Select(item) => page.selection.select(*item, false),
+            Intent::Overlay(Some(Overlay::Actions)) => {
+                if let item @ Selection::Message(_) = page.selection.item {
+                    self.tap(page, item);
+                }
+            }
+            // Only a move lets time pass.
+            Intent::TogglePlay
+            | Intent::Play
+            | Intent::SeekStep(_)
+            | Intent::SeekTime(_)
+            | Intent::RunTo(_)
+            | Intent::RewindTo(_)
+            | Intent::Tool(_) => {}
+            Intent::Interact { interaction: Interaction::Insert(_), .. }
+            | Intent::RunUntil(_)
+            | Intent::RandomFaults(_) => {
+                self.refusal = Some(strings::GAME_STANDS_STILL.get(lang).to_owned());
+            }
+            Intent::Interact { interaction: Interaction::Variant(_), .. }
+            | Intent::AdjustSetting(..)
+            | Intent::ReplaceActions(_)
+            | Intent::Branch(_)
+            | Intent::Overlay(Some(
+                Overlay::Faults | Overlay::Search | Overlay::Compare | Overlay::Branches,
+            )) if self.puzzle.is_some() => {
+                self.refusal = Some(Refusal::NotAllowed.text().get(lang).to_owned());
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn tap(&mut self, page: &mut Controller, target: Selection) {
+        let (toggle, was_selected) = (self.toggle.take(), page.selection.item == target);
+        self.refusal = None;
+        page.selection.select(Selection::Nothing, false);
+        match target {
+            Selection::Message(id) => {
+                let id = page.run.read().world().message_in_flight(id).map(InFlightMessage::message_id);
+                let action = id.map(match toggle {
+                    None => Action::Deliver,
+                    Some(PuzzleIntent::ToggleDrop) => Action::Drop,
+                    Some(_) => Action::Duplicate,
+                });
+                self.make_move(page, action.as_slice());
+            }
+            Selection::Node(node) if !was_selected && !self.is_won() => {
+                page.selection.item = target;
+                // A node without moves says why it cannot crash.
+                if !self.legal.iter().any(|it| it.last().and_then(Action::node) == Some(node))
+                    && let Some((puzzle, standing)) = self.puzzle.as_ref().zip(self.standing.as_ref())
+                    && let Err(refusal) = puzzle.permits(standing, &[Action::crash(node)])
+                {
+                    self.refusal = Some(refusal.text().get(page.environment.lang).to_owned());
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn make_move(&mut self, page: &mut Controller, actions: &[Action]) {
+        if self.is_won() || actions.is_empty() {
+            return;
+        }
+        let result = page.run.edit(|session| match &self.puzzle {
+            Some(puzzle) => puzzle.make_move(session, actions),
+            None => stepping::make_move(session, actions),
+        });
+        self.refusal = result.err().map(|it| it.text().get(page.environment.lang).to_owned());
+        if result.is_ok() {
+            (self.hint, self.toggle, page.notice, page.stepping.has_moved) =
+                (HintState::Hidden, None, None, true);
+            page.selection.select(Selection::Nothing, false);
+        }
+    }
+
+    /// Records the win that a move has just made and, if the goal is about availability, shows that waiting does not help.
+    fn on_win(&mut self, page: &mut Controller) {
+        if let (LessonState::Puzzle(source), None) = (&page.lesson.state, &page.lesson.user_text) {
+            page.effects.push(Effect::StoreCompletedLesson(page.run.read().lab(), source.id));
+        }
+        let Some(clock_us) = self.puzzle.as_ref().and_then(Puzzle::clock_us) else { return };
+        self.own_run = Some(page.run.read().fork());
+        let transition = page.run.edit(|session| {
+            stepping::resume_clock(session);
+            let from = session.cursor_position();
+            session.advance(from.now_us + clock_us, MAX_SEEK_STEPS);
+            let to = session.cursor_position();
+            session.go_to(from, 0);
+            CursorTransition::towards(session, to, RESUMED_CLOCK_US.0, RESUMED_CLOCK_US.1)
+        });
+        page.play_animation(transition);
+    }
+
+    fn go_to(&mut self, page: &mut Controller, count: usize) {
+        if self.replay.is_none() {
+            self.show_own_run(page);
+        }
+        // Whoever goes back as a hint has offered also wants its move.
+        let is_offered = self.hint == HintState::Shown && count == self.followed_moves();
+        (self.hint, self.refusal) = (if is_offered { HintState::Shown } else { HintState::Hidden }, None);
+        let step = match count.checked_sub(1) {
+            Some(index) => self.made.get(index).map(|(made, _)| made.last_step),
+            None => self.made.first().map(|(made, _)| made.first_step - 1),
+        };
+        page.selection.in_picture.clear();
+        page.run.edit(|session| session.seek_step(step.unwrap_or(session.step())));
+    }
+
+    fn show_own_run(&mut self, page: &mut Controller) {
+        self.replay = None;
+        if let Some(own) = self.own_run.take() {
+            page.player.stop();
+            page.run.edit(|session| *session = own);
+        }
+    }
+
+    fn toggle_replay(&mut self, page: &mut Controller) {
+        let is_wanted = self.replay.is_none() && self.is_won();
+        self.show_own_run(page);
+        let replay = self
+            .puzzle
+            .as_ref()
+            .filter(|_| is_wanted)
+            .and_then(|it| it.replay_with_real_rule(&page.run.read()));
+        if let Some(replay) = replay {
+            self.replay = Some((replay.start_step, replay.ending));
+            self.own_run = Some(page.run.edit(|session| std::mem::replace(session, replay.session)));
+        }
+    }
+
+    fn give_hint(&mut self, page: &Controller) {
+        let Some(puzzle) = self.puzzle.as_ref().filter(|_| !self.is_won()) else { return };
+        (self.refusal, self.toggle) = (None, None);
+        self.hint = if !std::mem::replace(&mut self.has_seen_idea, true) {
+            HintState::Idea
+        } else if self.hint == HintState::Shown || self.followed_moves() == self.position {
+            HintState::Shown
+        } else {
+            let request =
+                Request::Hint { run: puzzle.spec(&page.run.read()).to_string(), puzzle: self.source.clone() };
+            HintState::Searching(serde_json::to_string(&request).expect("two strings should serialise"))
+        };
+    }
+
+    /// Reads the moves from the displayed run and, if that is the user's own, judges them.
+    fn read_run(&mut self, page: &mut Controller) {
+        let (session, lang) = (page.run.read(), page.environment.lang);
+        let (listed, start_step) = match &self.replay {
+            Some((start_step, _)) => (&*session, *start_step),
+            None => (
+                self.own_run.as_ref().unwrap_or(&session),
+                self.puzzle.as_ref().map_or(0, Puzzle::start_step),
+            ),
+        };
+        self.made.clear();
+        for made in stepping::made_moves(listed, start_step) {
+            let line = move_line::describe(listed, &made, lang);
+            self.made.push((made, line));
+        }
+        self.position = self.made.iter().filter(|(made, _)| made.last_step <= listed.step()).count();
+        match &self.puzzle {
+            None => self.legal = stepping::possible_moves(session.world()),
+            Some(_) if self.own_run.is_some() => {}
+            Some(puzzle) => {
+                let (standing, spec) = (puzzle.standing(&session), puzzle.spec(&session));
+                page.stepping.solution = (standing.outcome == Outcome::Won).then(|| spec.clone());
+                let panels = Vec::from_iter(page.lesson.state.url_param());
+                page.stepping.link = Some(link::encode_link(&RunSpec { panels, ..spec }));
+                (self.legal, self.standing) = (standing.moves.clone(), Some(standing));
+            }
+        }
+    }
+
+    fn refresh(&mut self, page: &mut Controller) {
+        let lang = page.environment.lang;
+        if let Some(refusal) = page.stepping.refusal.take() {
+            self.refusal = Some(refusal).filter(|_| !self.is_won());
+        } else if self.lang == Some(lang) && !page.run.is_edited {
+            return;
+        }
+        (self.lang, page.run.is_edited) = (Some(lang), true);
+        self.read_run(page);
+        if page.stepping.has_moved && self.is_won() {
+            self.on_win(page);
+        }
+        page.stepping.has_used_hint |= self.hint == HintState::Shown;
+        page.store_panels();
+        let (view, board) = view::describe(self, page);
+        if let Some(news) = view.news_since(&self.view) {
+            page.live_region.announce(news);
+        }
+        (self.view, page.stepping.board) = (Rc::new(view), board.map(Rc::new));
+    }
+}

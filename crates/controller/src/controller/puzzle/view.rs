@@ -1,0 +1,359 @@
+//! What the panel and the diagram show of a game.
+
+use faultscope_framework::render::diagram::{Board, MoveButton};
+use faultscope_framework::render::spacetime::TimeWindow;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::control::ControlKind;
+use faultscope_lab::i18n::{Lang, LocalizedText, describe_action, fill};
+use faultscope_lab::interaction::{Hotspot, Interaction};
+use faultscope_lesson::move_line::{self, message_name, message_of};
+use faultscope_lesson::puzzle::{Ending, Puzzle};
+use faultscope_lesson::stepping::{self, MOVE_INTERVAL_US, Move};
+use faultscope_sim::Action;
+
+use super::PuzzleIntent;
+use super::game::{Game, HintState};
+use crate::controller::Controller;
+use crate::intent::{Intent, Selection};
+use crate::strings;
+
+/// A button of the panel. It is never disabled: a press that cannot act says why.
+#[derive(Clone, PartialEq)]
+pub struct Button {
+    /// The localised text.
+    pub label: String,
+    /// What a press sends.
+    pub intent: Intent,
+    /// Whether a hint points at it.
+    pub is_lit: bool,
+    /// The state of a toggle, or `None` for another button.
+    pub is_pressed: Option<bool>,
+}
+
+/// The content of the panel. Every text is localised.
+#[derive(Clone, Default, PartialEq)]
+pub struct PuzzleView {
+    /// Whether this is a puzzle, rather than *Step by step* in *Play*.
+    pub is_puzzle: bool,
+    /// The goal, or the name of the mode.
+    pub title: String,
+    /// The puzzle's introduction. It is empty in *Play*.
+    pub intro: String,
+    /// What can be tapped in the picture. It is empty after a win.
+    pub instruction: String,
+    /// The original rule and the changed one, if any.
+    pub rule: Option<(String, String)>,
+    /// One line for each move, without a full stop.
+    pub lines: Vec<String>,
+    /// The number of lines before the cursor. The others have been undone.
+    pub position: usize,
+    /// That number in words, with the best that is known.
+    pub count: String,
+    /// The progress towards the goal, and what is left of each budget.
+    pub budget: Vec<String>,
+    /// A refusal, a hint, or a remark on the position, the win or the replay.
+    pub note: Option<String>,
+    /// Whether the user's run has reached the goal.
+    pub is_won: bool,
+    /// Whether the lines and the picture are those of the replay with the real rule.
+    pub is_replay: bool,
+    /// The toggles, and the moves that have no place in the picture.
+    pub buttons: Vec<Button>,
+    /// The ways on that go with the note.
+    pub offers: Vec<Button>,
+    /// Whether a hint can be asked for.
+    pub can_hint: bool,
+    /// Every legal move, for keyboards and screen readers.
+    pub moves: Vec<Button>,
+    /// The link to the user's position.
+    pub link: String,
+    /// The time that a space-time diagram of the moves should cover.
+    pub window: TimeWindow,
+    /// The request, as JSON, whose answer the page must fetch from the worker and pass to [`Input::HintFound`](crate::Input::HintFound).
+    pub hint_request: Option<String>,
+}
+
+impl PuzzleView {
+    /// Returns what a screen reader should hear of the change from `earlier`, if anything.
+    pub(super) fn news_since(&self, earlier: &Self) -> Option<String> {
+        let mut news = Vec::new();
+        if self.position != earlier.position {
+            let line = self.lines[..self.position].last();
+            news.push(line.map_or_else(|| self.count.clone(), |line| format!("{}. {line}", self.position)));
+        }
+        news.extend(self.note.clone().filter(|_| self.note != earlier.note));
+        (!news.is_empty()).then(|| news.join(". "))
+    }
+}
+
+/// Returns the content of the panel and, unless the clock has resumed, the diagram's board.
+pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Board>) {
+    let (session, lang) = (page.run.read(), page.environment.lang);
+    let is_on_line = game.hint == HintState::Shown && game.followed_moves() == game.position;
+    let lit = game.winning_line.get(game.position).filter(|_| is_on_line);
+    let presenter = Presenter { game, session: &session, lit, lang };
+    let time_us = |step| session.position_after(step).now_us;
+    let mut view = PuzzleView {
+        title: presenter.text(strings::GAME_STEP_BY_STEP),
+        instruction: if game.is_won() { String::new() } else { presenter.instruction() },
+        lines: game.made.iter().map(|(_, line)| line.clone()).collect(),
+        position: game.position,
+        count: match game.position {
+            1 => presenter.text(strings::GAME_ONE_MOVE),
+            count => fill!(strings::GAME_MOVES, lang, count),
+        },
+        note: game.refusal.clone().or_else(|| presenter.note()),
+        is_won: game.is_won(),
+        is_replay: game.replay.is_some(),
+        buttons: presenter.buttons(),
+        offers: Vec::from_iter(presenter.offer()),
+        moves: presenter.moves().map(|it| presenter.move_button(it)).collect(),
+        link: session.displayed_link(),
+        window: TimeWindow {
+            from_us: game
+                .made
+                .first()
+                .map_or(0, |(it, _)| time_us(it.first_step))
+                .saturating_sub(MOVE_INTERVAL_US),
+            until_us: game.own_run.as_ref().unwrap_or(&session).now_us() + MOVE_INTERVAL_US,
+        },
+        ..PuzzleView::default()
+    };
+    if let Some((puzzle, standing)) = game.puzzle.as_ref().zip(game.standing.as_ref()) {
+        (view.is_puzzle, view.can_hint) = (true, !view.is_won);
+        (view.title, view.intro) =
+            (puzzle.title.get(lang).to_owned(), puzzle.introduction.get(lang).to_owned());
+        view.rule = puzzle
+            .rule
+            .as_ref()
+            .map(|it| (it.original.get(lang).to_owned(), it.changed.get(lang).to_owned()));
+        let best = puzzle.solution().len().min(if view.is_won { standing.move_count } else { usize::MAX });
+        view.count = fill!(strings::GAME_BEST, lang, moves = view.count, best);
+        view.budget
+            .extend(standing.progress.as_ref().filter(|_| !view.is_replay).map(|it| it.get(lang).to_owned()));
+        for budget in standing.budgets.iter().filter(|_| !game.is_won()) {
+            view.budget.push(fill!(
+                strings::GAME_BUDGET,
+                lang,
+                label = budget.label.get(lang),
+                left = budget.left
+            ));
+        }
+    }
+    if let HintState::Searching(request) = &game.hint {
+        view.hint_request = Some(request.clone());
+    }
+    let board = session.world().is_manual().then(|| presenter.board(page.selection.item, &view.buttons));
+    (view, board)
+}
+
+fn button(label: String, intent: Intent) -> Button {
+    Button { label, intent, is_lit: false, is_pressed: None }
+}
+
+/// A game at the displayed position.
+#[derive(Clone, Copy)]
+struct Presenter<'a> {
+    game: &'a Game,
+    session: &'a Session,
+    /// The move that a hint points at.
+    lit: Option<&'a Move>,
+    lang: Lang,
+}
+
+impl Presenter<'_> {
+    fn text(&self, text: LocalizedText) -> String {
+        text.get(self.lang).to_owned()
+    }
+
+    /// Returns the legal moves. The position of a token is among them only if a hint has given it.
+    fn moves(&self) -> impl Iterator<Item = &Move> {
+        self.game.legal.iter().chain(self.lit.filter(|it| !self.game.legal.contains(it)))
+    }
+
+    fn allows(&self, is_match: fn(&Action) -> bool) -> bool {
+        self.game.legal.iter().flatten().any(is_match)
+    }
+
+    /// Returns the name of a move beside its node, and the name that stands alone.
+    fn labels(&self, actions: &[Action]) -> (String, String) {
+        let Self { game, session, lang, .. } = *self;
+        let (world, name) = (session.world(), |node| session.node_name(node, lang));
+        let Some(action) = actions.last() else { return Default::default() };
+        if let Some((label, _)) = game.puzzle.iter().flat_map(|it| &it.offers).find(|(_, it)| it == action) {
+            return (label.get(lang).to_owned(), label.get(lang).to_owned());
+        }
+        if let Some(found) = message_of(action, world) {
+            let [brief, message] =
+                [false, true].map(|is_detailed| message_name(session, world, found, is_detailed, lang));
+            let (short, long) = match action {
+                Action::Deliver(_) => (brief, strings::GAME_DELIVER),
+                Action::Drop(_) => {
+                    (fill!(strings::GAME_DROP_SHORT, lang, message = brief), strings::GAME_DROP)
+                }
+                _ => (fill!(strings::GAME_DUPLICATE_SHORT, lang, message = brief), strings::GAME_DUPLICATE),
+            };
+            return (short, fill!(long, lang, message, from = name(found.from), to = name(found.to)));
+        }
+        let what = match action {
+            Action::Crash { .. } => Some(self.text(strings::CRASH)),
+            Action::Restart(_) => Some(self.text(strings::RESTART)),
+            Action::Heal => Some(self.text(strings::HEAL)),
+            Action::FinishWrite(_) => Some(self.text(strings::GAME_FINISH_WRITE)),
+            Action::Fire { node, index } => world.node(*node).and_then(|node| {
+                Some(
+                    session
+                        .lab()
+                        .timer_label(node.timer_name(node.timers().nth(*index as usize)?), lang)
+                        .to_owned(),
+                )
+            }),
+            Action::Command { tokens, .. } => session
+                .parse_command(tokens)
+                .map(|it| session.variant().describe_command(&it, session.wording(lang))),
+            _ => None,
+        };
+        let what = what.unwrap_or_else(|| describe_action(action, session.wording(lang)));
+        let long = action
+            .node()
+            .map_or_else(|| what.clone(), |node| fill!(strings::GAME_AT_NODE, lang, node = name(node), what));
+        (what, long)
+    }
+
+    fn move_button(&self, actions: &[Action]) -> Button {
+        let is_lit = self.lit.is_some_and(|it| it == actions);
+        Button { is_lit, ..button(self.labels(actions).1, Intent::ActAndPlay(actions.to_vec())) }
+    }
+
+    /// Returns the buttons in the picture: timers, writes, the selected node's moves, and a hinted move that `panel` lacks.
+    fn board(&self, selected: Selection, panel: &[Button]) -> Board {
+        let (mut buttons, mut lit_message) = (Vec::new(), None);
+        for actions in self.moves() {
+            let Some(action) = actions.last() else { continue };
+            let (is_lit, is_timer) = (self.lit == Some(actions), matches!(action, Action::Fire { .. }));
+            if matches!(action, Action::Deliver(_)) {
+                lit_message = lit_message
+                    .or(message_of(action, self.session.world()).filter(|_| is_lit).map(|it| it.id));
+                continue;
+            }
+            let is_shown = is_timer
+                || matches!(action, Action::FinishWrite(_))
+                || action.node().map(Selection::Node) == Some(selected)
+                || is_lit && !panel.iter().any(|it| it.is_lit);
+            if let Some(node) = action.nodes().pop().filter(|_| is_shown) {
+                let (text, label) = self.labels(actions);
+                let hotspot = Hotspot::new(label, Interaction::Act(actions.clone()));
+                buttons.push(MoveButton { node, text, is_timer, is_lit, hotspot });
+            }
+        }
+        Board::new(buttons, lit_message)
+    }
+
+    /// Returns the panel's buttons. One that has appeared stays, so that the others do not shift.
+    fn buttons(&self) -> Vec<Button> {
+        let Self { game, session, lang, .. } = *self;
+        let mut buttons = Vec::new();
+        let mut add = |button: Button, is_usable: bool| {
+            if is_usable
+                || game.puzzle.is_none()
+                || game.view.buttons.iter().any(|it| it.intent == button.intent)
+            {
+                buttons.push(button);
+            }
+        };
+        for (_, action) in game.puzzle.iter().flat_map(|it| &it.offers) {
+            add(self.move_button(std::slice::from_ref(action)), true);
+        }
+        let toggle = |label, toggle| Button {
+            is_pressed: Some(game.toggle == Some(toggle)),
+            ..button(self.text(label), Intent::Puzzle(toggle))
+        };
+        add(toggle(strings::DROP, PuzzleIntent::ToggleDrop), self.allows(|it| matches!(it, Action::Drop(_))));
+        add(
+            toggle(strings::DUPLICATE, PuzzleIntent::ToggleDuplicate),
+            self.allows(|it| matches!(it, Action::Duplicate(_))),
+        );
+        if game.puzzle.is_some() {
+            add(self.move_button(&[Action::Heal]), self.allows(|it| *it == Action::Heal));
+        } else {
+            let controls = session.variant().controls(session.world(), session.settings());
+            for (index, control) in
+                controls.iter().enumerate().filter(|(_, it)| matches!(it.kind, ControlKind::Button(_)))
+            {
+                add(
+                    button(session.with_custom_names(control.label.get(lang), lang), Intent::Press(index)),
+                    true,
+                );
+            }
+        }
+        buttons
+    }
+
+    fn instruction(&self) -> String {
+        let targets = [
+            (strings::GAME_TAP_MESSAGE, self.allows(|it| matches!(it, Action::Deliver(_)))),
+            (strings::GAME_TAP_TIMER, self.allows(|it| matches!(it, Action::Fire { .. }))),
+            (
+                strings::GAME_TAP_NODE,
+                self.allows(|it| matches!(it, Action::Crash { .. } | Action::Restart(_))),
+            ),
+        ];
+        let targets = targets.iter().filter(|(_, is_allowed)| *is_allowed).map(|(text, _)| self.text(*text));
+        match targets.reduce(|first, second| fill!(strings::GAME_OR, self.lang, first, second)) {
+            Some(targets) => fill!(strings::GAME_INSTRUCTION, self.lang, targets),
+            None => self.text(strings::GAME_STANDS_STILL),
+        }
+    }
+
+    fn note(&self) -> Option<String> {
+        let Self { game, lang, .. } = *self;
+        if let Some(toggle) = game.toggle {
+            let is_drop = toggle == PuzzleIntent::ToggleDrop;
+            return Some(self.text(if is_drop {
+                strings::GAME_TAP_TO_DROP
+            } else {
+                strings::GAME_TAP_TO_DUPLICATE
+            }));
+        }
+        let puzzle = game.puzzle.as_ref()?;
+        Some(match (&game.hint, self.lit) {
+            _ if game.replay.is_some() => self.replay_note(puzzle)?,
+            (_, Some(lit)) => fill!(strings::GAME_TRY, lang, what = self.labels(lit).1),
+            (HintState::Shown, _) => self.text(strings::GAME_NO_KNOWN_WIN),
+            (HintState::Searching(_), _) => self.text(strings::GAME_SEARCHING),
+            (HintState::Idea, _) => puzzle.idea.get(lang).to_owned(),
+            (HintState::Hidden, _) => game.standing.as_ref()?.remark.as_ref()?.get(lang).to_owned(),
+        })
+    }
+
+    /// Says where the replay with the real rule parts from the user's run.
+    fn replay_note(&self, puzzle: &Puzzle) -> Option<String> {
+        let Self { game, lang, .. } = *self;
+        let (own, count) = (game.own_run.as_ref()?, game.made.len());
+        let own_moves = stepping::made_moves(own, puzzle.start_step());
+        let own_line = |index: usize| Some(move_line::describe(own, own_moves.get(index)?, lang));
+        Some(match game.replay.as_ref()?.1 {
+            Ending::Differs => match own_line(count.checked_sub(1)?)? {
+                line if line == game.made[count - 1].1 => fill!(strings::GAME_DIFFERS_INSIDE, lang, count),
+                line => fill!(strings::GAME_DIFFERS, lang, count, line),
+            },
+            Ending::Impossible => fill!(strings::GAME_IMPOSSIBLE, lang, line = own_line(count)?),
+            Ending::Same => self.text(strings::GAME_SAME),
+        })
+    }
+
+    fn offer(&self) -> Option<Button> {
+        let (game, count) = (self.game, self.game.followed_moves());
+        let (label, intent) = match &game.puzzle {
+            None => (self.text(strings::RESUME_AUTOMATIC), PuzzleIntent::StepByStep(false)),
+            _ if game.replay.is_some() => (self.text(strings::GAME_OWN_RUN), PuzzleIntent::ToggleReplay),
+            Some(puzzle) if game.is_won() && puzzle.rule.is_some() => {
+                (self.text(strings::GAME_REPLAY), PuzzleIntent::ToggleReplay)
+            }
+            _ if game.hint != HintState::Shown || self.lit.is_some() => return None,
+            _ if count == 0 => (self.text(strings::GAME_GO_TO_START), PuzzleIntent::GoTo(0)),
+            _ => (fill!(strings::GAME_GO_BACK, self.lang, count), PuzzleIntent::GoTo(count)),
+        };
+        Some(Button { is_lit: game.hint == HintState::Shown, ..button(label, Intent::Puzzle(intent)) })
+    }
+}

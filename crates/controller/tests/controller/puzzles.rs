@@ -1,0 +1,160 @@
+//! Puzzles and *Step by step*, played through the picture and the panel.
+
+use std::rc::Rc;
+
+use faultscope_controller::puzzle::{PuzzleIntent, PuzzleView};
+use faultscope_controller::view_mode::ViewMode;
+use faultscope_controller::worker::handlers::handle_request;
+use faultscope_lab::interaction::Interaction;
+use faultscope_scene::HitTarget;
+use faultscope_sim::KeyedRandom;
+
+use crate::prelude::*;
+
+/// The sizes of a puzzle's diagram at 1280 × 720 and at 390 × 664, each with a language.
+const SCREENS: [((f64, f64), Lang); 2] = [((900.0, 630.0), Lang::Zh), ((390.0, 380.0), Lang::En)];
+const HINT: Intent = Intent::Puzzle(PuzzleIntent::Hint);
+
+#[track_caller]
+fn view(page: &Page) -> Rc<PuzzleView> {
+    page.controller.puzzle_view().expect("the run should go step by step")
+}
+
+/// Presses the first listed move whose label starts with these words.
+#[track_caller]
+fn press(page: &mut Page, words: &str) {
+    let view = view(page);
+    page.send(view.moves.iter().find(|it| it.label.starts_with(words)).expect(words).intent.clone());
+}
+
+/// Makes up to `count` random listed moves, each of which must add one complete line.
+fn play_randomly(page: &mut Page, seed: u64, count: u64) {
+    for index in 0..count {
+        let before = view(page);
+        let choice = KeyedRandom::new(seed, "move", 0, index).below(before.moves.len().max(1) as u32);
+        let Some(chosen) = before.moves.get(choice as usize) else { return };
+        page.send(chosen.intent.clone());
+        let after = view(page);
+        assert_eq!(
+            after.position,
+            before.position + 1,
+            "{}: {:?} in {}",
+            chosen.label,
+            after.note,
+            before.link
+        );
+        assert!(page.controller.live_region().text().contains(&after.lines[before.position]));
+    }
+}
+
+/// Asks for a hint, and taps what it lights.
+fn follow_hint(screen: &mut Screen) {
+    screen.page.send(HINT);
+    if let Some(request) = &view(&screen.page).hint_request {
+        screen.page.input(Input::HintFound(handle_request(serde_json::from_str(request).unwrap()).unwrap()));
+    }
+    screen.paint();
+    let (before, board) = (view(&screen.page), screen.page.controller.board().unwrap().clone());
+    if let Some(button) = before.offers.iter().chain(&before.buttons).find(|it| it.is_lit) {
+        return screen.page.send(button.intent.clone());
+    }
+    let lit = board.buttons.iter().find(|it| it.is_lit).map(|it| &it.hotspot);
+    let bounds = match board.lit_message {
+        Some(id) => screen.surface.scene.body_of(HitTarget::Message(id)),
+        None => screen.surface.hotspots.iter().find(|it| Some(&it.hotspot) == lit).map(|it| it.bounds),
+    };
+    screen
+        .tap(bounds.unwrap_or_else(|| panic!("{:?} is not drawn in {}", before.note, before.link)).center());
+    assert_eq!(view(&screen.page).position, before.position + 1, "{:?} in {}", before.note, before.link);
+}
+
+#[test]
+fn tapping_what_hints_light_wins_every_puzzle() {
+    for (lab, source) in
+        faultscope_catalogue::all_labs().flat_map(|lab| lab.puzzles.iter().map(move |it| (lab, it)))
+    {
+        for (stray_moves, (size, lang)) in (0..).zip(SCREENS) {
+            let environment = Environment { lang, is_phone: size.0 < 400.0, ..reduced_motion() };
+            let mut screen = Screen::new(Page::open_in(lab.id, Some(source.id), environment), size);
+            play_randomly(&mut screen.page, 1, stray_moves);
+            screen.page.send(HINT);
+            assert!(!screen.page.controller.has_used_puzzle_hint(), "the first hint is the idea");
+            for count in 0.. {
+                if view(&screen.page).is_won {
+                    break;
+                }
+                assert!(count < 60, "hints do not win {}", screen.page.url());
+                follow_hint(&mut screen);
+            }
+            let (won, page) = (view(&screen.page), &mut screen.page);
+            assert!(page.controller.environment.completed_lessons.contains(lab, source.id));
+            assert_eq!(won.offers.len(), usize::from(won.rule.is_some()));
+            for offer in &won.offers {
+                page.send(offer.intent.clone());
+                assert!(view(page).is_replay && view(page).note.is_some(), "{}", won.link);
+            }
+            page.reload();
+            assert!(view(page).is_won && view(page).lines == won.lines, "{}", won.link);
+            page.send(Intent::Undo);
+            assert!(page.controller.puzzle_solution().is_none());
+            page.send(Intent::Restart);
+            assert!(view(page).lines.is_empty());
+        }
+    }
+}
+
+#[test]
+fn puzzle_takes_only_its_own_moves() {
+    let mut page = Page::open_in("raft", Some(raft().puzzles[0].id), Environment::default());
+    let start = page.session().spec_at_cursor();
+    for intent in [
+        Intent::Act(Action::Wipe(NodeId::server(1))),
+        Intent::Act(Action::Automatic),
+        Intent::Interact { interaction: Interaction::Set("servers", "1".to_owned()), keeps_selection: false },
+        Intent::TogglePlay,
+    ] {
+        page.send(intent);
+        page.settle();
+        assert!(page.session().spec_at_cursor() == start && view(&page).note.is_some());
+    }
+    page.send(Intent::SetViewMode(ViewMode::Play));
+    assert!(page.controller.board().is_none() && !page.session().world().is_manual());
+}
+
+#[test]
+fn each_move_adds_a_line_to_which_the_user_can_return() {
+    let mut page = Page::open("raft:basic;r1;s1;servers=3;clients=0;manual;t3");
+    for words in ["n1: election timeout", "Deliver RequestVote", "n2: Restart"] {
+        press(&mut page, words);
+    }
+    let lines = view(&page).lines.clone();
+    assert_eq!(lines[0], "n1 times out, and starts an election for term 1");
+    assert_eq!(lines[1], "n2 gets RequestVote from n1, and votes for n1 in term 1");
+    assert!(lines[2].starts_with("n2 crashes and restarts"), "{lines:?}");
+    page.send(Intent::Puzzle(PuzzleIntent::GoTo(1)));
+    assert_eq!((view(&page).position, &view(&page).lines), (1, &lines));
+    page.send(Intent::Puzzle(PuzzleIntent::ToggleDrop));
+    let id = page.session().world().messages_in_flight().next().unwrap().id;
+    page.input(Input::Tap(Selection::Message(id)));
+    assert!(matches!(&view(&page).lines[..], [_, last] if last.ends_with("is lost")));
+}
+
+#[test]
+fn every_lab_can_go_step_by_step_and_resume() {
+    for lab in faultscope_catalogue::all_labs() {
+        let mut page = Page::open(lab.id);
+        page.send(Intent::SetViewMode(ViewMode::Play));
+        assert_ne!(page.controller.narrator_view().can_step, page.session().traits().is_untested);
+        if page.session().traits().is_untested {
+            continue;
+        }
+        page.send(Intent::Puzzle(PuzzleIntent::StepByStep(true)));
+        page.send(Intent::Press(0));
+        play_randomly(&mut page, 2, 12);
+        let lines = view(&page).lines.clone();
+        page.reload();
+        assert_eq!(view(&page).lines, lines, "{}", lab.id);
+        page.send(Intent::Puzzle(PuzzleIntent::StepByStep(false)));
+        assert!(page.is_playing() && !page.session().world().is_manual(), "{}", lab.id);
+    }
+}
