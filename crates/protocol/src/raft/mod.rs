@@ -39,7 +39,7 @@ pub use server::{Role, Server};
 
 rules! {
     /// The rules of Raft, numbered as in Figure 2 of the extended paper, followed by the dissertation's
-    /// extensions.
+    /// extensions and by details that exam questions alter.
     switchable {
         Followers2 = "followers-2",
         RandomTimeout = "random-timeout",
@@ -65,6 +65,12 @@ rules! {
         ConfigOwnTerm = "config-own-term",
         CheckQuorum = "check-quorum",
         AnswerStaleTerm = "answer-stale-term",
+        KeepVote = "keep-vote",
+        RetryInNewTerm = "retry-in-new-term",
+        LastTermFirst = "last-term-first",
+        KeepLaterEntries = "keep-later-entries",
+        CommitNeedsMajority = "commit-needs-majority",
+        CommitWithoutAll = "commit-without-all",
     }
     descriptive {
         Snapshot = "snapshot",

@@ -26,31 +26,37 @@ use crate::raft::{NodeEffects, Rule};
 impl Server {
     /// Commits the highest index replicated on a majority, if its entry is from the current term.
     pub(super) fn advance_commit(&mut self, fx: &mut NodeEffects<'_>) {
-        let mut index = self.majority_match_index(self.config.members, fx.id());
+        let mut index = self.majority_match_index(self.config.members, fx);
         // Extension: joint consensus also needs a majority of the previous (outgoing) configuration.
         if !self.config.outgoing.is_empty() {
-            index = index.min(self.majority_match_index(self.config.outgoing, fx.id()));
+            index = index.min(self.majority_match_index(self.config.outgoing, fx));
         }
         // A cluster of one commits in `on_own_write_durable`, since its newest entries may not be durable yet.
-        if !self.is_sole_voter(fx.id()) {
+        if !self.commits_alone(fx) {
             self.commit_to(index, fx);
         }
     }
 
     /// Returns the highest index replicated on a majority of `members`.
-    fn majority_match_index(&self, members: MemberSet, id: NodeId) -> u64 {
+    fn majority_match_index(&self, members: MemberSet, fx: &NodeEffects<'_>) -> u64 {
         let others = self.match_index.iter().filter(|(server, _)| members.contains(**server));
-        let own = members.contains(id).then(|| self.log.last_index());
+        let own = members.contains(fx.id()).then(|| self.log.last_index());
         let mut replicated: Vec<u64> = others.map(|(_, &index)| index).chain(own).collect();
         sort(&mut replicated);
         // For example, the third-highest index with either four or five servers.
         let majority = replicated.len() / 2 + 1;
-        replicated.len().checked_sub(majority).map_or(0, |position| replicated[position])
+        let needed = if fx.params().is_enabled(Rule::CommitWithoutAll) { majority } else { replicated.len() };
+        replicated.into_iter().nth_back(needed.saturating_sub(1)).unwrap_or(0)
+    }
+
+    /// Returns whether the leader's own copy is enough to commit an entry.
+    pub(super) fn commits_alone(&self, fx: &NodeEffects<'_>) -> bool {
+        self.is_sole_voter(fx.id()) || !fx.params().is_enabled(Rule::CommitNeedsMajority)
     }
 
     /// Commits up to `index` if this server is a majority on its own.
     pub(super) fn on_own_write_durable(&mut self, index: u64, fx: &mut NodeEffects<'_>) {
-        if self.is_sole_voter(fx.id()) {
+        if self.commits_alone(fx) {
             self.commit_to(index, fx);
         }
     }

@@ -60,8 +60,11 @@ impl Server {
 
     /// Starts an election in a new term.
     pub(super) fn become_candidate(&mut self, fx: &mut NodeEffects<'_>) {
+        let repeats_term = self.role == Role::Candidate && !fx.params().is_enabled(Rule::RetryInNewTerm);
+        if fx.params().is_enabled(Rule::Candidates1) && !repeats_term {
+            self.current_term += 1;
+        }
         self.role = Role::Candidate;
-        self.current_term += u64::from(fx.params().is_enabled(Rule::Candidates1));
         self.voted_for = Some(fx.id());
         self.is_dirty = true;
         self.leader_id = None;
@@ -141,7 +144,13 @@ impl Server {
     /// Returns whether a log ending at the given `(term, index)` is less up to date than this server's: its last term is
     /// earlier, or the terms are equal and it is shorter (§5.4.1).
     pub(super) fn is_less_up_to_date(&self, last_log: (u64, u64), fx: &NodeEffects<'_>) -> bool {
-        last_log < (self.log.last_term(), self.log.last_index()) && fx.params().is_enabled(Rule::UpToDate)
+        let (last_term, last_index) = last_log;
+        let is_behind = if last_term != self.log.last_term() && fx.params().is_enabled(Rule::LastTermFirst) {
+            last_term < self.log.last_term()
+        } else {
+            last_index < self.log.last_index()
+        };
+        is_behind && fx.params().is_enabled(Rule::UpToDate)
     }
 
     /// Returns whether the role implies that the server voted for itself in this term.
@@ -203,6 +212,9 @@ impl Server {
     pub(super) fn on_leader_contact(&mut self, leader: NodeId, fx: &mut NodeEffects<'_>) {
         self.become_follower(fx);
         self.leader_id = Some(leader);
+        if !fx.params().is_enabled(Rule::KeepVote) {
+            self.is_dirty |= self.voted_for.take().is_some();
+        }
         self.reset_election_timer(fx);
         // Extension: PreVote, leases and CheckQuorum.
         self.remember_leader(fx);

@@ -95,7 +95,7 @@ impl Server {
     /// Lets a sole voter commit once its entries are durable, since no follower will acknowledge them.
     pub(super) fn acknowledge_own_entries(&mut self, fx: &mut NodeEffects<'_>) {
         let last_index = self.log.last_index();
-        if self.is_sole_voter(fx.id()) && last_index > self.commit_index {
+        if self.commits_alone(fx) && last_index > self.commit_index {
             self.send_append_reply(fx.id(), true, last_index, 0, fx);
         }
     }
@@ -126,6 +126,9 @@ impl Server {
         }
         let last_new = prev_index + entries.len() as u64;
         self.store_entries(prev_index, entries, fx);
+        if !fx.params().is_enabled(Rule::KeepLaterEntries) && self.log.get(last_new + 1).is_some() {
+            self.truncate_log(last_new + 1, fx);
+        }
         self.learn_commit(leader_commit.min(last_new).min(self.log.last_index()), fx);
         self.send_append_reply(from, true, last_new, 0, fx);
     }
