@@ -172,6 +172,8 @@ pub struct DiagramInputs<'a> {
     pub lit_parts: &'a [String],
     /// The names of the parts that are not drawn.
     pub hidden_parts: &'a [String],
+    /// The nodes that a lesson or puzzle hides.
+    pub hidden_nodes: &'a [NodeId],
 }
 
 /// A diagram being drawn.

@@ -135,6 +135,7 @@ pub fn render_with_hotspots(
         lit_nodes: &focus.lit_nodes,
         lit_parts: &focus.lit_parts,
         hidden_parts: &focus.hidden_parts,
+        hidden_nodes: &focus.hidden_nodes,
     };
     let mut diagram = Diagram::new(scene, source, &layout);
     variant.draw(state, &mut diagram);

@@ -89,6 +89,11 @@ impl Diagram<'_> {
         self.source.hidden_parts.iter().any(|hidden| hidden == part)
     }
 
+    /// Returns whether a lesson or puzzle hides a node. The renderer removes its marks.
+    pub fn is_node_hidden(&self, id: NodeId) -> bool {
+        self.source.hidden_nodes.contains(&id)
+    }
+
     /// Returns whether a part would answer the open question. The renderer removes its marks, so a view need only
     /// ask in order to draw a placeholder, outside the part.
     pub fn is_masked(&self, part: &str) -> bool {

@@ -117,19 +117,20 @@ pub(super) fn status_remark(
     world: World<'_>,
     history: &RingHistory,
     server: NodeId,
-    lang: Lang,
+    diagram: &Diagram<'_>,
 ) -> Option<(String, ColorToken)> {
-    let (node, status) = (world.node(server)?, member_status(world, server)?);
+    let (node, status, lang) = (world.node(server)?, member_status(world, server)?, diagram.lang());
+    let is_member = matches!(status, MemberStatus::Coordinator | MemberStatus::Member);
     let written = history.written_key.and_then(|key| Some((key, items_of(node)?.get(&key)?)));
-    Some(match (node.status, status, written) {
-        (Status::Down, ..) => (status_label(node.status).get(lang).to_owned(), ColorToken::Danger),
-        (Status::Paused, ..) => (status_label(node.status).get(lang).to_owned(), ColorToken::Warn),
+    Some(match (node.status, written) {
+        (Status::Down, _) => (status_label(node.status).get(lang).to_owned(), ColorToken::Danger),
+        (Status::Paused, _) => (status_label(node.status).get(lang).to_owned(), ColorToken::Warn),
         _ if rejected_last_command(node) => (strings::REJECTED.get(lang).to_owned(), ColorToken::Danger),
-        (_, MemberStatus::Coordinator | MemberStatus::Member, Some((key, item))) => (
+        (_, Some((key, item))) if is_member || diagram.is_step_by_step() => (
             format!("{} = {}", strings::key_in_text(&key_name_in(world, key)), format_thousands(item.value)),
             ColorToken::Ink,
         ),
-        (_, MemberStatus::Coordinator | MemberStatus::Member, None) => return None,
+        _ if is_member => return None,
         _ => (strings::role(&status, lang), ColorToken::InkSoft),
     })
 }

@@ -261,7 +261,7 @@ fn draw_bucket(
         let held = cluster.load(server).held;
         (key_count(held, diagram.lang()), format_thousands(held))
     };
-    let status = status_remark(cluster.world, cluster.history, server, diagram.lang());
+    let status = status_remark(cluster.world, cluster.history, server, diagram);
     let (text, color) = status.unwrap_or((count, ColorToken::InkSoft));
     diagram.widgets(server).first_fitting(footer, &[&text, &held], font::BODY.middle(), color);
     if has_chips {

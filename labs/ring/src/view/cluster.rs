@@ -164,6 +164,15 @@ impl<'a> Cluster<'a> {
         self.has_free_positions() && (diagram.accepts_gestures() || !self.planned.tokens.is_empty())
     }
 
+    /// Returns whether the user only places servers, as in a puzzle that hides the client, and can tap each position.
+    pub(super) fn is_placing(&self, diagram: &Diagram<'_>) -> bool {
+        const MAX_POSITIONS: u32 = 32;
+        diagram.is_step_by_step()
+            && diagram.is_node_hidden(NodeId::client(1))
+            && self.has_free_positions()
+            && self.size() <= MAX_POSITIONS
+    }
+
     /// Returns the hash value of a server's only point under `tokens`, whether or not it is a member.
     pub(super) fn token(&self, tokens: &TokenTable, server: NodeId) -> u64 {
         let hashed = Placement::new(self.params.scheme(), [self.params.server_name(server)]);

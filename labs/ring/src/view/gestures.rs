@@ -26,6 +26,10 @@ const REMOVAL_RADIUS_FRACTION: f64 = 0.45;
 const MAX_LISTED_KEYS: usize = 4;
 /// The selection while a key is being dragged.
 const KEY_DRAG: [u32; 1] = [0];
+/// The first number of the selection after a tap on a server. The second is the server's.
+const SERVER_SELECTION: u32 = 1;
+/// The width and height of the target at a free position, in pixels.
+const POSITION_TARGET_SIZE: f64 = 28.0;
 
 /// The change that a gesture asks for and the action that does so, or the reason why it is impossible.
 type Request = Result<(ChangeKind, Action), String>;
@@ -172,6 +176,11 @@ impl<'a> Gestures<'a> {
             Some(at) => Some(nearest_position(center, at, self.cluster.size())),
             None => self.emptiest_position(),
         };
+        diagram.band_gesture(None, center, radius - 12.0..radius + 12.0, self.add_at(position));
+    }
+
+    /// Adds the next server at `position`, which is `None` if positions are hashed.
+    fn add_at(self, position: Option<u32>) -> Hotspot {
         let label = match position {
             Some(position) => fill!(strings::ADD_AT, self.wording.lang, position),
             None => strings::HASHED_POSITIONS.get(self.wording.lang).to_owned(),
@@ -181,8 +190,39 @@ impl<'a> Gestures<'a> {
         let actions = server.and_then(|(server, start)| {
             Ok(start.into_iter().chain([self.place(server, position.unwrap_or(0))?.1]).collect())
         });
-        let hotspot = Hotspot::new(label, actions.map_or_else(Interaction::Refuse, Interaction::Act));
-        diagram.band_gesture(None, center, radius - 12.0..radius + 12.0, hotspot);
+        Hotspot::new(label, actions.map_or_else(Interaction::Refuse, Interaction::Act))
+    }
+
+    /// Makes a tap on a drawn server select it. A tap on a free position moves the selected server there, or else adds one.
+    /// Unlike a drag, this reaches every position from the keyboard.
+    pub(super) fn offer_positions(self, diagram: &mut Diagram<'_>, center: Point, radius: f64) {
+        let (members, size) = (&self.cluster.planned.members, self.cluster.size());
+        let selection_of = |server: NodeId| vec![SERVER_SELECTION, u32::from(server.number())];
+        let selected = members.iter().copied().find(|&server| diagram.selection() == selection_of(server));
+        let outline = Style::stroke(ColorToken::Accent, 2.0);
+        for position in 0..size {
+            let at = center.polar(radius, f64::from(position) / f64::from(size));
+            let target = Rect::from_center(at, POSITION_TARGET_SIZE, POSITION_TARGET_SIZE);
+            match (self.occupant(position), selected) {
+                (Some(server), _) => {
+                    let disc = diagram.placement(server).map_or(target, |placement| placement.bounds);
+                    let mut selection = selection_of(server);
+                    if selected == Some(server) {
+                        selection.clear();
+                        diagram.widgets(None).pen().circle(disc.center(), disc.width / 2.0 + 3.0, outline);
+                    }
+                    let label = self.about(strings::MOVE_NODE, server);
+                    diagram.gesture(server, disc, Hotspot::new(label, Interaction::Select(selection)));
+                }
+                (None, Some(server)) => {
+                    let node = self.cluster.params.server_name(server);
+                    let label = fill!(strings::MOVE_TO, self.wording, node, position);
+                    diagram.widgets(None).pen().circle(at, 8.0, outline);
+                    diagram.gesture(None, target, hotspot(label, self.place(server, position)));
+                }
+                (None, None) => diagram.gesture(None, target, self.add_at(Some(position))),
+            }
+        }
     }
 
     /// Returns the position that is furthest from any member.

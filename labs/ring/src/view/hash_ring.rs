@@ -574,7 +574,7 @@ fn draw_status(
 ) {
     let Some(disc) = diagram.placement(server).map(|placement| placement.bounds) else { return };
     let caption = drag.filter(|drag| drag.server == server).and_then(|drag| drag.caption.clone());
-    let status = || status_remark(cluster.world, cluster.history, server, diagram.lang());
+    let status = || status_remark(cluster.world, cluster.history, server, diagram);
     let Some((text, color)) = caption.map(|text| (text, ColorToken::Danger)).or_else(status) else { return };
     let (width, height) = (font::BODY.width_of(&text), 14.0);
     let inwards = geometry.center - disc.center();
@@ -616,7 +616,9 @@ pub(super) fn draw(
         places.move_out_departed(actual, bounds, geometry.radius);
     }
     let drag = Gestures::new(actual, diagram).and_then(|gestures| {
-        gestures.offer_ring(diagram, geometry.center, geometry.radius);
+        if !actual.is_placing(diagram) {
+            gestures.offer_ring(diagram, geometry.center, geometry.radius);
+        }
         gestures.offer_drop(diagram, geometry.center, geometry.radius)
     });
     if let Some(drag) = &drag {
@@ -647,7 +649,10 @@ pub(super) fn draw(
         diagram.part("replicas", |diagram| geometry.draw_replicas(cluster, diagram, &places));
     }
     if is_on_ring {
-        diagram.part("moving", |diagram| geometry.draw_handover(cluster, diagram, &places));
+        // Step by step, the waiting messages show the handover.
+        if cluster.is_preview || !diagram.is_step_by_step() {
+            diagram.part("moving", |diagram| geometry.draw_handover(cluster, diagram, &places));
+        }
     } else {
         if !cluster.params.layout.tokens.is_empty() {
             diagram.part("positions", |diagram| geometry.draw_token_numbers(cluster, diagram));
@@ -660,6 +665,12 @@ pub(super) fn draw(
         }
     }
     geometry.interrupt_lines(diagram);
+    if let Some(gestures) = Gestures::new(actual, diagram)
+        && actual.is_placing(diagram)
+        && drag.is_none()
+    {
+        gestures.offer_positions(diagram, geometry.center, geometry.radius);
+    }
 }
 
 /// Draws the keys as chips if there is room for their names, and otherwise as dots. The traced key always has a chip.
@@ -678,7 +689,9 @@ fn draw_keys(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingGeo
             owned_by(diagram, cluster.serving(key.before, key.after), key.moves(), &mut |diagram| {
                 diagram.part(if is_traced { "hash" } else { "keys" }, |diagram| {
                     let rect = geometry.draw_named_key(diagram, key.direction, &chip, &mut placed);
-                    if let Some((rect, gestures)) = rect.zip(Gestures::new(cluster, diagram)) {
+                    if let Some((rect, gestures)) = rect.zip(Gestures::new(cluster, diagram))
+                        && !cluster.is_placing(diagram)
+                    {
                         gestures.offer_key(diagram, rect, key.key);
                     }
                 });

@@ -17,7 +17,7 @@ mod summary;
 
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::{Client, Command, Message, Ring};
+use faultscope_protocol::ring::{Client, Command, Message, Phase, Ring};
 
 pub(super) use self::appearance::describe_keys;
 use self::appearance::{client_appearance, describe_server, item_count, server_appearance};
@@ -81,7 +81,10 @@ impl LabView for RingModel {
     fn draw(&self, world: World<'_>, history: &RingHistory, diagram: &mut Diagram<'_>) {
         // No server has a view before the first has booted.
         let Some(mut cluster) = Cluster::new(world, history) else { return diagram.peers() };
-        cluster.trace(diagram);
+        // A trace follows the newest view, which the client may not have received.
+        if !diagram.is_step_by_step() {
+            cluster.trace(diagram);
+        }
         draw_cluster(&cluster, diagram);
         if let Some(gestures) = Gestures::new(&cluster, diagram) {
             gestures.offer_menus(diagram);
@@ -113,7 +116,7 @@ impl LabView for RingModel {
         };
         let is_rebalancing = || newest_view(world).is_some_and(|view| view.change().is_some());
         let has_workload = world.config().factory.workload_delay_us(0).is_some();
-        match message {
+        let style = match message {
             // Steady client traffic would hide the transfers.
             Message::Get { .. } | Message::Put { .. } | Message::WrongOwner { .. }
                 if has_workload && !has_few_keys && is_rebalancing() =>
@@ -149,7 +152,8 @@ impl LabView for RingModel {
                 MessageStyle::labeled(strings::message(message, true, wording))
             }
             _ => MessageStyle::background(),
-        }
+        };
+        MessageStyle { details: message_details(message, wording.lang), ..style }
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
@@ -178,12 +182,44 @@ impl LabView for RingModel {
     }
 }
 
+/// Returns what decides the effect of a waiting message, at length and briefly.
+fn message_details(message: &Message, lang: Lang) -> [String; 2] {
+    match message {
+        Message::Get { view, .. } | Message::Put { view, .. } | Message::Replicate { view, .. } => {
+            [format!("v{view}"), format!("v{view}")]
+        }
+        Message::RingView { ring } => {
+            let phase = match ring.change().map(|change| change.phase) {
+                Some(Phase::Copy) => strings::PHASE_COPY_SHORT,
+                Some(Phase::Switch | Phase::Move) => strings::PHASE_SWITCH_SHORT,
+                None => strings::PHASE_DELETE_SHORT,
+            };
+            [format!("v{} {}", ring.version(), phase.get(lang)), format!("v{}", ring.version())]
+        }
+        Message::Transfer { items, .. } => match &items[..] {
+            [(_, item)] if !strings::is_preloaded(item) => {
+                [fill!(strings::CARRIED_VALUE, lang, value = item.value), format!("= {}", item.value)]
+            }
+            _ => Default::default(),
+        },
+        _ => Default::default(),
+    }
+}
+
 fn draw_cluster(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
     let mut area = diagram.area();
     if !has_ring(cluster.params.algorithm) {
         buckets::draw(cluster, diagram, area);
     } else if diagram.settings().read(setting::COMPARE) == setting::Compare::ModN {
         comparison::draw(cluster, diagram, area);
+    } else if diagram.is_step_by_step() && diagram.is_hidden("loads") {
+        hash_ring::draw(cluster, diagram, area, &|_, _| {});
+    } else if diagram.is_step_by_step() {
+        let below = area.take_bottom(panel::min_height_below(cluster, diagram) - panel::SUMMARY_HEIGHT);
+        let below = below.centered(area.height.max(NAMED_RING_HEIGHT), below.height);
+        hash_ring::draw(cluster, diagram, area, &|cluster, diagram| {
+            panel::draw_counts(cluster, diagram, below, &panel::bar_loads(cluster));
+        });
     } else if area.width > (1.25 * area.height).max(hash_ring::MIN_NAMED_SIZE + MIN_PANEL_WIDTH + 12.0) {
         area = area.centered(1.2 * area.height + 360.0, area.height);
         let beside = area.take_right((0.34 * area.width).clamp(MIN_PANEL_WIDTH, 330.0));

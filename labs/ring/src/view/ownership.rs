@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme};
-use faultscope_protocol::ring::{Command, Message, Params, Reply, Ring, View};
+use faultscope_protocol::ring::{Command, Message, Note, Params, Reply, Ring, View};
 use faultscope_scene::unit_vector;
 
 use crate::query::newest_view;
@@ -55,11 +55,18 @@ pub(crate) struct RingHistory {
     pub(super) read_owners: Vec<NodeId>,
     /// Whether a disk has been wiped.
     pub(super) has_wipe: bool,
+    /// The number of keys that servers have received in all handovers. A key counts each time that it moves.
+    pub(super) transferred_keys: u64,
 }
 
 impl History<Ring> for RingHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         self.has_wipe |= matches!(step.action, Some(Action::Wipe(_)));
+        for note in step.notes() {
+            if let Note::KeysReceived { keys, .. } = note {
+                self.transferred_keys += u64::from(*keys);
+            }
+        }
         match step.command() {
             Some(&Command::Put { key, .. }) if matches!(step.action, Some(Action::Command { .. })) => {
                 self.written_key = Some(key);

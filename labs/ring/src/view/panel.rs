@@ -53,7 +53,7 @@ fn bars_count_replicas(cluster: &Cluster<'_>) -> bool {
     cluster.shows_replicas() && cluster.load_bound().is_none()
 }
 
-fn bar_loads(cluster: &Cluster<'_>) -> Vec<ServerLoad> {
+pub(super) fn bar_loads(cluster: &Cluster<'_>) -> Vec<ServerLoad> {
     if bars_count_replicas(cluster) { cluster.stored_loads() } else { cluster.loads() }
 }
 
@@ -90,7 +90,12 @@ pub(super) fn draw_below(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut r
 }
 
 /// Draws each server's key count above a thin bar, with the effect of the latest change if that fits.
-fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[ServerLoad]) {
+pub(super) fn draw_counts(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    loads: &[ServerLoad],
+) {
     let (columns, _) = count_grid(cluster, diagram, loads.len());
     let lines = loads.len().div_ceil(columns);
     let full = full_load(cluster, loads);

@@ -8,6 +8,7 @@ use faultscope_protocol::ring::placement::{Algorithm, Proxy};
 
 use super::cluster::{Cluster, tint};
 use super::gestures::Drag;
+use crate::query::view_of;
 use crate::strings;
 
 /// The diameter of a disc that holds a host name, in pixels.
@@ -204,6 +205,7 @@ impl NodePositions {
                 let fits = font::CAPTION.width_of(&position) <= 0.8 * self.diameter;
                 style.label = Some(if fits { position } else { "…".to_owned() });
             }
+            show_own_view(cluster, diagram, disc.server, &mut style);
             if disc.origin.is_some() && !cluster.is_preview {
                 style.outline = Outline::Tentative;
             }
@@ -227,9 +229,20 @@ impl NodePositions {
             row.y += 14.0;
         }
         for (index, client) in cluster.world.clients().enumerate() {
-            let style = client_style(cluster, diagram, client.id);
+            let mut style = client_style(cluster, diagram, client.id);
+            show_own_view(cluster, diagram, client.id, &mut style);
             diagram.captioned_disc(client.id, row.column(index, count as usize, 2.0), &style);
         }
+    }
+}
+
+/// Step by step, labels a node with the version of its own view, which decides how it treats the next request.
+fn show_own_view(cluster: &Cluster<'_>, diagram: &Diagram<'_>, node: NodeId, style: &mut NodeStyle) {
+    if diagram.is_step_by_step()
+        && !cluster.is_placing(diagram)
+        && let Some(view) = cluster.world.node(node).and_then(view_of)
+    {
+        (style.subtitle, style.icon) = (format!("v{}", view.version()), None);
     }
 }
 

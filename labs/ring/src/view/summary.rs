@@ -126,6 +126,7 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     put("moved_percent", table.moved_percent().into());
     put("moved_names", moved_names.map(|key| cluster.params.key_name(key.key)).collect());
     put("missing_keys", cluster.missing_keys().into());
+    put("transferred_keys", cluster.history.transferred_keys.into());
     put("needless_moves", cluster.needless_moves().into());
     put("mod_n_moves", modulo.moved().into());
     put("receivers", receivers.collect());

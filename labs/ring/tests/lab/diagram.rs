@@ -203,6 +203,14 @@ fn compared_ring_has_large_separate_servers_on_a_phone() {
 }
 
 #[test]
+fn key_that_moves_there_and_back_is_transferred_twice() {
+    let spec = "ring:ring;r1;s1;size=24;positions=0_8;key_positions=5_10;@10000do.n1.move.n2.0.11;@20000do.n1.move.n2.0.8";
+    let session = session_at(&LAB, spec, 1_000_000);
+    let predicate = session.parse_predicate("run.moved_keys = 1 and run.transferred_keys = 2").unwrap();
+    assert!(predicate.holds(&session, session.state(), None).is_some());
+}
+
+#[test]
 fn summary_and_diagram_tell_moved_keys_from_missing_keys() {
     // With two replicas, some keys change to an owner that already has a copy.
     let spec =
