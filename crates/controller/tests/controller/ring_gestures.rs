@@ -59,6 +59,22 @@ fn shows(screen: &Screen, content: &str) -> bool {
 }
 
 #[test]
+fn token_puzzle_is_won_by_taps_alone() {
+    for size in [DESKTOP, PHONE] {
+        let environment = Environment { is_phone: size == PHONE, ..Environment::default() };
+        let mut screen = Screen::new(Page::open_in("ring", Some("equal-shares"), environment), size);
+        for label in ["Move n2", "Move n2 to 11", "Add a server at 16"] {
+            assert!(screen.page.controller.puzzle_solution().is_none());
+            let at =
+                screen.surface.listed_hotspots().find(|it| it.hotspot.label == label).expect(label).target();
+            screen.tap(at);
+            screen.paint();
+        }
+        assert!(screen.page.controller.puzzle_solution().is_some());
+    }
+}
+
+#[test]
 fn drag_previews_and_release_moves_the_keys() {
     for mut screen in screens("ring") {
         let to = point_at(&screen, 72);
