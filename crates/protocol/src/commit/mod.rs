@@ -135,6 +135,8 @@ rules! {
         Phase2 = "phase-2",
         Chosen = "chosen",
         TakeOver = "take-over",
+        StayPrepared = "stay-prepared",
+        PeersBlock = "peers-block",
     }
     descriptive {
         HeuristicAbort = "heuristic-abort",

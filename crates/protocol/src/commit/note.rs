@@ -9,7 +9,7 @@ use super::{Ballot, Decision, NoVoteReason, Rule, TransactionId};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Shaped)]
 #[serde(rename_all = "kebab-case")]
 pub enum DecisionReason {
-    /// Coordinator: all voted YES.
+    /// All voted YES. Only the coordinator may safely decide for this reason.
     AllYes,
     /// Coordinator: this participant voted NO.
     VotedNo(NodeId),
@@ -30,7 +30,7 @@ pub enum DecisionReason {
     Backup,
     /// Paxos Commit, leader: the acceptors have chosen Prepared for all participants, or Aborted for one.
     Chosen,
-    /// Participant: timed out and aborted unilaterally. This is unsafe after voting YES.
+    /// Participant: aborted unilaterally, on a timeout or a restart. This is unsafe after voting YES.
     Heuristic,
     /// One-phase commit, coordinator: every participant has committed.
     AllCommitted,

@@ -287,6 +287,13 @@ impl Participant {
         if uncertain.is_empty() || !fx.params().is_enabled(Rule::RecoverParticipant) {
             return;
         }
+        if !fx.params().is_enabled(Rule::StayPrepared) {
+            // Deliberately flawed: the coordinator may count this participant's YES.
+            for (transaction, _) in uncertain {
+                self.abort_unilaterally(transaction, fx);
+            }
+            return;
+        }
         let ids = uncertain.iter().map(|(transaction, _)| *transaction).collect();
         fx.note(Note::ParticipantRecovered { uncertain: ids });
         for (transaction, txn) in uncertain {

@@ -52,7 +52,10 @@ impl Acceptor {
             _ => {
                 let accepted = slot.and_then(|slot| slot.accepted);
                 if fx.params().is_enabled(Rule::Phase1b) {
-                    self.persist_slot(instance, InstanceState { promised: ballot, accepted }, fx);
+                    self.slots.insert(instance, InstanceState { promised: ballot, accepted });
+                    if fx.params().is_enabled(Rule::SavePromise) {
+                        self.persist(fx);
+                    }
                 }
                 fx.note(Note::Promised { instance, ballot, accepted });
                 fx.send(from, Message::Promise { instance, ballot, accepted });
@@ -70,7 +73,13 @@ impl Acceptor {
             return reject(from, instance, ballot, promised, fx);
         }
         if slot.is_none_or(|slot| slot.accepted != Some(vote)) {
-            self.persist_slot(instance, InstanceState { promised: ballot, accepted: Some(vote) }, fx);
+            // Accepting implies a promise, because this ballot's Prepare may never have arrived.
+            let promised = match slot {
+                Some(slot) if !fx.params().is_enabled(Rule::RaisePromise) => slot.promised,
+                _ => ballot,
+            };
+            self.slots.insert(instance, InstanceState { promised, accepted: Some(vote) });
+            self.persist(fx);
             fx.note(Note::Accepted { instance, ballot, value });
         }
         let recipients = std::iter::once(from).chain(fx.params().learners());
@@ -85,9 +94,8 @@ impl Acceptor {
         }
     }
 
-    /// Updates the slot with a forced write, so that a crash can lose only unacknowledged state.
-    fn persist_slot(&mut self, instance: u64, slot: InstanceState, fx: &mut NodeEffects<'_>) {
-        self.slots.insert(instance, slot);
+    /// Saves the slots with a forced write, so that a crash can lose only unacknowledged state.
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         if fx.params().is_enabled(Rule::StableStorage) {
             fx.persist_forced(Stable { slots: self.slots.clone(), ..Stable::default() });
         }

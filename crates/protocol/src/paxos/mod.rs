@@ -54,6 +54,8 @@ rules! {
         Chosen = "chosen",
         LearnerQuery = "learner-query",
         ClientRetry = "client-retry",
+        SavePromise = "save-promise",
+        RaisePromise = "raise-promise",
     }
     descriptive {
         Phase2aFree = "phase-2a-free",

@@ -14,7 +14,7 @@ pub enum Note {
     #[note(cites(Phase1a))]
     BeganBallot { instance: u64, ballot: Ballot },
     /// An acceptor promised to reject lower ballots.
-    #[note(cites(Phase1b, StableStorage))]
+    #[note(cites(Phase1b, StableStorage, SavePromise))]
     Promised {
         instance: u64,
         ballot: Ballot,
@@ -33,7 +33,7 @@ pub enum Note {
         vote: Vote,
     },
     /// An acceptor accepted a proposal.
-    #[note(cites(Phase2b, StableStorage))]
+    #[note(cites(Phase2b, StableStorage, RaisePromise))]
     Accepted { instance: u64, ballot: Ballot, value: u32 },
     /// An acceptor rejected a request because it has promised a higher ballot.
     #[note(cites(Nack))]

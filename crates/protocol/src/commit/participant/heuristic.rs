@@ -1,5 +1,5 @@
 //! Heuristic aborts. With [`Rule::UncertainAsks`] disabled, an uncertain participant aborts on a timeout instead of
-//! blocking, and reports the damage if COMMIT arrives later.
+//! blocking, and reports the damage if COMMIT arrives later. Without [`Rule::StayPrepared`], it aborts on a restart.
 
 use faultscope_core::{Input, NodeId};
 
@@ -42,7 +42,7 @@ impl Participant {
     }
 
     /// Aborts after voting YES. This is unsafe: the coordinator may have decided COMMIT.
-    fn abort_unilaterally(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
+    pub(super) fn abort_unilaterally(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let released = self.abort(transaction, DecisionReason::Heuristic, true, fx);
         note_decision(transaction, Decision::Abort, DecisionReason::Heuristic, released, fx);
     }

@@ -10,7 +10,7 @@ use faultscope_core::{Input, NodeId};
 use super::Participant;
 use super::transaction::{InquiryResponse, ParticipantTransaction};
 use crate::commit::message::{Message, NoVoteReason, State, Timer, TransactionId};
-use crate::commit::note::Note;
+use crate::commit::note::{DecisionReason, Note};
 use crate::commit::{Commit, NodeEffects, Rule, Variant, commit_message, coordinator_id};
 
 impl Participant {
@@ -100,7 +100,13 @@ impl Participant {
         txn.termination.reports.insert(from, InquiryResponse { state, recovered });
         let peers = txn.participants.iter().filter(|&&peer| peer != fx.id());
         let all_answered = peers.into_iter().all(|peer| txn.termination.reports.contains_key(peer));
-        if fx.params().variant == Variant::Cooperative && all_answered && !txn.blocked {
+        if fx.params().variant != Variant::Cooperative || !all_answered {
+            return;
+        }
+        if !fx.params().is_enabled(Rule::PeersBlock) {
+            // Deliberately flawed: the coordinator may have timed out and aborted.
+            self.commit(transaction, DecisionReason::AllYes, fx);
+        } else if !txn.blocked {
             txn.block(transaction, fx);
         }
     }
