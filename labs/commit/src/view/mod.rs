@@ -8,6 +8,7 @@ mod gestures;
 mod history;
 mod money;
 mod participant;
+mod peers;
 mod services;
 mod summary;
 
@@ -53,14 +54,22 @@ impl Layout {
         let (is_wide, is_short) = (diagram.is_wide(), diagram.is_short());
         let footer = area.take_bottom(if is_short { 18.0 } else { 24.0 });
         area.take_bottom(if is_short { 4.0 } else { 12.0 });
-        let switches = if diagram.accepts_gestures() { gestures::SWITCH_HEIGHT } else { 0.0 };
-        let mut header = area.take_top(if is_short { 24.0 } else { 28.0 });
-        area.take_top(if is_short { 8.0 } else { 16.0 });
+        // Step by step, the reports that a bank has heard replace its switch, and waiting messages need room.
+        let is_stepping = diagram.is_step_by_step();
+        let switches = if diagram.accepts_gestures() || is_stepping { gestures::SWITCH_HEIGHT } else { 0.0 };
+        let (header_height, gap) = match is_short {
+            _ if is_stepping && !is_wide => (0.0, 0.0),
+            true => (24.0, 8.0),
+            false => (28.0, 16.0),
+        };
+        let mut header = area.take_top(header_height);
+        area.take_top(gap);
         // Acceptors that stand above each other need room for their messages.
         let least = if acceptors > 0 && !is_wide { (0.35 * area.height).clamp(92.0, 112.0) } else { 86.0 };
         let mut top = area.take_top((0.29 * area.height).max(least).min(116.0));
         // The banks and the messages each give up half of the switches' room.
         let height = (0.66 * area.height).min(area.height - 48.0).min(200.0) - switches / 2.0;
+        let height = if is_stepping { height.min((0.4 * area.height).max(96.0)) } else { height };
         area.take_bottom(switches);
         let row = area.take_bottom(height).inset(if is_wide && banks <= 3 { 16.0 } else { 0.0 }, 0.0);
         let width = top.width;
@@ -84,7 +93,7 @@ impl Layout {
             coordinator: top,
             side,
             between: area,
-            banks: row.centered(270.0 * banks as f64 - 50.0, row.height),
+            banks: row.centered(if is_stepping { 370.0 } else { 270.0 } * banks as f64 - 50.0, row.height),
             footer,
         }
     }
@@ -210,7 +219,7 @@ impl LabView for CommitModel {
         if !diagram.is_wide() && diagram.is_lit("request") {
             // A narrow header has room for only one of the two.
             layout.request = layout.phases;
-        } else {
+        } else if layout.phases.height > 0.0 {
             draw_phases(diagram, layout.phases, world, coordinator, focus);
         }
         draw_clients(diagram, layout.clients, world, focus);
@@ -232,7 +241,11 @@ impl LabView for CommitModel {
             coordinator::draw(diagram, cell, acceptor, focus, &banks);
         }
 
-        let gap = if diagram.is_wide() { 0.2 * layout.banks.width / banks.len() as f64 } else { 6.0 };
+        let gap = match diagram.is_wide() {
+            _ if diagram.is_step_by_step() && banks.len() == 2 => 0.34 * layout.banks.width,
+            true => 0.2 * layout.banks.width / banks.len() as f64,
+            false => 6.0,
+        };
         let mut drawn = Vec::new();
         for (index, (&node, &balance)) in banks.iter().zip(&money.balances).enumerate() {
             let progress = Progress::new(world, node, history, focus);
@@ -247,7 +260,9 @@ impl LabView for CommitModel {
                 });
             });
         }
-        if diagram.accepts_gestures() {
+        if diagram.is_step_by_step() {
+            peers::draw(diagram, &drawn, layout.between.height);
+        } else if diagram.accepts_gestures() {
             gestures::draw(diagram, world, &drawn);
         }
         let is_committed =
@@ -344,12 +359,7 @@ impl LabView for CommitModel {
                 MessageStyle::labeled(text.get(lang)).with_payload(vote)
             }
             Message::StateReport { state, .. } => {
-                let text = match state {
-                    State::PreCommitted => strings::PRE_COMMITTED,
-                    State::Prepared => strings::PREPARED,
-                    _ => strings::UNDECIDED_STATE,
-                };
-                MessageStyle::labeled(text.get(lang))
+                MessageStyle::labeled(peers::reported_state(*state).get(lang))
             }
             Message::Outcome { decision, .. } => {
                 let text = if *decision == Decision::Commit { strings::COMMITTED } else { strings::ABORTED };

@@ -98,16 +98,26 @@ pub(crate) fn draw(world: &World, view: &dyn DiagramSource, diagram: &mut Diagra
     let [proposers, acceptors, learners] = [PROPOSER, ACCEPTOR, LEARNER].map(with_role);
     let clients = world.clients().len();
     let mut area = diagram.area();
-    let mut headline = area.take_top(if diagram.is_short() { 34.0 } else { 46.0 });
+    let is_stepping = diagram.is_step_by_step();
+    let caption_height = if is_stepping && !diagram.is_wide() { 0.0 } else { 14.0 };
+    let mut headline = area.take_top(caption_height + if diagram.is_short() { 20.0 } else { 32.0 });
     area.take_top(if diagram.is_short() { 8.0 } else { 10.0 });
     diagram.part("outcome", |diagram| {
         let (figure, caption, tint) = view.headline();
         let color = if tint == Tint::Neutral { ColorToken::Ink } else { tint.text() };
         let mut widgets = diagram.widgets(None);
-        widgets.value(headline.take_top(headline.height - 14.0), &figure, 26.0, Anchor::Middle, color);
-        widgets.text(headline, &caption, font::BODY.middle(), ColorToken::InkSoft);
+        widgets.value(
+            headline.take_top(headline.height - caption_height),
+            &figure,
+            26.0,
+            Anchor::Middle,
+            color,
+        );
+        if caption_height > 0.0 {
+            widgets.text(headline, &caption, font::BODY.middle(), ColorToken::InkSoft);
+        }
     });
-    let places = Places::new(area, clients > 0, !learners.is_empty());
+    let places = Places::new(area, clients > 0, !learners.is_empty(), is_stepping);
     for (index, node) in world.clients().enumerate() {
         let (rect, style) = (places.client(index, clients), diagram.node_style(node.id, NodeShape::Disc));
         diagram.captioned_disc(node.id, rect.centered(rect.width, rect.width), &style);

@@ -113,9 +113,21 @@ impl LabView for PaxosModel {
     }
 
     /// Styles a message with its name and the value that it carries or, if it has none, its ballot.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Wording<'_>) -> MessageStyle {
+    fn message_style(
+        &self,
+        world: World<'_>,
+        sent: InFlight<'_, Message>,
+        wording: Wording<'_>,
+    ) -> MessageStyle {
         let is_for_learner = matches!(world.node(sent.to).and_then(Node::machine), Some(Paxos::Learner(_)));
-        let name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
+        let mut name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
+        if let Message::Promise { ballot, accepted: Some(_), .. }
+        | Message::Accept { ballot, .. }
+        | Message::Accepted { ballot, .. } = *sent.body
+        {
+            let ballot = ballot_number(ballot);
+            name.details = [fill!(strings::BALLOT, wording.lang, ballot), format!("#{ballot}")];
+        }
         match *sent.body {
             Message::Promise { instance, accepted: Some(vote), .. } => {
                 name.with_payload(value_chip(instance, vote.value))

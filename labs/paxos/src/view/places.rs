@@ -17,12 +17,14 @@ pub(super) struct Places {
 }
 
 impl Places {
-    pub(super) fn new(mut area: Rect, has_clients: bool, has_learners: bool) -> Self {
-        let is_across = area.width >= MIN_ACROSS_WIDTH;
+    /// Divides `area`. If the run `is_stepping`, waiting messages get the spare room.
+    pub(super) fn new(mut area: Rect, has_clients: bool, has_learners: bool, is_stepping: bool) -> Self {
+        let is_across = area.width >= MIN_ACROSS_WIDTH + if is_stepping { 160.0 } else { 0.0 };
         let room = |is_needed: bool, length: f64| if is_needed { length } else { 0.0 };
         let Rect { width, height, .. } = area;
+        let scale = if is_stepping { 0.75 } else { 1.0 };
         if is_across {
-            let side = (0.2 * width).clamp(140.0, 180.0);
+            let side = (0.2 * scale * width).clamp(140.0, 180.0);
             let mut sides = [area.take_left(side), area.take_right(side)];
             let end = (0.15 * height).clamp(44.0, 68.0);
             let clients = sides.each_mut().map(|side| side.take_top(room(has_clients, end)));
@@ -30,21 +32,21 @@ impl Places {
             let proposers = sides.map(|side| side.inset(0.0, 0.06 * height));
             return Self {
                 is_across,
-                acceptors: area.centered((0.24 * width).max(160.0), height),
+                acceptors: area.centered((0.24 * scale * width).max(160.0), height),
                 clients,
                 proposers,
                 learners,
             };
         }
         // Spare height goes to the proposers first, because a small vote's tick covers its label.
-        let side = (height - 260.0).clamp(58.0, 90.0);
+        let side = (scale * height - 260.0).clamp(58.0, 90.0);
         let mut sides = [area.take_top(side), area.take_bottom(side)];
         let clients = sides.each_mut().map(|side| side.take_left(room(has_clients, 52.0)).take_left(28.0));
         let learners =
             sides.each_mut().map(|side| side.take_right(room(has_learners, 78.0)).take_right(72.0));
         Self {
             is_across,
-            acceptors: area.centered(width, (0.27 * height).clamp(86.0, 130.0)),
+            acceptors: area.centered(width, (0.27 * scale * height).clamp(86.0, 130.0)),
             clients,
             proposers: sides,
             learners,
