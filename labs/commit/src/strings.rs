@@ -52,6 +52,14 @@ fn has_services(wording: Wording<'_>) -> bool {
     wording.params::<protocol::Commit>().is_some_and(|params| !params.has_money)
 }
 
+/// Returns whether the run is scheduled by hand and has only one transaction, which a sentence then need not name.
+fn is_only_transaction(wording: Wording<'_>) -> bool {
+    let Some(world) = wording.world.filter(|it| it.is_manual() && !wording.prefers_ids) else { return false };
+    let world = crate::World::from(world);
+    let client = world.clients().next().and_then(|node| node.machine()?.as_client());
+    world.clients().len() == 1 && client.is_some_and(|it| it.next_serial <= 2)
+}
+
 /// Returns the letter of a bank: `A` for the first participant.
 pub(super) fn bank_letter(bank: NodeId) -> String {
     ('A'..='Z').nth(usize::from(bank.number().saturating_sub(2))).unwrap_or('?').to_string()
