@@ -180,9 +180,16 @@ fn draw_label(
             matches!(mark.shape, Shape::Rect { rect, .. } if rect.intersects(*bounds) && !rect.contains_rect(*bounds))
                 && mark.style.stroke.is_some()
         };
+        let is_on_ring = |mark: &Mark| {
+            let Shape::Arc { center, radius, .. } = mark.shape else { return false };
+            let reach = bounds.inflated(f64::from(mark.style.width) / 2.0);
+            Rect::from_center(center, 0.0, 0.0).moved_into(reach).center().distance(center) < radius
+                && reach.corners().iter().any(|corner| corner.distance(center) > radius)
+        };
         diagram.is_free(*bounds)
             && !diagram.scene.layer(Layer::Links).iter().any(is_on_outline)
             && !shapes.iter().filter_map(|shape| shape.enclosure.as_deref()).any(is_crossed)
+            && !diagram.scene.marks().any(is_on_ring)
     };
     let mut free = places.filter(is_free);
     let first = free.next();
