@@ -223,7 +223,8 @@ fn draw_proposer(
         diagram.part(part, |diagram| {
             let mut widgets = diagram.widgets(id);
             widgets.first_fitting(label, &[noun.get(lang)], font::CAPTION, ColorToken::InkSoft);
-            widgets.nested(index).tally(row, &votes, majority);
+            // A vote that travelled to its seat would cross the proposer's value.
+            widgets.exact().tally(row, &votes, majority);
         });
     }
 }
@@ -264,6 +265,10 @@ fn draw_promise(
         return diagram.describe(id, || text);
     }
     let mut widgets = diagram.widgets(id);
+    // A long number widens the bars, away from the acceptor.
+    let extra = (font::CAPTION.bold().width_of(&ballot.to_string()) + 2.0 - bars[0].width).max(0.0);
+    let width = bars[0].width + extra;
+    let bars = [Rect { x: bars[0].x - extra, width, ..bars[0] }, Rect { width, ..bars[1] }];
     for (bar, is_rejecting) in bars.into_iter().zip(is_rejecting) {
         widgets.pen().rect(
             bar,
