@@ -266,7 +266,9 @@ impl LabPage {
     fn update_readouts(&self) {
         let session = self.controller.session().read();
         self.timeline.playhead.update(&session);
-        self.timeline.spacetime.update_cursor(&session);
+        if let Some(code) = lazy_panels::PANELS.get() {
+            (code.update_spacetime)(&self.timeline.spacetime, &session);
+        }
         self.update_scrubber();
     }
 

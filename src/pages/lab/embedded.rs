@@ -6,7 +6,7 @@ use faultscope_controller::{Controller, Effect, Input, script_api, url};
 use gloo::events::EventListener;
 use wasm_split_helpers::wasm_split;
 
-use super::lazy_panels::{LazyPanel, LazyView};
+use super::lazy_panels::LazyView;
 use super::{LabPage, Msg};
 use crate::components::diagram::canvas::{SVG_WRITER, SvgWriter};
 use crate::components::error_card::LoadFailure;
@@ -69,8 +69,8 @@ impl LabPage {
         // A clip that loops would never stop talking.
         let live = if self.controller.is_clip_looping() { "off" } else { "polite" };
         let caption = self.controller.clip_caption().map(|sentence| {
-            let view = LazyView::Caption(self.panel_props(lang, on_intent), sentence);
-            html! { <div class="clip-caption" aria-live={live} aria-atomic="true"><LazyPanel {view} /></div> }
+            let view = self.view_lazy(ctx, LazyView::Caption(&sentence), on_intent);
+            html! { <div class="clip-caption" aria-live={live} aria-atomic="true">{ view }</div> }
         });
         let bar = html! {
             <div class="clip-bar">

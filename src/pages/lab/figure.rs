@@ -59,7 +59,7 @@ impl LabPage {
                     { full_page_link(&self.controller, lang) }
                 </div>
                 // The style sheet places the menu, since the picture has no room for it.
-                { self.view_popover(NodeRef::default(), lang, &on_intent) }
+                { self.view_popover(ctx, &NodeRef::default(), &on_intent) }
                 <section class="diagram" aria-label={strings::DIAGRAM.get(lang)}>
                     <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
                         aria-label={fill!(strings::CANVAS_LABEL, lang, label)} />

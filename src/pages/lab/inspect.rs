@@ -6,7 +6,7 @@ use faultscope_controller::lesson::LessonState;
 use faultscope_lab::appearance::ScreenClass;
 
 use super::LabPage;
-use super::lazy_panels::{LazyPanel, LazyView};
+use super::lazy_panels::LazyView;
 use crate::components::icons::icon;
 use crate::components::panels::{
     EventLog, Inspector, PanelProps, Rules, StatisticsPanel, Verdicts, fault_bar,
@@ -33,8 +33,8 @@ impl LabPage {
                     self.timeline.width_px,
                     lang,
                 );
-                let view = LazyView::Costs(comparison.handle.clone(), summary, panel.clone());
-                (Some(html! { <div class="sidebar"><LazyPanel {view} /></div> }), Some(row))
+                let view = self.view_lazy(ctx, LazyView::Costs(&other, &summary), &panel.on_intent);
+                (Some(html! { <div class="sidebar">{ view }</div> }), Some(row))
             }
             None => (self.controller.is_inspecting().then(|| self.view_tabs(ctx, panel)), None),
         };

@@ -12,10 +12,10 @@ use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::progress::LessonProgress;
 
-use super::lazy_panels::{LazyPanel, LazyView, PANELS};
+use super::lazy_panels::LazyView;
 use super::{LabPage, Msg};
 use crate::components::icons::icon;
-use crate::components::panels::{DirectControls, LessonProps, PanelProps, PlayProps, tool_hint};
+use crate::components::panels::{DirectControls, PanelProps, tool_hint};
 use crate::components::playback_controls::{
     PlaybackControlsProps, fast_forward_badge, next_event_button, play_button,
 };
@@ -53,14 +53,14 @@ impl LabPage {
         let main = html! {
             <main class={classes} aria-label={label} data-tab={tab}>
                 // Tab reaches the lab's main actions before the diagram's nodes and messages.
-                if is_play { { self.view_side_panel(lang, &on_intent) } }
+                if is_play { { self.view_side_panel(ctx, &on_intent) } }
                 { self.view_diagram(ctx, summary.as_ref(), is_on_call, lang, &on_intent) }
                 if self.is_clip() {
                     { self.view_embedded(ctx, &on_intent) }
                 } else if self.is_compact() && !is_play {
-                    { self.view_side_panel(lang, &on_intent) }
+                    { self.view_side_panel(ctx, &on_intent) }
                 }
-                if self.controller.shows_timeline() { { self.view_lazy_inspect(ctx, self.panel_props(lang, &on_intent)) } }
+                if self.controller.shows_timeline() { { self.view_lazy(ctx, LazyView::Inspect, &on_intent) } }
                 // The handle keeps its place in the tree, and so the focus, when the drawer opens or closes.
                 { self.view_inspect_handle(lang, &on_intent) }
                 if self.is_compact() && host::is_embedded() {
@@ -96,7 +96,7 @@ impl LabPage {
                     { notice::render(notice, lang, on_intent, ctx.link().callback(|_: MouseEvent| Msg::Input(Input::DismissNotice))) }
                 }
                 { main }
-                { self.view_overlay(lang, on_intent) }
+                { self.view_overlay(ctx, on_intent) }
                 <p class="visually-hidden" id="live-region" aria-live="polite">
                     if announces_steps { { self.controller.live_region().text() } }{ " " }{ self.controller.notice().map(Notice::message) }
                 </p>
@@ -125,14 +125,6 @@ impl LabPage {
             }
             None | Some([]) => Html::default(),
             Some(keys) => html! { <DirectControls key="step" {panel} only={keys.to_vec()} /> },
-        }
-    }
-
-    /// Renders *Inspect*, or starts to load its code.
-    fn view_lazy_inspect(&self, ctx: &Context<Self>, panel: PanelProps) -> Html {
-        match PANELS.get() {
-            Some(code) => (code.view_inspect)(self, ctx, &panel),
-            None => html! { <LazyPanel view={LazyView::Placeholder(panel)} /> },
         }
     }
 
@@ -168,9 +160,9 @@ impl LabPage {
                     aria-label={fill!(strings::CANVAS_LABEL, lang, label)} />
                 <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
                 if is_on_call {
-                    <LazyPanel view={LazyView::Console(panel)} />
+                    { self.view_lazy(ctx, LazyView::Console, on_intent) }
                 } else {
-                    { self.view_popover(self.diagrams.main.canvas.popover.node.clone(), lang, on_intent) }
+                    { self.view_popover(ctx, &self.diagrams.main.canvas.popover.node, on_intent) }
                     // An exercise has its own instruction.
                     if exercise.is_none() { { tool_hint(tool, lang) } }
                     { self.view_comparison_diagram(summary, label, lang) }
@@ -215,17 +207,21 @@ impl LabPage {
 
     /// Renders the selection's popover, unless the screen is small or another overlay is open. `node` receives its
     /// element, for whoever positions it.
-    pub(super) fn view_popover(&self, node: NodeRef, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    pub(super) fn view_popover(
+        &self,
+        ctx: &Context<Self>,
+        node: &NodeRef,
+        on_intent: &Callback<Intent>,
+    ) -> Html {
         if self.screen_class == ScreenClass::Phone || self.controller.selection().item == Selection::Nothing {
             return Html::default();
         }
-        let panel = self.panel_props(lang, on_intent);
         match self.controller.layout().overlay {
             None if !self.controller.selection().shows_popover => Html::default(),
-            None => html! { <LazyPanel view={LazyView::Popover(panel, node)} /> },
+            None => self.view_lazy(ctx, LazyView::Popover(node), on_intent),
             // When opened by keyboard it is a sheet, which takes the focus and restores it on closing.
             Some(Overlay::Actions) => html! {
-                <div class="popover" ref={node}><LazyPanel view={LazyView::Sheet(Overlay::Actions, panel)} /></div>
+                <div class="popover" ref={node.clone()}>{ self.view_lazy(ctx, LazyView::Sheet(Overlay::Actions), on_intent) }</div>
             },
             Some(_) => Html::default(),
         }
@@ -251,14 +247,14 @@ impl LabPage {
     }
 
     /// Renders the side panel, and the few controls that stand in for the closed *Inspect*.
-    fn view_side_panel(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        let panel = self.panel_props(lang, on_intent);
+    fn view_side_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
+        let (lang, session) = (ctx.props().lang, self.controller.session().read());
         // *Undo* can disable itself, and with `disabled` it would lose the focus.
-        let undo = panel.handle.read().can_undo().then(|| on_intent.reform(|_: MouseEvent| Intent::Undo));
+        let undo = session.can_undo().then(|| on_intent.reform(|_: MouseEvent| Intent::Undo));
         let is_disabled = undo.is_none().then_some("true");
         html! {
             <>
-                <div class="lesson-pane">{ self.view_lesson(panel) }</div>
+                <div class="lesson-pane">{ self.view_lesson(ctx, on_intent) }</div>
                 if !self.controller.shows_timeline() && *self.controller.lesson_state() == LessonState::About {
                     <div class="quick-controls">
                         { play_button(&self.playback_props(lang, on_intent)) }
@@ -296,25 +292,19 @@ impl LabPage {
         }
     }
 
-    fn view_lesson(&self, panel: PanelProps) -> Html {
+    fn view_lesson(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let view = if self.controller.shows_play_panel() {
-            LazyView::Play(PlayProps {
-                panel,
-                view: self.controller.narrator_view(),
-                drop_preview: self.diagrams.show_drop_preview(),
-                is_small: self.screen_class == ScreenClass::Phone,
-                is_inspecting: self.controller.is_inspecting(),
-            })
+            LazyView::Play
         } else if self.controller.layout().is_recording
             && *self.controller.lesson_state() == LessonState::About
         {
-            LazyView::Recorder(panel)
+            LazyView::Recorder
         } else if *self.controller.lesson_state() == LessonState::About
             && self.controller.session().read().traits().has_editor
         {
-            LazyView::Editor(panel)
+            LazyView::Editor
         } else {
-            LazyView::Lesson(self.lesson_props(panel))
+            LazyView::Lesson
         };
         // The diagram precedes the lesson, so Tab would otherwise pass through the rest of the page first.
         let has_skip_link =
@@ -323,7 +313,7 @@ impl LabPage {
             |_: MouseEvent| focus::set_within(&gloo::utils::document_element(), ".diagram-list button");
         html! {
             <>
-                <LazyPanel {view} />
+                { self.view_lazy(ctx, view, on_intent) }
                 if has_skip_link {
                     <button type="button" class="btn skip-link" {onclick}>{ strings::SKIP_TO_NODES.get(self.controller.environment.lang) }</button>
                 }
@@ -331,23 +321,11 @@ impl LabPage {
         }
     }
 
-    fn lesson_props(&self, panel: PanelProps) -> LessonProps {
-        let (origin, exercise) = (self.controller.lesson_origin(), self.controller.exercise_view());
-        let lesson_state = self.controller.lesson_state().clone();
-        let (is_playing, tool) = (self.controller.playback().is_playing(), self.controller.selection().tool);
-        LessonProps { panel, lesson_state, origin, exercise, tool, is_playing }
-    }
-
-    fn view_overlay(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    fn view_overlay(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         match self.controller.layout().overlay {
             None => Html::default(),
             Some(Overlay::Actions) if self.screen_class != ScreenClass::Phone => Html::default(),
-            Some(Overlay::Share) => {
-                html! { <LazyPanel view={LazyView::Share(self.lesson_props(self.panel_props(lang, on_intent)))} /> }
-            }
-            Some(overlay) => {
-                html! { <LazyPanel view={LazyView::Sheet(overlay, self.panel_props(lang, on_intent))} /> }
-            }
+            Some(overlay) => self.view_lazy(ctx, LazyView::Sheet(overlay), on_intent),
         }
     }
 }

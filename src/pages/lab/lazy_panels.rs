@@ -3,6 +3,7 @@
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::ExerciseCode;
 use faultscope_controller::comparison::ComparisonSummary;
+use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
 
@@ -17,38 +18,36 @@ use crate::components::panels::{
     ShareSheet, ShortcutsSheet, VariantsSheet, about_sheet, cost_table, selection_popover, selection_sheet,
 };
 use crate::components::sentence::SentenceView;
+use crate::components::spacetime::SpacetimeCanvas;
 use crate::prelude::*;
 
-/// A lazily loaded view, with its properties.
-#[derive(Clone, PartialEq)]
-pub(crate) enum LazyView {
+/// A lazily loaded view. Its chunk builds its properties, so that the first download has no code for them.
+#[derive(Clone, Copy)]
+pub(super) enum LazyView<'a> {
     /// The lesson, or the lab's introduction.
-    Lesson(LessonProps),
+    Lesson,
     /// The side panel of *Play*.
-    Play(PlayProps),
+    Play,
     /// The current sentence of a clip.
-    Caption(PanelProps, Sentence),
-    /// Nothing. It stands in for *Inspect* until the panels have loaded.
-    Placeholder(PanelProps),
+    Caption(&'a Sentence),
+    /// The timeline and the tabs.
+    Inspect,
     /// The on-call console, shown below the dashboard.
-    Console(PanelProps),
+    Console,
     /// The actions for the selection. The diagram positions the referenced element.
-    Popover(PanelProps, NodeRef),
-    /// The cost table of a comparison. It loads with the sheet that starts one.
-    Costs(SessionHandle, ComparisonSummary, PanelProps),
+    Popover(&'a NodeRef),
+    /// The cost table of a comparison with this run. It loads with the sheet that starts one.
+    Costs(&'a Session, &'a ComparisonSummary),
     /// The lesson recorder.
-    Recorder(PanelProps),
+    Recorder,
     /// The editor of a coding task.
-    Editor(PanelProps),
-    /// The card that loads a compiled program, on any page.
-    Binary(BinaryProps),
-    /// The share sheet.
-    Share(LessonProps),
-    /// Any other overlay.
-    Sheet(Overlay, PanelProps),
+    Editor,
+    /// An overlay.
+    Sheet(Overlay),
 }
 
-type Renderer = fn(LazyView) -> Html;
+type Renderer = fn(&LabPage, &Context<LabPage>, LazyView<'_>, PanelProps) -> Html;
+type BinaryRenderer = fn(BinaryProps) -> Html;
 
 /// A chunk of views.
 #[derive(Clone, Copy, PartialEq)]
@@ -63,13 +62,14 @@ enum Chunk {
 pub(super) struct PanelsCode {
     render: Renderer,
     write_svg: SvgWriter,
-    pub(super) view_inspect: fn(&LabPage, &Context<LabPage>, &PanelProps) -> Html,
+    pub(super) update_spacetime: fn(&SpacetimeCanvas, &Session),
     exercises: ExerciseCode,
 }
 
 thread_local! {
     /// The panels' code, once it has loaded.
     pub(super) static PANELS: Cell<Option<PanelsCode>> = const { Cell::new(None) };
+    static BINARY_CARD: Cell<Option<BinaryRenderer>> = const { Cell::new(None) };
     /// The renderer of each [`Chunk`] that has loaded.
     static RENDERERS: [Cell<Option<Renderer>>; 3] = const { [const { Cell::new(None) }; 3] };
 }
@@ -79,7 +79,7 @@ fn load_panels_chunk() -> Result<PanelsCode, ChunkLoadError> {
     Ok(PanelsCode {
         render: render_panel,
         write_svg: faultscope_scene::svg,
-        view_inspect: LabPage::view_inspect,
+        update_spacetime: SpacetimeCanvas::update_cursor,
         exercises: ExerciseCode::default(),
     })
 }
@@ -95,44 +95,52 @@ fn load_sheets_chunk() -> Result<Renderer, ChunkLoadError> {
 }
 
 #[wasm_split(editor, fallible)]
-fn load_editor_chunk() -> Result<Renderer, ChunkLoadError> {
-    Ok(|view| match view {
-        LazyView::Editor(panel) => html! { <CodePanel ..panel /> },
-        LazyView::Binary(props) => html! { <BinaryCard ..props /> },
-        _ => Html::default(),
-    })
+fn load_editor_chunk() -> Result<(Renderer, BinaryRenderer), ChunkLoadError> {
+    let editor: Renderer = |_, _, _, panel| html! { <CodePanel ..panel /> };
+    let card: BinaryRenderer = |props| html! { <BinaryCard ..props /> };
+    Ok((editor, card))
 }
 
-impl LazyView {
-    fn chunk(&self) -> Chunk {
-        match self {
-            Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) | Self::Costs(..) => Chunk::Sheets,
-            Self::Editor(_) | Self::Binary(_) => Chunk::Editor,
+impl Chunk {
+    /// Returns the chunk's renderer, if it has loaded.
+    fn renderer(self) -> Option<Renderer> {
+        RENDERERS.with(|renderers| renderers[self as usize].get())
+    }
+}
+
+impl LabPage {
+    /// Renders a view, or starts to load its chunk.
+    pub(super) fn view_lazy(
+        &self,
+        ctx: &Context<Self>,
+        view: LazyView<'_>,
+        on_intent: &Callback<Intent>,
+    ) -> Html {
+        let chunk = match view {
+            LazyView::Sheet(_) | LazyView::Recorder | LazyView::Costs(..) => Chunk::Sheets,
+            LazyView::Editor => Chunk::Editor,
             _ => Chunk::Panels,
+        };
+        let lang = ctx.props().lang;
+        match chunk.renderer() {
+            Some(render) => render(self, ctx, view, self.panel_props(lang, on_intent)),
+            None => html! { <ChunkLoader {chunk} {lang} on_intent={on_intent.clone()} /> },
         }
     }
 
-    fn lang_and_callback(&self) -> (Lang, &Callback<Intent>) {
-        match self {
-            Self::Lesson(LessonProps { panel, .. })
-            | Self::Share(LessonProps { panel, .. })
-            | Self::Recorder(panel)
-            | Self::Editor(panel)
-            | Self::Play(PlayProps { panel, .. })
-            | Self::Caption(panel, _)
-            | Self::Placeholder(panel)
-            | Self::Console(panel)
-            | Self::Popover(panel, _)
-            | Self::Costs(_, _, panel)
-            | Self::Sheet(_, panel) => (panel.lang, &panel.on_intent),
-            Self::Binary(props) => (props.lang, &props.on_intent),
-        }
+    fn lesson_props(&self, panel: PanelProps) -> LessonProps {
+        let (origin, exercise) = (self.controller.lesson_origin(), self.controller.exercise_view());
+        let lesson_state = self.controller.lesson_state().clone();
+        let (is_playing, tool) = (self.controller.playback().is_playing(), self.controller.selection().tool);
+        LessonProps { panel, lesson_state, origin, exercise, tool, is_playing }
     }
+}
 
-    /// Returns the view's renderer, if its chunk has loaded.
-    fn renderer(&self) -> Option<Renderer> {
-        RENDERERS.with(|renderers| renderers[self.chunk() as usize].get())
-    }
+/// Renders the card that loads a compiled program, on any page.
+pub(crate) fn binary_card(props: BinaryProps) -> Html {
+    let (lang, on_intent) = (props.lang, props.on_intent.clone());
+    let content = Some(Callback::from(move |()| BINARY_CARD.get().map(|render| render(props.clone()))));
+    html! { <ChunkLoader chunk={Chunk::Editor} {lang} {on_intent} {content} /> }
 }
 
 async fn load_renderer(chunk: Chunk) -> Result<(), ChunkLoadError> {
@@ -146,27 +154,32 @@ async fn load_renderer(chunk: Chunk) -> Result<(), ChunkLoadError> {
         Chunk::Sheets => load_sheets_chunk().await?,
         Chunk::Editor => {
             host::load_editor().await.map_err(|_| ChunkLoadError)?;
-            load_editor_chunk().await?
+            let (editor, card) = load_editor_chunk().await?;
+            BINARY_CARD.set(Some(card));
+            editor
         }
     };
     RENDERERS.with(|renderers| renderers[chunk as usize].set(Some(renderer)));
     Ok(())
 }
 
-/// Properties of [`LazyPanel`].
-#[derive(Clone, PartialEq, Properties)]
-pub(crate) struct LazyPanelProps {
-    pub view: LazyView,
+/// Properties of [`ChunkLoader`].
+#[derive(PartialEq, Properties)]
+struct ChunkLoaderProps {
+    chunk: Chunk,
+    lang: Lang,
+    on_intent: Callback<Intent>,
+    /// Renders what has loaded, for a parent that ignores [`Intent::PanelLoaded`].
+    #[prop_or_default]
+    content: Option<Callback<(), Option<Html>>>,
 }
 
-/// Renders a view once its chunk has loaded, or an error card with a retry button if loading fails.
+/// Loads a chunk and sends [`Intent::PanelLoaded`], or shows an error card with a retry button.
 #[component]
-pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
-    let view = &props.view;
+fn ChunkLoader(props: &ChunkLoaderProps) -> Html {
     let load_error = use_state(|| None::<LoadFailure>);
     let refresh = use_force_update();
-    let (lang, on_intent) = view.lang_and_callback();
-    let chunk = view.chunk();
+    let (chunk, lang, on_intent) = (props.chunk, props.lang, &props.on_intent);
     let load = callback!([load_error = load_error.setter(), on_intent], move |()| {
         let (load_error, refresh, on_intent) = (load_error.clone(), refresh.clone(), on_intent.clone());
         spawn_local(async move {
@@ -179,17 +192,10 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
             }
         });
     });
-    let render = view.renderer();
-    {
-        let load = load.clone();
-        use_effect_with((chunk, render.is_some()), move |&(_, is_loaded)| {
-            if !is_loaded {
-                load.emit(());
-            }
-        });
-    }
-    match (render, *load_error) {
-        (Some(render), _) => render(view.clone()),
+    let start = load.clone();
+    use_effect_with(chunk, move |_| start.emit(()));
+    match (props.content.as_ref().and_then(|content| content.emit(())), *load_error) {
+        (Some(content), _) => content,
         (None, None) => Html::default(),
         (None, Some(failure)) => {
             let dismiss = callback!([load_error = load_error.setter()], move |()| load_error.set(None));
@@ -199,32 +205,36 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
     }
 }
 
-fn render_panel(view: LazyView) -> Html {
+fn render_panel(page: &LabPage, ctx: &Context<LabPage>, view: LazyView<'_>, panel: PanelProps) -> Html {
     match view {
-        LazyView::Lesson(props) => html! { <LessonPanel ..props /> },
-        LazyView::Play(props) => html! { <PlayPanel ..props /> },
-        LazyView::Caption(PanelProps { handle, lang, on_intent, .. }, sentence) => {
-            html! { <SentenceView {sentence} {handle} {lang} {on_intent} /> }
+        LazyView::Lesson => html! { <LessonPanel ..page.lesson_props(panel) /> },
+        LazyView::Play => {
+            let props = PlayProps {
+                panel,
+                view: page.controller.narrator_view(),
+                drop_preview: page.diagrams.show_drop_preview(),
+                is_small: page.screen_class == ScreenClass::Phone,
+                is_inspecting: page.controller.is_inspecting(),
+            };
+            html! { <PlayPanel ..props /> }
         }
-        LazyView::Console(panel) => html! { <ConsolePanel ..panel /> },
-        LazyView::Popover(panel, node) => selection_popover(&panel, node),
-        LazyView::Placeholder(_)
-        | LazyView::Sheet(..)
-        | LazyView::Share(_)
-        | LazyView::Costs(..)
-        | LazyView::Editor(_)
-        | LazyView::Binary(_)
-        | LazyView::Recorder(_) => Html::default(),
+        LazyView::Caption(sentence) => {
+            let PanelProps { handle, lang, on_intent, .. } = panel;
+            html! { <SentenceView sentence={sentence.clone()} {handle} {lang} {on_intent} /> }
+        }
+        LazyView::Inspect => page.view_inspect(ctx, &panel),
+        LazyView::Console => html! { <ConsolePanel ..panel /> },
+        LazyView::Popover(node) => selection_popover(&panel, node.clone()),
+        _ => Html::default(),
     }
 }
 
-fn render_sheet(view: LazyView) -> Html {
-    let (overlay, panel) = match view {
-        LazyView::Sheet(overlay, panel) => (overlay, panel),
-        LazyView::Share(props) => return html! { <ShareSheet ..props /> },
-        LazyView::Recorder(panel) => return html! { <Recorder ..panel /> },
-        LazyView::Costs(comparison, summary, PanelProps { handle, lang, on_intent, .. }) => {
-            return cost_table(&handle.read(), &comparison.read(), &summary, lang, &on_intent);
+fn render_sheet(page: &LabPage, _: &Context<LabPage>, view: LazyView<'_>, panel: PanelProps) -> Html {
+    let overlay = match view {
+        LazyView::Sheet(overlay) => overlay,
+        LazyView::Recorder => return html! { <Recorder ..panel /> },
+        LazyView::Costs(other, summary) => {
+            return cost_table(&panel.handle.read(), other, summary, panel.lang, &panel.on_intent);
         }
         _ => return Html::default(),
     };
@@ -239,7 +249,7 @@ fn render_sheet(view: LazyView) -> Html {
         Overlay::Shortcuts => html! { <ShortcutsSheet ..panel /> },
         Overlay::Legend => html! { <LegendSheet ..panel /> },
         Overlay::About => about_sheet(&panel),
-        Overlay::Share => Html::default(),
+        Overlay::Share => html! { <ShareSheet ..page.lesson_props(panel) /> },
         Overlay::Variants => html! { <VariantsSheet ..panel /> },
         Overlay::Actions => selection_sheet(&panel),
     }

@@ -15,7 +15,7 @@ use crate::components::import::{
     ImportFailure, ImportSource, SharedRunError, import_error, read, read_and_validate,
 };
 use crate::page_context::{LoadedRun, PageContext, SharedRun};
-use crate::pages::lab::lazy_panels::{LazyPanel, LazyView};
+use crate::pages::lab::lazy_panels;
 use crate::pages::lab::{LabPage, PageKind};
 use crate::pages::lazy_runs::{Importer, LocalBoxFuture, RunLoader};
 use crate::platform::route::UrlWriter;
@@ -47,7 +47,7 @@ impl RunLoader for Loader {
     }
 
     fn binary_card(&self, props: BinaryProps) -> Html {
-        html! { <LazyPanel view={LazyView::Binary(props)} /> }
+        lazy_panels::binary_card(props)
     }
 
     fn page_kind(&self) -> PageKind {
