@@ -102,6 +102,15 @@ pub(crate) async fn send_request(request: &Request) -> Result<Value, String> {
     parse_response(post(client().as_deref(), request)).await
 }
 
+/// Sends a [`Request`] that is written as JSON. Returns the response as it is, or `error REASON`.
+pub(crate) async fn send_text(request: &str) -> String {
+    let response = dispatch(client().as_deref(), request);
+    match JsFuture::from(response).await {
+        Ok(text) => text.as_string().unwrap_or_default(),
+        Err(failure) => format!("error {failure:?}"),
+    }
+}
+
 /// Runs a batch of the open experiment's trials, returns its progress, and adapts the size of the next batch.
 pub(crate) async fn run_trials(batch_size: &mut u64) -> Result<Value, String> {
     /// The target duration of a batch, after which the caller can show the progress or stop.

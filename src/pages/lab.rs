@@ -12,6 +12,7 @@ mod inspect;
 mod layout;
 pub(crate) mod lazy_panels;
 pub(crate) mod listeners;
+mod puzzle;
 
 use diagrams::Diagrams;
 use embedded::{EmbedHost, ScriptApi};
@@ -160,6 +161,10 @@ impl Component for LabPage {
             has_requested_codec: false,
         };
         page.perform(ctx, effects);
+        if page.controller.is_step_by_step() {
+            // An earlier page may have loaded the code, which a new controller lacks.
+            page.send(ctx, Input::Intent(Intent::PanelLoaded));
+        }
         if let Some(input) = lab_views::take_requested_view() {
             page.send(ctx, input);
         }
@@ -253,6 +258,7 @@ impl LabPage {
     fn update_environment(&mut self, ctx: &Context<Self>) {
         self.controller.environment = environment(ctx, self.screen_class);
         self.controller.exercise_code = lazy_panels::exercise_code();
+        self.controller.puzzle_code = lazy_panels::PUZZLE_CODE.get();
     }
 
     /// Paints the canvases and updates the readouts.

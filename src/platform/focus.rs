@@ -59,14 +59,17 @@ pub(crate) fn scroll_into_view(container: &Element, selector: &str) {
     }
 }
 
-/// Handles an arrow key, Home or End among the diagram's items, the actions of a menu, or tabs. Returns the element that
+/// Handles an arrow key, Home or End among the diagram's items, moves, the actions of a menu, or tabs. Returns the element that
 /// has received the focus, if any.
 pub(crate) fn move_within_group(event: &KeyboardEvent) -> Option<HtmlElement> {
     if event.default_prevented() || event.alt_key() || event.ctrl_key() || event.meta_key() {
         return None;
     }
     let (key, active) = (event.key(), active_element()?);
-    let group = match active.closest(".diagram-list ul, .sheet.actions, .popover, [role=tablist]").ok()? {
+    let group = match active
+        .closest(".diagram-list ul, .legal-moves, .move-lines, .sheet.actions, .popover, [role=tablist]")
+        .ok()?
+    {
         Some(group) => group,
         // A menu that a click has opened does not have the focus yet.
         None if key == "ArrowDown" && !is_within("input, select, textarea") => {

@@ -45,12 +45,13 @@ pub(crate) const BINARY_CHUNK: &str = "binary";
 const EXPERIMENTS_SUFFIX: &str = "_experiments";
 
 /// The UI chunks. Every other chunk is a lab or its experiments.
-const UI_CHUNKS: [&str; 19] = [
+const UI_CHUNKS: [&str; 20] = [
     "home",
     "programmers",
     "runs",
     "panels",
     "sheets",
+    "puzzle",
     "editor",
     BINARY_CHUNK,
     "gif",

@@ -1,5 +1,5 @@
 //! `cargo xtask sizes`: reports raw and compressed file sizes, and checks the transfer budgets for the home
-//! page, a lab, the playground, a figure, a chapter and an embed before it is clicked.
+//! page, a lab, a puzzle, the playground, a figure, a chapter and an embed before it is clicked.
 //!
 //! The single-file build duplicates the site, so it is not measured. Nor are the social cards, which the app never loads.
 //! The shell's first frames count only towards the live diagram.
@@ -25,10 +25,11 @@ const PLAYGROUND: &str = "playground";
 
 /// For each entry point: its name, its page, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for the chunk of any lab but the playground.
-const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 8] = [
+const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 9] = [
     ("home", HOME_PAGE, &["home"], 200_000),
     ("lab, first render", HOME_PAGE, &["runs", "LAB"], 740_000),
     ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 890_000),
+    ("puzzle", HOME_PAGE, &["runs", "panels", "puzzle", "LAB"], 990_000),
     ("playground, first render", HOME_PAGE, &["runs", PLAYGROUND], 840_000),
     ("playground with panels", HOME_PAGE, &["runs", "panels", PLAYGROUND], 990_000),
     ("playground with a binary", HOME_PAGE, &["runs", "editor", chunks::BINARY_CHUNK, PLAYGROUND], 1_110_000),

@@ -55,6 +55,7 @@ pub(crate) fn BenchPage(props: &PageProps) -> Html {
 
 fn paint_options(props: &PageProps) -> PaintOptions {
     PaintOptions {
+        board: None,
         lang: props.lang,
         theme: props.resolved_theme,
         is_presentation: false,

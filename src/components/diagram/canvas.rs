@@ -4,7 +4,7 @@
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::view::diagram::geometry::center_of;
 use faultscope_controller::view::diagram::surface::Surface;
-use faultscope_framework::render::diagram::Motion;
+use faultscope_framework::render::diagram::{Board, Frame, Motion};
 use faultscope_framework::run::session::CursorPosition;
 use faultscope_lab::appearance::{FigurePhase, RenderOptions, ScreenClass};
 use faultscope_lab::interaction::Hotspot;
@@ -58,6 +58,8 @@ pub(crate) struct PaintOptions {
     /// What is selected within the lab's own picture.
     pub(crate) picture_selection: Vec<u32>,
     pub(crate) highlight: ResolvedHighlight,
+    /// The moves to draw while time stands still.
+    pub(crate) board: Option<Rc<Board>>,
 }
 
 /// Draws on a picture after its marks have moved, so that the drawing follows them.
@@ -135,7 +137,10 @@ impl DiagramCanvas {
             return;
         }
         let mut surface = self.surface.borrow_mut();
-        surface.render(session.into(), self.frame(session, options));
+        surface.render(
+            Frame { board: options.board.as_deref(), ..session.into() },
+            self.frame(session, options),
+        );
         options.highlight.outline(&mut surface.scene, session);
         surface.draw_feedback(session, options.lang);
         if surface.is_dragging() {

@@ -100,7 +100,7 @@ pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
 }
 
 /// Returns the address that exports give. The path of a local file is private, and of no use to others.
-fn site_url() -> Option<String> {
+pub(super) fn site_url() -> Option<String> {
     Some(route::base_url()).filter(|url| url.starts_with("http"))
 }
 

@@ -76,7 +76,7 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
             {
                 match lesson_state {
                     LessonState::About => introduction(lab, &cx),
-                    LessonState::Loading(..) => html! {
+                    LessonState::Loading(..) | LessonState::Puzzle(_) => html! {
                         <>
                             <div class="step-header"><h2 tabindex="-1">{ title }</h2></div>
                             <p class="note" role="status">{ strings::LOADING.get(lang) }</p>

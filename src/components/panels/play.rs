@@ -1,6 +1,7 @@
 //! The side panel of *Play*: the narrator, the lab's main actions and its challenges.
 
 use faultscope_controller::narrator::{Advice, NarratorView};
+use faultscope_controller::puzzle::PuzzleIntent;
 use faultscope_controller::url;
 use faultscope_controller::view::panels::action_row;
 use faultscope_controller::view_mode::ViewMode;
@@ -130,9 +131,13 @@ fn options(view: &NarratorView, panel: &PanelProps) -> Html {
         let onclick = panel.on_intent.reform(move |_: MouseEvent| intent.clone());
         html! { <button type="button" class="btn watch-failure" {onclick}>{ label.get(panel.lang) }</button> }
     });
+    let onclick = panel.on_intent.reform(|_: MouseEvent| Intent::Puzzle(PuzzleIntent::StepByStep(true)));
     html! {
         <>
             { failure }
+            if view.can_step {
+                <button type="button" class="step-by-step" {onclick}>{ icon(Icon::Clock) }{ strings::STEP_BY_STEP_SWITCH.get(panel.lang) }</button>
+            }
             { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
             <CopyLink ..panel.clone() />
         </>

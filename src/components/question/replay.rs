@@ -124,6 +124,7 @@ impl ReplayView {
     fn paint(&self, props: &ReplayProps) {
         let Ok(player) = &self.player else { return };
         let options = PaintOptions {
+            board: None,
             lang: props.lang,
             theme: props.theme,
             is_presentation: false,

@@ -112,6 +112,7 @@ impl Diagrams {
             exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
             masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
             selection: if is_unmarked { Selection::Nothing } else { selection.item },
+            board: controller.board().cloned(),
             picture_selection: selection.in_picture.clone(),
             highlight: match selection.highlight {
                 _ if is_dashboard => ResolvedHighlight::default(),
@@ -165,7 +166,8 @@ fn show_tooltip(canvas: &DiagramCanvas, subject: HitTarget, controller: &Control
         Some(Selection::Node(node)) if !controller.shows_play_panel() || controller.is_inspecting() => {
             controller.text_view(canvas.size()).nodes.remove(&node)
         }
-        Some(Selection::Message(id)) => {
+        // A waiting message has no time of arrival.
+        Some(Selection::Message(id)) if !controller.is_step_by_step() => {
             world.message_in_flight(id).map(|flight| list::describe_message(session, flight, lang))
         }
         _ => None,

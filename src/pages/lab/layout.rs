@@ -32,7 +32,8 @@ impl LabPage {
         let summary = self.controller.comparison().map(|comparison| comparison.summary(&session, lang));
         let is_small = self.screen_class == ScreenClass::Phone;
         let is_on_call = self.controller.is_on_call();
-        let is_play = self.is_compact() && self.controller.shows_play_panel();
+        let is_stepping = self.controller.is_step_by_step();
+        let is_panel_first = is_stepping || (self.is_compact() && self.controller.shows_play_panel());
         let tab = (self.is_compact() && self.controller.is_inspecting())
             .then(|| self.controller.layout().tab.name());
         let classes = classes!(
@@ -40,6 +41,7 @@ impl LabPage {
             is_small.then_some("small"),
             summary.is_some().then_some("comparing"),
             self.is_compact().then_some("compact"),
+            is_stepping.then_some("stepping"),
             is_on_call.then_some("on-call"),
             (self.controller.layout().overlay == Some(Overlay::Settings)).then_some("beside-settings"),
             self.controller.shows_timeline().then_some("with-timeline"),
@@ -53,11 +55,11 @@ impl LabPage {
         let main = html! {
             <main class={classes} aria-label={label} data-tab={tab}>
                 // Tab reaches the lab's main actions before the diagram's nodes and messages.
-                if is_play { { self.view_side_panel(ctx, &on_intent) } }
+                if is_panel_first { { self.view_side_panel(ctx, &on_intent) } }
                 { self.view_diagram(ctx, summary.as_ref(), is_on_call, lang, &on_intent) }
                 if self.is_clip() {
                     { self.view_embedded(ctx, &on_intent) }
-                } else if self.is_compact() && !is_play {
+                } else if self.is_compact() && !is_panel_first {
                     { self.view_side_panel(ctx, &on_intent) }
                 }
                 if self.controller.shows_timeline() { { self.view_lazy(ctx, LazyView::Inspect, &on_intent) } }
@@ -83,8 +85,10 @@ impl LabPage {
         let highlight = ResolvedHighlight::resolve(self.controller.selection().highlight, &session);
         let is_on_call = self.controller.is_on_call();
         // The simulator's steps would talk over the narrator.
-        let announces_steps =
-            !is_on_call && (!self.controller.shows_play_panel() || self.controller.shows_timeline());
+        let announces_steps = !is_on_call
+            && (!self.controller.shows_play_panel()
+                || self.controller.shows_timeline()
+                || self.controller.is_step_by_step());
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}
@@ -107,7 +111,9 @@ impl LabPage {
 
     /// Returns whether the page is an embed of a run, or of a lesson's beats alone.
     fn is_clip(&self) -> bool {
-        host::is_embedded() && *self.controller.lesson_state() == LessonState::About
+        host::is_embedded()
+            && *self.controller.lesson_state() == LessonState::About
+            && !self.controller.is_step_by_step()
     }
 
     /// Returns whether the page has a side panel.
@@ -131,7 +137,11 @@ impl LabPage {
     /// Renders the drawer's handle. A comparison has its own way to close.
     fn view_inspect_handle(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let (controller, mode) = (&self.controller, self.controller.layout().view_mode);
-        if host::is_embedded() || mode == ViewMode::Presentation || controller.comparison().is_some() {
+        if host::is_embedded()
+            || mode == ViewMode::Presentation
+            || controller.comparison().is_some()
+            || controller.is_step_by_step()
+        {
             return Html::default();
         }
         view_switch::inspect_handle(
@@ -171,7 +181,7 @@ impl LabPage {
                     } else if self.controller.is_step_paused() {
                         <p class="fast-forward paused">{ icon(Icon::Pause) }<span>{ strings::STEP_PAUSED.get(lang) }</span></p>
                     }
-                    { self.view_status_line(lang, on_intent) }
+                    if !self.controller.is_step_by_step() { { self.view_status_line(lang, on_intent) } }
                     { self.view_direct_controls(panel.clone()) }
                     if self.controller.visible_mode() == ViewMode::Presentation {
                         { view_switch::exit_button(self.controller.layout().view_before_presentation, lang, on_intent) }
@@ -248,6 +258,9 @@ impl LabPage {
 
     /// Renders the side panel, and the few controls that stand in for the closed *Inspect*.
     fn view_side_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
+        if self.controller.is_step_by_step() {
+            return self.view_lazy(ctx, LazyView::Puzzle, on_intent);
+        }
         let (lang, session) = (ctx.props().lang, self.controller.session().read());
         // *Undo* can disable itself, and with `disabled` it would lose the focus.
         let undo = session.can_undo().then(|| on_intent.reform(|_: MouseEvent| Intent::Undo));

@@ -3,6 +3,7 @@
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::ExerciseCode;
 use faultscope_controller::comparison::ComparisonSummary;
+use faultscope_controller::puzzle::PuzzleCode;
 use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
@@ -28,6 +29,8 @@ pub(super) enum LazyView<'a> {
     Lesson,
     /// The side panel of *Play*.
     Play,
+    /// The side panel of a puzzle, or of *Step by step*.
+    Puzzle,
     /// The current sentence of a clip.
     Caption(&'a Sentence),
     /// The timeline and the tabs.
@@ -55,6 +58,7 @@ enum Chunk {
     Panels,
     Sheets,
     Editor,
+    Puzzle,
 }
 
 /// What the page calls in the panels' chunk. A direct call would add the code to the first download.
@@ -67,11 +71,13 @@ pub(super) struct PanelsCode {
 }
 
 thread_local! {
+    /// The code of puzzles and of *Step by step*, which loads with their panel.
+    pub(super) static PUZZLE_CODE: Cell<PuzzleCode> = const { Cell::new(PuzzleCode::NOT_LOADED) };
     /// The panels' code, once it has loaded.
     pub(super) static PANELS: Cell<Option<PanelsCode>> = const { Cell::new(None) };
     static BINARY_CARD: Cell<Option<BinaryRenderer>> = const { Cell::new(None) };
     /// The renderer of each [`Chunk`] that has loaded.
-    static RENDERERS: [Cell<Option<Renderer>>; 3] = const { [const { Cell::new(None) }; 3] };
+    static RENDERERS: [Cell<Option<Renderer>>; 4] = const { [const { Cell::new(None) }; 4] };
 }
 
 #[wasm_split(panels, fallible)]
@@ -87,6 +93,12 @@ fn load_panels_chunk() -> Result<PanelsCode, ChunkLoadError> {
 /// Returns the exercises' code, which loads with the panel that shows them.
 pub(super) fn exercise_code() -> ExerciseCode {
     PANELS.get().map_or(ExerciseCode::NOT_LOADED, |code| code.exercises)
+}
+
+#[wasm_split(puzzle, fallible)]
+fn load_puzzle_chunk() -> Result<(Renderer, PuzzleCode), ChunkLoadError> {
+    let render: Renderer = |page, ctx, _, panel| page.view_puzzle(ctx, panel);
+    Ok((render, PuzzleCode::default()))
 }
 
 #[wasm_split(sheets, fallible)]
@@ -119,6 +131,7 @@ impl LabPage {
         let chunk = match view {
             LazyView::Sheet(_) | LazyView::Recorder | LazyView::Costs(..) => Chunk::Sheets,
             LazyView::Editor => Chunk::Editor,
+            LazyView::Puzzle => Chunk::Puzzle,
             _ => Chunk::Panels,
         };
         let lang = ctx.props().lang;
@@ -150,6 +163,11 @@ async fn load_renderer(chunk: Chunk) -> Result<(), ChunkLoadError> {
             PANELS.set(Some(code));
             SVG_WRITER.set(Some(code.write_svg));
             code.render
+        }
+        Chunk::Puzzle => {
+            let (render, code) = load_puzzle_chunk().await?;
+            PUZZLE_CODE.set(code);
+            render
         }
         Chunk::Sheets => load_sheets_chunk().await?,
         Chunk::Editor => {

@@ -274,16 +274,7 @@ pub fn generate(
             let frame = RenderOptions { now_us: session.now_us(), is_paused: true, ..diagram_frame(lang) };
             faultscope_export::titled_diagram_svg(session, &frame, theme, site_url)
         }
-        ExportFormat::Spacetime => {
-            let frame = spacetime::SpacetimeOptions {
-                width: SPACETIME_WIDTH,
-                lang,
-                playhead_us: Some(session.now_us()),
-                cone_step: None,
-            };
-            faultscope_export::spacetime(session, window, &frame, theme, site_url)
-                .map_err(|error| error.message(lang))?
-        }
+        ExportFormat::Spacetime => spacetime_svg(session, options, site_url)?,
         ExportFormat::Animation => faultscope_export::animation(
             session,
             &AnimationOptions::new(window),
@@ -313,6 +304,23 @@ pub fn generate(
         })?,
     };
     Ok(ExportOutput { text, warning })
+}
+
+/// Generates [`ExportFormat::Spacetime`], or returns a localised error. Its caller downloads no other format's code.
+pub fn spacetime_svg(
+    session: &Session,
+    options: ExportOptions,
+    site_url: Option<&str>,
+) -> Result<String, String> {
+    let ExportOptions { window, lang, theme } = options;
+    let frame = spacetime::SpacetimeOptions {
+        width: SPACETIME_WIDTH,
+        lang,
+        playhead_us: Some(session.now_us()),
+        cone_step: None,
+    };
+    faultscope_export::spacetime(session, window, &frame, theme, site_url)
+        .map_err(|error| error.message(lang))
 }
 
 /// Returns the size and language of an exported diagram.

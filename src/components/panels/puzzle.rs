@@ -1,0 +1,241 @@
+//! The side panel of a puzzle and of *Step by step*: the task, the numbered moves, and the buttons.
+
+use faultscope_catalogue::places::Place;
+use faultscope_controller::puzzle::{Button, PuzzleIntent, PuzzleView};
+use faultscope_controller::url;
+use faultscope_controller::view::panels::downloads::{ExportOptions, spacetime_svg};
+use web_sys::HtmlElement;
+
+use super::PanelProps;
+use super::copy_field::CopyField;
+use super::downloads::site_url;
+use super::sheet::Sheet;
+use crate::components::icons::icon;
+use crate::components::sentence::unbroken;
+use crate::platform::{files, styles};
+use crate::prelude::*;
+use crate::worker;
+
+/// Properties of [`PuzzlePanel`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct PuzzleProps {
+    pub panel: PanelProps,
+    pub view: Rc<PuzzleView>,
+    /// The puzzle's index among those of its lab, unless it is the user's own.
+    pub index: Option<usize>,
+    pub theme: Theme,
+    /// What releasing the dragged item would do.
+    pub drop_preview: Option<String>,
+    /// Receives the worker's answer to the latest request for a hint.
+    pub on_hint: Callback<String>,
+}
+
+/// The panel, and the instruction below the diagram. A small screen has the task in a sheet, which the title opens.
+#[component]
+pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
+    styles::adopt("puzzle", include_str!("../../../static/css/puzzle.css"));
+    let PuzzleProps { panel, view, .. } = props;
+    let (lang, container) = (panel.lang, use_node_ref());
+    let is_at_start = view.is_puzzle && view.lines.is_empty();
+    let (shows_task, shows_copy) = (use_state_eq(|| is_at_start), use_state_eq(|| false));
+    let (set_task, on_intent) = (shows_task.setter(), panel.on_intent.clone());
+    use_effect_with(view.position, move |&position| {
+        if position > 0 {
+            set_task.set(false);
+        }
+    });
+    use_effect_with(view.title.clone(), move |title| {
+        on_intent.emit(Intent::Title(Some(title.clone())));
+        move || on_intent.emit(Intent::Title(None))
+    });
+    use_hint_request(props);
+    use_visible_move(&container, view, *shows_task);
+    let toggle_task = callback!([shows_task], move |_: MouseEvent| shows_task.set(!*shows_task));
+    let show_copy = callback!([shows_copy], move |is_shown: bool| shows_copy.set(is_shown));
+    let buttons = |buttons: &[Button]| buttons.iter().map(|it| button(it, None, panel)).collect::<Html>();
+    let moves = view.moves.iter().enumerate().map(|(index, it)| button(it, Some(index), panel));
+    let class = classes!(
+        "lesson-pane",
+        "puzzle",
+        shows_task.then_some("shows-task"),
+        view.is_won.then_some("won"),
+        view.is_replay.then_some("real-rule")
+    );
+    html! {
+        <>
+            <section {class} ref={container} aria-labelledby="puzzle-title">
+                <div class="puzzle-task">{ task(props, *shows_task, &toggle_task) }</div>
+                <div class="legal-moves" role="group" aria-label={strings::YOUR_MOVES.get(lang)}>{ for moves }</div>
+                { lines(view, panel) }
+                <div class="puzzle-note" tabindex={view.note.as_ref().map(|_| "0")}>
+                    if let Some(note) = props.drop_preview.as_ref().or(view.note.as_ref()) {
+                        <p>{ unbroken(note) }</p>
+                    } else if view.lines.is_empty() {
+                        <p class="first-instruction">{ &view.instruction }</p>
+                    }
+                </div>
+                <p class="puzzle-count">{ for view.budget.iter().chain([&view.count]).map(|it| html! { <span>{ it }</span> }) }</p>
+                <div class="puzzle-buttons">
+                    <div class="offers">{ buttons(&view.offers) }</div>
+                    <div class="tools">{ buttons(&view.buttons) }</div>
+                    { bar(props, show_copy.reform(|_| true)) }
+                </div>
+            </section>
+            <p class="puzzle-instruction">{ &view.instruction }</p>
+            if *shows_copy { { copy_sheet(props, show_copy.reform(|_| false)) } }
+        </>
+    }
+}
+
+/// Sends each new request for a hint to the worker, and drops the answer to an older one.
+#[hook]
+fn use_hint_request(props: &PuzzleProps) {
+    let on_hint = props.on_hint.clone();
+    use_effect_with(props.view.hint_request.clone(), move |request| {
+        let is_wanted = Rc::new(Cell::new(true));
+        if let Some(request) = request.clone() {
+            let is_wanted = is_wanted.clone();
+            spawn_local(async move {
+                let answer = worker::send_text(&request).await;
+                if is_wanted.get() {
+                    on_hint.emit(answer);
+                }
+            });
+        }
+        move || is_wanted.set(false)
+    });
+}
+
+/// Scrolls to the current line, and restores the focus if a change has removed its button.
+#[hook]
+fn use_visible_move(container: &NodeRef, view: &Rc<PuzzleView>, shows_task: bool) {
+    let (container, was_choosing) = (container.clone(), focus::is_within(".legal-moves"));
+    use_effect_with((view.clone(), shows_task), move |_| {
+        let Some(container) = container.cast::<Element>() else { return };
+        let find = |selector| container.query_selector(selector).ok()??.dyn_into::<HtmlElement>().ok();
+        // Unlike `scrollIntoView`, this never scrolls an embedding page.
+        if let Some((list, line)) = find(".move-lines").zip(find(".move-lines [aria-current]")) {
+            list.set_scroll_top(line.offset_top() - (list.client_height() - line.offset_height()).max(0));
+        }
+        if focus::is_lost() || focus::is_within(".puzzle:not(.shows-task) .close-task") {
+            focus::set(find(".legal-moves button").filter(|_| was_choosing).or_else(|| find("h2")));
+        }
+    });
+}
+
+/// Renders the title, the changed rule and the introduction.
+fn task(props: &PuzzleProps, is_open: bool, toggle: &Callback<MouseEvent>) -> Html {
+    let (view, lang, lab) = (&props.view, props.panel.lang, props.panel.handle.read().lab());
+    let rule = view.rule.as_ref().map(|(original, changed)| {
+        let (label, old, new) = if view.is_replay {
+            (strings::PUZZLE_REAL_RULE, changed, original)
+        } else {
+            (strings::PUZZLE_CHANGED_RULE, original, changed)
+        };
+        html! { <p class="changed-rule"><span>{ label.get(lang) }</span><del>{ old }</del><ins>{ new }</ins></p> }
+    });
+    let close = if view.lines.is_empty() { strings::STUDENT_START } else { strings::CLOSE };
+    html! {
+        <>
+            if let Some(index) = props.index.filter(|_| !host::is_embedded()) {
+                <a class="puzzle-nav all-puzzles" href={Place::Practice.url(lab.id, lang)}>{ fill!(strings::PUZZLE_NUMBER, lang, number = index + 1, count = lab.puzzles.len()) }</a>
+            }
+            <header>
+                <h2 id="puzzle-title" tabindex="-1">if view.is_won && !view.is_replay { { icon(Icon::Check) } }{ &view.title }</h2>
+                if view.is_puzzle {
+                    <button type="button" class="open-task" aria-expanded={is_open.to_string()} onclick={toggle.clone()}>
+                        { strings::PUZZLE_TASK.get(lang) }{ icon(Icon::ChevronDown) }
+                    </button>
+                }
+            </header>
+            if view.is_puzzle {
+                if props.index.is_none() { <p class="user-content">{ strings::USER_CONTENT.get(lang) }</p> }
+                { rule }
+                <p class="puzzle-intro">{ unbroken(&view.intro) }</p>
+                <button type="button" class="btn primary close-task" onclick={toggle.clone()}>{ close.get(lang) }</button>
+            }
+        </>
+    }
+}
+
+/// Renders the numbered moves. Each leads back to its position. Tab reaches one, and the arrow keys the others.
+fn lines(view: &PuzzleView, panel: &PanelProps) -> Html {
+    let line = |(number, text): (usize, &String)| {
+        let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::Puzzle(PuzzleIntent::GoTo(number)));
+        html! {
+            <li class={(number > view.position).then_some("undone")}>
+                <button type="button" aria-current={(number == view.position).then_some("step")}
+                    tabindex={(number != view.position.max(1)).then_some("-1")} {onclick}>
+                    <b>{ number.to_string() }</b><span>{ unbroken(text) }</span>
+                </button>
+            </li>
+        }
+    };
+    html! { <ol class="move-lines" aria-label={strings::PUZZLE_MOVES.get(panel.lang)}>{ for (1..).zip(&view.lines).map(line) }</ol> }
+}
+
+/// Renders a button. If it has an `index` in a list, Tab reaches only the first.
+fn button(button: &Button, index: Option<usize>, panel: &PanelProps) -> Html {
+    let intent = button.intent.clone();
+    let onclick = panel.on_intent.reform(move |_: MouseEvent| intent.clone());
+    html! {
+        <button type="button" class={classes!("btn", button.is_lit.then_some("lit"))} tabindex={(index > Some(0)).then_some("-1")}
+            aria-pressed={button.is_pressed.map(|it| it.to_string())} {onclick}>{ &button.label }</button>
+    }
+}
+
+/// Renders the last row of buttons. After a win, it leads on to the next puzzle.
+fn bar(PuzzleProps { panel, view, index, .. }: &PuzzleProps, on_copy: Callback<MouseEvent>) -> Html {
+    let (lang, lab) = (panel.lang, panel.handle.read().lab());
+    let send = |intent: Intent| panel.on_intent.reform(move |_: MouseEvent| intent.clone());
+    // A button can disable itself, and with `disabled` it would lose the focus.
+    let button = |class: &'static str, label: LocalizedText, onclick: Option<Callback<MouseEvent>>| {
+        let is_disabled = onclick.is_none().then_some("true");
+        html! { <button type="button" {class} aria-disabled={is_disabled} {onclick}>{ label.get(lang) }</button> }
+    };
+    let (has_moved, is_over) = (view.position > 0, view.is_won || view.is_replay);
+    let next = index.filter(|_| is_over && !host::is_embedded()).map(|index| {
+        let (href, label) = match lab.puzzles.get(index + 1) {
+            Some(next) => (format!("#{}/{}", lab.id, next.id), strings::PUZZLE_NEXT),
+            None => (Place::Practice.url(lab.id, lang), strings::PUZZLE_ALL),
+        };
+        html! { <a class="btn puzzle-nav next-puzzle" {href}>{ label.get(lang) }</a> }
+    });
+    html! {
+        <div class="bar">
+            if !is_over { { button("btn undo", strings::UNDO, has_moved.then(|| send(Intent::Undo))) } }
+            { button("btn restart", strings::RESTART_EMBED, has_moved.then(|| send(Intent::Restart))) }
+            if is_over || !view.is_puzzle {
+                { button("btn puzzle-copy", strings::COPY, (has_moved && !view.is_replay).then_some(on_copy)) }
+            } else {
+                { button("btn ask-hint", strings::PUZZLE_HINT, view.can_hint.then(|| send(Intent::Puzzle(PuzzleIntent::Hint)))) }
+            }
+            { next }
+        </div>
+    }
+}
+
+/// Renders the sheet with the numbered moves, their link and their space-time diagram.
+fn copy_sheet(props: &PuzzleProps, on_close: Callback<Intent>) -> Html {
+    let (view, lang) = (&props.view, props.panel.lang);
+    let lines = (1..=view.position).zip(&view.lines).map(|(number, line)| format!("{number}. {line}"));
+    let (text, link) = (Vec::from_iter(lines).join("\n"), route::base_url() + &url::fragment(&view.link));
+    let options = ExportOptions { window: view.window, lang, theme: props.theme };
+    let onclick = callback!([panel = props.panel.clone()], move |_: MouseEvent| {
+        let name = format!("{}-moves.svg", panel.handle.read().lab().id);
+        let saved = spacetime_svg(&panel.handle.read(), options, site_url().as_deref()).and_then(|svg| {
+            files::download_text(&name, "image/svg+xml", &svg)
+                .map_err(|_| strings::DOWNLOAD_BLOCKED.get(lang).to_owned())
+        });
+        if let Err(reason) = saved {
+            panel.on_intent.emit(Intent::Notify(reason));
+        }
+    });
+    html! {
+        <Sheet title={strings::COPY.get(lang)} class="sharing" {lang} on_intent={on_close}>
+            <CopyField id="puzzle-moves" title={strings::PUZZLE_MOVES} help={strings::PUZZLE_MOVES_HELP} {text} {lang} />
+            <CopyField id="puzzle-link" title={strings::LINK} help={strings::PUZZLE_LINK_HELP} text={link} {lang} />
+            <button type="button" class="btn" data-export="moves" {onclick}>{ icon(Icon::File) }{ strings::PUZZLE_SAVE_DIAGRAM.get(lang) }</button>
+        </Sheet>
+    }
+}

@@ -1,0 +1,27 @@
+//! Connects the panel of a puzzle and of *Step by step* to the lab page. It loads with the puzzles' chunk.
+
+use faultscope_controller::Input;
+use faultscope_controller::lesson::LessonState;
+
+use super::{LabPage, Msg};
+use crate::components::panels::{PanelProps, PuzzlePanel, PuzzleProps};
+use crate::prelude::*;
+
+impl LabPage {
+    /// Renders the panel. A direct call would add its code to the first download.
+    pub(super) fn view_puzzle(&self, ctx: &Context<Self>, panel: PanelProps) -> Html {
+        let Some(view) = self.controller.puzzle_view() else { return Html::default() };
+        let id =
+            if let LessonState::Puzzle(source) = self.controller.lesson_state() { source.id } else { "" };
+        let index = panel.handle.read().lab().puzzles.iter().position(|it| it.id == id);
+        let props = PuzzleProps {
+            panel,
+            view,
+            index,
+            theme: ctx.props().resolved_theme,
+            drop_preview: self.diagrams.show_drop_preview(),
+            on_hint: ctx.link().callback(|answer| Msg::Input(Input::HintFound(answer))),
+        };
+        html! { <PuzzlePanel key={id} ..props /> }
+    }
+}
