@@ -53,6 +53,7 @@ mod playback;
 mod playground;
 mod practice;
 mod prelude;
+mod puzzles;
 mod responsive;
 mod screen_reader;
 mod selftest;
@@ -119,6 +120,7 @@ fn main() -> std::process::ExitCode {
         playground::CHECKS,
         binaries::CHECKS,
         practice::CHECKS,
+        puzzles::CHECKS,
         network_policy::CHECKS,
         responsive::CHECKS,
         screen_reader::CHECKS,

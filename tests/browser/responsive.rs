@@ -280,7 +280,7 @@ fn goal_controls_are_visible(lab: &'static Lab) {
 }
 
 /// Returns the texts of the displayed elements that match `selector`, and are cut short, off screen or covered.
-fn obscured(page: &mut Page, selector: &str) -> Value {
+pub(super) fn obscured(page: &mut Page, selector: &str) -> Value {
     page.eval(&format!(
         "[...document.querySelectorAll({selector:?})].filter(it => {{
             const {{ left, top, width, height }} = it.getBoundingClientRect();
