@@ -80,7 +80,13 @@ impl Story {
         };
         let introduce = |result: &Remark| {
             let change = change.filter(|it| result.names_nodes_of(it) != Some(true));
-            change.and_then(|it| result.after(it, lang)).unwrap_or_else(|| result.clone())
+            // The title of a variant can be long.
+            let brief = made.is_switch.then(|| {
+                Remark::new(RemarkKind::Move, None, strings::NARRATOR_SWITCHED_BRIEFLY.get(lang), voice)
+            });
+            change
+                .and_then(|it| result.after(it, lang).or_else(|| result.after(brief.as_ref()?, lang)))
+                .unwrap_or_else(|| result.clone())
         };
         let told = |event: &Event| {
             remarks.iter().find(|it| (it.kind, it.line) == (RemarkKind::Event(event.step()), event.line))
