@@ -94,7 +94,7 @@ pub(crate) struct SearchArgs {
 pub(crate) struct RulesArgs {
     /// Lab whose rules to show.
     pub(crate) lab: String,
-    /// Search for new counterexamples in every correct variant, with and without random faults.
+    /// Search for new counterexamples in every correct variant, with the faults of `check`.
     #[arg(long)]
     pub(crate) search: bool,
     /// Number of seeds to search per variant.

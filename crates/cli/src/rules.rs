@@ -1,7 +1,7 @@
 //! `faultscope rules`: shows what fails when each protocol rule is disabled.
 
 use faultscope_framework::analysis::ablation;
-use faultscope_framework::analysis::ablation::{RuleAblation, size};
+use faultscope_framework::analysis::ablation::{RuleAblation, SHORT_TRIAL_US, TRIAL_DURATION_US, size};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 
 use crate::arguments::RulesArgs;
@@ -9,7 +9,7 @@ use crate::prelude::*;
 use crate::{progress, run};
 
 /// Prints one line per switchable rule, in the format that labs store: the rule id, the violated property and
-/// the run spec.
+/// the run spec, or else what the rule is for.
 pub(crate) fn execute(args: &RulesArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let lab = faultscope_catalogue::lab(&args.lab).ok_or_else(|| run::unknown_lab_error(&args.lab))?;
     let rows: Vec<(&str, Option<(String, String)>)> = if args.search {
@@ -23,19 +23,27 @@ pub(crate) fn execute(args: &RulesArgs, out: &mut dyn Write) -> Result<CliOutcom
         bar.finish_and_clear();
         found
     } else {
-        let stored = |ablation: RuleAblation| {
+        let stored = |ablation: RuleAblation<'_>| {
             ablation.counterexample.map(|(property, run)| (property.to_owned(), run.to_owned()))
         };
         ablation::stored_results(lab).map(|ablation| (ablation.rule, stored(ablation))).collect()
     };
     for (rule, found) in &rows {
-        let (property, run) = found.as_ref().map_or(("-", ""), |(property, run)| (property, run));
+        let purpose = ablation::stored_results(lab).find(|it| it.rule == *rule).and_then(|it| it.purpose);
         if args.json {
             let description = lab.rule(rule).map(|rule| rule.description.get(Lang::En));
             let found = found.as_ref().map(|(property, run)| json!({"property": property, "run": run}));
-            writeln!(out, "{}", json!({"rule": rule, "description": description, "counterexample": found}))?;
+            let purpose = purpose.map(|[en, _]| en);
+            let row = json!({"rule": rule, "description": description, "counterexample": found, "purpose": purpose});
+            writeln!(out, "{row}")?;
         } else {
-            writeln!(out, "{}", format!("{rule} {property} {run}").trim_end())?;
+            match (found, purpose) {
+                (Some((property, run)), _) => writeln!(out, "{rule} {property} {run}")?,
+                // A search rewrites the lab's file, which has both languages.
+                (None, Some([en, zh])) if args.search => writeln!(out, "{rule} - {en} | {zh}")?,
+                (None, Some([en, _])) => writeln!(out, "{rule} - {en}")?,
+                (None, None) => writeln!(out, "{rule} -")?,
+            }
         }
     }
     if !args.json && rows.iter().any(|(_, found)| found.is_none()) {
@@ -47,18 +55,13 @@ pub(crate) fn execute(args: &RulesArgs, out: &mut dyn Write) -> Result<CliOutcom
     Ok(CliOutcome::Passed)
 }
 
-/// Returns the smallest counterexample from three sources: random faults in the first correct variant that
-/// fails without the rule, naive variants that lack only this rule, and the lab's stored run, which may use
+/// Returns the smallest counterexample from three sources: random faults in the correct variants
+/// without the rule, naive variants that lack only this rule, and the lab's stored run, which may use
 /// hand-picked settings that the search never tries.
 fn find_counterexample(lab: &'static Lab, rule: &str, seeds: u64) -> Option<(String, String)> {
-    let variants = ablation::trials(lab, rule, 0).len();
-    let from_random_faults = (0..variants).find_map(|index| {
-        let failing = (0..seeds).into_par_iter().filter_map(|seed| {
-            let trial = ablation::trials(lab, rule, seed).into_iter().nth(index)?;
-            let result = trial.evaluate();
-            let has_violation = result.violations().next().is_some();
-            has_violation.then_some((trial, result))
-        });
+    let from_random_faults = [SHORT_TRIAL_US, TRIAL_DURATION_US].into_iter().find_map(|until_us| {
+        let failing =
+            (0..seeds).into_par_iter().flat_map_iter(|seed| ablation::failures(lab, rule, seed, until_us));
         ablation::shortest(failing.collect()).map(|(property, shrunk)| (property, shrunk.run))
     });
     let found = from_random_faults

@@ -144,7 +144,8 @@ macro_rules! tests {
                 slow built_in disabling_a_rule_never_panics,
                 fast built_in code_listing_lines_are_executed,
                 slow built_in ablations_violate_only_without_their_rule,
-                fast built_in rules_without_counterexample_have_a_reason,
+                fast built_in rules_without_counterexample_have_a_purpose,
+                slow built_in rules_without_counterexample_pass_the_random_check,
             }
             settling {
                 fast built_in settling_time_covers_every_duration,

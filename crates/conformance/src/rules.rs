@@ -112,7 +112,7 @@ pub fn code_listing_lines_are_executed(lab: &'static Lab) {
 
 /// Each stored ablation violates its property, and stops doing so when the rule is enabled.
 pub fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
-    let ablations: Vec<RuleAblation> = ablation::stored_results(lab).collect();
+    let ablations: Vec<RuleAblation<'_>> = ablation::stored_results(lab).collect();
     let ids: Vec<&str> = ablations.iter().map(|ablation| ablation.rule).collect();
     assert_eq!(
         ids,
@@ -120,7 +120,7 @@ pub fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
         "{0}: regenerate ablations.txt with `faultscope rules {0} --search`",
         lab.id
     );
-    for RuleAblation { rule, counterexample } in ablations {
+    for RuleAblation { rule, counterexample, .. } in ablations {
         let Some((property, run)) = counterexample else { continue };
         assert!(
             ablation::violates(lab, &run.parse().expect("the stored run should parse"), property),
@@ -135,16 +135,22 @@ pub fn ablations_violate_only_without_their_rule(lab: &'static Lab) {
     }
 }
 
-/// The ablation test skips a rule without a stored run, so each such rule must be listed in `rule_gaps.txt`.
-///
-/// Each line has the rule and the reason why `faultscope rules LAB --search` found no counterexample. The reasons are
-/// arguments, not proofs. "open" marks a rule for which a counterexample may well exist.
-pub fn rules_without_counterexample_have_a_reason(lab: &'static Lab) {
-    let missing = ablation::stored_results(lab).filter(|ablation| ablation.counterexample.is_none());
-    let mut gaps = Vec::from_iter(missing.map(|ablation| format!("{} ", ablation.rule)));
-    for line in data_lines(lab, "rule_gaps.txt") {
-        let index = gaps.iter().position(|gap| line.trim_end().starts_with(gap));
-        gaps.remove(index.unwrap_or_else(|| panic!("stale, repeated or without a reason: {line}")));
+pub fn rules_without_counterexample_have_a_purpose(lab: &'static Lab) {
+    for RuleAblation { rule, counterexample, purpose } in ablation::stored_results(lab) {
+        let is_explained = counterexample.is_some() || purpose.is_some();
+        assert!(
+            is_explained,
+            "ablations.txt: write “{rule} - ENGLISH | CHINESE”, saying what the rule is for"
+        );
     }
-    assert!(gaps.is_empty(), "missing from tests/data/rule_gaps.txt: {gaps:?}");
+}
+
+/// Where the table has no counterexample, `faultscope check --seeds 0..16 --until 2s` finds none in any correct variant.
+pub fn rules_without_counterexample_pass_the_random_check(lab: &'static Lab) {
+    for RuleAblation { rule, .. } in ablation::stored_results(lab).filter(|it| it.counterexample.is_none()) {
+        let failures = (0..16).flat_map(|seed| ablation::failures(lab, rule, seed, ablation::SHORT_TRIAL_US));
+        if let Some((property, shrunk)) = ablation::shortest(failures.collect()) {
+            panic!("ablations.txt should have: {rule} {property} {}", shrunk.run);
+        }
+    }
 }

@@ -21,7 +21,6 @@ mod pacing;
 mod products;
 mod reported_runs;
 mod request_liveness;
-mod rules;
 mod search;
 mod settling;
 mod skills;

@@ -1,7 +1,8 @@
 //! Rule ablation: the shortest known counterexample when a protocol rule is disabled.
 //!
-//! Each lab stores one line per switchable rule: the rule id, followed by the property and run spec, or by
-//! `-` if none was found. `faultscope rules LAB --search` regenerates the file and a test replays it.
+//! Each lab stores one line per switchable rule: `RULE PROPERTY RUN` or, if no counterexample was found,
+//! `RULE - ENGLISH | CHINESE`, which says what the rule is for. `faultscope rules LAB --search` regenerates the file. Tests
+//! replay each run, and search again for each `-`.
 
 use faultscope_lab::schema::{DISABLED_RULES_KEY, Settings};
 use faultscope_lab::{Correctness, Lab, Variant};
@@ -13,26 +14,37 @@ use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::evaluate_property;
 use crate::run::session::Session;
 
-/// The duration of each trial, in microseconds. It leaves time for liveness after the faults heal.
+/// The duration of a short trial's faults, in microseconds.
+pub const SHORT_TRIAL_US: u64 = 2_000_000;
+/// The duration of a long trial, in microseconds. It leaves time for liveness after the faults heal.
 pub const TRIAL_DURATION_US: u64 = 20_000_000;
 /// The number of counterexamples to shrink, starting with those that have the fewest actions.
 const MAX_SHRINK_CANDIDATES: usize = 3;
 
 /// The stored result of disabling one rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RuleAblation {
+pub struct RuleAblation<'a> {
     /// The rule's id.
-    pub rule: &'static str,
+    pub rule: &'a str,
     /// The violated property and the counterexample's run spec, if one was found.
-    pub counterexample: Option<(&'static str, &'static str)>,
+    pub counterexample: Option<(&'a str, &'a str)>,
+    /// What a rule without a counterexample is for, in English and Chinese.
+    pub purpose: Option<[&'a str; 2]>,
 }
 
-/// Parses the stored result for each switchable rule, in the protocol's order.
-pub fn stored_results(lab: &Lab) -> impl Iterator<Item = RuleAblation> {
-    lab.rule_counterexamples.lines().filter_map(|line| {
-        let mut tokens = line.split_whitespace();
-        Some(RuleAblation { rule: tokens.next()?, counterexample: tokens.next().zip(tokens.next()) })
+/// Parses the text of a lab's file.
+pub fn parse_results(text: &str) -> impl Iterator<Item = RuleAblation<'_>> {
+    text.lines().filter_map(|line| {
+        let (rule, result) = line.split_once(' ')?;
+        let purpose = result.strip_prefix("- ").and_then(|texts| texts.split_once(" | ")).map(<[_; 2]>::from);
+        let counterexample = result.split_once(' ').filter(|(property, _)| *property != "-");
+        Some(RuleAblation { rule, counterexample, purpose })
     })
+}
+
+/// Returns the stored result for each switchable rule, in the protocol's order. The web build has none, and fetches the file.
+pub fn stored_results(lab: &Lab) -> impl Iterator<Item = RuleAblation<'static>> {
+    parse_results(lab.rule_counterexamples)
 }
 
 /// Returns the stored counterexample if it still violates its property without the rule and satisfies it with
@@ -60,17 +72,21 @@ fn correct_variants(lab: &Lab) -> impl Iterator<Item = &'static dyn Variant> {
     lab.variants.iter().copied().filter(|variant| variant.info().correctness == Correctness::Correct)
 }
 
-/// Creates one trial per correct variant with `rule` disabled. Every seed except 0 injects random faults.
-pub fn trials(lab: &'static Lab, rule: &str, seed: u64) -> Vec<Trial> {
+/// Returns the correct variants' trials that violate a claim with `rule` disabled. They are those of `faultscope check` with
+/// this seed and duration.
+pub fn failures(lab: &'static Lab, rule: &str, seed: u64, until_us: u64) -> Vec<(Trial, TrialResult)> {
     let trial = |variant: &'static dyn Variant| {
         let schema = variant.settings();
         let setting = schema.iter().find(|setting| setting.key == DISABLED_RULES_KEY)?;
         let mut settings = Settings::defaults(&schema);
         settings.set(DISABLED_RULES_KEY, setting.parse(rule)?);
-        let faults = if seed == 0 { FaultPlan::None } else { FaultPlan::Random(seed) };
-        Some(Trial { lab, variant, settings, seed, faults, until_us: TRIAL_DURATION_US })
+        let trial = Trial { lab, variant, settings, seed, faults: FaultPlan::Mixed(seed), until_us };
+        Some(trial.with_settling_time().evaluate_until_decided())
     };
-    correct_variants(lab).filter_map(trial).collect()
+    correct_variants(lab)
+        .filter_map(trial)
+        .filter(|(_, result)| result.violations().next().is_some())
+        .collect()
 }
 
 /// Shrinks the smallest failing trials and returns the shortest counterexample with its property.
