@@ -118,6 +118,12 @@ fn fired_rule_is_highlighted_and_navigable(lab: &'static Lab) {
         page.click(&format!("{row} .inline-btn:first-child"));
         wait_for_step(&mut page, first);
     }
+    // An opened rule shows its counterexample and all its buttons.
+    page.click(".rules details:has(.rule-purpose .icon) summary");
+    page.fast_forward_until(
+        "[...document.querySelectorAll('.rules [open] .btn')].filter(it => (box =>
+            it.contains(document.elementFromPoint(box.x + 8, box.y + box.height / 2)))(it.getBoundingClientRect())).length === 3",
+    );
     page.finish();
 }
 

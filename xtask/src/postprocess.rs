@@ -174,7 +174,7 @@ fn asset_url(page: &str, name: &str, content: &[u8]) -> String {
 
 /// Writes one JSON file per lab that maps lesson names to their sources. This compresses a third better than
 /// separate files, and later lessons need no further request. Each lab's narrator is a file of its own, since *Play*
-/// needs no lesson.
+/// needs no lesson, and so are its rules' counterexamples.
 fn write_lessons(root: &Path, site: &Path) -> Result<()> {
     let labs = root.join("labs");
     let mut bundles: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
@@ -187,6 +187,8 @@ fn write_lessons(root: &Path, site: &Path) -> Result<()> {
         } else if let Some(lab) = file.file_name().and_then(|name| name.to_str()?.strip_suffix(".narrator")) {
             // Hosts compress only the types that they know.
             fs::write(folder.join(format!("{lab}-narrator.txt")), fs::read(labs.join(&file))?)?;
+        } else if let Some(lab) = file.iter().next().filter(|_| file.ends_with("src/ablations.txt")) {
+            fs::write(folder.join(format!("{}-rules.txt", lab.display())), fs::read(labs.join(&file))?)?;
         }
     }
     for (lab, lessons) in bundles {

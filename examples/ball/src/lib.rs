@@ -25,7 +25,7 @@ type Step<'a> = TypedStep<'a, Player>;
 /// The lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "ball:again;r1;s1;players=3;@12000cut.n3;@30000heal",
     opening: "ball:again;r1;s1;players=3",
     ..strings::LAB

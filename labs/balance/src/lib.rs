@@ -34,7 +34,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["algorithm", "servers", "checks", "retries", "breaker", "limiter"],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "balance:round-robin;r1;s4;requests=0;workers=2;service_us=60000;@5000do.c1.rate.45;\
         @10000do.c2.rate.40;@700000crash.n3;@2000000restart.n3",
     opening: "balance:round-robin;r1;s1;requests=0;workers=6;service_us=100000;latency_us=40000-50000;check_timeout_us=110000;\

@@ -33,7 +33,7 @@ const MAX_PROCESSES: usize = 4;
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["processes", "relay", "retry_us", "latency_us", "loss_ppm", "fifo"],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "broadcast:causal;r1;s1;automatic=off;@1000latency.n1-n3.45000;@10000do.n1.broadcast;\
         @25000do.n2.broadcast;@60000do.n3.broadcast",
     // With this seed, Bob's answer is about to overtake Alice's question on the way to Carol. The retry

@@ -38,7 +38,7 @@ pub static LAB: Lab = Lab {
         "acknowledgements",
         "loss_ppm",
     ],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "byzantine:oral;r1;s1;automatic=off;@1000do.n1.tell.n4.retreat;@2000do.n1.order.attack;\
         @35000do.n1.tell.n3.retreat;@36000do.n1.order.attack",
     // An opening must be correct, so three generals are one tap away. There n3 is the traitor, and the command leaves

@@ -36,7 +36,7 @@ pub static LAB: Lab = Lab {
     main_settings: &["workload", "readers", "writers", "ttl_us", "delay_us", "replica", "lag_us"],
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "cache:write-delete;r1;s1;automatic=off;@10000do.c1.next;@20000do.c1.next;@30000do.c2.next;\
         @40000do.c2.next;@50000do.c1.next",
     opening: "cache:lease;r1;s1",

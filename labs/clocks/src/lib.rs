@@ -29,7 +29,7 @@ type Step<'a> = TypedStep<'a, Process>;
 /// The clocks lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "clocks:vector;r1;s1;automatic=off;@10000do.n1.event;@15000do.n3.event;@20000do.n1.send.n2;\
         @35000do.n1.event;@40000do.n2.send.n3;@55000do.n3.send.n1",
     // Events are rare enough that timestamps still have one digit when the opening starts. The latency is left

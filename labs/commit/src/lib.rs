@@ -54,7 +54,7 @@ pub static LAB: Lab = Lab {
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "commit:2pc;r1;s2;participants=3;clients=1;transfers=0;accounts=1;@10000do.c1.transfer.20.n2.n3.n4;\
                 @160000do.c1.transfer.20.n3.n2.n4;@225000crash.n1;@600000restart.n1;t20",
     opening: "commit:2pc;r1;s7;participants=3;clients=1;accounts=1;think_us=60000-80000",

@@ -41,7 +41,7 @@ pub static LAB: Lab = Lab {
         "loss_ppm",
         "duplicate_ppm",
     ],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "crdt:or-set;r1;s1;automatic=off;@10000do.n1.add.milk;@25000cut.n3;@30000do.n1.remove.milk;\
         @45000do.n3.add.milk;@70000heal;@75000do.n3.add.jam",
     opening: "crdt:or-set;r1;s1",

@@ -42,7 +42,7 @@ pub static LAB: Lab = Lab {
         "loss_ppm",
     ],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",
     opening: "detector:heartbeat;r1;s1;latency_us=40000-50000",
     opening_exceptions: &[

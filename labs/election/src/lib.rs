@@ -40,7 +40,7 @@ pub static LAB: Lab = Lab {
         "loss_ppm",
     ],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "election:bully;r1;s4;start=settled;@50000cut.n1_n2_n3;@900000heal;@1300000crash.n5;@2000000restart.n5",
     opening: "election:bully;r1;s1;start=elect",
     hidden_variants: &["lease-not-extended"],

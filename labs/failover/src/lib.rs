@@ -30,7 +30,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["decider", "beat_us", "detect_us", "decide_us", "start_us", "ttl_us"],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "failover:witness;r1;s1;think_us=80000-160000;@600000crash.z1",
     opening: "failover:witness;r1;s1;clients=1;think_us=20000-80000;latency_us=20000-25000",
     ..strings::LAB

@@ -34,7 +34,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["redundancy", "healer", "check_us", "check_timeout_us", "start_us", "call_us"],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "incident:whole;r1;s1;@1000000crash.n3;@5000000restart.n3",
     opening: "incident:whole;r1;s1;clients=3;think_us=1000-8000;latency_us=10000-12000;call_us=54000;check_us=250000",
     ..strings::LAB

@@ -40,7 +40,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "isolation:repeatable-read;r1;s1;automatic=off;@10000do.c1.next;@15000do.c2.next;\
         @30000do.c1.next;@35000do.c2.next;@50000do.c1.next;@55000do.c2.next",
     opening: "isolation:repeatable-read;r1;s1",

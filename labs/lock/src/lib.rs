@@ -36,7 +36,7 @@ pub static LAB: Lab = Lab {
         "watches",
         "latency_us",
     ],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000;@100000pause.c1;@600000resume.c1",
     opening: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000",
     hidden_settings: &["session_least_us", "session_tick_us"],

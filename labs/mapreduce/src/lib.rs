@@ -39,7 +39,7 @@ pub static LAB: Lab = Lab {
     #[cfg(not(target_family = "wasm"))]
     tools: &[tool::TOOL],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
     opening: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
     hidden_variants: &["keep-dead-maps"],

@@ -38,7 +38,7 @@ const MAX_VALUE: u64 = 9_999_999;
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["proposers", "acceptors", "phase_timeout_us", "backoff", "latency_us", "loss_ppm"],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "paxos:single;r1;s3;think_us=300000-300000;@400000crash.n5;@900000restart.n5;t45",
     opening: "paxos:single;r1;s3;think_us=1000000-1000000",
     ..strings::LAB

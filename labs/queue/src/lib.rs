@@ -45,7 +45,7 @@ pub static LAB: Lab = Lab {
         "poison",
         "work_us",
     ],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "queue:eligible-leader-replicas;r1;s4;partitions=2;consumers=2;think_us=60000-100000;\
         @900000crash.n2;@1600000restart.n2",
     opening: "queue:eligible-leader-replicas;r1;s1;think_us=60000-100000",

@@ -33,7 +33,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["servers", "replicas", "read_quorum", "write_quorum", "versions", "anti_entropy_us"],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "quorum:strict;r1;s4;servers=5;replicas=5;read_quorum=3;write_quorum=3;commands=0;\
         @10000do.c1.write.1.4;@60000cut.c1.n4_n5;@70000do.c1.write.1.7;@110000heal;@120000crash.n1;\
         @120000latency.n2-c2.30000-30000;@130000do.c2.read.1;@250000restart.n1;@300000do.c1.write.1.9;\

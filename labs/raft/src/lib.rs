@@ -41,7 +41,7 @@ pub static LAB: Lab = Lab {
         "snapshot_after",
     ],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "raft:basic;r1;s1;servers=5;clients=1;think_us=100000-150000;@600000crash.n1;@1200000restart.n1;t16",
     opening: "raft:basic;r1;s1;servers=5;clients=1;think_us=150000-250000",
     // The page opens on the first election.

@@ -30,7 +30,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["branches", "method", "interval_us", "latency_us", "loss_ppm", "fifo"],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t70",
     opening: "recovery:coordinated;r1;s1;clients=2;interval_us=200000",
     ..strings::LAB

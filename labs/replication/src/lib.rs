@@ -30,7 +30,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["standbys", "wait_for", "confirm", "ask", "detect_us", "latency_us"],
     experiments: experiments::strings::experiment::ALL,
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000;\
         @900000crash.n1;@2000000restart.n1",
     opening: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000",

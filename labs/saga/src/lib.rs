@@ -34,7 +34,7 @@ const UNLIMITED: i32 = 2_000_000_000;
 pub static LAB: Lab = Lab {
     variants: VARIANTS,
     main_settings: &["money", "seats", "rooms", "step_timeout_us", "try_timeout_us", "retry_us", "loss_ppm"],
-    rule_counterexamples: include_str!("ablations.txt"),
+    rule_counterexamples: faultscope_lab::embedded(include_str!("ablations.txt")),
     preview_spec: "saga:orchestrated;r1;s4;clients=1;rooms=0;t20",
     opening: "saga:orchestrated;r1;s1;clients=1;rooms=1;think_us=60000-80000",
     ..strings::LAB

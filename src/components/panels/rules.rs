@@ -1,9 +1,10 @@
 //! The protocol's rules and their sources, highlighting those applied by the current step.
 //!
-//! The user can seek to a rule's next or previous use, disable it, or open a counterexample that shows why it
+//! The user can seek to a rule's next or previous use, disable it, go on step by step without it, or open a counterexample that shows why it
 //! is needed.
 
 use faultscope_controller::panes::Pane;
+use faultscope_controller::view::panels::rules::{step_by_step_link, toggled_rules};
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::run::session::Breakpoint;
 use faultscope_lab::Rule;
@@ -34,6 +35,19 @@ pub(crate) fn Rules(props: &PanelProps) -> Html {
         let list = list.clone();
         use_effect_with((session.step(), active.first().copied()), move |_| scroll_to_active(&list));
     }
+    let results = use_state(|| Err::<String, _>(strings::LOADING));
+    let (set_results, is_shown) = (results.setter(), !rules.is_empty() && !panes::is_collapsed(Pane::Rules));
+    use_effect_with(is_shown.then_some(session.lab().id), move |lab| {
+        let Some(path) = lab.map(|lab| format!("lessons/{lab}-rules.txt")) else { return };
+        spawn_local(async move {
+            let text = host::fetch_text(&path).await.ok().and_then(|text| text.as_string());
+            set_results.set(text.ok_or(strings::RULES_NOT_FETCHED));
+        });
+    });
+    let row = |rule: &'static Rule| {
+        let purpose = rule_purpose(rule, &results, session.lab(), props);
+        rule_row(rule, active.contains(&rule.id), purpose, props)
+    };
     if rules.is_empty() {
         return html! {};
     }
@@ -45,35 +59,33 @@ pub(crate) fn Rules(props: &PanelProps) -> Html {
             </header>
             if !panes::is_collapsed(Pane::Rules) {
                 <ol class="scroll" ref={list} onwheel={|_: WheelEvent| record_user_scroll()} ontouchmove={|_: TouchEvent| record_user_scroll()}>
-                    { for rules.iter().map(|rule| rule_row(rule, active.contains(&rule.id), &session, lang, &props.on_intent)) }
+                    { for rules.iter().map(row) }
                 </ol>
             }
         </section>
     }
 }
 
-fn rule_row(
-    rule: &'static Rule,
-    is_active: bool,
-    session: &Session,
-    lang: Lang,
-    on_intent: &Callback<Intent>,
-) -> Html {
+fn rule_row(rule: &'static Rule, is_active: bool, purpose: Html, panel: &PanelProps) -> Html {
+    let (session, lang, on_intent) = (panel.handle.read(), panel.lang, &panel.on_intent);
     let is_disabled = session.settings().disabled_rules().any(|id| id == rule.id);
     let emit = |intent: Intent| on_intent.reform(move |_: MouseEvent| intent.clone());
     let (next, back) =
         (Intent::RunTo(Breakpoint::Rule(rule.id)), Intent::RewindTo(Breakpoint::Rule(rule.id)));
     let sentence = rule.description.get(lang);
     let label = |text: LocalizedText| fill!(text, lang, rule = sentence);
+    let ontoggle = |event: Event| {
+        focus::scroll_into_view(&event.target_unchecked_into::<Element>(), "[open] > :last-child");
+    };
     html! {
         <li class={classes!(is_active.then_some("active"), is_disabled.then_some("rule-disabled"))} aria-current={is_active.then_some("step")}
             data-rule={rule.id}>
-            <details>
+            <details {ontoggle}>
                 <summary class="rule">
                     if is_disabled { <b>{ strings::RULE_DISABLED.get(lang) }</b> }
                     { sentence }<cite>{ rule.source }</cite>
                 </summary>
-                { rule_controls(rule, is_disabled, session, lang, on_intent) }
+                { rule_controls(rule, is_disabled, purpose, panel) }
             </details>
             <span class="btn-group">
                 <button type="button" class="inline-btn" title={strings::PREVIOUS_USE.get(lang)} aria-label={label(strings::PREVIOUS_USE_LABEL)}
@@ -85,41 +97,52 @@ fn rule_row(
     }
 }
 
-/// Renders the buttons that toggle a rule and open its counterexample.
-fn rule_controls(
-    rule: &'static Rule,
-    is_disabled: bool,
-    session: &Session,
-    lang: Lang,
-    on_intent: &Callback<Intent>,
-) -> Html {
+/// Renders what a rule is for, and the button that opens its counterexample. `results` is the lab's file, or why that is missing.
+fn rule_purpose(rule: &Rule, results: &Result<String, LocalizedText>, lab: &Lab, panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let result =
+        results.as_ref().ok().and_then(|text| ablation::parse_results(text).find(|it| it.rule == rule.id));
+    let (text, run) =
+        match (results, result.and_then(|it| it.counterexample), result.and_then(|it| it.purpose)) {
+            (Err(reason), ..) => (reason.get(lang).to_owned(), None),
+            (_, Some((property, run)), _) => {
+                let title = lab.property(property).map_or(property, |info| info.title.get(lang));
+                (fill!(strings::RULE_VIOLATION, lang, property = title), Some(run.to_owned()))
+            }
+            (.., Some(purpose)) => {
+                (fill!(strings::RULE_NO_COUNTEREXAMPLE, lang, purpose = purpose[lang as usize]), None)
+            }
+            _ => return Html::default(),
+        };
+    html! {
+        <>
+            <p>{ text }</p>
+            if let Some(onclick) = run.map(|run| panel.on_intent.reform(move |_: MouseEvent| Intent::Open(run.clone()))) {
+                <button type="button" class="btn" {onclick}>{ icon(Icon::Play) }{ strings::SHOW_RULE_COUNTEREXAMPLE.get(lang) }</button>
+            }
+        </>
+    }
+}
+
+/// Renders a rule's `purpose`, and the buttons that disable it.
+fn rule_controls(rule: &'static Rule, is_disabled: bool, purpose: Html, panel: &PanelProps) -> Html {
+    let (session, lang, on_intent) = (panel.handle.read(), panel.lang, &panel.on_intent);
     let controls_rule = |setting: &&Setting| setting.kind.rules().contains(&rule.id);
     if !session.schema().iter().any(|setting| controls_rule(&setting)) {
         return html! { <p class="muted">{ strings::RULE_NOT_SWITCHABLE.get(lang) }</p> };
     }
-    let others = session.settings().disabled_rules().filter(|id| *id != rule.id);
-    let disabled: Vec<&str> = others.chain((!is_disabled).then_some(rule.id)).collect();
-    let value = if disabled.is_empty() { "none".to_owned() } else { disabled.join("+") };
+    let value = toggled_rules(&session, rule.id, !is_disabled);
     let toggle = on_intent.reform(move |_: MouseEvent| Intent::Setting(DISABLED_RULES_KEY, value.clone()));
-    let counterexample = ablation::stored_results(session.lab())
-        .find(|result| result.rule == rule.id)
-        .and_then(|result| result.counterexample);
-    let violation = counterexample.map(|(property, run)| {
-        let title = session.lab().property(property).map_or(property, |info| info.title.get(lang));
-        let open = on_intent.reform(move |_: MouseEvent| Intent::Open(run.to_owned()));
-        html! {
-            <>
-                <button type="button" class="btn" onclick={open}>{ icon(Icon::Play) }{ strings::SHOW_RULE_COUNTEREXAMPLE.get(lang) }</button>
-                <p class="muted">{ fill!(strings::RULE_VIOLATION, lang, property = title) }</p>
-            </>
-        }
-    });
+    let handle = panel.handle.clone();
+    let step =
+        on_intent.reform(move |_: MouseEvent| Intent::Open(step_by_step_link(&handle.read(), rule.id)));
     html! {
         <div class="rule-purpose">
+            { purpose }
             <button type="button" class="btn" aria-pressed={is_disabled.to_string()} onclick={toggle}>
                 { if is_disabled { strings::ENABLE_RULE } else { strings::DISABLE_RULE }.get(lang) }
             </button>
-            { violation.unwrap_or_else(|| html! { <p class="muted">{ strings::RULE_NO_COUNTEREXAMPLE.get(lang) }</p> }) }
+            <button type="button" class="btn rule-steps" onclick={step}>{ strings::STEP_WITHOUT_RULE.get(lang) }</button>
         </div>
     }
 }

@@ -8,6 +8,7 @@ pub mod event_log;
 pub mod exercise;
 pub mod experiment_form;
 pub mod fault_forms;
+pub mod rules;
 pub mod search_form;
 pub mod settings;
 pub mod share;

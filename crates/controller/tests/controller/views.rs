@@ -151,3 +151,18 @@ fn play_link_and_recap_lead_to_the_start_of_play() {
     page.send(Intent::SetViewMode(Play));
     assert_eq!(state(&page), state(&Page::open("play:raft")));
 }
+
+#[test]
+#[ignore = "slow"]
+fn any_rule_can_be_disabled_and_opened_step_by_step() {
+    for lab in LABS {
+        let start = Page::open(&format!("play:{}", lab.id)).session().fork();
+        for rule in start.schema().iter().flat_map(|setting| setting.kind.rules()) {
+            let link = faultscope_controller::view::panels::rules::step_by_step_link(&start, rule);
+            let page =
+                Page::open_in(&link, None, Environment { prefers_inspect: true, ..Environment::default() });
+            assert!(page.controller.is_step_by_step() && page.session().world().is_manual(), "{link}");
+            assert!(page.session().settings().disabled_rules().any(|id| id == *rule), "{link}");
+        }
+    }
+}
