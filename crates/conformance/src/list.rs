@@ -112,7 +112,6 @@ macro_rules! tests {
                 slow any every_variant_has_three_challenges,
                 slow any random_moves_get_the_labs_own_sentences,
                 slow built_in play_opens_on_a_finished_operation,
-                slow any hard_challenges_are_not_met_by_chance,
             }
             opening {
                 fast built_in opening_is_correct_and_alive,

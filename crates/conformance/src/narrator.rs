@@ -91,31 +91,6 @@ pub fn play_opens_on_a_finished_operation(lab: &'static Lab) {
     assert!(problems.is_empty(), "these variants start before any such request: {problems:?}");
 }
 
-/// Ten random moves meet a hard challenge in fewer than a tenth of the games.
-pub fn hard_challenges_are_not_met_by_chance(lab: &'static Lab) {
-    const GAMES: u64 = 50;
-    let script = script(lab);
-    let mut checked = Vec::new();
-    for variant in variants(lab).map(|variant| variant.info().id) {
-        let session =
-            script.open_start(lab, variant, None).unwrap_or_else(|error| panic!("{variant}: {error}"));
-        let hard = script.challenges(&session).filter(|challenge| challenge.is_hard);
-        let ids: Vec<&str> = hard.map(|challenge| challenge.id.as_str()).collect();
-        // Variants that share their challenges are all checked only at the exhaustive tier.
-        if ids.is_empty() || by_tier(checked.contains(&ids), false) {
-            continue;
-        }
-        let games =
-            check::random_games(lab, &script, variant, 0..GAMES, Lang::En).expect("the start should open");
-        for id in &ids {
-            let won =
-                games.iter().filter(|game| game.iter().flat_map(|it| &it.met).any(|met| met == id)).count();
-            assert!(10 * won < games.len(), "{variant}: {won} of {GAMES} random games meet {id}");
-        }
-        checked.push(ids);
-    }
-}
-
 /// Each line of `narrations.txt` is `VARIANT | MOVES | WORDS`. What is said after the last move must contain the words.
 /// After `LARGE: `, the large sentence must.
 pub fn recorded_moves_get_their_sentences(lab: &'static Lab) {

@@ -46,8 +46,8 @@ pub struct NarratorView {
     pub failure: Option<NoticeAction>,
     /// The title of each challenge on offer, and whether it has been met.
     pub challenges: Vec<(String, bool)>,
-    /// Whether those are the hard ones.
-    pub are_challenges_hard: bool,
+    /// Whether the lab's puzzles come next, because every challenge has been met.
+    pub offers_puzzles: bool,
     /// The id and the title of the variant to try next, once every challenge has been met.
     pub next_variant: Option<(&'static str, &'static str)>,
     /// Why the lab's own sentences and challenges are missing, if they are.
@@ -166,11 +166,11 @@ impl Narrator {
         let is_waiting = !is_playing && !is_finished;
         let advice = suggestion.as_ref().map(|(remark, _)| remark.text());
         let advice = advice.or_else(|| is_waiting.then(|| strings::RESUME_TO_SEE.get(lang).to_owned()));
-        // The list may be out of view, or already show the harder challenges.
+        // The list may be out of view.
         let just_met = story.met_challenges(session.step()).last().filter(|_| refusal.is_none());
         let achievement =
             script.challenges(session).find(|challenge| Some(challenge.id.as_str()) == just_met);
-        let challenges = script.offered_challenges(session, &is_met);
+        let challenges = Vec::from_iter(script.challenges(session));
         let are_all_met = !challenges.is_empty() && challenges.iter().all(|challenge| is_met(&challenge.id));
         let remarks = story.remarks(script, session, lang);
         let view = NarratorView {
@@ -192,7 +192,7 @@ impl Narrator {
             can_step: !session.traits().is_untested,
             failure: counterexample_actions(session).into_iter().next(),
             challenges: challenges.iter().map(|it| (it.title_in(session, lang), is_met(&it.id))).collect(),
-            are_challenges_hard: challenges.iter().any(|challenge| challenge.is_hard),
+            offers_puzzles: are_all_met && !lab.puzzles.is_empty(),
             next_variant: next_variant(session).filter(|_| are_all_met).map(|it| (it.id, it.title.get(lang))),
             error: self.error.as_ref().map(|error| match error {
                 ScriptError::NotFetched => {

@@ -214,8 +214,7 @@ impl Story {
         let linked = own.is_empty().then(|| linked_move(script, session)).flatten();
         let moves: Vec<&Move> = own.iter().copied().chain(&linked).collect();
         let mut copy = working_copy(session, !moves.is_empty());
-        let mut open = script.offered_challenges(session, is_met);
-        open.retain(|challenge| !is_met(&challenge.id));
+        let mut open = Vec::from_iter(script.challenges(session).filter(|challenge| !is_met(&challenge.id)));
         let mut successes = Vec::new();
         let mut judge = |forecast: &Forecast<'_>, open: &mut Vec<&Challenge>| {
             open.retain(|challenge| {
@@ -384,8 +383,7 @@ impl Story {
             return None;
         }
         let is_under_way = |id: &str| self.successes.iter().any(|(met, _)| met == id);
-        let challenges = script.offered_challenges(session, is_met);
-        let open = challenges.into_iter().filter(|it| !is_met(&it.id) && !is_under_way(&it.id));
+        let open = script.challenges(session).filter(|it| !is_met(&it.id) && !is_under_way(&it.id));
         let is_new = |line: &&Line| self.button.is_none() || line.button != self.button;
         let lines = open.flat_map(|challenge| &challenge.suggestions).filter(is_new);
         let (remark, line) = Voice { script, session, lang }.first_remark(RemarkKind::Suggestion, lines)?;

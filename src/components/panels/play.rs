@@ -1,5 +1,6 @@
 //! The side panel of *Play*: the narrator, the lab's main actions and its challenges.
 
+use faultscope_catalogue::places::Place;
 use faultscope_controller::narrator::{Advice, NarratorView};
 use faultscope_controller::puzzle::PuzzleIntent;
 use faultscope_controller::url;
@@ -184,7 +185,8 @@ fn CopyLink(panel: &PanelProps) -> Html {
 /// Renders the list of challenges, or the button that opens it in a sheet.
 fn challenges(view: &NarratorView, panel: &PanelProps, is_folded: bool) -> Html {
     let (challenges, lang) = (&view.challenges, panel.lang);
-    let title = if view.are_challenges_hard { strings::HARD_CHALLENGES } else { strings::PLAY_CHALLENGES };
+    let title = strings::PLAY_CHALLENGES;
+    let puzzles = view.offers_puzzles.then(|| Place::Practice.url(panel.handle.read().lab().id, lang));
     let next_variant = view.next_variant.map(|(id, title)| {
         let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::Variant(id));
         html! { <button type="button" class="btn next-variant" {onclick}>{ fill!(strings::TRY_VARIANT, lang, title) }</button> }
@@ -204,14 +206,14 @@ fn challenges(view: &NarratorView, panel: &PanelProps, is_folded: bool) -> Html 
         <div class="challenges">
             <h2><span>{ title.get(lang) }</span>{ count.clone() }</h2>
             <ul>{ for challenges.iter().map(item) }</ul>
+            if let Some(href) = puzzles { <a class="btn primary next-variant" {href}>{ strings::TRY_PUZZLES.get(lang) }</a> }
             { next_variant }
         </div>
     };
     if !is_folded {
         return list;
     }
-    let label = if view.are_challenges_hard { strings::HARD_CHALLENGES_SHORT } else { title };
-    let trigger = html! { <>{ label.get(lang) }{ count }{ icon(Icon::ChevronDown) }</> };
+    let trigger = html! { <>{ title.get(lang) }{ count }{ icon(Icon::ChevronDown) }</> };
     let class = classes!("challenges-menu", view.achievement.is_some().then_some("just-met"));
     html! { <Menu {class} {trigger}>{ list }{ close_button(lang) }</Menu> }
 }

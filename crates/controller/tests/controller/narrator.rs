@@ -379,30 +379,16 @@ fn later_move_does_not_cost_an_earlier_one_its_challenge() {
 }
 
 #[test]
-fn harder_challenges_follow_the_first_three_and_then_another_variant() {
-    let script = std::fs::read_to_string(concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../../labs/raft/lessons/raft.narrator"
-    ));
-    let script = script.unwrap();
-    let view = |with_hard: bool| {
-        let lines = script.lines().filter_map(|line| line.trim().strip_prefix("challenge "));
-        let ids = lines
-            .filter(|rest| with_hard || !rest.ends_with(" hard"))
-            .filter_map(|rest| rest.split(' ').next());
+fn puzzles_and_another_variant_follow_the_challenges() {
+    for (lab, has_puzzles) in [("raft", true), ("lock", false)] {
+        assert!(!play(lab).controller.narrator_view().offers_puzzles);
+        let script = crate::driver::narrator_text(lab);
+        let ids = script.lines().filter_map(|line| line.trim().strip_prefix("challenge "));
         let mut environment = Environment::default();
-        environment.met_challenges.0 = Vec::from_iter(ids.map(|id| format!("raft/{id}"))).join(" ");
-        let mut page = Page::open_in("raft", None, environment);
-        page.send(Intent::SetViewMode(ViewMode::Play));
-        page.controller.narrator_view()
-    };
-    let (hard, finished) = (view(false), view(true));
-    assert!(
-        hard.are_challenges_hard
-            && hard.challenges.iter().all(|(_, is_met)| !is_met)
-            && hard.next_variant.is_none()
-    );
-    assert!(finished.next_variant.is_some());
+        environment.met_challenges.0 = Vec::from_iter(ids.map(|id| format!("{lab}/{id}"))).join(" ");
+        let view = Page::open_in(&format!("play:{lab}"), None, environment).controller.narrator_view();
+        assert!(view.offers_puzzles == has_puzzles && view.next_variant.is_some(), "{lab}");
+    }
 }
 
 #[test]

@@ -24,7 +24,7 @@ use crate::scope::{Bindings, PLACEHOLDER, PredicateTemplate};
 use crate::settings::{size_setting, unknown_setting};
 use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
 
-/// The number of challenges that every variant has at first, and the number of hard ones, if it has any.
+/// The number of challenges that every variant has.
 pub const CHALLENGE_COUNT: usize = 3;
 /// The number of moves in a random game.
 pub const GAME_MOVES: u64 = 10;
@@ -105,21 +105,10 @@ struct Visitor<'a> {
 }
 
 impl<'a> Visitor<'a> {
-    /// Creates a user who has met nothing or, if `is_advanced`, all but the hard challenges.
-    fn new(
-        lab: &'static Lab,
-        script: &'a Script,
-        variant: &str,
-        is_advanced: bool,
-        lang: Lang,
-    ) -> Result<Self, String> {
+    /// Creates a user who has met nothing.
+    fn new(lab: &'static Lab, script: &'a Script, variant: &str, lang: Lang) -> Result<Self, String> {
         let (session, log) = (script.open_start(lab, variant, None)?, MoveLog::default());
         let story = Story::new(script, &log, &session, &|_| false);
-        let met = script
-            .challenges(&session)
-            .filter(|it| is_advanced && !it.is_hard)
-            .map(|it| it.id.clone())
-            .collect();
         Ok(Self {
             script,
             lang,
@@ -127,7 +116,7 @@ impl<'a> Visitor<'a> {
             log,
             bindings: Vec::new(),
             moves: Vec::new(),
-            met,
+            met: Vec::new(),
             story,
             latest: None,
             pending: None,
@@ -598,7 +587,7 @@ fn control_problems(script: &Script, start: &Session) -> Vec<Problem> {
 /// Checks that a variant starts without requests, has an opening and three challenges, that each solution meets its
 /// challenge, that waiting instead does not, and that no button or move of a solution meets two.
 pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Vec<Problem> {
-    let visitor = match Visitor::new(lab, script, variant, false, Lang::En) {
+    let visitor = match Visitor::new(lab, script, variant, Lang::En) {
         Ok(visitor) => visitor,
         Err(error) => return vec![Problem::invalid(error)],
     };
@@ -620,13 +609,9 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
         problems.extend(reports.and_then(|reports| check_one_challenge_per_move(&reports)).err());
     }
     let challenges: Vec<&Challenge> = script.challenges(session).collect();
-    let hard = challenges.iter().filter(|challenge| challenge.is_hard).count();
-    for (kind, count) in [("", challenges.len() - hard), ("hard ", hard)] {
-        if count != CHALLENGE_COUNT && (count > 0 || kind.is_empty()) {
-            problems.push(Problem::failed(format!(
-                "there are {count} {kind}challenges instead of {CHALLENGE_COUNT}"
-            )));
-        }
+    let count = challenges.len();
+    if count != CHALLENGE_COUNT {
+        problems.push(Problem::failed(format!("there are {count} challenges instead of {CHALLENGE_COUNT}")));
     }
     if !script.lines(Role::Opening, session).any(|line| line.conditions.is_empty()) {
         problems.push(Problem::failed("there is no “opening” without conditions"));
@@ -648,11 +633,7 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
                 report(Problem::invalid(kind.message(Lang::En)));
             }
         }
-        let mut solver = visitor.clone();
-        solver
-            .met
-            .extend(challenges.iter().filter(|it| challenge.is_hard && !it.is_hard).map(|it| it.id.clone()));
-        if let Err(error) = solver.solve(challenge) {
+        if let Err(error) = visitor.clone().solve(challenge) {
             report(error);
         }
     }
@@ -669,7 +650,7 @@ pub fn survey(
     variant: &str,
     lang: Lang,
 ) -> Result<Vec<Vec<Report>>, String> {
-    let mut start = Visitor::new(lab, script, variant, false, lang)?;
+    let mut start = Visitor::new(lab, script, variant, lang)?;
     let mut games = vec![vec![start.report()]];
     let controls = random_moves::control_moves(script, &start.session);
     let solutions = script.challenges(&start.session).map(|challenge| &challenge.solution[..]);
@@ -679,7 +660,7 @@ pub fn survey(
     Ok(games)
 }
 
-/// Reports on one game of [`GAME_MOVES`] random moves for each seed, by a user to whom the hard challenges are offered.
+/// Reports on one game of [`GAME_MOVES`] random moves for each seed.
 ///
 /// # Errors
 /// Returns a message if the variant's start cannot be opened.
@@ -690,7 +671,7 @@ pub fn random_games(
     seeds: std::ops::Range<u64>,
     lang: Lang,
 ) -> Result<Vec<Vec<Report>>, String> {
-    let start = Visitor::new(lab, script, variant, true, lang)?;
+    let start = Visitor::new(lab, script, variant, lang)?;
     Ok(seeds.map(|seed| start.clone().play_randomly(seed)).collect())
 }
 
@@ -705,7 +686,7 @@ pub fn try_moves(
     moves: &str,
     lang: Lang,
 ) -> Result<Vec<Report>, String> {
-    let mut visitor = Visitor::new(lab, script, variant, false, lang)?;
+    let mut visitor = Visitor::new(lab, script, variant, lang)?;
     let instructions = Instruction::parse_all(moves, 0, Place::Play, Scope::of(&visitor.session))
         .map_err(|error| error.kind.message(Lang::En))?;
     visitor.follow_all(&instructions).map_err(|problem| problem.message)

@@ -66,8 +66,6 @@ pub struct Challenge {
     /// The display name.
     pub title: LocalizedString,
     alternative_title: Option<Alternative>,
-    /// Whether it is offered only once the others have been met.
-    pub is_hard: bool,
     /// The one-based line number in the file.
     pub(super) line: usize,
     /// The alternative ways to meet it.
@@ -116,14 +114,6 @@ impl Script {
     /// Returns the challenges of the session's variant, in order.
     pub fn challenges<'a>(&'a self, session: &Session) -> impl Iterator<Item = &'a Challenge> + use<'a> {
         self.sections_for(session.variant().info().id).flat_map(|section| &section.challenges)
-    }
-
-    /// Returns the challenges that the user sees: the hard ones, if there are any, once `is_met` holds for the ids of all
-    /// others, and until then those others.
-    pub fn offered_challenges(&self, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Vec<&Challenge> {
-        let (hard, first): (Vec<_>, Vec<_>) =
-            self.challenges(session).partition(|challenge| challenge.is_hard);
-        if !hard.is_empty() && first.iter().all(|challenge| is_met(&challenge.id)) { hard } else { first }
     }
 
     /// Returns the `control` entries of the session's variant, in order.
@@ -349,10 +339,9 @@ impl Challenge {
     }
 
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
-        let (id, is_hard) = match Vec::from_iter(block.rest.split_whitespace())[..] {
-            [id] => (id.to_owned(), false),
-            [id, "hard"] => (id.to_owned(), true),
-            _ => return Err(block.error(LessonErrorKind::Syntax("challenge ID [hard]"))),
+        let id = match Vec::from_iter(block.rest.split_whitespace())[..] {
+            [id] => id.to_owned(),
+            _ => return Err(block.error(LessonErrorKind::Syntax("challenge ID"))),
         };
         let (mut translations, mut reach, mut scope) =
             (Translations::default(), Vec::new(), Scope::default());
@@ -377,16 +366,7 @@ impl Challenge {
             return Err(block.error(LessonErrorKind::Missing(keyword)));
         }
         let title = translations.finish(block)?;
-        Ok(Self {
-            id,
-            title,
-            alternative_title: None,
-            is_hard,
-            line: block.line,
-            reach,
-            suggestions,
-            solution,
-        })
+        Ok(Self { id, title, alternative_title: None, line: block.line, reach, suggestions, solution })
     }
 }
 
