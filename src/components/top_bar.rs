@@ -2,6 +2,7 @@
 
 use faultscope_catalogue::places::Place;
 use faultscope_controller::intent::{LessonIntent, ThemeChoice};
+use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Controller, url};
 
@@ -17,7 +18,11 @@ pub(crate) fn top_bar(
 ) -> Html {
     let session = controller.session().read();
     let is_play = controller.mode_without_drawer() == ViewMode::Play;
-    let place = if is_play { Place::Play } else { Place::Lessons };
+    let place = match controller.lesson_state() {
+        LessonState::Puzzle(_) => Place::Practice,
+        _ if is_play => Place::Play,
+        _ => Place::Lessons,
+    };
     let (place_title, links) = if session.traits().has_editor {
         // These two views share the user's program, which a link would leave behind.
         let button = |it: Place, title: LocalizedText, view| {

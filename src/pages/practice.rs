@@ -1,7 +1,8 @@
-//! The *Practice* page, which asks generated questions about one lab and keeps the student's streaks.
+//! The *Practice* page, which lists a lab's puzzles, asks generated questions and keeps the student's streaks.
 
 mod header;
 mod loading;
+mod overview;
 pub(crate) mod setup;
 mod skill_list;
 
@@ -97,6 +98,7 @@ impl Component for PracticePage {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let (props, lang) = (ctx.props(), ctx.props().lang);
         let content = match &self.content {
+            Ok((_, round)) if self.shows_overview() => overview::view(round, lang),
             Ok((lab, round)) => view_question(ctx, lab, round),
             Err(reason) => reason.view(lang, &ctx.link().callback(|()| Msg::Reopen), &|message| {
                 invalid_link_card(message, self.lab(), lang)
@@ -114,6 +116,9 @@ impl Component for PracticePage {
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
         let lang = ctx.props().lang;
         let title = match &self.content {
+            Ok((lab, _)) if self.shows_overview() => {
+                format!("{} · {}", Place::Practice.title().get(lang), lab.title.get(lang))
+            }
             Ok((lab, round)) => format!("{} · {}", heading(round, lang), lab.title.get(lang)),
             _ => Place::Practice.title().get(lang).to_owned(),
         };
@@ -126,10 +131,20 @@ impl PracticePage {
     fn open(&mut self, ctx: &Context<Self>, fragment: String) {
         panic_screen::set_run_spec(&fragment);
         self.content = load(ctx, &fragment);
-        if let Ok((_, round)) = &self.content {
+        self.fragment = fragment;
+        if let Ok((_, round)) = &self.content
+            && !self.shows_overview()
+        {
             route::replace_fragment(&round.link().to_string());
         }
-        (self.fragment, self.route) = (fragment, route::current());
+        self.route = route::current();
+    }
+
+    /// Returns whether the page lists puzzles and skills instead of asking a question. An embed always asks.
+    fn shows_overview(&self) -> bool {
+        self.content.as_ref().is_ok_and(|(_, round)| !round.lab.puzzles.is_empty())
+            && PracticeLink::parse(&self.fragment).is_some_and(|link| link.skill.is_none())
+            && !host::is_embedded()
     }
 
     /// Returns the lab of the fragment, even if the rest of it is invalid.

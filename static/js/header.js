@@ -82,6 +82,8 @@
     // A modifier asks the browser for a new tab or window.
     if (!control.matches('a:not([download])') || event.ctrlKey || event.metaKey || event.shiftKey) return;
     withStorage(rememberPlace);
+    // Within *Practice*, its link returns to the list of puzzles.
+    if (control.matches('[data-place=practice][aria-current]')) return;
     if (control.matches(`.places ${RESUMED}`)) withStorage(() => resumePlace(control.closest('a'), event));
   }, true);
 }

@@ -24,6 +24,7 @@ fn quizzes_equal_the_native_ones() {
     let (lab, lang) = (raft(), Lang::En);
     let quiz = Quiz::generate(lab, faultscope_catalogue::skills(lab.id), 0..2).unwrap();
     let mut page = Page::open(&format!("#practice:{}", lab.id), View::DESKTOP);
+    page.click(".practice-overview ul a");
     page.eval(CAPTURE_DOWNLOADS_JS);
     page.click(".practice-tools > summary");
     page.click(".quiz-export summary");

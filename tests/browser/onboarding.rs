@@ -123,7 +123,7 @@ fn tabs_stay_in_place() {
         (".intro .primary", ".lesson-nav"),
         ("[data-place=play]", ".play-panel"),
         (".inspect-handle", ".sidebar"),
-        ("[data-place=practice]", ".question-view"),
+        ("[data-place=practice]", ".practice-overview"),
     ] {
         page.click(control);
         page.wait_for(&format!("document.querySelector('{content}')"));

@@ -6,6 +6,7 @@ use super::embed::EmbedFixture;
 use crate::prelude::*;
 
 checks![
+    Once(puzzles_lead_the_page_and_keep_progress),
     Once(questions_equal_the_native_ones),
     Once(touch_answers_and_watches_the_replay),
     Once(keyboard_answers_and_the_focus_follows),
@@ -150,6 +151,7 @@ fn practice_loads_on_demand_and_keeps_the_run() {
         |url: &String| url.contains("/chunks/practice-") || url.contains("/chunks/questions-");
     assert!(!page.requests().iter().any(is_for_questions));
     open_place(&mut page, "practice");
+    page.click(".practice-overview ul a");
     wait_for_element(&mut page, ".figure-picture");
     open_place(&mut page, "play");
     wait_for_step(&mut page, 41);
@@ -170,5 +172,20 @@ fn embed_asks_questions_and_takes_commands() {
     assert_eq!(page.eval("localStorage.getItem('faultscope.streaks')"), json!(null));
     assert_ne!(page.eval("player.next().then(() => player.currentRun)"), "practice:ring/join/1");
     assert_eq!(page.eval("player.act('heal').catch(error => error.message.includes('practice'))"), true);
+    page.finish();
+}
+
+fn puzzles_lead_the_page_and_keep_progress() {
+    let [first, second] = [0, 1].map(|index| raft().puzzles[index].id);
+    let mut page = Page::open("#practice:raft", View::PHONE);
+    page.click(&format!(".practice-overview [aria-current][href='#raft/{first}']"));
+    wait_for_url(&mut page, &format!("lesson_{first}_1"), true);
+    page.eval(&format!("localStorage.setItem('faultscope.lessons', 'raft/{first}'), true"));
+    page.click(".places summary");
+    page.click(".places [data-place=practice][aria-current]");
+    wait_for_element(
+        &mut page,
+        &format!(".practice-overview li:has(.is-complete) + li [aria-current][href$={second}]"),
+    );
     page.finish();
 }

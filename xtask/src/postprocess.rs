@@ -199,11 +199,13 @@ fn write_lessons(root: &Path, site: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Returns the lab and lesson names if the path is that of a lesson file.
+/// Returns the lab and lesson names if the path is that of a lesson or a puzzle.
 fn parse_lesson_path(file: &Path) -> Option<(String, String)> {
     let components: Vec<&str> = file.iter().map(|component| component.to_str()).collect::<Option<_>>()?;
     match components[..] {
-        [lab, "lessons", name] => Some((lab.to_owned(), name.strip_suffix(".lesson")?.to_owned())),
+        [lab, "lessons" | "puzzles", name] => {
+            Some((lab.to_owned(), name.strip_suffix(".lesson")?.to_owned()))
+        }
         _ => None,
     }
 }
@@ -249,6 +251,7 @@ mod tests {
     fn recognizes_only_lesson_paths() {
         let lesson = |path: &str| parse_lesson_path(Path::new(path));
         let name = ("raft".to_owned(), "prevote".to_owned());
+        assert_eq!(lesson("raft/puzzles/prevote.lesson"), Some(name.clone()));
         assert_eq!(lesson("raft/lessons/prevote.lesson"), Some(name));
         assert_eq!(lesson("raft/lessons/notes.md"), None);
         assert_eq!(lesson("raft/prevote.lesson"), None);

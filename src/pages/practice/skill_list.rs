@@ -103,6 +103,17 @@ fn skill_row(
     lang: Lang,
     onclick: Callback<MouseEvent>,
 ) -> Html {
+    html! {
+        <li>
+            <button type="button" class="skill" data-skill={skill.id} aria-current={is_current.then_some("true")} {onclick}>
+                { skill_cells(skill, streak, lang) }
+            </button>
+        </li>
+    }
+}
+
+/// Renders a skill's title and streak.
+pub(super) fn skill_cells(skill: &Skill, streak: Option<Streak>, lang: Lang) -> Html {
     let Streak { count, is_complete } = streak.unwrap_or_default();
     let summary = match streak {
         None => text!(strings::PRACTICE_NOT_TRIED),
@@ -110,13 +121,11 @@ fn skill_row(
         _ => text!(strings::PRACTICE_STREAK, count, total = STREAK_TO_COMPLETE),
     };
     html! {
-        <li>
-            <button type="button" class="skill" data-skill={skill.id} aria-current={is_current.then_some("true")} {onclick}>
-                <span>{ skill.title.get(lang) }</span>
-                { badges(count) }
-                <small class={classes!(is_complete.then_some("is-complete"))}>{ summary.get(lang) }</small>
-            </button>
-        </li>
+        <>
+            <span>{ skill.title.get(lang) }</span>
+            { badges(count) }
+            <small class={classes!(is_complete.then_some("is-complete"))}>{ summary.get(lang) }</small>
+        </>
     }
 }
 
