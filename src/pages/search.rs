@@ -14,9 +14,10 @@ use crate::site_content::has_static_pages;
 /// The search index, which the site generator writes.
 const INDEX_FILE: &str = "search-index.txt";
 
-const SECTIONS: [(Kind, LocalizedText); 5] = [
+const SECTIONS: [(Kind, LocalizedText); 6] = [
     (Kind::Lab, places::TOPICS),
     (Kind::Setup, Place::Case.title()),
+    (Kind::Puzzle, strings::PRACTICE_PUZZLES),
     (Kind::Practice, Place::Practice.title()),
     (Kind::Term, strings::FOUND_TERMS),
     (Kind::Lesson, Place::Lessons.title()),

@@ -46,6 +46,9 @@ fn write_lab(lab: &Lab, with_details: bool, out: &mut dyn Write) -> std::io::Res
         let path = if lesson.is_core { "core" } else { "further" };
         writeln!(out, "  {path} lesson {}/{}: {}", lab.id, lesson.id, en(lesson.title))?;
     }
+    for puzzle in lab.puzzles {
+        writeln!(out, "  puzzle {}/{}: {}", lab.id, puzzle.id, en(puzzle.title))?;
+    }
     for skill in faultscope_catalogue::skills(lab.id) {
         writeln!(out, "  skill {}: {}", skill.id, en(skill.title))?;
     }

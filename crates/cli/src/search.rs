@@ -18,6 +18,7 @@ pub(crate) fn execute(args: &SearchArgs, out: &mut dyn Write) -> Result<CliOutco
         match kind {
             Kind::Lab => writeln!(out, "lab {lab}: {}", title[column])?,
             Kind::Lesson => writeln!(out, "lesson {lab}/{lesson}: {}", title[column])?,
+            Kind::Puzzle => writeln!(out, "puzzle {lab}/{lesson}: {}", title[column])?,
             Kind::Setup => writeln!(out, "setup {} ({lesson})", title[column])?,
             Kind::Practice => writeln!(out, "practice {lab}/{lesson}: {}", title[column])?,
             Kind::Term => writeln!(out, "term {} ({lab}): {}", title[column], definition[column])?,

@@ -122,3 +122,14 @@ fn figures_of_the_raft_paper_lead_to_their_setups() {
         );
     }
 }
+
+#[test]
+fn puzzles_are_found_by_their_topic_and_goal() {
+    for query in ["raft puzzles", "raft 谜题", "elect two leaders in one term"] {
+        let results = INDEX.search(query);
+        assert!(
+            results.iter().any(|hit| hit.kind == Kind::Puzzle && hit.lesson == "two-leaders"),
+            "{query}: {results:?}"
+        );
+    }
+}

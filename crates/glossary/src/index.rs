@@ -42,6 +42,13 @@ pub fn search_index() -> Result<Index, GlossaryError> {
                 Target { kind: Kind::Practice, lab: lab.id, lesson: skill.id, title, ..Target::default() };
             index.add(&Document { target, names: vec!["quiz"], ..Document::default() });
         }
+        for puzzle in lab.puzzles {
+            let title = translations(puzzle.title);
+            let target =
+                Target { kind: Kind::Puzzle, lab: lab.id, lesson: puzzle.id, title, ..Target::default() };
+            let keywords = title.into_iter().chain([puzzle.id]).collect();
+            index.add(&Document { target, names: vec!["puzzle"], keywords, ..Document::default() });
+        }
         for term in &terms {
             let target = Target {
                 kind: Kind::Term,

@@ -14,6 +14,8 @@ pub enum Kind {
     Setup,
     /// A lab's practice questions.
     Practice,
+    /// A puzzle.
+    Puzzle,
     /// A glossary term.
     Term,
 }
@@ -26,6 +28,7 @@ impl Kind {
             Self::Lesson => "lesson",
             Self::Setup => "setup",
             Self::Practice => "practice",
+            Self::Puzzle => "puzzle",
             Self::Term => "term",
         }
     }
@@ -38,7 +41,7 @@ pub struct Target<'a> {
     pub kind: Kind,
     /// The lab's id.
     pub lab: &'a str,
-    /// The id of the lesson, or of the lesson that explains the term. Empty if there is none. For a setup, its run spec
+    /// The id of the lesson or puzzle, or of the lesson that explains the term. Empty if there is none. For a setup, its run spec
     /// or `LAB/EDITOR`, and for practice, the id of the first skill.
     pub lesson: &'a str,
     /// Whether the lesson is on its lab's core path.
@@ -95,7 +98,7 @@ impl<'a> Entry<'a> {
         let mut next = || columns.next();
         let name = next()?;
         let target = Target {
-            kind: [Kind::Lab, Kind::Lesson, Kind::Setup, Kind::Practice, Kind::Term]
+            kind: [Kind::Lab, Kind::Lesson, Kind::Setup, Kind::Practice, Kind::Puzzle, Kind::Term]
                 .into_iter()
                 .find(|kind| kind.name() == name)?,
             lab: next()?,

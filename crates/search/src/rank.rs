@@ -13,8 +13,14 @@ use crate::query::{Concept, Importance};
 
 const MAX_LABS: usize = 6;
 /// The greatest number of results of each kind, in the order in which they are returned.
-const LIMITS: [(Kind, usize); 5] =
-    [(Kind::Lab, MAX_LABS), (Kind::Lesson, 6), (Kind::Setup, 3), (Kind::Practice, MAX_LABS), (Kind::Term, 4)];
+const LIMITS: [(Kind, usize); 6] = [
+    (Kind::Lab, MAX_LABS),
+    (Kind::Lesson, 6),
+    (Kind::Setup, 3),
+    (Kind::Practice, MAX_LABS),
+    (Kind::Puzzle, 8),
+    (Kind::Term, 4),
+];
 
 const NAME_SCORE: usize = 600;
 const TOPIC_SCORE: usize = 300;
