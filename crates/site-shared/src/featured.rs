@@ -22,6 +22,8 @@ pub struct FeaturedRun {
     pub lead: Bilingual,
     /// The block of the home page's figure.
     pub block: String,
+    /// The id of the puzzle to which the home page links.
+    pub puzzle: String,
     /// The run spec of the animation.
     pub spec: String,
     /// The virtual time from which the run plays.
@@ -49,6 +51,7 @@ fn read_run(entry: &Entry<'_>) -> Result<FeaturedRun> {
         title: bilingual(field(entry, "title")?)?,
         lead: bilingual(field(entry, "lead")?)?,
         block: Vec::from_iter(fields(entry, "figure").map(Entry::text)).join("\n"),
+        puzzle: field(entry, "puzzle")?.text(),
         spec: field(entry, "run")?.text(),
         from_ms: read_ms("from-ms")?,
         until_ms: read_ms("until-ms")?,

@@ -4,6 +4,7 @@ use anyhow::{Context, Error, Result, bail};
 use askama::Template;
 use faultscope_catalogue::places::Place;
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
+use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::block::Embed;
 use faultscope_scene::{SvgOptions, Theme, svg};
@@ -16,7 +17,7 @@ use crate::strings;
 use crate::text::Localized;
 
 /// The size in CSS pixels for each of [`paths::STILL_WIDTHS`]: that of the live picture on a phone and on a laptop.
-const STILL_SIZES: [(f64, f64); 2] = [(390.0, 324.0), (680.0, 424.0)];
+const STILL_SIZES: [(f64, f64); 2] = [(390.0, 324.0), (680.0, 396.0)];
 
 #[derive(Template)]
 #[template(path = "home.html")]
@@ -33,6 +34,7 @@ struct Card<'a> {
     fragment: String,
     /// The label of the figure's button.
     action: Bilingual,
+    puzzle: &'static LessonSource,
 }
 
 impl<'a> Card<'a> {
@@ -43,8 +45,13 @@ impl<'a> Card<'a> {
         let label = |lang| {
             figure.controls(&figure.start, None, lang).into_iter().next().context("the figure has no button")
         };
+        let lab = labs::find(topics, &run.lab).with_context(|| format!("unknown lab “{}”", run.lab))?;
         Ok(Self {
-            lab: labs::find(topics, &run.lab).with_context(|| format!("unknown lab “{}”", run.lab))?,
+            lab,
+            puzzle: lab
+                .definition
+                .lesson(&run.puzzle)
+                .with_context(|| format!("unknown puzzle “{}”", run.puzzle))?,
             title: run.title.clone(),
             fragment: format!("{BLOCK_PREFIX}{}", lesson_link::encode(&run.block)),
             action: Bilingual { en: label(Lang::En)?.label, zh: label(Lang::Zh)?.label },
