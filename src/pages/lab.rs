@@ -90,6 +90,10 @@ impl PartialEq for PageKind {
 pub(crate) struct LabState {
     pub(crate) lesson: LessonState,
     pub(crate) exercise: Option<AttemptState>,
+    /// The run of the open puzzle, while it is won.
+    pub(crate) puzzle_solution: Option<faultscope_sim::RunSpec>,
+    /// Whether a hint has shown a move of that puzzle.
+    pub(crate) has_used_hint: bool,
     pub(crate) run: SessionHandle,
 }
 

@@ -24,7 +24,7 @@ pub struct Assignment {
 pub struct Item {
     /// The lab's id.
     pub lab: String,
-    /// The id of the lesson, skill or variant.
+    /// The id of the lesson, puzzle, skill or variant.
     pub id: String,
     /// What the student does.
     pub kind: ItemKind,
@@ -37,6 +37,8 @@ pub enum ItemKind {
     Lesson,
     /// Solves the exercise that ends a lesson.
     Exercise,
+    /// Solves a puzzle.
+    Puzzle,
     /// Answers this many questions of a skill.
     Skill(u8),
     /// Writes a program that passes every fault level up to this one.
@@ -133,6 +135,7 @@ impl Item {
         let kind = match (*kind, rest) {
             ("lesson", []) => ItemKind::Lesson,
             ("exercise", []) => ItemKind::Exercise,
+            ("puzzle", []) => ItemKind::Puzzle,
             ("skill", [count]) => ItemKind::Skill(count.parse().ok()?),
             ("challenge", [level]) => {
                 ItemKind::Challenge(FaultLevel::ALL.into_iter().find(|it| it.id() == *level)?)
@@ -155,6 +158,7 @@ impl fmt::Display for Item {
         match kind {
             ItemKind::Lesson => write!(f, "lesson.{lab}.{id}"),
             ItemKind::Exercise => write!(f, "exercise.{lab}.{id}"),
+            ItemKind::Puzzle => write!(f, "puzzle.{lab}.{id}"),
             ItemKind::Skill(count) => write!(f, "skill.{lab}.{id}.{count}"),
             ItemKind::Challenge(level) => write!(f, "challenge.{lab}.{id}.{}", level.id()),
         }

@@ -1,10 +1,10 @@
 //! The runs that the lab page shows for a task: to the student who does it, and to the teacher who reviews it.
 
 use faultscope_framework::run::session::Session;
-use faultscope_lesson::Lesson;
 use faultscope_lesson::attempt::AttemptState;
 use faultscope_lesson::grade::{Assignment as Goal, Grade};
 use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::{Lesson, puzzle};
 use faultscope_practice::Text;
 use faultscope_program_check::{DEFAULT_DURATION_US, trials};
 use faultscope_sim::RunSpec;
@@ -49,8 +49,13 @@ impl Visit {
             TaskKind::LessonQuestion(lesson, ..) => Some(lesson.run.clone()),
             TaskKind::Exercise(lesson) => {
                 self.seed = self.search.as_mut()?.step();
-                Some(at_step(lesson, lesson.steps.len(), RunSpec { seed: self.seed?, ..lesson.run.clone() }))
+                Some(at_step(
+                    &lesson.id,
+                    lesson.steps.len(),
+                    RunSpec { seed: self.seed?, ..lesson.run.clone() },
+                ))
             }
+            TaskKind::Puzzle(id, text) => Some(at_step(id, 1, puzzle::run_spec(text).ok()?)),
             TaskKind::Challenge(variant, _) => {
                 let submitted = match card.work().attempts_at(task.id).last().map(|attempt| &attempt.answer) {
                     Some(Answer::Program(source)) => program::open(task.lab, *variant, source),
@@ -65,6 +70,25 @@ impl Visit {
     /// Returns whether the open run no longer counts, because its solution has been viewed.
     pub fn is_replaced(&self, card: &Scorecard) -> bool {
         card.work().solutions_shown(card.list().tasks[self.task].id) != self.solutions_shown
+    }
+
+    /// Like [`Visit::observe`], for the open puzzle with this id. `solution` is its run while it is won.
+    pub fn observe_puzzle(
+        &mut self,
+        card: &Scorecard,
+        id: &str,
+        solution: Option<&RunSpec>,
+        has_used_hint: bool,
+    ) -> Option<(usize, usize, Answer)> {
+        let is_assigned = matches!(card.list().tasks[self.task].kind, TaskKind::Puzzle(own, _) if own == id);
+        let attempt = card.next_attempt(self.task).filter(|_| is_assigned)?;
+        let answer = if has_used_hint && attempt == 0 {
+            Answer::HintShown
+        } else {
+            Answer::Run(solution?.to_string())
+        };
+        let is_new = self.observed.replace(answer.clone()).as_ref() != Some(&answer);
+        is_new.then_some((self.task, attempt, answer))
     }
 
     /// Returns the task, attempt and answer that the lesson's state adds to the work, if any. `state` is that of the
@@ -110,9 +134,9 @@ impl Visit {
     }
 }
 
-/// Returns a run that opens with a lesson at its one-based `step`.
-fn at_step(lesson: &Lesson, step: usize, run: RunSpec) -> RunSpec {
-    RunSpec { panels: vec![LessonProgress::format_link_token(&lesson.id, step)], ..run }
+/// Returns a run that opens with the lesson or puzzle `id` at its one-based `step`.
+fn at_step(id: &str, step: usize, run: RunSpec) -> RunSpec {
+    RunSpec { panels: vec![LessonProgress::format_link_token(id, step)], ..run }
 }
 
 impl Scorecard {
@@ -125,7 +149,7 @@ impl Scorecard {
                 let option = question.options.get(usize::from(*chosen.first()?))?;
                 let player = play_to(lab, lesson, *step)?;
                 let text = Text::from_fn(&|lang| player.interpolate(&option.text, lang));
-                Some((at_step(lesson, step + 1, lesson.run.clone()), Some(text)))
+                Some((at_step(&lesson.id, step + 1, lesson.run.clone()), Some(text)))
             }
             (TaskKind::Exercise(lesson), Answer::Run(run)) => {
                 let run = exercise::parse_run(run)?;
@@ -135,7 +159,10 @@ impl Scorecard {
                 };
                 let mut session = Session::open(lab, &run).ok()?;
                 session.advance(end_us, MAX_REVIEW_STEPS);
-                Some((at_step(lesson, lesson.steps.len(), session.spec_at_cursor()), None))
+                Some((at_step(&lesson.id, lesson.steps.len(), session.spec_at_cursor()), None))
+            }
+            (TaskKind::Puzzle(id, _), Answer::Run(run)) => {
+                Some((at_step(id, 1, exercise::parse_run(run)?), None))
             }
             (TaskKind::Challenge(variant, _), Answer::Program(source)) => {
                 let session = program::open(lab, *variant, source)?;

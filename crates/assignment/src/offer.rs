@@ -11,7 +11,10 @@ use crate::{Item, ItemKind, TaskKind};
 /// The number of questions with which a skill is offered.
 const DEFAULT_QUESTIONS: u8 = 3;
 
-/// A lesson, skill or challenge.
+/// The estimated duration of a puzzle.
+const PUZZLE_MINUTES: usize = 5;
+
+/// A lesson, puzzle, skill or challenge.
 #[derive(Clone)]
 pub struct Offer {
     /// Its name.
@@ -27,7 +30,7 @@ pub struct Offer {
 }
 
 impl Offer {
-    /// Returns a lab's lessons, skills and challenges, in that order. `read` returns the text of a lesson.
+    /// Returns a lab's lessons, puzzles, skills and challenges, in that order. `read` returns the text of a lesson.
     pub fn all(lab: &'static Lab, read: LessonReader<'_>) -> Vec<Self> {
         let offer = |id: &str, title, is_core, fragment, kinds: &[ItemKind]| {
             let (mut items, mut tasks) = (Vec::new(), Vec::new());
@@ -44,6 +47,10 @@ impl Offer {
             let fragment = format!("{}/{}", lab.id, it.id);
             offer(it.id, it.title, it.is_core, fragment, &[ItemKind::Lesson, ItemKind::Exercise])
         });
+        let puzzles = lab
+            .puzzles
+            .iter()
+            .map(|it| offer(it.id, it.title, false, format!("{}/{}", lab.id, it.id), &[ItemKind::Puzzle]));
         let skills = faultscope_catalogue::skills(lab.id).iter().enumerate().map(|(index, it)| {
             let fragment = format!("{}{}/{}", PracticeLink::PREFIX, lab.id, it.id);
             offer(it.id, it.title, index == 0, fragment, &[ItemKind::Skill(DEFAULT_QUESTIONS)])
@@ -52,7 +59,12 @@ impl Offer {
             let fragment = format!("{}:{}", lab.id, it.id);
             offer(it.id, it.title, false, fragment, &[ItemKind::Challenge(FaultLevel::Crashes)])
         });
-        lessons.chain(skills).chain(challenges).filter(|offer| !offer.items.is_empty()).collect()
+        lessons
+            .chain(puzzles)
+            .chain(skills)
+            .chain(challenges)
+            .filter(|offer| !offer.items.is_empty())
+            .collect()
     }
 
     /// Estimates the duration of all items, with a minute per generated question. A challenge has no estimate.
@@ -61,6 +73,7 @@ impl Offer {
             TaskKind::LessonQuestion(lesson, ..) | TaskKind::Exercise(lesson) => {
                 Some(lesson.duration_minutes())
             }
+            TaskKind::Puzzle(..) => Some(PUZZLE_MINUTES),
             TaskKind::Question(_) => Some(self.tasks.len()),
             TaskKind::Challenge(..) => None,
         }

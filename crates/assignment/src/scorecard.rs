@@ -170,6 +170,10 @@ fn start(task: &Task, work: &Work) -> Job {
     match (&task.kind, &attempt.answer) {
         (_, Answer::Missed) => finished(Mark::zero(Status::Wrong, text!(strings::GOAL_MISSED))),
         (_, Answer::SolutionShown) => finished(Mark::zero(Status::Wrong, text!(strings::SOLUTION_SHOWN))),
+        (_, Answer::HintShown) => finished(Mark::zero(Status::Wrong, text!(strings::HINT_SHOWN))),
+        (TaskKind::Puzzle(_, source), Answer::Run(run)) => {
+            finished(exercise::grade_puzzle(task.lab, source, number, run))
+        }
         (TaskKind::Exercise(lesson), Answer::Run(run)) => {
             exercise::job(task.lab, lesson, work.seed(task.id, work.solutions_shown(task.id)), number, run)
         }

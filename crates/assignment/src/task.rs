@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::{Lab, LessonSource, Variant};
+use faultscope_lesson::puzzle::Puzzle;
 use faultscope_lesson::{Lesson, Player};
 use faultscope_practice::{GenerateError, Question, Skill, Text, text};
 use faultscope_program_check::FaultLevel;
@@ -12,7 +13,7 @@ use faultscope_sim::hash_parts;
 
 use crate::{Assignment, Error, Item, ItemKind, Points, TaskId, strings};
 
-/// One question, exercise or challenge. It is worth one point.
+/// One question, exercise, puzzle or challenge. It is worth one point.
 #[derive(Clone)]
 pub struct Task {
     /// Its position in the assignment.
@@ -32,6 +33,8 @@ pub enum TaskKind {
     LessonQuestion(Arc<Lesson>, usize, faultscope_lesson::Question),
     /// The goal of a lesson's last step.
     Exercise(Arc<Lesson>),
+    /// The puzzle with this id and text.
+    Puzzle(&'static str, Arc<str>),
     /// A program for a coding task, up to a fault level.
     Challenge(&'static dyn Variant, FaultLevel),
 }
@@ -51,6 +54,7 @@ impl TaskKind {
                 let player = play_to(lab, lesson, lesson.steps.len() - 1)?;
                 Some(Text::from_fn(&|lang| player.narration(lang)))
             }
+            Self::Puzzle(_, text) => Some(Puzzle::open(lab, text).ok()?.introduction),
             Self::Challenge(variant, _) => {
                 Some(Text::from_fn(&|lang| variant.info().description.get(lang).to_owned()))
             }
@@ -75,6 +79,8 @@ impl Task {
             TaskKind::Question(_) => Self::MAX_SEEDS,
             // A miss uses an attempt, but keeps the seed.
             TaskKind::Exercise(_) => Self::MAX_SEEDS + 1,
+            // A hint uses the first.
+            TaskKind::Puzzle(..) => 2,
             TaskKind::LessonQuestion(..) | TaskKind::Challenge(..) => 1,
         }
     }
@@ -98,7 +104,9 @@ impl Task {
                 (hash(&mut question.options.iter().map(|option| &option.text).chain([&question.text])), None)
             }
             // A run has a fingerprint of its own, and a program must pass whatever the faults are.
-            TaskKind::Exercise(_) | TaskKind::Challenge(..) => (hash(&mut std::iter::empty()), None),
+            TaskKind::Exercise(_) | TaskKind::Puzzle(..) | TaskKind::Challenge(..) => {
+                (hash(&mut std::iter::empty()), None)
+            }
         })
     }
 }
@@ -184,6 +192,13 @@ pub(crate) fn resolve(
         ItemKind::Exercise => {
             let lesson = lesson().filter(|it| it.steps.last().is_some_and(|step| step.goal.is_some()))?;
             (text!(strings::EXERCISE_ITEM, title = lesson.title), vec![TaskKind::Exercise(lesson)])
+        }
+        ItemKind::Puzzle => {
+            let source = lab.puzzles.iter().find(|puzzle| puzzle.id == item.id)?;
+            (
+                text!(strings::PUZZLE_ITEM, title = source.title),
+                vec![TaskKind::Puzzle(source.id, read(lab, source)?.into())],
+            )
         }
         ItemKind::Challenge(level) => {
             let variant = lab.variant(&item.id).filter(|variant| variant.info().traits.has_editor)?;

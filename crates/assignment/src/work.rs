@@ -29,7 +29,7 @@ pub enum Answer {
     Choices(Vec<u16>),
     /// Entered a number.
     Number(u64),
-    /// Reached an exercise's goal in the run with this spec.
+    /// Reached the goal of an exercise or a puzzle in the run with this spec.
     Run(String),
     /// Missed an exercise's goal. Only the first miss is recorded.
     Missed,
@@ -37,6 +37,8 @@ pub enum Answer {
     Program(String),
     /// Viewed the solution instead of answering.
     SolutionShown,
+    /// Had a puzzle's hint show a move. Only the first is recorded.
+    HintShown,
 }
 
 impl Answer {

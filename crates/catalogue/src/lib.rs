@@ -22,7 +22,8 @@ use faultscope_lab::experiment::Experiment;
 use faultscope_lab::i18n::LocalizedText;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::block::{Block, BlockError};
-use faultscope_lesson::{Lesson, LessonError, Player};
+use faultscope_lesson::puzzle::{self, Puzzle};
+use faultscope_lesson::{Lesson, LessonError, LessonErrorKind, Player};
 use faultscope_practice::Skill;
 use faultscope_practice::setup::Editor;
 use faultscope_sim::RunSpec;
@@ -410,6 +411,18 @@ pub fn open_block(text: &str) -> Result<faultscope_lesson::block::Embed, String>
 /// Returns [`LessonError`] if the run cannot be opened.
 pub fn start_lesson(lesson: &Lesson) -> Result<(Session, Player), LessonError> {
     Player::new(lab_of(&lesson.run).map_err(|error| lesson.run_error(error))?, lesson)
+}
+
+/// Opens a puzzle in the lab that its text names, and checks its solutions.
+///
+/// # Errors
+/// Returns [`LessonError`] if the lab is unknown or the puzzle is invalid.
+pub fn open_puzzle(text: &str) -> Result<Puzzle, LessonError> {
+    let line = text.lines().take_while(|line| !line.starts_with("run ")).count() + 1;
+    let lab = lab_of(&puzzle::run_spec(text)?)
+        .map_err(|error| LessonError { line, kind: LessonErrorKind::Run(error) })?;
+    let puzzle = Puzzle::open(lab, text)?;
+    puzzle.verify().map(|()| puzzle)
 }
 
 /// Returns every loaded experiment with its lab, in catalogue order.

@@ -6,7 +6,6 @@ use faultscope_controller::url::{Route, expand_lab_id};
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
 use faultscope_framework::run::names::resolve_arguments;
 use faultscope_framework::run::{comparison, link};
-use faultscope_lesson::Lesson;
 use faultscope_lesson::block::Embed;
 use faultscope_lesson::import::{self, ImportError};
 use faultscope_lesson::narrator::Script;
@@ -60,7 +59,7 @@ fn run_of_lab(route: &Route, fragment: &str, lesson: Option<&str>) -> Result<Run
     let opening = link::decode_link(&expand_lab_id(fragment.to_owned()))?;
     let lab = catalogue::lab_of(&opening)?;
     if let Some(id) = route.lesson().map(|(_, id)| id).or(lesson) {
-        return Ok(Lesson::parse(&load_lesson(&format!("{}/{id}", lab.id))?).map_err(input_error)?.run);
+        return import::run_of(&load_lesson(&format!("{}/{id}", lab.id))?).map_err(input_error);
     }
     if !route.is_play_link() {
         return Ok(opening);

@@ -11,8 +11,9 @@ use faultscope_assignment::exercise::candidate_seeds;
 use faultscope_catalogue::{LABS, lab_of};
 use faultscope_framework::run::link;
 use faultscope_lesson::grade::{Assignment, Grade};
-use faultscope_lesson::import::{ImportError, check_size, spec_from_bytes};
-use faultscope_lesson::{Lesson, counterexample_lessons};
+use faultscope_lesson::import::{ImportError, check_size, link_for_lesson, resolve_link, spec_from_bytes};
+use faultscope_lesson::puzzle::{Puzzle, is_puzzle};
+use faultscope_lesson::{Lesson, LessonError, counterexample_lessons};
 use faultscope_sim::hash_text;
 use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 
@@ -44,14 +45,23 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
 
 fn grade_goal(args: &GradeArgs, goal: &str, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     if let Some(spec) = program::challenge_spec(goal) {
-        return grade_programs(args, &spec, out);
+        let grade = |path: &Path| program::grade(&spec, path, args.level, args.lang.into());
+        return grade_files(args, &spec.to_string(), &grade, out);
     }
     if args.level.is_some() {
         return Err(CliError::Input(
             "--level has no effect unless the goal is a playground challenge".to_owned(),
         ));
     }
-    let (lab, lesson) = load_goal(goal)?;
+    let (text, invalid) =
+        (load_goal(goal)?, |error: LessonError| CliError::Input(format!("{goal}: {error}")));
+    if is_puzzle(&text) {
+        let puzzle = faultscope_catalogue::open_puzzle(&text).map_err(invalid)?;
+        let link = link_for_lesson(&text).map_err(|error| CliError::Input(error.to_string()))?;
+        return grade_files(args, &link, &|path| grade_puzzle(&puzzle, path, args.lang.into()), out);
+    }
+    let lesson = Lesson::parse(&text).map_err(invalid)?;
+    let lab = lab_of(&lesson.run)?;
     let mut roster = args.seeds.as_deref().map(read_roster).transpose()?;
     if let Some((roster, student)) = roster.as_mut().zip(args.student.as_ref()) {
         roster.retain(|name, _| name == student);
@@ -81,22 +91,36 @@ fn grade_goal(args: &GradeArgs, goal: &str, out: &mut dyn Write) -> Result<CliOu
     print_rows(&rows, args, out)
 }
 
-/// Grades each submitted program by checking it at every fault level up to the requested one.
-fn grade_programs(args: &GradeArgs, spec: &RunSpec, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+/// The result and the reason for a file, or why it is unreadable.
+type FileGrade = Result<(&'static str, String), String>;
+
+fn grade_puzzle(puzzle: &Puzzle, path: &Path, lang: Lang) -> FileGrade {
+    let (run, _) = resolve_link(&read_submission(path, lang)?).map_err(|error| error.message(lang))?;
+    let grade = puzzle.grade(&link::decode_link(&run).map_err(|error| error.message(lang))?);
+    Ok((grade_name(&grade), grade.message(lang)))
+}
+
+/// Grades each submission for a challenge or a puzzle, which all students start from the same `link`.
+fn grade_files(
+    args: &GradeArgs,
+    link: &str,
+    grade_file: &dyn Fn(&Path) -> FileGrade,
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
     if args.seeds.is_some() {
         return Err(CliError::Input(
-            "--seeds has no effect: every program is checked with the same seeds".to_owned(),
+            "--seeds has no effect: every submission is checked with the same seeds".to_owned(),
         ));
     }
     let Some(folder) = &args.directory else {
-        writeln!(out, "#{spec}")?;
+        writeln!(out, "#{link}")?;
         return Ok(CliOutcome::Passed);
     };
-    let (lang, hardest) = (args.lang.into(), args.level);
+    let lang = args.lang.into();
     let grade = |Submission { name, path, is_empty }: &Submission| {
         let (result, reason) = match *is_empty {
             true => missing_result(lang),
-            false => program::grade(spec, path, hardest, lang).unwrap_or_else(|error| ("unreadable", error)),
+            false => grade_file(path).unwrap_or_else(|error| ("unreadable", error)),
         };
         GradeRow { name: name.clone(), file: path.display().to_string(), result, reason }
     };
@@ -152,25 +176,22 @@ fn escape_controls(text: &str) -> String {
     text.chars().map(escape).collect()
 }
 
-/// Loads the goal of a lesson (`LAB/ID` or a file) or of breaking a naive variant (`LAB:VARIANT`).
-fn load_goal(name: &str) -> Result<(&'static Lab, Lesson), CliError> {
+/// Returns the text of a lesson or puzzle (`LAB/ID` or a file), or of the goal of breaking a naive variant (`LAB:VARIANT`).
+fn load_goal(name: &str) -> Result<String, CliError> {
     let input_error = |reason: &dyn std::fmt::Display| CliError::Input(format!("{name}: {reason}"));
     let naive = name.split_once(':').and_then(|(lab, variant)| {
         let lab = LABS.iter().find(|candidate| candidate.id == lab)?;
         Some((lab, lab.variant(variant)?))
     });
-    let text = match naive {
+    match naive {
         Some((lab, variant)) => {
             counterexample_lessons::lesson_text(lab, variant, &counterexample_lessons::CHALLENGE_LESSON)
                 .ok_or_else(|| {
                     input_error(&"this variant has no goal: it is correct or fails without any action")
-                })?
+                })
         }
-        None => load_lesson(name)?,
-    };
-    let lesson = Lesson::parse(&text).map_err(|error| input_error(&error))?;
-    let lab = lab_of(&lesson.run)?;
-    Ok((lab, lesson))
+        None => load_lesson(name),
+    }
 }
 
 /// Reads a file with one name per line, each optionally followed by a tab and a seed.

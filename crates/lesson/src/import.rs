@@ -6,9 +6,9 @@
 use faultscope_framework::run::lesson_link;
 use faultscope_lab::i18n::{Lang, LocalizedText, excerpt, fill};
 use faultscope_lab::open_error::OpenError;
-use faultscope_sim::MAX_SPEC_BYTES;
+use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
 
-use crate::{Lesson, LessonError, strings};
+use crate::{Lesson, LessonError, puzzle, strings};
 
 /// An error from importing a run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -189,7 +189,7 @@ pub fn spec_from_text(input: &str) -> Result<String, ImportError> {
 /// # Errors
 /// Returns [`ImportError::Lesson`] if the lesson cannot be parsed.
 pub fn link_for_lesson(lesson: &str) -> Result<String, ImportError> {
-    Ok(lesson_link::join(&run_of(lesson)?, lesson))
+    Ok(lesson_link::join(&run_of(lesson)?.to_string(), lesson))
 }
 
 /// Returns the link of the run to open, and the text of the attached lesson, if any.
@@ -199,11 +199,17 @@ pub fn link_for_lesson(lesson: &str) -> Result<String, ImportError> {
 pub fn resolve_link(link: &str) -> Result<(String, Option<String>), ImportError> {
     let (run, Some(encoded)) = lesson_link::split(link) else { return Ok((link.to_owned(), None)) };
     let lesson = lesson_link::decode(encoded).ok_or(ImportError::DamagedLesson)?;
-    Ok((if run.is_empty() { run_of(&lesson)? } else { run.to_owned() }, Some(lesson)))
+    Ok((if run.is_empty() { run_of(&lesson)?.to_string() } else { run.to_owned() }, Some(lesson)))
 }
 
-fn run_of(lesson: &str) -> Result<String, ImportError> {
-    Ok(Lesson::parse(lesson).map_err(ImportError::Lesson)?.run.to_string())
+/// Returns the run in which a lesson or a puzzle starts.
+///
+/// # Errors
+/// Returns [`ImportError::Lesson`] if the text cannot be parsed.
+pub fn run_of(text: &str) -> Result<RunSpec, ImportError> {
+    let run =
+        if puzzle::is_puzzle(text) { puzzle::run_spec(text) } else { Lesson::parse(text).map(|it| it.run) };
+    run.map_err(ImportError::Lesson)
 }
 
 /// Decodes percent escapes. Invalid escapes are kept, so that the run spec parser can report their position.

@@ -173,6 +173,7 @@ fn offer_groups(offers: &[Offer], lang: Lang, row: &dyn Fn(&Offer) -> Html) -> H
     let legend = |offer: &Offer| match offer.items[0].kind {
         ItemKind::Skill(_) => strings::BUILDER_SKILLS.get(lang),
         ItemKind::Lesson | ItemKind::Exercise => strings::BUILDER_LESSONS.get(lang),
+        ItemKind::Puzzle => strings::BUILDER_PUZZLES.get(lang),
         ItemKind::Challenge(_) => strings::BUILDER_CHALLENGES.get(lang),
     };
     let group = |offers: &[Offer]| html! { <fieldset><legend>{ legend(&offers[0]) }</legend>{ for offers.iter().map(row) }</fieldset> };
@@ -190,6 +191,7 @@ fn offer_row(
         let label = match item.kind {
             ItemKind::Lesson | ItemKind::Skill(_) => strings::BUILDER_QUESTIONS,
             ItemKind::Exercise | ItemKind::Challenge(_) => strings::BUILDER_EXERCISE,
+            ItemKind::Puzzle => strings::BUILDER_PUZZLE,
         };
         let (checked, name, item) = (draft.position(item).is_some(), item.to_string(), item.clone());
         let onchange = on_edit.reform(move |_| Edit::Toggle(item.clone()));
@@ -243,7 +245,7 @@ fn item_options(item: &Item, lang: Lang, on_edit: &Callback<Edit>) -> Html {
                 .map(|level| option(ItemKind::Challenge(level), level.title().get(lang).into()));
             (strings::BUILDER_LEVEL, levels.into())
         }
-        ItemKind::Lesson | ItemKind::Exercise => return Html::default(),
+        ItemKind::Lesson | ItemKind::Exercise | ItemKind::Puzzle => return Html::default(),
     };
     let on_change = filter_map(on_edit, |value: String| Item::parse(&value).map(Edit::Replace));
     select(label.get(lang), options, &item.to_string(), &on_change)

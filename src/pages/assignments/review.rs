@@ -95,7 +95,9 @@ fn task_view(card: &Scorecard, row: usize, task: usize, lang: Lang) -> Html {
     let (id, mark) = (card.list().tasks[task].id, card.mark(task));
     let attempts = card.work().attempts_at(id).into_iter().enumerate();
     let links = attempts
-        .filter(|(_, attempt)| !matches!(attempt.answer, Answer::SolutionShown | Answer::Missed))
+        .filter(|(_, attempt)| {
+            !matches!(attempt.answer, Answer::SolutionShown | Answer::HintShown | Answer::Missed)
+        })
         .map(|(attempt, _)| {
             link(
                 "btn",

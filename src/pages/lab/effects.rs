@@ -47,6 +47,8 @@ impl LabPage {
                         observer.emit(LabState {
                             lesson: self.controller.lesson_state().clone(),
                             exercise: self.controller.attempt_state(),
+                            puzzle_solution: self.controller.puzzle_solution().cloned(),
+                            has_used_hint: self.controller.has_used_puzzle_hint(),
                             run: self.controller.session().clone(),
                         });
                     }

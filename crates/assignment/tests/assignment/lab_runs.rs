@@ -6,6 +6,7 @@ use faultscope_lab::Lab;
 use faultscope_lesson::Player;
 use faultscope_lesson::attempt::AttemptState;
 use faultscope_lesson::progress::{LessonProgress, requested_lesson};
+use faultscope_lesson::puzzle::Puzzle;
 use faultscope_sim::RunSpec;
 
 use crate::{grade, notes, start, tasks, totals};
@@ -184,5 +185,34 @@ fn every_lab_offers_each_lesson_once_and_a_ready_assignment() {
         assert!(TaskList::new(Assignment::new(1, "", ready).unwrap()).unwrap().items.len() > 3, "{}", lab.id);
         let preview = offers[0].preview();
         assert!(preview.len() >= offers[0].items.len(), "{}: {preview:?}", lab.id);
+    }
+}
+
+#[test]
+fn puzzles_are_graded_by_replay_and_a_hint_halves_the_point() {
+    for lab in faultscope_catalogue::LABS {
+        for source in lab.puzzles {
+            let (list, puzzle) =
+                (tasks(&format!("puzzle.{}.{}", lab.id, source.id)), Puzzle::open(lab, source.text).unwrap());
+            let moves = puzzle.solution();
+            for (count, has_used_hint, total) in [
+                (moves.len(), false, "Ada 1"),
+                (moves.len(), true, "Ada 0.5"),
+                (moves.len() - 1, false, "Ada 0"),
+            ] {
+                let (mut card, mut session) = (start(&list, "Ada"), puzzle.start());
+                moves[..count].iter().for_each(|actions| puzzle.make_move(&mut session, actions).unwrap());
+                let (mut visit, run) = (Visit::new(&card, 0), puzzle.spec(&session));
+                assert_eq!(requested_lesson(&visit.step(&card).unwrap().panels), Some((source.id, 1)));
+                assert_eq!(visit.observe_puzzle(&card, "another", Some(&run), has_used_hint), None);
+                while let Some((task, _, answer)) =
+                    visit.observe_puzzle(&card, source.id, Some(&run), has_used_hint)
+                {
+                    assert!(card.submit(task, answer));
+                }
+                assert_eq!(totals(&grade(&list, &[card.work().to_file()])), [total], "{}", source.id);
+                assert!(puzzle.restore(&card.submitted_run(0).unwrap().0).is_ok(), "{}", source.id);
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! The item on which a student is working: a generated question, or a run on the lab page.
 
 use faultscope_assignment::{Answer, LoadedItem, Place, Points, Scorecard, Status, TaskKind, Visit};
+use faultscope_controller::lesson::LessonState;
 use faultscope_practice::{Question, Response};
 use faultscope_sim::RunSpec;
 
@@ -81,6 +82,14 @@ impl OpenItem {
     pub(super) fn observe(&mut self, card: &Scorecard, state: LabState) -> Option<(usize, usize, Answer)> {
         let Content::Lab(lab) = &mut self.content else { return None };
         let session = lab.shown.insert(state.run).read();
+        if let LessonState::Puzzle(source) = state.lesson {
+            return lab.visit.observe_puzzle(
+                card,
+                source.id,
+                state.puzzle_solution.as_ref(),
+                state.has_used_hint,
+            );
+        }
         lab.visit.observe(card, state.lesson.lesson()?, state.exercise, &session)
     }
 
@@ -157,7 +166,10 @@ impl OpenItem {
                 let text = if status == Some(Status::Unanswered) { &task } else { result };
                 bar("for-challenge", text, button("btn primary submit-program", label, submit))
             }
-            TaskKind::Exercise(_) => match card.next_attempt(self.task) {
+            TaskKind::Puzzle(..) if status == Some(Status::Unanswered) => {
+                bar("for-exercise", strings::STUDENT_PUZZLE.get(lang), html! {})
+            }
+            TaskKind::Exercise(_) | TaskKind::Puzzle(..) => match card.next_attempt(self.task) {
                 _ if status == Some(Status::Unverified) => bar("for-exercise", result, html! {}),
                 Some(_) if visit.is_replaced(card) => {
                     let label = strings::STUDENT_SECOND_ATTEMPT.get(lang);
