@@ -7,7 +7,7 @@
 // stops while it is out of view, and is unloaded when it is far away to free its memory; it resumes where it was.
 
 /**
- * @typedef {Record<'play' | 'run' | 'lesson' | 'practice' | 'retry' | 'start' | 'empty' | 'loading', string>
+ * @typedef {Record<'play' | 'run' | 'lesson' | 'practice' | 'retry' | 'start' | 'puzzle' | 'solve' | 'empty' | 'loading', string>
  *   & Record<'steps' | 'missing' | 'forbidden' | Mistake, (...values: unknown[]) => string>} Strings
  * @typedef {'height' | 'url'} Mistake
  * @typedef {Record<string, string> & { invalid?: [Mistake, ...unknown[]] }} Options
@@ -18,7 +18,7 @@
  * }} Player
  * @typedef {{
  *   url?: string, kind?: string, image?: HTMLImageElement, layout?: string,
- *   lesson?: { title: string, sentence: string, stepCount: number },
+ *   lesson?: { title: string, sentence: string, stepCount?: number, isPuzzle?: boolean },
  * }} Picture
  */
 
@@ -36,6 +36,7 @@
   const STRINGS = {
     en: {
       play: 'Play', run: 'Interactive simulation', lesson: 'Interactive lesson', practice: 'Practice questions', retry: 'Try again',
+      puzzle: 'A puzzle', solve: 'Solve it',
       start: 'Start the lesson', steps: (count) => `A lesson in ${count} ${count === 1 ? 'step' : 'steps'}`,
       missing: (url) => `Cannot load ${url}. Check that the file is deployed, and that the host allows its scripts and frames (Content-Security-Policy, X-Frame-Options).`,
       empty: 'This embed names no run or lesson. Set “run”, “lab” or “lesson-src”.',
@@ -46,6 +47,7 @@
     },
     'zh-CN': {
       play: '播放', run: '交互式模拟', lesson: '交互式课程', practice: '练习题', retry: '重试',
+      puzzle: '谜题', solve: '开始解题',
       start: '开始学习', steps: (count) => `本课共 ${count} 步`,
       missing: (url) => `无法加载 ${url}。请确认文件已部署，且站点允许运行其中的脚本并允许嵌入（Content-Security-Policy、X-Frame-Options）。`,
       empty: '未指定运行或课程。请设置“run”“lab”或“lesson-src”。',
@@ -660,9 +662,10 @@
       Object.assign(card.querySelector('svg'), { role: 'img', ariaLabel: strings.play });
       card.ariaLabel = layout === 'poster' ? `${strings.play}: ${title}` : null;
       setText(heading, title);
-      setText(subheading, layout && lesson ? strings.steps(lesson.stepCount) : [title !== lab && lab, strings[loading ? 'loading' : this.#kind()]].filter(Boolean).join(' · '));
+      const extent = lesson?.isPuzzle ? strings.puzzle : strings.steps(lesson?.stepCount);
+      setText(subheading, layout && lesson ? extent : [title !== lab && lab, strings[loading ? 'loading' : this.#kind()]].filter(Boolean).join(' · '));
       setText(sentence, layout && lesson ? lesson.sentence : '');
-      setText(start, strings.start);
+      setText(start, lesson?.isPuzzle ? strings.solve : strings.start);
     }
 
     // Returns the URL of the first frame, if the site has one of the element's lesson or of exactly its run.

@@ -15,11 +15,13 @@ const IMAGE_SIZE: &str = "760x475";
 /// The failure that the READMEs show: the featured transfer, with a bank that aborts when it is partitioned.
 const FAILURE: &str = "commit:impatient;r1;s2;participants=3;clients=1;transfers=0;accounts=1;\
     @20000do.c1.transfer.20.n2.n3.n4;@60000cut.n2";
+/// The puzzle whose solution the READMEs show.
+const PUZZLE: &str = "raft/two-leaders";
 /// The frame counts to try until the file is small enough. More frames play more smoothly.
 const FRAME_COUNTS: [&str; 5] = ["144", "108", "84", "60", "48"];
 const MAX_ANIMATION_BYTES: usize = 220_000;
 
-/// Renders each featured run as an animated SVG, and the end of [`FAILURE`] and the README's block as stills, in both
+/// Renders each featured run and [`PUZZLE`] as an animated SVG, and the end of [`FAILURE`] and the README's block as stills, in both
 /// languages.
 pub(crate) fn write_animations() -> Result<()> {
     let (cli, folder) = (programs::build_cli()?, workspace::root().join(FOLDER));
@@ -34,6 +36,8 @@ pub(crate) fn write_animations() -> Result<()> {
         for run in featured::load(&workspace::root())? {
             write(&run.lab, render_animation(&cli, &run, language)?)?;
         }
+        let puzzle = ["lesson", PUZZLE, "--format=animation", "--size", IMAGE_SIZE, "--lang", language];
+        write("puzzle", console::read_stdout(Command::new(&cli).args(puzzle))?)?;
         let still = ["run", FAILURE, "--format=svg", "--until=2s", "--size", IMAGE_SIZE, "--lang", language];
         write("failure", console::read_stdout(Command::new(&cli).args(still))?)?;
         let figure = ["lesson", "README.md", "--format=svg", "--size", IMAGE_SIZE, "--lang", language];

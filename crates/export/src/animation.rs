@@ -5,6 +5,7 @@
 //! pictures into pixels.
 
 mod gif_encoder;
+mod puzzle;
 mod timeline;
 mod writer;
 
@@ -19,6 +20,7 @@ use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lesson::{Lesson, LessonError};
 use faultscope_scene::{Layer, SvgParts, Theme, svg_parts};
 pub use gif_encoder::{GIF_FRAME_MS, GifEncoder};
+pub use puzzle::{puzzle_animation, puzzle_still};
 pub use timeline::{Picture, Timeline};
 
 use super::svg_options;

@@ -35,7 +35,7 @@ use std::io::{self, Write};
 
 pub use animation::{
     AnimationError, AnimationOptions, ENCODED_DIAGRAM_SIZE, GIF_FRAME_MS, GifEncoder, MAX_ANIMATION_BYTES,
-    MAX_ANIMATION_FRAMES, Picture, Timeline, animation, lesson_animation,
+    MAX_ANIMATION_FRAMES, Picture, Timeline, animation, lesson_animation, puzzle_animation, puzzle_still,
 };
 use credit::{CREDIT_HEIGHT, Credit};
 pub use description::describe_still;

@@ -14,7 +14,7 @@ use faultscope_lesson::block::{
     Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, Embed, ExperimentPlan, Figure, RUN_ATTRIBUTES,
     check_attributes, exercise_step,
 };
-use faultscope_lesson::{Lesson, LessonClip, import};
+use faultscope_lesson::{Lesson, LessonClip, import, puzzle};
 use faultscope_practice::PracticeLink;
 use faultscope_sim::RunSpec;
 
@@ -95,6 +95,13 @@ impl FencedBlock {
     fn validate(&self) -> Result<(), String> {
         let is_exercise = self.attribute("exercise").is_some();
         match &self.content {
+            BlockContent::Lesson { source, .. } if puzzle::is_puzzle(source) => {
+                let key =
+                    ["clip", "exercise", CHECK_KEYWORD].into_iter().find(|key| self.attribute(key).is_some());
+                key.map_or(Ok(()), |key| {
+                    Err(self.error_at(key, &format!("“{key}” does not apply to a puzzle")))
+                })
+            }
             BlockContent::Lesson { name, source } if is_exercise || self.attribute("clip").is_some() => {
                 self.steps(&Lesson::parse(source).map_err(|error| format!("{name}: {error}"))?).map(drop)
             }
@@ -256,7 +263,7 @@ fn read_attributes(
 
 fn built_in_lesson(lab: &str, id: &str) -> Result<BlockContent, String> {
     let lab = catalogue::lab(lab).ok_or_else(|| catalogue::unknown_lab_error(lab).to_string())?;
-    let known = Vec::from_iter(lab.lessons.iter().map(|lesson| lesson.id));
+    let known = Vec::from_iter(lab.lessons.iter().chain(lab.puzzles).map(|lesson| lesson.id));
     let lesson = lab.lesson(id).ok_or_else(|| unknown_name_message("lesson", id, &known))?;
     Ok(BlockContent::Lesson { name: format!("{}/{id}", lab.id), source: lesson.text.to_owned() })
 }
@@ -296,6 +303,7 @@ mod tests {
             ("end 1ms\nrun raft:basic;t50", "after its start"),
             ("start 1s\nlesson first-election", "do not apply to a lesson"),
             ("clip 2", "needs a lesson"),
+            ("clip 1\nlesson two-leaders", "does not apply to a puzzle"),
             ("theme pink", "light | dark"),
             ("theme pink\ncontrol write", "light | dark"),
             ("lang cn", "en | zh"),

@@ -8,6 +8,7 @@ use faultscope_lab::appearance::{FigurePhase, RenderOptions, ScreenClass};
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::block::ExperimentPlan;
 use faultscope_lesson::block::parse_time_us;
+use faultscope_lesson::puzzle::is_puzzle;
 use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_practice::PracticeLink;
 use faultscope_scene::Scene;
@@ -51,6 +52,18 @@ impl FencedBlock {
                 draw(&self.open_clip(link).map_err(|what| self.error_at("start", &what))?, None)
             }
             BlockContent::Figure(figure) => draw(&figure.start, Some(FigurePhase::AtRest)),
+            BlockContent::Lesson { name, source } if is_puzzle(source) => {
+                let session =
+                    catalogue::open_puzzle(source).map_err(|error| format!("{name}: {error}"))?.start();
+                sizes.map(options_for).map(|options| {
+                    let options = RenderOptions { now_us: session.now_us(), ..options };
+                    with_text_view(
+                        faultscope_export::puzzle_still(&session, None, &options),
+                        &session,
+                        options,
+                    )
+                })
+            }
             BlockContent::Lesson { name, source } => {
                 let describe = |error| format!("{name}: {error}");
                 let lesson = Lesson::parse(source).map_err(describe)?;

@@ -15,6 +15,7 @@
 //! `LAB/lessons/ID.json` is a lesson bundle with only that lesson, which the app then needs before it can paint.
 //!
 //! `embeds/LAB/opening` and `embeds/LAB/lessons/ID` are the same moments for `<fault-scope>`; see [`embed`].
+//! A puzzle has only the latter.
 
 mod embed;
 
@@ -28,6 +29,7 @@ use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::{Lab, LessonSource};
 use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::puzzle::Puzzle;
 use faultscope_scene::{HitTarget, SvgOptions, Theme, svg};
 use faultscope_sim::RunSpec;
 use faultscope_site_shared::paths::{EMBED_FRAMES_FOLDER, FRAMES_FOLDER};
@@ -84,6 +86,18 @@ pub(crate) fn render(lab: &'static Lab) -> Result<String> {
     let mut lines: String = frames.iter().map(Frame::line).collect();
     let embedded = render_diagram("opening", EMBED_SIZES, &session, &playing, &[]);
     lines.extend(embedded.iter().map(|frame| frame.embed_line(None)));
+    for source in lab.puzzles {
+        let puzzle = Puzzle::open(lab, source.text).with_context(|| format!("{}/{}", lab.id, source.id))?;
+        let options =
+            RenderOptions { is_step_by_step: true, class: ScreenClass::Phone, ..RenderOptions::default() };
+        for frame in
+            render_languages(&format!("lessons/{}", source.id), NARROW_SIZE, &puzzle.start(), &options, &[])
+        {
+            let [title, sentence] = [&puzzle.title, &puzzle.introduction].map(|text| text.get(frame.lang));
+            lines +=
+                &frame.embed_line(Some(json!({ "title": title, "sentence": sentence, "isPuzzle": true })));
+        }
+    }
     let lessons = lab.lessons.par_iter().map(|lesson| lesson_frames(lab, lesson));
     Ok(lines + &lessons.collect::<Result<String>>()?)
 }
@@ -145,7 +159,11 @@ fn render_languages(
     let lab = session.lab();
     let render = |lang: Lang| {
         let options = RenderOptions { width, height, lang, now_us: session.now_us(), ..options.clone() };
-        let mut scene = diagram::render(session, &options);
+        let mut scene = if options.is_step_by_step {
+            faultscope_export::puzzle_still(session, None, &options)
+        } else {
+            diagram::render(session, &options)
+        };
         for node in outlined {
             diagram::outline(&mut scene, HitTarget::Node(node.code()));
         }

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use faultscope_catalogue as catalogue;
 use faultscope_export::{AnimationError, Timeline};
 use faultscope_framework::run::lesson_link;
-use faultscope_lesson::{Lesson, LessonClip, LessonError, Player};
+use faultscope_lesson::{Lesson, LessonClip, LessonError, Player, import, puzzle};
 use faultscope_markdown::{BlockContent, FencedBlock, play_to};
 use faultscope_scene::{Scene, SvgOptions, svg};
 
@@ -22,7 +22,8 @@ pub(super) fn print(
     out: &mut dyn Write,
 ) -> Result<CliOutcome, CliError> {
     if let BlockContent::Lesson { name, source } = &block.content {
-        return print_lesson(name, source, block, args, out);
+        let print = if puzzle::is_puzzle(source) { print_puzzle } else { print_lesson };
+        return print(name, source, block, args, out);
     }
     let still = first_frame(block, args)?;
     if args.format != LessonFormat::Svg || args.step.is_some() {
@@ -45,6 +46,34 @@ fn to_svg(scene: &Scene, args: &LessonArgs) -> String {
         args.theme.into(),
         &SvgOptions { language: Lang::from(args.lang).tag(), ..SvgOptions::default() },
     )
+}
+
+fn print_puzzle(
+    name: &str,
+    source: &str,
+    block: &FencedBlock,
+    args: &LessonArgs,
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
+    let invalid = |reason: &dyn std::fmt::Display| CliError::Input(format!("{name}: {reason}"));
+    let puzzle = match catalogue::open_puzzle(source) {
+        Ok(puzzle) => puzzle,
+        Err(error) => return report_failure(name, &error, out),
+    };
+    let text = match (args.format, &args.step) {
+        (LessonFormat::Svg, None) => first_frame(block, args)?,
+        (LessonFormat::Animation, None) => {
+            let options = render_options(args.size, args.lang.into());
+            faultscope_export::puzzle_animation(&puzzle, &options, args.theme.into())
+                .map_err(|error| invalid(&error))?
+        }
+        (LessonFormat::Link, None) => {
+            format!("#{}\n", import::link_for_lesson(source.trim_start()).map_err(|error| invalid(&error))?)
+        }
+        _ => return Err(invalid(&"a puzzle takes --format svg, animation or link, without --step")),
+    };
+    out.write_all(text.as_bytes())?;
+    Ok(CliOutcome::Passed)
 }
 
 fn print_lesson(

@@ -299,9 +299,7 @@ impl Footer {
     fn height(&self) -> f64 {
         match self {
             Self::Clock(_) => PROGRESS_BAR_HEIGHT,
-            Self::Caption { lines, .. } => {
-                PROGRESS_BAR_HEIGHT + *lines as f64 * CAPTION_LINE_HEIGHT + TEXT_MARGIN / 2.0
-            }
+            Self::Caption { lines, .. } => caption_height(*lines),
         }
     }
 }
@@ -321,8 +319,13 @@ fn draw_count(scene: &mut Scene, passage: Option<FastForward>) {
         .text(center + Point::new(0.0, 4.5), label, font.middle(), Style::fill(ColorToken::Sheet));
 }
 
+/// Returns the height of a caption with this many lines, in pixels.
+pub(super) fn caption_height(lines: usize) -> f64 {
+    PROGRESS_BAR_HEIGHT + lines as f64 * CAPTION_LINE_HEIGHT + TEXT_MARGIN / 2.0
+}
+
 /// Returns the lines of a caption. An empty one has none.
-fn wrap_caption(text: &str, options: &RenderOptions) -> Vec<String> {
+pub(super) fn wrap_caption(text: &str, options: &RenderOptions) -> Vec<String> {
     if text.is_empty() {
         return Vec::new();
     }
@@ -330,7 +333,7 @@ fn wrap_caption(text: &str, options: &RenderOptions) -> Vec<String> {
 }
 
 /// Draws a step's number and the lines of a caption below the diagram.
-fn draw_caption(scene: &mut Scene, number: String, lines: &[String]) {
+pub(super) fn draw_caption(scene: &mut Scene, number: String, lines: &[String]) {
     let (width, top) = (scene.width, scene.height);
     let mut pen = scene.pen(Layer::Labels, HitTarget::None);
     pen.identify(Identity::EXACT).line(
