@@ -416,7 +416,7 @@ pub(crate) struct LessonArgs {
     /// Write the result to FILE instead of stdout.
     #[arg(long, value_name = "FILE")]
     pub(crate) output: Option<String>,
-    /// Try each exercise with its solution and with plausible wrong moves, and print the feedback.
+    /// Try each exercise with its solution and with plausible wrong moves, and each puzzle by search and at random.
     #[arg(long, conflicts_with = "format")]
     pub(crate) moves: bool,
     /// Output JSON: one line for each lesson, with the text and timing of its beats.

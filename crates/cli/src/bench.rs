@@ -307,7 +307,7 @@ fn timed<T>(work: impl FnOnce() -> T) -> (T, Duration) {
 
 /// Returns the CPU time used by this thread.
 #[cfg(unix)]
-fn cpu_time() -> Duration {
+pub(crate) fn cpu_time() -> Duration {
     let time = rustix::time::clock_gettime(rustix::time::ClockId::ThreadCPUTime);
     Duration::try_from(time).unwrap_or_default()
 }
@@ -315,7 +315,7 @@ fn cpu_time() -> Duration {
 /// Falls back to wall-clock time where CPU time is unavailable.
 #[cfg(not(unix))]
 #[expect(clippy::disallowed_methods, reason = "benchmarks need the real clock")]
-fn cpu_time() -> Duration {
+pub(crate) fn cpu_time() -> Duration {
     use std::sync::OnceLock;
     use std::time::Instant;
     static START: OnceLock<Instant> = OnceLock::new();

@@ -54,7 +54,9 @@ pub(crate) fn load_lesson(name: &str) -> Result<String, CliError> {
         return Ok(lesson.text.to_owned());
     }
     let built_in: Vec<String> = faultscope_catalogue::all_labs()
-        .flat_map(|lab| lab.lessons.iter().map(|lesson| format!("{}/{}", lab.id, lesson.id)))
+        .flat_map(|lab| {
+            lab.lessons.iter().chain(lab.puzzles).map(|lesson| format!("{}/{}", lab.id, lesson.id))
+        })
         .collect();
     let known: Vec<&str> = built_in.iter().map(String::as_str).collect();
     let lab = name.split('/').next();

@@ -3,12 +3,14 @@
 mod checks;
 mod export;
 mod joins;
+mod puzzle;
 
 use faultscope_catalogue as catalogue;
 use faultscope_framework::analysis::assumptions;
 use faultscope_lab::units::format_seconds;
 use faultscope_lesson::exercise_trials::Trials;
 use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::puzzle::is_puzzle;
 use faultscope_lesson::{Lesson, LessonError, Player, Question, review, unchecked_numerals};
 use faultscope_markdown::{self as markdown, BlockContent, FencedBlock};
 
@@ -73,6 +75,9 @@ fn print_content(
 ) -> Result<CliOutcome, CliError> {
     let lang = args.lang.into();
     let (key, prefix, value) = match content {
+        BlockContent::Lesson { name, source } if is_puzzle(source) => {
+            return puzzle::print(name, source, args, out);
+        }
         BlockContent::Lesson { name, source } if args.json => {
             match lesson_json::describe(source, lang) {
                 Ok(description) => writeln!(out, "{description}")?,

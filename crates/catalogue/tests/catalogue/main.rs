@@ -19,6 +19,7 @@ mod opening;
 mod overlays;
 mod pacing;
 mod products;
+mod puzzles;
 mod reported_runs;
 mod request_liveness;
 mod search;

@@ -1,0 +1,219 @@
+//! The rules of puzzles, and what every built-in puzzle must satisfy.
+
+use faultscope_framework::run::session::Session;
+use faultscope_lesson::LessonError;
+use faultscope_lesson::grade::{Grade, Rejection};
+use faultscope_lesson::puzzle::{Ending, Hint, Outcome, Puzzle};
+use faultscope_lesson::stepping::{self, Move, Refusal};
+use faultscope_sim::Action;
+
+use crate::reference_lab;
+
+/// Returns each built-in puzzle, and whether it is in the later half of its lab's.
+fn built_in() -> Vec<(Puzzle, bool)> {
+    let mut puzzles = Vec::new();
+    for lab in faultscope_catalogue::all_labs() {
+        for (index, source) in lab.puzzles.iter().enumerate() {
+            let puzzle =
+                Puzzle::open(lab, source.text).unwrap_or_else(|error| panic!("{}: {error}", source.id));
+            assert_eq!((puzzle.id.as_str(), puzzle.verify()), (source.id, Ok(())));
+            assert!(lab.lessons.iter().all(|lesson| lesson.id != source.id), "{}", source.id);
+            assert_eq!(
+                source.text.matches(" en: ").count(),
+                source.text.matches(" zh: ").count(),
+                "{}",
+                source.id
+            );
+            puzzles.push((puzzle, 2 * index >= lab.puzzles.len()));
+        }
+    }
+    assert_eq!(puzzles.len(), 20);
+    puzzles
+}
+
+/// Opens the reference's example, in which n2 has voted for n1, after replacing some of its text.
+fn example(edits: &[(&str, &str)]) -> Result<Puzzle, LessonError> {
+    let page = include_str!("../../../../docs/reference/puzzles.md");
+    let mut text = page.split("```").nth(1).expect("the page should have an example").replacen("text", "", 1);
+    for (from, to) in edits {
+        assert!(text.contains(from), "{from}");
+        text = text.replacen(from, to, 1);
+    }
+    Puzzle::open(reference_lab(), &text)
+}
+
+fn moves(text: &str) -> Vec<Move> {
+    format!("0;{text}").parse::<Hint>().expect("the moves should parse").moves
+}
+
+fn outcome(puzzle: &Puzzle, moves: &[Move]) -> Result<Outcome, Refusal> {
+    Ok(puzzle.standing(&puzzle.play(moves)?).outcome)
+}
+
+#[test]
+fn solutions_win_and_are_graded_from_their_links() {
+    for (puzzle, _) in built_in() {
+        let (id, mut session) = (&puzzle.id, puzzle.start());
+        assert!(puzzle.introduction.en.split_whitespace().count() <= 40, "{id}");
+        for actions in puzzle.solution() {
+            assert_eq!(puzzle.grade(&puzzle.spec(&session)), Grade::Missed, "{id}");
+            puzzle.make_move(&mut session, actions).unwrap();
+        }
+        let link = puzzle.spec(&session).to_string();
+        assert!(matches!(puzzle.grade(&link.parse().unwrap()), Grade::Reached(_)), "{id}");
+        let explanation = puzzle.standing(&session).remark.unwrap();
+        for text in [&puzzle.title, &puzzle.introduction, &puzzle.idea, &explanation] {
+            assert!(text.en != text.zh && !text.en.contains('{') && !text.zh.contains('{'), "{text:?}");
+        }
+        assert!(
+            puzzle
+                .replay_with_real_rule(&session)
+                .is_none_or(|it| it.ending != Ending::Same || puzzle.clock_us().is_some()),
+            "{id}"
+        );
+    }
+}
+
+#[test]
+fn hints_win_and_go_back_no_further_than_the_solution() {
+    for (puzzle, _) in built_in() {
+        for detour in puzzle.detours(0) {
+            let hint = puzzle.hint(&puzzle.play(&detour).unwrap());
+            let shared = detour.iter().zip(puzzle.solution()).take_while(|(own, best)| own == best).count();
+            let line = [&detour[..hint.kept_moves], &hint.moves[..]].concat();
+            assert_eq!(outcome(&puzzle, &line), Ok(Outcome::Won), "{}: {hint}", puzzle.id);
+            assert!(hint.kept_moves >= shared, "{}: {hint}", puzzle.id);
+            // The detour was harmless if the rest of the solution still wins.
+            let resumed = [&detour[..], &puzzle.solution()[shared..]].concat();
+            assert!(
+                hint.kept_moves == detour.len() || outcome(&puzzle, &resumed) != Ok(Outcome::Won),
+                "{}: {detour:?}",
+                puzzle.id
+            );
+            assert_eq!(hint.to_string().parse(), Ok(hint));
+        }
+    }
+}
+
+#[test]
+fn random_play_rarely_wins_a_later_puzzle() {
+    for (puzzle, _) in built_in().iter().filter(|(_, is_later)| *is_later) {
+        let wins = (0..200).filter_map(|seed| puzzle.random_win(seed)).count();
+        assert!(wins <= 20, "{}: {wins} of 200", puzzle.id);
+    }
+}
+
+#[test]
+fn search_and_random_play_find_an_easy_win() {
+    let puzzle = example(&[("broken election-safety", "n2.term = 1 and n2.voted_for = null")]).unwrap();
+    let restart = moves("crash.n2 restart.n2");
+    assert_eq!(puzzle.search_solution().map(|line| line.len()), Some(1));
+    assert!((0..50).any(|seed| puzzle.random_win(seed).is_some()));
+    assert_eq!(puzzle.shorten(&moves("fire.n3.0;crash.n2 restart.n2")), restart);
+    assert!(puzzle.verify().is_err(), "the solution goes on after the win");
+}
+
+#[test]
+fn hint_follows_the_players_choice_of_servers() {
+    let puzzle = Puzzle::open(reference_lab(), reference_lab().lesson("two-leaders").unwrap().text).unwrap();
+    for opening in ["fire.n2.0;deliver.n2-n1.1", "fire.n2.0;deliver.n2-n3.1", "fire.n3.0;deliver.n3-n1.1"] {
+        let hint = puzzle.hint(&puzzle.play(&moves(opening)).unwrap());
+        assert_eq!((hint.kept_moves, hint.moves.len()), (2, 5), "{opening}");
+    }
+}
+
+#[test]
+fn illegal_moves_are_refused_and_not_graded() {
+    let puzzle = example(&[("allow crash 1", "allow crash 1\n    allow crash.n1 0")]).unwrap();
+    for (line, refusal) in [
+        ("crash.n2 restart.n2;crash.n3", Refusal::BudgetSpent),
+        ("crash.n2 crash.n3", Refusal::NotAllowed),
+        ("crash.n1", Refusal::NotAllowed),
+        ("crash.z1", Refusal::NotAllowed),
+        ("wipe.n2", Refusal::NotAllowed),
+        ("duplicate.n2-n1.1", Refusal::NotAllowed),
+        ("deliver.n2-n1.1;fire.n1.0", Refusal::NotAllowed),
+    ] {
+        assert_eq!(outcome(&puzzle, &moves(line)), Err(refusal), "{line}");
+        let mut forged = puzzle.start();
+        moves(line).iter().try_for_each(|actions| stepping::make_move(&mut forged, actions)).unwrap();
+        assert!(matches!(puzzle.grade(&forged.spec()), Grade::Rejected(Rejection::NotOffered(_))), "{line}");
+    }
+    assert_eq!(outcome(&puzzle, &moves("crash.n3;deliver.n1-n3.1")), Err(Refusal::NotRunning));
+    assert_eq!(outcome(&puzzle, &moves("deliver.n1-n3.2")), Err(Refusal::NoEffect));
+    let link =
+        puzzle.spec(&puzzle.play(puzzle.solution()).unwrap()).to_string().replace("servers=3", "servers=4");
+    assert_eq!(puzzle.grade(&link.parse().unwrap()), Grade::Rejected(Rejection::AlteredStart));
+}
+
+#[test]
+fn replay_stops_at_the_refused_vote() {
+    let puzzle = example(&[]).unwrap();
+    let replay = puzzle.replay_with_real_rule(&puzzle.play(puzzle.solution()).unwrap()).unwrap();
+    assert_eq!(
+        (replay.ending, stepping::made_moves(&replay.session, replay.start_step).len()),
+        (Ending::Differs, 4)
+    );
+}
+
+#[test]
+fn outage_must_outlast_the_clock_and_need_the_changed_rule() {
+    let goal = "any.status = down\n    afterwards never note \"became leader\"";
+    let puzzle = example(&[("broken election-safety", goal), ("crash 1", "crash 2")]).unwrap();
+    assert_eq!(outcome(&puzzle, &moves("crash.n1")), Ok(Outcome::Recovers));
+    assert_eq!(outcome(&puzzle, &moves("crash.n1;crash.n2")), Ok(Outcome::RealRuleToo));
+}
+
+#[test]
+fn then_needs_its_events_in_order() {
+    let goal = "once event timer and then event crash and never event lost";
+    let puzzle = example(&[("broken election-safety", goal)]).unwrap();
+    assert_eq!(outcome(&puzzle, &moves("fire.n3.0;crash.n1")), Ok(Outcome::RealRuleToo));
+    assert_eq!(outcome(&puzzle, &moves("crash.n1;fire.n3.0")), Ok(Outcome::Open));
+    assert_eq!(outcome(&puzzle, &moves("drop.n1-n3.1;fire.n3.0;crash.n1")), Ok(Outcome::Open));
+}
+
+#[test]
+fn writes_wait_if_they_are_the_subject() {
+    let puzzle = example(&[("allow crash 1", "allow finish.n3")]).unwrap();
+    assert_eq!(outcome(&puzzle, &moves("fire.n3.0;deliver.n3-n2.1")), Err(Refusal::NoEffect));
+    assert_eq!(outcome(&puzzle, &moves("fire.n3.0;finish.n3;deliver.n3-n2.1")), Ok(Outcome::Open));
+}
+
+#[test]
+fn mistakes_in_a_file_are_errors() {
+    for (from, to, part) in [
+        ("allow crash", "alow crash", "alow"),
+        ("allow crash", "allow crsh", "crsh"),
+        ("timeout\" 2", "timeot\" 2", "timeot"),
+        ("RequestVote to n2", "RequestVot to n2", "RequestVot"),
+        ("RequestVote to n2", "RequestVote to n1", "nothing to act on"),
+        ("at n3", "at n99", "n99"),
+        ("vote_granted", "granted", "granted"),
+        ("{n2} know", "{n2.trem} know", "trem"),
+        ("allow crash 1", "within 1s", "afterwards"),
+        ("allow crash 1", "auto crash", "auto deliver"),
+        ("allow crash 1", "allow crash 0", "solution"),
+    ] {
+        let error = example(&[(from, to)]).and_then(|puzzle| puzzle.verify()).expect_err(to).to_string();
+        assert!(error.contains(part), "{to}: {error}");
+    }
+}
+
+#[test]
+fn stepping_keeps_link_order_and_partitions() {
+    let mut session =
+        Session::open(reference_lab(), &"raft:basic;servers=3;clients=0;fifo=kept".parse().unwrap()).unwrap();
+    stepping::begin(&mut session);
+    let line = moves("fire.n1.0;fire.n1.0;cut.n3");
+    line.iter().try_for_each(|actions| stepping::make_move(&mut session, actions)).unwrap();
+    assert_eq!(session.world().messages_in_flight().count(), 2);
+    assert_eq!(
+        stepping::make_move(&mut session, &[Action::parse("deliver.n1-n2.2").unwrap()]),
+        Err(Refusal::OutOfOrder)
+    );
+    stepping::resume_clock(&mut session);
+    assert!(!session.world().is_manual());
+    let reopened = faultscope_catalogue::open(&session.link()).unwrap();
+    assert_eq!(Vec::from_iter(stepping::made_moves(&reopened, 0).into_iter().map(|made| made.actions)), line);
+}

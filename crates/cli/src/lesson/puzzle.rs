@@ -1,0 +1,147 @@
+//! `faultscope lesson` for a puzzle: plays its solutions and, with `--moves`, looks for other ways to win.
+
+use faultscope_lesson::move_line::describe;
+use faultscope_lesson::puzzle::{Ending, Outcome, Puzzle, run_spec, write_move};
+use faultscope_lesson::stepping::{Move, made_moves};
+
+use super::{input_error, report_failure};
+use crate::arguments::LessonArgs;
+use crate::bench::cpu_time;
+use crate::prelude::*;
+
+/// The number of random games.
+const GAMES: u64 = 200;
+/// The number of random wins that are shortened and compared.
+const EXAMINED_WINS: usize = 12;
+
+/// Prints the puzzle in the file `name`, and fails unless its solutions win.
+pub(super) fn print(
+    name: &str,
+    source: &str,
+    args: &LessonArgs,
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
+    let run = run_spec(source).map_err(|error| input_error(name, &error))?;
+    let lab =
+        faultscope_catalogue::lab_of(&run).map_err(|error| CliError::Input(format!("{name}: {error}")))?;
+    let puzzle = match Puzzle::open(lab, source) {
+        Ok(puzzle) => puzzle,
+        Err(error) => return report_failure(name, &error, out),
+    };
+    let lang: Lang = args.lang.into();
+    let (title, start) = (puzzle.title.get(lang), puzzle.spec(&puzzle.start()).to_string());
+    if args.json {
+        let solution = lines(&play(&puzzle, puzzle.solution())?, puzzle.start_step(), lang);
+        writeln!(
+            out,
+            "{}",
+            json!({ "puzzle": puzzle.id, "title": title, "run": start, "solution": solution })
+        )?;
+    } else {
+        writeln!(out, "{title}\n#{start}\n{}", puzzle.introduction.get(lang))?;
+        for moves in puzzle.solutions() {
+            print_solution(&puzzle, &play(&puzzle, &moves)?, lang, out)?;
+        }
+    }
+    if args.moves {
+        print_other_wins(&puzzle, lang, out)?;
+    }
+    if let Err(error) = puzzle.verify() {
+        return report_failure(name, &error, out);
+    }
+    if args.moves {
+        print_hint_benchmark(&puzzle, out)?;
+    }
+    Ok(CliOutcome::Passed)
+}
+
+fn play(puzzle: &Puzzle, moves: &[Move]) -> Result<Session, CliError> {
+    puzzle.play(moves).map_err(|refusal| CliError::Input(refusal.text().get(Lang::En).to_owned()))
+}
+
+fn lines(session: &Session, start_step: u64, lang: Lang) -> Vec<String> {
+    made_moves(session, start_step).iter().map(|made| describe(session, made, lang)).collect()
+}
+
+fn print_lines(heading: &str, lines: &[String], out: &mut dyn Write) -> std::io::Result<()> {
+    writeln!(out, "\n{heading}:")?;
+    lines.iter().enumerate().try_for_each(|(index, line)| writeln!(out, "{:3}. {line}", index + 1))
+}
+
+/// Prints a game. Unless it is won, also prints what its author needs to choose the next move.
+fn print_solution(
+    puzzle: &Puzzle,
+    session: &Session,
+    lang: Lang,
+    out: &mut dyn Write,
+) -> std::io::Result<()> {
+    let standing = puzzle.standing(session);
+    let is_won = standing.outcome == Outcome::Won;
+    print_lines(
+        if is_won { "solution" } else { "not solved" },
+        &lines(session, puzzle.start_step(), lang),
+        out,
+    )?;
+    for text in standing.progress.iter().chain(&standing.remark) {
+        writeln!(out, "{}", text.get(lang))?;
+    }
+    writeln!(out, "#{}", puzzle.spec(session))?;
+    if !is_won {
+        for node in session.world().nodes() {
+            writeln!(out, "{}: {}", node.id, Value::Object(session.variant().state(node)))?;
+        }
+        writeln!(out, "\nlegal moves:")?;
+        return standing
+            .moves
+            .iter()
+            .try_for_each(|actions| writeln!(out, "  {}", write_move(actions, session.world())));
+    }
+    let Some(replay) = puzzle.replay_with_real_rule(session) else { return Ok(()) };
+    let heading = match replay.ending {
+        Ending::Differs => "with the real rule, the last of these moves is answered differently",
+        Ending::Impossible => "with the real rule, the move after these is impossible",
+        Ending::Same => "with the real rule, every move gets the same answer",
+    };
+    print_lines(heading, &lines(&replay.session, replay.start_step, lang), out)
+}
+
+fn print_other_wins(puzzle: &Puzzle, lang: Lang, out: &mut dyn Write) -> Result<(), CliError> {
+    let tell = |moves: &[Move]| play(puzzle, moves).map(|session| lines(&session, puzzle.start_step(), lang));
+    match puzzle.search_solution().filter(|it| it.len() < puzzle.solution().len() || puzzle.verify().is_err())
+    {
+        Some(moves) => print_lines("a search found a better solution", &tell(&moves)?, out)?,
+        None => writeln!(out, "\na bounded search found no better solution")?,
+    }
+    let wins = Vec::from_iter((0..GAMES).filter_map(|seed| puzzle.random_win(seed)));
+    writeln!(out, "\nrandom play wins {} of {GAMES} games", wins.len())?;
+    let mut kinds = Vec::new();
+    for moves in wins.iter().take(EXAMINED_WINS) {
+        let lines = tell(&puzzle.shorten(moves))?;
+        // Wins that differ only in their order, ids and numbers are of one kind.
+        let mut kind = Vec::from_iter(lines.iter().map(|line| line.replace(char::is_numeric, "")));
+        kind.sort();
+        if !kinds.contains(&kind) {
+            kinds.push(kind);
+            print_lines("a random win, without its needless moves", &lines, out)?;
+        }
+    }
+    Ok(())
+}
+
+fn print_hint_benchmark(puzzle: &Puzzle, out: &mut dyn Write) -> Result<(), CliError> {
+    let (mut times_ms, mut go_back) = (Vec::new(), 0);
+    for moves in puzzle.detours(0) {
+        let (session, started) = (play(puzzle, &moves)?, cpu_time());
+        go_back += usize::from(puzzle.hint(&session).kept_moves < moves.len());
+        times_ms.push(cpu_time().saturating_sub(started).as_millis());
+    }
+    times_ms.sort_unstable();
+    let count = times_ms.len();
+    if let Some(time_ms) = times_ms.get((count * 95).div_ceil(100).saturating_sub(1)) {
+        writeln!(
+            out,
+            "\nhints up to three random moves off the solution: {go_back} of {count} go back; 95% take at most {time_ms} ms"
+        )?;
+    }
+    Ok(())
+}
