@@ -17,7 +17,7 @@ mod opening;
 mod page_state;
 mod player;
 mod publish;
-pub mod puzzle;
+mod puzzle;
 mod run_until;
 pub mod script_api;
 mod shortcuts;
@@ -40,7 +40,8 @@ use lessons::CurrentLesson;
 use moves::{LabNarrator, PendingStart, UserMoves};
 use player::{AfterLoading, Player};
 use publish::Cause;
-use puzzle::{PuzzleCode, Stepping};
+pub use puzzle::PuzzleCode;
+use puzzle::Stepping;
 
 use crate::comparison::ComparisonRun;
 use crate::effect::Effect;

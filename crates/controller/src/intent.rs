@@ -12,7 +12,6 @@ use faultscope_sim::{Action, ScheduledAction};
 
 use crate::highlight::Highlight;
 use crate::panes::Pane;
-use crate::puzzle::PuzzleIntent;
 use crate::view_mode::ViewMode;
 
 /// The item selected in the diagram, a lane or a list.
@@ -222,6 +221,25 @@ pub enum LessonIntent {
     RevealAnswers,
     /// Leaves the lesson and keeps the run.
     Leave,
+}
+
+/// A request that only a run that goes step by step has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PuzzleIntent {
+    /// Stops the clock in *Play*, or resumes it.
+    StepByStep(bool),
+    /// Goes to the position after this many moves. The later ones stay until another is made.
+    GoTo(usize),
+    /// Shows the idea at first, and then a move.
+    Hint,
+    /// Delivers a message, or shows a node's moves.
+    Tap(Selection),
+    /// Switches whether the next tap on a message drops it.
+    ToggleDrop,
+    /// Switches whether the next tap on a message duplicates it.
+    ToggleDuplicate,
+    /// Shows the winning moves under the real rule, or the user's own run again.
+    ToggleReplay,
 }
 
 /// An operation on a branch.

@@ -24,6 +24,7 @@ pub mod panes;
 pub mod practice;
 pub mod program;
 pub mod progress;
+pub mod puzzle;
 pub mod reopen;
 pub mod session_handle;
 pub mod setup;
@@ -36,6 +37,6 @@ pub mod view;
 pub mod view_mode;
 pub mod worker;
 
-pub use controller::{Controller, ExerciseCode, SelectionState, figure, puzzle, script_api};
+pub use controller::{Controller, ExerciseCode, PuzzleCode, SelectionState, figure, script_api};
 pub use effect::Effect;
 pub use input::{Environment, Input};

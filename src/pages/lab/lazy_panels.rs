@@ -2,8 +2,8 @@
 
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::ExerciseCode;
+use faultscope_controller::PuzzleCode;
 use faultscope_controller::comparison::ComparisonSummary;
-use faultscope_controller::puzzle::PuzzleCode;
 use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::sentence::Sentence;
 use wasm_split_helpers::wasm_split;

@@ -11,9 +11,9 @@ use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::Action;
 
 use super::Controller;
-use super::puzzle::PuzzleIntent;
 use crate::intent::{Intent, Overlay, Selection};
 use crate::lesson::LessonState;
+use crate::puzzle::PuzzleIntent;
 use crate::view_mode::ViewMode;
 use crate::{actions, strings};
 

@@ -5,11 +5,11 @@ use faultscope_framework::run::session::Session;
 use faultscope_lesson::progress::LessonProgress;
 
 use super::Controller;
-use super::puzzle::PuzzleIntent;
 use crate::effect::Effect;
 use crate::highlight::ResolvedHighlight;
 use crate::intent::{Intent, LessonIntent};
 use crate::notice::Notice;
+use crate::puzzle::PuzzleIntent;
 use crate::{reopen, speed, strings};
 
 impl Controller {

@@ -5,12 +5,12 @@ use faultscope_framework::run::session::CursorPosition;
 use faultscope_lesson::progress::LessonProgress;
 
 use super::Controller;
-use super::puzzle::STEPS_PARAM;
 use crate::effect::Effect;
 use crate::input::Input;
 use crate::intent::{Intent, Overlay, Tab};
 use crate::lesson::{LessonState, RECORDER_PARAM};
 use crate::panel_params;
+use crate::puzzle::STEPS_PARAM;
 
 /// The kind of input that changed the state, which determines how soon the change is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]

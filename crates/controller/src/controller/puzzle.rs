@@ -3,41 +3,18 @@
 //! This file is all that a page has before [`PuzzleCode`] loads. The submodules are reached only through that.
 
 mod game;
-mod view;
 
 use std::any::Any;
 use std::rc::Rc;
 
 use faultscope_framework::render::diagram::Board;
 use faultscope_sim::RunSpec;
-pub use view::{Button, PuzzleView};
 
 use super::Controller;
-use crate::intent::{Intent, Selection, Tab};
+use crate::intent::{Intent, Tab};
 use crate::lesson::LessonState;
+use crate::puzzle::PuzzleView;
 use crate::view_mode::ViewMode;
-
-/// The panel of a link that opens *Play* step by step, at the link's cursor.
-pub const STEPS_PARAM: &str = "steps";
-
-/// A request that only a run that goes step by step has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PuzzleIntent {
-    /// Stops the clock in *Play*, or resumes it.
-    StepByStep(bool),
-    /// Goes to the position after this many moves. The later ones stay until another is made.
-    GoTo(usize),
-    /// Shows the idea at first, and then a move.
-    Hint,
-    /// Delivers a message, or shows a node's moves.
-    Tap(Selection),
-    /// Switches whether the next tap on a message drops it.
-    ToggleDrop,
-    /// Switches whether the next tap on a message duplicates it.
-    ToggleDuplicate,
-    /// Shows the winning moves under the real rule, or the user's own run again.
-    ToggleReplay,
-}
 
 /// Pointers to the code of puzzles and of *Step by step*. The default has them all.
 #[derive(Clone, Copy, Debug)]

@@ -6,11 +6,11 @@ use faultscope_sim::RunSpec;
 
 use super::Controller;
 use super::moves::{self, PendingStart};
-use super::puzzle::STEPS_PARAM;
 use crate::effect::Effect;
 use crate::input::Environment;
 use crate::intent::{Intent, LessonIntent, Tab};
 use crate::lesson::{LessonState, RECORDER_PARAM};
+use crate::puzzle::STEPS_PARAM;
 use crate::url::HistoryEntry;
 use crate::view_mode::ViewMode;
 

@@ -1,5 +1,7 @@
 //! Makes the user's moves, goes back among them, and keeps the hints and the replay.
 
+mod view;
+
 use std::rc::Rc;
 
 use faultscope_framework::run::move_log::MoveKind;
@@ -13,12 +15,12 @@ use faultscope_lesson::stepping::{self, MadeMove, Move, Refusal};
 use faultscope_lesson::{LessonError, move_line};
 use faultscope_sim::{Action, InFlightMessage, RunSpec};
 
-use super::{PuzzleIntent, PuzzleView, view};
 use crate::controller::Controller;
 use crate::controller::embed::MAX_SEEK_STEPS;
 use crate::effect::Effect;
 use crate::intent::{Intent, Overlay, Selection, Tool};
 use crate::lesson::LessonState;
+use crate::puzzle::{PuzzleIntent, PuzzleView};
 use crate::strings;
 use crate::worker::request::Request;
 
@@ -27,7 +29,7 @@ const RESUMED_CLOCK_US: (u64, u64) = (1_000_000, 6_000_000);
 
 /// How much of a hint is shown at the current position.
 #[derive(Default, PartialEq, Eq)]
-pub(super) enum HintState {
+enum HintState {
     #[default]
     Hidden,
     Idea,
@@ -41,28 +43,28 @@ pub(super) enum HintState {
 #[derive(Default)]
 pub(super) struct Game {
     /// The puzzle, or `None` in *Play*.
-    pub(super) puzzle: Option<Puzzle>,
+    puzzle: Option<Puzzle>,
     /// Its file, for the worker.
     source: String,
     /// The verdict on the user's own position.
-    pub(super) standing: Option<Standing>,
+    standing: Option<Standing>,
     /// The moves that the panel lists, with their lines.
-    pub(super) made: Vec<(MadeMove, String)>,
+    made: Vec<(MadeMove, String)>,
     /// The number of those that are before the cursor.
-    pub(super) position: usize,
+    position: usize,
     /// The moves that can be made now.
-    pub(super) legal: Vec<Move>,
+    legal: Vec<Move>,
     /// The user's run, while the page shows the replay or the resumed clock.
-    pub(super) own_run: Option<Session>,
+    own_run: Option<Session>,
     /// The step at which the displayed replay starts, and how it ends.
-    pub(super) replay: Option<(u64, Ending)>,
+    replay: Option<(u64, Ending)>,
     /// The toggle that changes the next tap on a message, if one is pressed.
-    pub(super) toggle: Option<PuzzleIntent>,
-    pub(super) refusal: Option<String>,
-    pub(super) hint: HintState,
+    toggle: Option<PuzzleIntent>,
+    refusal: Option<String>,
+    hint: HintState,
     has_seen_idea: bool,
     /// Moves that win from the start. Hints keep to them for as long as the user does, and so cannot go in circles.
-    pub(super) winning_line: Vec<Move>,
+    winning_line: Vec<Move>,
     pub(super) view: Rc<PuzzleView>,
     /// The language of the view, or `None` if that is out of date.
     lang: Option<Lang>,
@@ -139,12 +141,12 @@ fn open_puzzle(page: &mut Controller, source: String, is_resumed: bool) -> Resul
 }
 
 impl Game {
-    pub(super) fn is_won(&self) -> bool {
+    fn is_won(&self) -> bool {
         self.standing.as_ref().is_some_and(|it| it.outcome == Outcome::Won)
     }
 
     /// Returns the number of the user's moves that follow the winning line.
-    pub(super) fn followed_moves(&self) -> usize {
+    fn followed_moves(&self) -> usize {
         let pairs = self.made.iter().take(self.position).zip(&self.winning_line);
         pairs.take_while(|((made, _), winning)| made.actions == **winning).count()
     }

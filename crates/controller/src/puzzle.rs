@@ -1,0 +1,78 @@
+//! The content of the panel of a puzzle, and of *Step by step* in *Play*.
+
+use faultscope_framework::render::spacetime::TimeWindow;
+
+use crate::intent::Intent;
+pub use crate::intent::PuzzleIntent;
+
+/// The panel of a link that opens *Play* step by step, at the link's cursor.
+pub const STEPS_PARAM: &str = "steps";
+
+/// A button of the panel. It is never disabled: a press that cannot act says why.
+#[derive(Clone, PartialEq)]
+pub struct Button {
+    /// The localised text.
+    pub label: String,
+    /// What a press sends.
+    pub intent: Intent,
+    /// Whether a hint points at it.
+    pub is_lit: bool,
+    /// The state of a toggle, or `None` for another button.
+    pub is_pressed: Option<bool>,
+}
+
+/// The content of the panel. Every text is localised.
+#[derive(Clone, Default, PartialEq)]
+pub struct PuzzleView {
+    /// Whether this is a puzzle, rather than *Step by step* in *Play*.
+    pub is_puzzle: bool,
+    /// The goal, or the name of the mode.
+    pub title: String,
+    /// The puzzle's introduction. It is empty in *Play*.
+    pub intro: String,
+    /// What can be tapped in the picture. It is empty after a win.
+    pub instruction: String,
+    /// The original rule and the changed one, if any.
+    pub rule: Option<(String, String)>,
+    /// One line for each move, without a full stop.
+    pub lines: Vec<String>,
+    /// The number of lines before the cursor. The others have been undone.
+    pub position: usize,
+    /// That number in words, with the best that is known.
+    pub count: String,
+    /// The progress towards the goal, and what is left of each budget.
+    pub budget: Vec<String>,
+    /// A refusal, a hint, or a remark on the position, the win or the replay.
+    pub note: Option<String>,
+    /// Whether the user's run has reached the goal.
+    pub is_won: bool,
+    /// Whether the lines and the picture are those of the replay with the real rule.
+    pub is_replay: bool,
+    /// The toggles, and the moves that have no place in the picture.
+    pub buttons: Vec<Button>,
+    /// The ways on that go with the note.
+    pub offers: Vec<Button>,
+    /// Whether a hint can be asked for.
+    pub can_hint: bool,
+    /// Every legal move, for keyboards and screen readers.
+    pub moves: Vec<Button>,
+    /// The link to the user's position.
+    pub link: String,
+    /// The time that a space-time diagram of the moves should cover.
+    pub window: TimeWindow,
+    /// The request, as JSON, whose answer the page must fetch from the worker and pass to [`Input::HintFound`](crate::Input::HintFound).
+    pub hint_request: Option<String>,
+}
+
+impl PuzzleView {
+    /// Returns what a screen reader should hear of the change from `earlier`, if anything.
+    pub(crate) fn news_since(&self, earlier: &Self) -> Option<String> {
+        let mut news = Vec::new();
+        if self.position != earlier.position {
+            let line = self.lines[..self.position].last();
+            news.push(line.map_or_else(|| self.count.clone(), |line| format!("{}. {line}", self.position)));
+        }
+        news.extend(self.note.clone().filter(|_| self.note != earlier.note));
+        (!news.is_empty()).then(|| news.join(". "))
+    }
+}
