@@ -27,6 +27,9 @@ pub fn message_name(
 ) -> String {
     let style = session.variant().message_style(world, message, session.wording(lang));
     let name = if style.label.is_empty() { message.body.name().to_owned() } else { style.label };
+    // A label such as "prepared" would read as part of the sentence.
+    let is_word = name.starts_with(|it: char| it.is_ascii_lowercase());
+    let name = if is_word { format!("“{name}”") } else { name };
     let details = &style.details[0];
     if is_detailed && !details.is_empty() { fill!(strings::LINE_DETAILS, lang, name, details) } else { name }
 }
@@ -60,13 +63,16 @@ pub fn describe(session: &Session, made: &MadeMove, lang: Lang) -> String {
         let sent = sent.filter(|(step, _)| *step < made.first_step + count as u64);
         effects.extend(sent.map(|(_, message)| fill!(strings::LINE_SENDS, lang, message)));
     }
+    // A request may set off a long exchange, of which the last note is a detail.
+    let notes = || later.iter().flat_map(|step| step.notes.iter().map(move |note| (step.node, note)));
+    let note = notes().rfind(|(_, note)| note.is_decision()).or_else(|| notes().rfind(|_| !is_command));
+    if is_command && note.is_some_and(|(concluding, _)| concluding == node) {
+        effects.clear();
+    }
     for (index, effect) in effects.iter().enumerate() {
         let template = if index + 1 < effects.len() { strings::LINE_COMMA } else { strings::LINE_AND };
         line = fill!(template, lang, line, effect);
     }
-    // A request may set off a long exchange, of which the last note is a detail.
-    let notes = || later.iter().flat_map(|step| step.notes.iter().map(move |note| (step.node, note)));
-    let note = notes().rfind(|(_, note)| note.is_decision()).or_else(|| notes().rfind(|_| !is_command));
     let reply =
         steps.iter().rfind(|step| step.kind == StepKind::Reply && step.node.is_some_and(NodeId::is_client));
     let reply = reply.map(|step| (step.node, session.describe_step(step, lang)));

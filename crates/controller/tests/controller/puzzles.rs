@@ -130,7 +130,7 @@ fn each_move_adds_a_line_to_which_the_user_can_return() {
     let lines = view(&page).lines.clone();
     assert_eq!(lines[0], "n1 times out, and starts an election for term 1");
     assert_eq!(lines[1], "n2 gets RequestVote from n1, and votes for n1 in term 1");
-    assert!(lines[2].starts_with("n2 crashes and restarts"), "{lines:?}");
+    assert!(lines[2].starts_with("n2 restarts after a crash"), "{lines:?}");
     page.send(Intent::Puzzle(PuzzleIntent::GoTo(1)));
     assert_eq!((view(&page).position, &view(&page).lines), (1, &lines));
     page.send(Intent::Puzzle(PuzzleIntent::ToggleDrop));
