@@ -155,6 +155,10 @@ impl Game {
     fn on_intent(&mut self, page: &mut Controller, intent: &Intent) -> bool {
         let lang = page.environment.lang;
         match intent {
+            // A puzzle heals all partitions at once.
+            Intent::Act(Action::HealPartition(_)) if self.puzzle.is_some() => {
+                self.make_move(page, &[Action::Heal])
+            }
             Intent::Act(action) => self.make_move(page, std::slice::from_ref(action)),
             Intent::ActAndPlay(actions) => self.make_move(page, actions),
             Intent::Press(index) => {
