@@ -125,7 +125,7 @@ if (document.documentElement.dataset.embed !== undefined) {
     const lesson = state?.lesson;
     const isUnused = {
       Escape: !document.querySelector('.sheet, .diagram[data-tool]'),
-      PageDown: !lesson || state.ended,
+      PageDown: !lesson || lesson.isPuzzle || state.ended,
       PageUp: !lesson || state.ended || lesson.step === 1,
     }[event.key];
     if (isUnused !== true || !options.has('managed')) return;

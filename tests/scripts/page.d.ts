@@ -56,6 +56,7 @@ interface EmbedState {
     isAnimating: boolean;
     choice: number | null;
     isGoalReached: boolean;
+    isPuzzle?: boolean;
   } | null;
 }
 

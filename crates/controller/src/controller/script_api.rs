@@ -5,6 +5,7 @@
 
 use faultscope_export::property_kind_name;
 use faultscope_framework::analysis::verdict::PropertyResult;
+use faultscope_framework::run::link;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lesson::block::check_attributes;
@@ -37,6 +38,19 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
     let intent = match verb {
         "next" | "previous" | "lesson-step" if controller.lesson.is_only_exercise => return Err(invalid()),
         "lesson-step" if controller.has_puzzle() && number()? == 1 => return Ok(()),
+        "step" | "time" if controller.has_puzzle() => {
+            return Err(strings::GAME_STANDS_STILL.get(lang).to_owned());
+        }
+        // A puzzle reopens as from its link, which checks each move.
+        "restore" if controller.has_puzzle() => {
+            let (spec, _) = parse_position(argument).ok_or_else(invalid)?;
+            let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
+            session.set_panels(Vec::from_iter(controller.lesson.state.url_param()));
+            session.set_user_lesson(controller.lesson.user_text.clone());
+            controller.replace_run(session);
+            (controller.lesson_code.open_requested_lesson)(controller, None);
+            return Ok(());
+        }
         "reset" if controller.lesson.is_only_exercise => Intent::Lesson(LessonIntent::Retry),
         "play" | "pause" if controller.player.playback.is_playing() == (verb == "play") => return Ok(()),
         "play" | "pause" => Intent::TogglePlay,
@@ -165,14 +179,18 @@ pub fn state(controller: &Controller) -> String {
     let is_run_over =
         session.step() == session.len() && !controller.player.playback.is_playing() && session.is_over();
     let is_in_beat_clip = controller.is_in_beat_clip();
-    let has_clip_ended = if is_in_beat_clip {
+    let has_clip_ended = if controller.has_puzzle() {
+        controller.puzzle_solution().is_some()
+    } else if is_in_beat_clip {
         controller.have_beats_ended()
     } else {
         is_run_over || controller.has_clip_ended()
     };
     let verdicts = session.state().properties.iter().map(|property| verdict(&session, property, lang));
+    // The displayed run may be a puzzle's replay.
+    let own_run = controller.stepping.link.as_ref().and_then(|it| link::decode_link(it).ok());
     json!({
-        "run": session.spec_without_cursor().to_string(),
+        "run": own_run.unwrap_or_else(|| session.spec_without_cursor()).to_string(),
         "step": session.step(),
         "timeUs": session.now_us(),
         "paused": !controller.player.playback.is_playing(),
@@ -190,6 +208,7 @@ pub fn state(controller: &Controller) -> String {
         })).or_else(|| controller.has_puzzle().then(|| json!({
             "step": 1,
             "count": 1,
+            "isPuzzle": true,
             "isGoalReached": controller.puzzle_solution().is_some(),
         }))),
     })

@@ -109,3 +109,21 @@ step
     assert!(page.lesson().controls().is_empty());
     assert!(!page.url().contains("virtual_nodes=100"));
 }
+
+#[test]
+fn unloaded_embed_of_a_puzzle_resumes_after_its_moves() {
+    let source = &raft().puzzles[0];
+    let embedded = || Environment { is_embedded: true, ..Environment::default() };
+    let built_in = [(); 2].map(|()| Page::open_in("raft", Some(source.id), embedded()));
+    for [mut page, mut resumed] in [built_in, [(); 2].map(|()| open(source.text, embedded()))] {
+        for actions in faultscope_catalogue::open_puzzle(source.text).unwrap().solution() {
+            page.send(Intent::ActAndPlay(actions.clone()));
+        }
+        let state: Value = serde_json::from_str(&script_api::state(&page.controller)).unwrap();
+        assert_eq!(state["ended"], true);
+        let command = format!("restore {} 0 0", state["run"].as_str().unwrap());
+        assert_eq!(script_api::execute(&mut resumed.controller, &command).0, Ok(()));
+        assert_eq!(resumed.controller.puzzle_solution(), page.controller.puzzle_solution());
+        assert!(script_api::execute(&mut resumed.controller, "time 1000000").0.is_err());
+    }
+}
