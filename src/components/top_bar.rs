@@ -55,8 +55,8 @@ fn menu_items(controller: &Controller, lang: Lang, on_intent: &Callback<Intent>)
                 { item("leave-lesson", strings::LEAVE, None, Intent::Lesson(LessonIntent::Leave)) }
             }
             { item("share", strings::SHARE, None, open(Overlay::Share)) }
-            // These would reveal the fault that an on-call exercise hides.
-            if !controller.is_on_call() {
+            // These would reveal the fault that an on-call exercise hides, and do not apply to a puzzle.
+            if !controller.is_on_call() && !matches!(controller.lesson_state(), LessonState::Puzzle(_)) {
                 { item("settings-btn", strings::SETTINGS, None, open(Overlay::Settings)) }
                 { item("compare-btn", strings::COMPARE, Some("="), open(Overlay::Compare)) }
                 { item("legend-item", strings::LEGEND_TITLE, None, open(Overlay::Legend)) }

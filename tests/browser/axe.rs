@@ -155,6 +155,9 @@ fn practice_has_no_violations() {
             audit.page.click(control);
             audit.check(control);
         }
+        audit.navigate("practice:raft");
+        audit.page.wait_for("document.querySelector('.practice-overview')");
+        audit.check("puzzles");
         for (link, field) in
             [("raft", "logs"), ("ring", "size"), ("commit", "votes"), ("ring/servers", "client")]
         {

@@ -1,11 +1,13 @@
 //! Sharing a run as a link, a run spec, an embed snippet or a file.
 
+use faultscope_controller::lesson::LessonState;
 use faultscope_controller::url;
 use faultscope_controller::view::panels::share::{block_text, clip, element_snippet, iframe_snippet};
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
 use faultscope_lab::i18n::LocalizedString;
 use faultscope_lesson::block::write_figure;
+use faultscope_lesson::import::link_for_lesson;
 
 use super::copy_field::CopyField;
 use super::downloads::{Downloads, LessonDownloads};
@@ -27,7 +29,13 @@ pub(crate) fn ShareSheet(lesson_props: &LessonProps) -> Html {
     let lang = props.lang;
     let session = props.handle.read();
     let text = session.spec().to_string();
-    let link = route::base_url() + &url::fragment(&session.link());
+    // A puzzle's displayed run may be its replay.
+    let link = if matches!(lesson_state, LessonState::Puzzle(_)) {
+        session.displayed_link()
+    } else {
+        session.link()
+    };
+    let link = route::base_url() + &url::fragment(&link);
     let open_lesson = lesson_state.lesson().map(|progress| progress.lesson().clone());
     let warning = assumption_warning(&session, lang);
     let note = if session.settings().needs_file() { strings::SHARE_BINARY_NOTE } else { strings::SHARE_NOTE };
@@ -67,10 +75,19 @@ fn EmbedCode(LessonProps { panel, lesson_state, .. }: &LessonProps) -> Html {
             None => lab.lesson(&open.id).map(|_| (lab.id.to_owned(), vec![("lesson", open.id.clone())])),
         }
     });
+    let (lesson, other) = match (lesson_state, session.user_lesson()) {
+        (LessonState::Puzzle(_), Some(text)) => {
+            (link_for_lesson(text).ok().zip(Some(Vec::new())), strings::EMBED_AS_PUZZLE)
+        }
+        (LessonState::Puzzle(source), None) => {
+            (Some((format!("{}/{}", session.lab().id, source.id), Vec::new())), strings::EMBED_AS_PUZZLE)
+        }
+        _ if lesson.is_some() => (lesson, strings::EMBED_AS_LESSON),
+        _ => (None, strings::EMBED_AS_CLIP),
+    };
     let has_lesson = lesson.is_some();
     let is_figure = use_state(|| !has_lesson);
     let onchange = callback!([is_figure], move |event: Event| is_figure.set(field_value(&event) == "figure"));
-    let other = if has_lesson { strings::EMBED_AS_LESSON } else { strings::EMBED_AS_CLIP };
     let name = session.lab().title.get(lang);
     let fields = |block: &str, preview: Option<Html>, element: String, frame: String| {
         html! {
