@@ -26,11 +26,18 @@ pub fn message_name(
     lang: Lang,
 ) -> String {
     let style = session.variant().message_style(world, message, session.wording(lang));
-    let name = if style.label.is_empty() { message.body.name().to_owned() } else { style.label };
+    let mut payload = style.payload.map(|chip| chip.label).unwrap_or_default();
+    let name = match message.body.name() {
+        _ if !style.label.is_empty() => style.label,
+        name if name.eq_ignore_ascii_case(&payload) => std::mem::take(&mut payload),
+        name => name.to_owned(),
+    };
     // A label such as "prepared" would read as part of the sentence.
     let is_word = name.starts_with(|it: char| it.is_ascii_lowercase());
     let name = if is_word { format!("“{name}”") } else { name };
-    let details = &style.details[0];
+    let details =
+        Vec::from_iter([payload.as_str(), style.details[0].as_str()].into_iter().filter(|it| !it.is_empty()))
+            .join(" · ");
     if is_detailed && !details.is_empty() { fill!(strings::LINE_DETAILS, lang, name, details) } else { name }
 }
 
