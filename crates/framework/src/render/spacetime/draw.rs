@@ -52,7 +52,10 @@ pub(super) fn scene(
     let width = options.width.max(left + RIGHT_MARGIN + 80.0);
     let kinds = message_kinds(session.lab(), chart);
     let legend = Legend::new(&kinds, width);
-    let pitch = if chart.lanes.len() < COMPACT_LANE_COUNT { 24.0 } else { 15.0 };
+    // A message that was delivered by hand can span the whole width, and needs height to slope.
+    let was_manual = session.run().actions().iter().any(|it| it.action == faultscope_sim::Action::Automatic);
+    let full_pitch = if was_manual || session.world().is_manual() { 72.0 } else { 24.0 };
+    let pitch = if chart.lanes.len() < COMPACT_LANE_COUNT { full_pitch } else { 15.0 };
     let top = 8.0 + ROW_HEIGHT * legend.rows as f64 + ROW_HEIGHT;
     let rows = chart.lanes.iter().map(|lane| LaneRow { nodes: vec![lane.node] }).collect();
     let rows = place_lanes(rows, pitch);

@@ -386,8 +386,8 @@ impl<'a> ChartBuilder<'a> {
     }
 
     fn finish(mut self, world: &World) -> SpacetimeChart {
-        // Add an arrow for each copy that is still in flight.
-        for message in world.messages_in_flight() {
+        // Add an arrow for each copy that is still in flight. One that waits for the user has no time of arrival.
+        for message in world.messages_in_flight().filter(|_| !world.is_manual()) {
             let Some(arrow) = self.pending.get(&message.id) else { continue };
             let outcome = MessageOutcome::InFlight { arrives_us: message.arrives_us };
             self.arrows.push(MessageArrow { outcome, ..arrow.clone() });
