@@ -69,8 +69,12 @@ pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
                 { lines(view, panel) }
                 <div class="puzzle-note" tabindex={view.note.as_ref().map(|_| "0")}>
                     if let Some(note) = props.drop_preview.as_ref().or(view.note.as_ref()) {
-                        <p>{ unbroken(note) }</p>
-                    } else if view.lines.is_empty() {
+                        <p>
+                            if view.is_won && !view.is_replay { <b>{ strings::PRACTICE_SOLVED.get(lang) }</b> }
+                            { unbroken(note) }
+                        </p>
+                    } else if view.lines.len() <= 1 {
+                        // The first move often brings the first message.
                         <p class="first-instruction">{ &view.instruction }</p>
                     }
                 </div>
