@@ -199,7 +199,14 @@ impl Presenter<'_> {
             is_pressed: Some(game.toggle == Some(toggle)),
             ..button(self.text(label), Intent::Puzzle(toggle))
         };
-        add(toggle(strings::DROP, PuzzleIntent::ToggleDrop), self.allows(|it| matches!(it, Action::Drop(_))));
+        // Many puzzles start without a message.
+        let is_drop: fn(&Action) -> bool = |it| matches!(it, Action::Drop(_));
+        let will_drop = game.puzzle.as_ref().filter(|_| game.made.is_empty()).is_some_and(|puzzle| {
+            let moves = puzzle.solution();
+            let mut later = (1..moves.len()).filter_map(|count| puzzle.play(&moves[..count]).ok());
+            later.any(|next| puzzle.standing(&next).moves.iter().flatten().any(is_drop))
+        });
+        add(toggle(strings::DROP, PuzzleIntent::ToggleDrop), will_drop || self.allows(is_drop));
         add(
             toggle(strings::DUPLICATE, PuzzleIntent::ToggleDuplicate),
             self.allows(|it| matches!(it, Action::Duplicate(_))),
