@@ -13,6 +13,9 @@ use faultscope_lab::interaction::Hotspot;
 use self::space::Space;
 use crate::run::focus::Focus;
 
+/// The number of timers above which each node shows only its first, or the selected node one of each kind.
+const MAX_TIMERS: usize = 5;
+
 /// What a diagram offers while the user schedules the run step by step.
 ///
 /// Each waiting message is a hit target. Equal messages on one link share a card, whose target is the oldest.
@@ -57,9 +60,23 @@ impl PartialEq for Board {
 
 fn draw(board: &Board, diagram: &mut Diagram<'_>, variant: &dyn Variant, focus: &Focus) {
     let mut space = Space::new(diagram, &focus.hidden_nodes);
-    for button in board.buttons.iter().filter(|button| !focus.hidden_nodes.contains(&button.node)) {
-        let timers = board.buttons.iter().filter(|other| other.is_timer && other.node == button.node);
-        buttons::draw(diagram, &mut space, button, button.is_timer && timers.count() == 1);
+    let is_crowded = board.buttons.iter().filter(|button| button.is_timer).count() > MAX_TIMERS;
+    for (index, button) in board.buttons.iter().enumerate() {
+        let is_sibling = |other: &&MoveButton| other.is_timer && other.node == button.node;
+        let mut earlier = board.buttons[..index].iter().filter(is_sibling);
+        let is_shown = match diagram.options.selected {
+            _ if button.is_lit || !(button.is_timer && is_crowded) => true,
+            Some(node) => node == button.node && earlier.all(|other| other.text != button.text),
+            None => earlier.next().is_none(),
+        };
+        let is_alone = if is_crowded {
+            diagram.options.selected.is_none()
+        } else {
+            board.buttons.iter().filter(is_sibling).count() == 1
+        };
+        if is_shown && !focus.hidden_nodes.contains(&button.node) {
+            buttons::draw(diagram, &mut space, button, button.is_timer && is_alone);
+        }
     }
     cards::draw(diagram, &space, variant, focus, board.lit_message);
 }

@@ -1,7 +1,7 @@
 //! Draws the buttons of timers and other moves.
 
 use faultscope_lab::diagram::{Diagram, font};
-use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, Point, Rect, Style};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, Point, Rect, Shape, Style};
 
 use super::MoveButton;
 use super::space::{Space, Wish};
@@ -17,13 +17,19 @@ const REACH: f64 = 24.0;
 pub(super) fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveButton, may_omit_text: bool) {
     let Some(node) = diagram.placement(button.node) else { return };
     let body = node.bounds;
-    let side = if body.center().x > diagram.middle_of_nodes().x + body.width { 0.5 } else { -0.5 };
+    let outwards = body.center() - diagram.middle_of_nodes();
+    let side = if outwards.x > body.width { 0.5 } else { -0.5 };
+    // A button between two boxes could belong to either, so it goes above or below.
+    let mut others = diagram.placements.iter().filter(|other| other.id != node.id);
+    let is_beside =
+        node.is_round || others.all(|it| it.bounds.y > body.bottom() || it.bounds.bottom() < body.y);
     let place = |width: f64| {
-        // Boxes stand side by side, so a button between two could belong to either.
-        let offset = if node.is_round { side * (body.width + width) } else { 0.0 };
-        let bounds = Rect::from_center(body.center() + Point::new(offset, 0.0), width, SIZE);
-        let wish = Wish { bounds, along: Point::new(0.0, f64::from(!node.is_round)) };
-        space.find(wish).unwrap_or_else(|| space.ideal(wish))
+        let (offset, along) = match is_beside {
+            true => (Point::new(side * (body.width + width), 0.0), Point::default()),
+            false => (Point::new(0.0, 6.0_f64.copysign(outwards.y)), Point::new(0.0, 1.0)),
+        };
+        let wish = Wish { bounds: Rect::from_center(body.center() + offset, width, SIZE), along };
+        space.find(wish).unwrap_or_else(|| space.cover(wish))
     };
     let font = font::CAPTION.middle();
     let icon_width = if button.is_timer { ICON_WIDTH } else { 0.0 };
@@ -32,6 +38,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveBu
     let has_text = !(may_omit_text && is_cramped);
     let rect = if has_text { full } else { place(SIZE) };
     space.take(rect);
+    // A button that found no free place hides what it covers.
+    diagram.scene.retain(&|mark| !matches!(&mark.shape, Shape::Text(text) if text.bounds().intersects(rect)));
     diagram.occupied.push((rect, Some(button.node)));
     diagram.hotspot(button.node, rect, button.hotspot.clone());
 
@@ -46,6 +54,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveBu
     }
     let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::None);
     pen.identify(Identity::named((button.node, &button.text)));
+    // A wash is translucent.
+    pen.rect(rect, 6.0, Style::fill(ColorToken::Sheet));
     pen.rect(rect, 6.0, Style::fill(fill).with_stroke(ColorToken::Accent, 1.0));
     if button.is_lit {
         pen.rect(rect.inflated(2.0), 8.0, Style::stroke(ColorToken::Accent, 4.0).faded(0.25));

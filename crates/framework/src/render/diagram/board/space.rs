@@ -16,6 +16,8 @@ pub(super) struct Space {
     view: Rect,
     /// Discs, texts, data, controls, cards and buttons.
     taken: Vec<Rect>,
+    /// The number of those areas that the lab has drawn.
+    lab_count: usize,
     /// The other nodes, whose empty parts are the last resort.
     bodies: Vec<Rect>,
 }
@@ -49,12 +51,18 @@ impl Space {
             let list = if node.is_round { &mut taken } else { &mut bodies };
             list.push(node.bounds.inflated(2.0));
         }
-        Self { view: diagram.scene.viewport().inflated(-GAP), taken, bodies }
+        Self { view: diagram.scene.viewport().inflated(-GAP), lab_count: taken.len(), taken, bodies }
     }
 
     /// Returns the free place that is nearest to the wish. It lies on a node only if there is no other.
     pub(super) fn find(&self, wish: Wish) -> Option<Rect> {
         self.nearest(wish, &self.bodies).or_else(|| self.nearest(wish, &[]))
+    }
+
+    /// Returns the nearest place that covers no card or button, whatever else it covers.
+    pub(super) fn cover(&self, wish: Wish) -> Rect {
+        let own = Self { taken: self.taken[self.lab_count..].to_vec(), ..self.clone() };
+        own.nearest(wish, &[]).unwrap_or_else(|| self.ideal(wish))
     }
 
     /// Returns whether `place` lies on a node.
