@@ -21,8 +21,8 @@ use crate::run::focus::Focus;
 const MAX_CARDS: usize = 40;
 /// The diameter of such a dot, in pixels.
 const DOT_SIZE: f64 = 16.0;
-/// The distance from its arrow beyond which a card calls for a smaller form, as a fraction of the diagram's width.
-const MAX_DISTANCE_FRACTION: f64 = 0.08;
+/// The distance from its arrow beyond which a card calls for a smaller form, in pixels.
+const MAX_DISTANCE: f64 = 60.0;
 /// The distance of an arrow from the middle of its link, in pixels, if the nodes are large discs.
 const LANE_OFFSET: f64 = 22.0;
 
@@ -125,8 +125,9 @@ fn node_name(diagram: &Diagram<'_>, id: NodeId, form: &Form) -> String {
     }
     let shorten = |name: String| match name.rsplit_once(' ') {
         Some((_, last)) if last.len() <= 2 => last.to_owned(),
-        _ if name.chars().count() > 8 => name.chars().take(5).chain(['.']).collect(),
-        _ => name,
+        Some((first, _)) => first.to_owned(),
+        None if name.chars().count() > 9 => name.chars().take(5).chain(['.']).collect(),
+        None => name,
     };
     let short = shorten(full(id));
     let mut others = diagram.placements.iter().filter(|other| other.id != id);
@@ -196,13 +197,13 @@ fn stacks<'a>(
 
 /// Places a card for each stack. Returns `None` if a smaller form should be tried.
 fn arrange(diagram: &Diagram<'_>, mut space: Space, stacks: &[Stack<'_>], form: &Form) -> Option<Vec<Card>> {
-    let (mut cards, max_distance) = (Vec::new(), MAX_DISTANCE_FRACTION * diagram.options.width);
+    let mut cards = Vec::new();
     for (index, stack) in stacks.iter().enumerate() {
         let lines = stack.lines(diagram, form);
         let wish = wish_of(stacks, index, form.width(&lines), form.height);
         let find = |wish| if index < MAX_CARDS { space.find(wish) } else { None };
         let place = find(wish);
-        let is_good = place.is_some_and(|it| wish.distance(it) <= max_distance && !space.is_on_node(it));
+        let is_good = place.is_some_and(|it| wish.distance(it) <= MAX_DISTANCE && !space.is_on_node(it));
         if !is_good && !form.has_short_label {
             return None;
         }
@@ -248,7 +249,7 @@ fn draw_card(diagram: &mut Diagram<'_>, stack: &Stack<'_>, Card { bounds, lines 
     let is_blocked =
         world.is_partitioned(*from, *to) || world.node(*to).is_none_or(|it| it.status != Status::Up);
     let is_pointed = [options.hovered_message, options.selected_message].contains(&Some(*id));
-    let outline = Style::stroke(stack.color(), 1.5);
+    let outline = Style::stroke(stack.color(), if is_pointed { 3.0 } else { 1.5 });
     let (body, inks) = if stack.is_lit {
         (outline.with_fill(ColorToken::Accent), [ColorToken::OnAccent; 2])
     } else if is_blocked {
@@ -257,8 +258,7 @@ fn draw_card(diagram: &mut Diagram<'_>, stack: &Stack<'_>, Card { bounds, lines 
             [ColorToken::InkSoft; 2],
         )
     } else {
-        let fill = if is_pointed { ColorToken::Wash } else { ColorToken::Sheet };
-        (outline.with_fill(fill), [ColorToken::Ink, ColorToken::InkSoft])
+        (outline.with_fill(ColorToken::Sheet), [ColorToken::Ink, ColorToken::InkSoft])
     };
     diagram.occupied.push((bounds, None));
     let corner = (form.padding + 5.0).min(bounds.height / 2.0);
