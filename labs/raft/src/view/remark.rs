@@ -8,7 +8,7 @@ use faultscope_lab_shared::raft_diagram::strings::SPLIT_BRAIN;
 use faultscope_protocol::raft::{Command, Message, Raft, Reply, Role, Rule, Server, Value, key_name};
 
 use super::appearance::{follower_status, is_non_member};
-use super::history::{CommittedEntry, LatestCommand, RaftHistory};
+use super::history::{CommittedEntry, LatestCommand, RaftHistory, Subject};
 use super::log::entry_name;
 use super::tally::Tally;
 use crate::strings::{self, property};
@@ -68,10 +68,15 @@ pub(super) fn remark(
         return Some(Remark::new(strings::NOT_A_MEMBER.get(lang), Tint::Neutral));
     }
     if let Some(tally) = Tally::new(world, history, node.id, server) {
+        // The same seats count votes first, and then replicas.
+        let names_seats =
+            diagram.is_step_by_step() && tally.supported == Subject::Replicas && world.servers().len() <= 3;
+        let caption = names_seats.then(|| fill!(strings::COPIES_OF, lang, index = server.log.last_index()));
         return tally
             .obstacle(lang)
             .filter(|_| node.status == Status::Up && !diagram.is_masked(parts::COUNTS))
-            .map(|texts| Remark { texts, tint: Tint::Warn });
+            .map(|texts| Remark { texts, tint: Tint::Warn })
+            .or(caption.map(|text| Remark::new(text, Tint::Neutral)));
     }
     if diagram.is_step_by_step() {
         return Some(vote_remark(world, node.id, server, wording));
