@@ -21,11 +21,12 @@ fn after(actions: &str) -> Session {
     session_at(reference_lab(), &spec, 1_000 * timed.len() as u64)
 }
 
-/// Draws a board with a timer at each server.
+/// Draws a board with a button for each timer.
 fn picture(session: &Session, size: (f64, f64), lang: Lang) -> Scene {
-    let buttons = session.world().servers().map(|node| MoveButton {
+    let timers = session.world().nodes().flat_map(|node| node.timers().map(move |timer| (node, timer)));
+    let buttons = timers.map(|(node, timer)| MoveButton {
         node: node.id,
-        text: "election timeout".to_owned(),
+        text: node.timer_name(timer).to_owned(),
         is_timer: true,
         is_lit: false,
         hotspot: Hotspot::new(node.id.to_string(), Interaction::Act(Vec::new())),
@@ -55,6 +56,14 @@ fn dozen_messages_can_be_read_and_tapped() {
             taken.push(card);
         }
         assert_eq!((scene.hidden_texts, out_of_view(&scene).len()), (0, 0));
+    }
+}
+
+#[test]
+fn no_lab_is_overprinted_on_a_phone() {
+    for lab in faultscope_catalogue::all_labs() {
+        let scene = picture(&session_at(lab, lab.opening, 300_000), PHONE, Lang::En);
+        assert_eq!((scene.hidden_texts, out_of_view(&scene).len()), (0, 0), "{}", lab.id);
     }
 }
 
