@@ -236,7 +236,8 @@ impl Contents {
                 true => (place.center.x - radius - GAP - 132.0, Anchor::End),
                 false => (place.center.x + radius + GAP, Anchor::Start),
             };
-            let beside = Rect::new(x, place.center.y - row, 132.0, 3.2 * row);
+            let rise = if self.is_spread && radius < 36.0 { 1.7 * row } else { row };
+            let beside = Rect::new(x, place.center.y - rise, 132.0, 3.2 * row);
             let width = if self.is_spread && area.width < 596.0 { 108.0 } else { 132.0 };
             let below =
                 Rect::new(place.center.x - width / 2.0, place.center.y + radius + 2.0, width, 3.2 * row);

@@ -29,7 +29,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveBu
             false => (Point::new(0.0, 6.0_f64.copysign(outwards.y)), Point::new(0.0, 1.0)),
         };
         let wish = Wish { bounds: Rect::from_center(body.center() + offset, width, SIZE), along };
-        space.find(wish).unwrap_or_else(|| space.cover(wish))
+        let adjacent = space.find(wish).filter(|place| place.intersects(body.inflated(REACH / 2.0)));
+        adjacent.or_else(|| space.nearest(wish, &[])).unwrap_or_else(|| space.cover(wish))
     };
     let font = font::CAPTION.middle();
     let icon_width = if button.is_timer { ICON_WIDTH } else { 0.0 };

@@ -79,8 +79,10 @@ impl Space {
         self.taken.push(place.inflated(GAP));
     }
 
+    /// Returns the nearest place that is not taken and covers none of `bodies`.
+    ///
     /// Tries rows ever further above and below the wish. In each, the best place is the ideal one or touches an obstacle.
-    fn nearest(&self, wish: Wish, bodies: &[Rect]) -> Option<Rect> {
+    pub(super) fn nearest(&self, wish: Wish, bodies: &[Rect]) -> Option<Rect> {
         let (ideal, view) = (self.ideal(wish), self.view.inflated(0.01));
         let (mut best, mut best_distance) = (None, f64::INFINITY);
         let mut obstacles: Vec<Rect> = Vec::new();
