@@ -120,7 +120,7 @@ pub(super) fn draw_consumer(
     diagram.part("assignments", |diagram| draw_assignments(diagram, id, rect, &owned));
     let mut widgets = diagram.widgets(id);
     if let Some(batch) = batch {
-        let bar = Rect::new(inside.x, rect.bottom() - 6.0, inside.width, 3.0);
+        let bar = Rect::new(inside.x, rect.bottom() - 1.5, inside.width, 3.0);
         widgets.bar(
             bar,
             work_progress(node.timers().find(|timer| node.timer_name(timer) == timer_name::WORK), now_us),
