@@ -30,7 +30,7 @@ pub struct PuzzleView {
     pub title: String,
     /// The puzzle's introduction. It is empty in *Play*.
     pub intro: String,
-    /// What can be tapped in the picture. It is empty after a win.
+    /// What can be tapped in the picture. After a win it is empty, or says that the clock has resumed.
     pub instruction: String,
     /// The original rule and the changed one, if any.
     pub rule: Option<(String, String)>,

@@ -275,8 +275,13 @@ impl Game {
         if let (LessonState::Puzzle(source), None) = (&page.lesson.state, &page.lesson.user_text) {
             page.effects.push(Effect::StoreCompletedLesson(page.run.read().lab(), source.id));
         }
+        self.resume_clock(page);
+    }
+
+    /// Plays on from the displayed position, if the goal is about availability.
+    fn resume_clock(&mut self, page: &mut Controller) {
         let Some(clock_us) = self.puzzle.as_ref().and_then(Puzzle::clock_us) else { return };
-        self.own_run = Some(page.run.read().fork());
+        self.own_run.get_or_insert_with(|| page.run.read().fork());
         let transition = page.run.edit(|session| {
             stepping::resume_clock(session);
             let from = session.cursor_position();
@@ -299,6 +304,7 @@ impl Game {
             Some(index) => self.made.get(index).map(|(made, _)| made.last_step),
             None => self.made.first().map(|(made, _)| made.first_step - 1),
         };
+        page.player.stop();
         page.selection.in_picture.clear();
         page.run.edit(|session| session.seek_step(step.unwrap_or(session.step())));
     }
@@ -322,6 +328,9 @@ impl Game {
         if let Some(replay) = replay {
             self.replay = Some((replay.start_step, replay.ending));
             self.own_run = Some(page.run.edit(|session| std::mem::replace(session, replay.session)));
+            if replay.ending == Ending::Same {
+                self.resume_clock(page);
+            }
         }
     }
 

@@ -26,7 +26,7 @@ pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Bo
     let time_us = |step| session.position_after(step).now_us;
     let mut view = PuzzleView {
         title: presenter.text(strings::GAME_STEP_BY_STEP),
-        instruction: if game.is_won() { String::new() } else { presenter.instruction() },
+        instruction: presenter.instruction(),
         lines: game.made.iter().map(|(_, line)| line.clone()).collect(),
         position: game.position,
         count: match game.position {
@@ -238,6 +238,8 @@ impl Presenter<'_> {
         ];
         let targets = targets.iter().filter(|(_, is_allowed)| *is_allowed).map(|(text, _)| self.text(*text));
         match targets.reduce(|first, second| fill!(strings::GAME_OR, self.lang, first, second)) {
+            _ if !self.session.world().is_manual() => self.text(strings::GAME_CLOCK_RESUMED),
+            _ if self.game.is_won() => String::new(),
             Some(targets) => fill!(strings::GAME_INSTRUCTION, self.lang, targets),
             None => self.text(strings::GAME_STANDS_STILL),
         }
@@ -276,6 +278,7 @@ impl Presenter<'_> {
                 line => fill!(strings::GAME_DIFFERS, lang, count, line),
             },
             Ending::Impossible => fill!(strings::GAME_IMPOSSIBLE, lang, line = own_line(count)?),
+            Ending::Same if puzzle.clock_us().is_some() => self.text(strings::GAME_RECOVERS),
             Ending::Same => self.text(strings::GAME_SAME),
         })
     }
