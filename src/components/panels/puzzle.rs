@@ -4,6 +4,7 @@ use faultscope_catalogue::places::Place;
 use faultscope_controller::puzzle::{Button, PuzzleIntent, PuzzleView};
 use faultscope_controller::url;
 use faultscope_controller::view::panels::downloads::{ExportOptions, spacetime_svg};
+use faultscope_framework::analysis::assumptions::extra_disabled_rules;
 use web_sys::HtmlElement;
 
 use super::PanelProps;
@@ -138,6 +139,7 @@ fn task(props: &PuzzleProps, is_open: bool, toggle: &Callback<MouseEvent>) -> Ht
         };
         html! { <p class="changed-rule"><span>{ label.get(lang) }</span><del>{ old }</del><ins>{ new }</ins></p> }
     });
+    let disabled = extra_disabled_rules(&props.panel.handle.read()).into_iter().filter_map(|id| lab.rule(id));
     let close = if view.lines.is_empty() { strings::STUDENT_START } else { strings::CLOSE };
     html! {
         <>
@@ -157,6 +159,10 @@ fn task(props: &PuzzleProps, is_open: bool, toggle: &Callback<MouseEvent>) -> Ht
                 { rule }
                 <p class="puzzle-intro">{ unbroken(&view.intro) }</p>
                 <button type="button" class="btn primary close-task" onclick={toggle.clone()}>{ close.get(lang) }</button>
+            } else {
+                for rule in disabled {
+                    <p class="changed-rule"><span>{ strings::RULE_DISABLED.get(lang) }</span><del>{ rule.description.get(lang) }</del></p>
+                }
             }
         </>
     }
