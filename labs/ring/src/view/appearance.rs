@@ -126,10 +126,14 @@ pub(super) fn status_remark(
         (Status::Down, _) => (status_label(node.status).get(lang).to_owned(), ColorToken::Danger),
         (Status::Paused, _) => (status_label(node.status).get(lang).to_owned(), ColorToken::Warn),
         _ if rejected_last_command(node) => (strings::REJECTED.get(lang).to_owned(), ColorToken::Danger),
-        (_, Some((key, item))) if is_member || diagram.is_step_by_step() => (
-            format!("{} = {}", strings::key_in_text(&key_name_in(world, key)), format_thousands(item.value)),
-            ColorToken::Ink,
-        ),
+        (_, Some((key, item))) if is_member || diagram.is_step_by_step() => {
+            let (name, value) = (key_name_in(world, key), format_thousands(item.value));
+            let text = match diagram.is_step_by_step() {
+                true => format!("{} = {value}", key_list(&[name], lang)),
+                false => format!("{} = {value}", strings::key_in_text(&name)),
+            };
+            (text, ColorToken::Ink)
+        }
         _ if is_member => return None,
         _ => (strings::role(&status, lang), ColorToken::InkSoft),
     })

@@ -63,7 +63,7 @@ fn count_grid(cluster: &Cluster<'_>, diagram: &Diagram<'_>, servers: usize) -> (
     if cluster.has_custom_names(diagram) && servers <= 6 {
         (3, MIN_LINE_PITCH + 5.0)
     } else {
-        (4, MIN_LINE_PITCH)
+        (if diagram.is_step_by_step() { servers.clamp(3, 5) } else { 4 }, MIN_LINE_PITCH)
     }
 }
 

@@ -53,6 +53,8 @@ impl NodePositions {
             && cluster.world.servers().any(|node| diagram.custom_name(node.id).is_none());
         let diameter = match (cluster.has_few_keys(), holds_names && radius >= 68.0) {
             (true, true) => (radius / 3.3).clamp(NAMED_DIAMETER, 62.0),
+            // The disc must hold the version of its view.
+            (true, false) if diagram.is_step_by_step() && !cluster.is_placing(diagram) => NAMED_DIAMETER,
             (true, false) => (radius / 3.6).clamp(MIN_DIAMETER, 48.0),
             (false, _) => (radius / 6.0).max(MIN_DIAMETER + 4.0),
         };
