@@ -194,16 +194,9 @@ impl Pattern {
         })
     }
 
-    /// Returns the name of a budget for these actions, such as "Crashes (n1)".
+    /// Returns the name of a budget for these actions, such as "Election timeouts of n1".
     pub(super) fn label(&self, session: &Session, lang: Lang) -> String {
-        let mut details = Vec::from_iter(self.name.iter().map(|name| {
-            let timer = session.lab().timers.iter().find(|(timer, _)| timer == name);
-            timer.map_or_else(|| name.clone(), |(_, label)| label.get(lang).to_owned())
-        }));
-        let nodes = targets(&self.prefix).filter_map(|word| word.parse::<NodeId>().ok());
-        details
-            .extend(nodes.chain(self.nodes.into_iter().flatten()).map(|node| session.node_name(node, lang)));
-        let label = match self.prefix.split('.').next().unwrap_or_default() {
+        let kind = match self.prefix.split('.').next().unwrap_or_default() {
             "fire" => strings::ALLOWANCE_TIMERS.get(lang),
             "crash" => strings::ALLOWANCE_CRASHES.get(lang),
             "drop" => strings::ALLOWANCE_DROPS.get(lang),
@@ -212,10 +205,25 @@ impl Pattern {
             "do" => strings::ALLOWANCE_REQUESTS.get(lang),
             verb => verb,
         };
-        if details.is_empty() {
-            return label.to_owned();
+        let timer = session
+            .lab()
+            .timers
+            .iter()
+            .find(|(timer, _)| self.prefix == "fire" && self.name.as_deref() == Some(*timer));
+        let mut label = match (timer.map(|(_, label)| label.get(lang)), &self.name) {
+            (Some(timer), _) if timer.ends_with("timeout") => format!("{timer}s"),
+            (Some(timer), _) => timer.to_owned(),
+            (None, Some(name)) => fill!(strings::ALLOWANCE_OF, lang, label = kind, name),
+            (None, None) => kind.to_owned(),
+        };
+        if let Some(initial) = label.get_mut(..1) {
+            initial.make_ascii_uppercase();
         }
-        fill!(strings::ALLOWANCE_WITH_DETAILS, lang, label, details = details.join(" · "))
+        let owner = targets(&self.prefix).find_map(|word| word.parse().ok()).or(self.nodes[0]);
+        match owner {
+            Some(node) => fill!(strings::ALLOWANCE_OF, lang, label, name = session.node_name(node, lang)),
+            None => label,
+        }
     }
 }
 
