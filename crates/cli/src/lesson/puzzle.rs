@@ -11,6 +11,8 @@ use crate::prelude::*;
 
 /// The number of random games.
 const GAMES: u64 = 200;
+/// The number of times that the benchmark of hints leaves each position of the solution.
+const DETOUR_SEEDS: u64 = 3;
 /// The number of random wins that are shortened and compared.
 const EXAMINED_WINS: usize = 12;
 
@@ -130,7 +132,7 @@ fn print_other_wins(puzzle: &Puzzle, lang: Lang, out: &mut dyn Write) -> Result<
 
 fn print_hint_benchmark(puzzle: &Puzzle, out: &mut dyn Write) -> Result<(), CliError> {
     let (mut times_ms, mut go_back) = (Vec::new(), 0);
-    for moves in puzzle.detours(0) {
+    for moves in (0..DETOUR_SEEDS).flat_map(|seed| puzzle.detours(seed)) {
         let (session, started) = (play(puzzle, &moves)?, cpu_time());
         go_back += usize::from(puzzle.hint(&session).kept_moves < moves.len());
         times_ms.push(cpu_time().saturating_sub(started).as_millis());

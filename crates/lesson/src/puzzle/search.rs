@@ -22,8 +22,6 @@ use crate::stepping::Move;
 const MOVE_WORK: usize = 40;
 /// The work of resuming the clock, or of a replay under the real rule.
 const TEST_WORK: usize = 10 * MOVE_WORK;
-/// The cost of a move that is not the guide's next. Skipping or repeating one of the guide's costs 1.
-const INSERTION_COST: usize = 2;
 /// The number of renamings from which no further server is renamed.
 const MAX_RENAMINGS: usize = 24;
 
@@ -81,12 +79,13 @@ impl Queue {
 
     /// Queues every way to go on from the task's vertex.
     fn expand(&mut self, cost: usize, task: Task, vertex: &Vertex, guide: &Guide) {
-        for edge in 0..vertex.edges.len() {
-            self.push(cost + INSERTION_COST, Task { edge: Some(edge), ..task });
+        for (edge, (named, _)) in vertex.edges.iter().enumerate() {
+            self.push(cost + insertion_cost(named, guide), Task { edge: Some(edge), ..task });
         }
         let Some((model, is_made)) = guide.get(task.place) else { return };
         let onwards = Task { edge: None, place: task.place + 1, ..task };
-        self.push(cost + usize::from(!is_made), onwards);
+        let is_possible = vertex.edges.iter().any(|(named, _)| named.is_like(model));
+        self.push(cost + if *is_made { 0 } else { 1 + usize::from(is_possible) }, onwards);
         for is_exact in [false, true] {
             for (edge, (named, _)) in vertex.edges.iter().enumerate() {
                 if named.is_like(model) && (named.content == model.content) == is_exact {
@@ -94,6 +93,17 @@ impl Queue {
                 }
             }
         }
+    }
+}
+
+/// Returns the cost of a move that is not the guide's next. Those that tend to undo a stray move are cheapest.
+fn insertion_cost(named: &NamedMove, guide: &Guide) -> usize {
+    match named.actions[0] {
+        _ if guide.is_empty() => 1,
+        Action::Restart(_) | Action::Heal => 1,
+        Action::Drop(_) if guide.iter().any(|(model, _)| named.is_like(model)) => 1,
+        Action::Crash { .. } => 3,
+        _ => 2,
     }
 }
 
