@@ -275,8 +275,8 @@ impl LabPage {
     /// Moves the playheads and updates the time and step readouts.
     fn update_readouts(&self) {
         let session = self.controller.session().read();
-        self.timeline.playhead.update(&session);
         if let Some(code) = lazy_panels::PANELS.get() {
+            (code.update_playhead)(&self.timeline.playhead, &session);
             (code.update_spacetime)(&self.timeline.spacetime, &session);
         }
         self.update_scrubber();

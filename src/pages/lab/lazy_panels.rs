@@ -18,6 +18,7 @@ use crate::components::panels::{
     LessonProps, PanelProps, PlayPanel, PlayProps, Recorder, RunUntilSheet, SearchSheet, SettingsSheet,
     ShareSheet, ShortcutsSheet, VariantsSheet, about_sheet, cost_table, selection_popover, selection_sheet,
 };
+use crate::components::playhead::Playhead;
 use crate::components::sentence::SentenceView;
 use crate::components::spacetime::SpacetimeCanvas;
 use crate::prelude::*;
@@ -66,6 +67,7 @@ enum Chunk {
 pub(super) struct PanelsCode {
     render: Renderer,
     write_svg: SvgWriter,
+    pub(super) update_playhead: fn(&Playhead, &Session),
     pub(super) update_spacetime: fn(&SpacetimeCanvas, &Session),
     exercises: ExerciseCode,
 }
@@ -85,6 +87,7 @@ fn load_panels_chunk() -> Result<PanelsCode, ChunkLoadError> {
     Ok(PanelsCode {
         render: render_panel,
         write_svg: faultscope_scene::svg,
+        update_playhead: Playhead::update,
         update_spacetime: SpacetimeCanvas::update_cursor,
         exercises: ExerciseCode::default(),
     })

@@ -3,15 +3,18 @@
 //! A page downloads every function that it can reach. The controller calls these through pointers, so that a figure, which
 //! never has a lesson, does not download them, and a lab draws its diagram before it has the exercises.
 
+use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::Lang;
 use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::Action;
 
 use super::Controller;
 use crate::intent::LessonIntent;
+use crate::live_region::LiveRegion;
 use crate::strings;
 use crate::view::panels::exercise::ExerciseView;
 
-/// Pointers to the controller's methods of the same names.
+/// Pointers to the controller's methods of the same names, and to the live region's, which a figure's narrator replaces.
 pub(super) struct LessonCode {
     pub(super) open_requested_lesson: fn(&mut Controller, Option<&str>),
     pub(super) on_lesson_loaded: fn(&mut Controller, &str, Result<String, String>),
@@ -22,6 +25,9 @@ pub(super) struct LessonCode {
     pub(super) retry_with: fn(&mut Controller, Action),
     pub(super) show_only_exercise: fn(&mut Controller, &str) -> Result<(), String>,
     pub(super) open_beat_clip: fn(&mut Controller, &str) -> Result<(), String>,
+    pub(super) announce_step: fn(&mut LiveRegion, &Session, Lang),
+    pub(super) announce_summary: fn(&mut LiveRegion, &Session, Lang),
+    pub(super) announce_throttled: fn(&mut LiveRegion, &Session, f64, Lang),
 }
 
 pub(super) static LESSONS: LessonCode = LessonCode {
@@ -34,6 +40,9 @@ pub(super) static LESSONS: LessonCode = LessonCode {
     retry_with: Controller::retry_with,
     show_only_exercise: Controller::show_only_exercise,
     open_beat_clip: Controller::open_beat_clip,
+    announce_step: LiveRegion::announce_step,
+    announce_summary: LiveRegion::announce_summary,
+    announce_throttled: LiveRegion::announce_throttled,
 };
 
 /// The behaviour of a page on which no lesson can open.
@@ -51,6 +60,9 @@ pub(super) static NO_LESSONS: LessonCode = LessonCode {
     open_beat_clip: |controller, _| {
         Err(strings::CLIP_NEEDS_LESSON.get(controller.environment.lang).to_owned())
     },
+    announce_step: |_, _, _| (),
+    announce_summary: |_, _, _| (),
+    announce_throttled: |_, _, _, _| (),
 };
 
 /// Pointers to the controller's methods for exercises. The default has them all.

@@ -89,7 +89,7 @@ impl Controller {
                 self.navigate_lesson(&move |lesson, session| lesson.go_to_step(index, session));
             }
             LessonIntent::Solve => self.navigate_lesson(&LessonProgress::solve),
-            LessonIntent::Wait => _ = self.let_time_pass(),
+            LessonIntent::Wait => _ = (self.exercise_code.let_time_pass)(self),
             LessonIntent::Retry => self.retry_exercise(),
             LessonIntent::ShowHint => self.show_hint(),
             LessonIntent::PreviousStep if state.lesson().is_some_and(|lesson| lesson.position() == 0) => {

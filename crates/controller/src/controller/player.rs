@@ -222,7 +222,12 @@ impl Controller {
         // Playback that the user did not start must not talk over a screen reader, nor may any over a beat or the narrator.
         let is_silent = self.opening.is_some() || self.are_beats_playing() || self.shows_play_panel();
         if is_refresh_due && self.player.playback.is_playing() && !is_silent {
-            self.live_region.announce_throttled(&self.run.read(), now_ms, self.environment.lang);
+            (self.lesson_code.announce_throttled)(
+                &mut self.live_region,
+                &self.run.read(),
+                now_ms,
+                self.environment.lang,
+            );
         }
         Cause::Frame { is_refresh_due }
     }
@@ -313,11 +318,11 @@ impl Controller {
     }
 
     pub(super) fn announce_step(&mut self) {
-        self.live_region.announce_step(&self.run.read(), self.environment.lang);
+        (self.lesson_code.announce_step)(&mut self.live_region, &self.run.read(), self.environment.lang);
     }
 
     fn announce_summary(&mut self) {
-        self.live_region.announce_summary(&self.run.read(), self.environment.lang);
+        (self.lesson_code.announce_summary)(&mut self.live_region, &self.run.read(), self.environment.lang);
     }
 }
 
