@@ -45,13 +45,12 @@ pub fn message_name(
 /// text does not depend on the cursor.
 pub fn describe(session: &Session, made: &MadeMove, lang: Lang) -> String {
     let (before, mut steps) = (session.run().state_after(made.first_step.saturating_sub(1)), Vec::new());
-    let mut sent = None;
+    let mut sent = Vec::new();
     session.run().replay(made.first_step, made.last_step, |state, step| {
         let mut messages = state.world.messages_in_flight();
-        if sent.is_none()
-            && let Some(message) = messages.find(|it| step.sent.iter().any(|new| new.id == it.id))
-        {
-            sent = Some((step.number, message_name(session, &state.world, message, false, lang)));
+        if let Some(message) = messages.find(|it| step.sent.iter().any(|new| new.id == it.id)) {
+            let name = message_name(session, &state.world, message, false, lang);
+            sent.push((steps.len(), message.from, fill!(strings::LINE_SENDS, lang, message = name)));
         }
         steps.push(step.clone());
     });
@@ -67,14 +66,20 @@ pub fn describe(session: &Session, made: &MadeMove, lang: Lang) -> String {
     effects.drain(..effects.len().saturating_sub(MAX_NOTES));
     let is_command = matches!(made.actions.last(), Some(Action::Command { .. }));
     if effects.is_empty() && node.is_some() && !is_command {
-        let sent = sent.filter(|(step, _)| *step < made.first_step + count as u64);
-        effects.extend(sent.map(|(_, message)| fill!(strings::LINE_SENDS, lang, message)));
+        effects.extend(sent.first().filter(|(index, ..)| *index < count).map(|(.., words)| words.clone()));
+    }
+    let replies = direct.iter().filter(|step| {
+        is_command && step.kind == StepKind::Reply && step.node.is_some_and(|it| !it.is_client())
+    });
+    if let Some(body) = replies.filter_map(|step| step.body.as_ref()).find(|body| body.name() == "fail") {
+        let reason = session.variant().describe_command(body, session.wording(lang));
+        return fill!(strings::LINE_REFUSED, lang, line, reason);
     }
     // A request may set off a long exchange, of which the last note is a detail.
     let notes = || later.iter().flat_map(|step| step.notes.iter().map(move |note| (step.node, note)));
     let note = notes().rfind(|(_, note)| note.is_decision()).or_else(|| notes().rfind(|_| !is_command));
     if is_command && note.is_some_and(|(concluding, _)| concluding == node) {
-        effects.clear();
+        return fill!(strings::LINE_COMPLETED, lang, line);
     }
     for (index, effect) in effects.iter().enumerate() {
         let template = if index + 1 < effects.len() { strings::LINE_COMMA } else { strings::LINE_AND };
@@ -83,7 +88,12 @@ pub fn describe(session: &Session, made: &MadeMove, lang: Lang) -> String {
     let reply =
         steps.iter().rfind(|step| step.kind == StepKind::Reply && step.node.is_some_and(NodeId::is_client));
     let reply = reply.map(|step| (step.node, session.describe_step(step, lang)));
-    match reply.or_else(|| note.map(|(node, note)| (node, teller.note(note)))) {
+    // Otherwise a request that is sent again would seem not to have been delivered.
+    let resent = sent
+        .pop()
+        .filter(|(index, ..)| *index >= count && !is_command)
+        .map(|(_, from, words)| (Some(from), words));
+    match reply.or_else(|| note.map(|(node, note)| (node, teller.note(note)))).or(resent) {
         Some((Some(node), effect)) => fill!(strings::LINE_THEN, lang, line, node = teller.name(node), effect),
         _ => line,
     }
