@@ -158,3 +158,14 @@ fn every_lab_can_go_step_by_step_and_resume() {
         assert!(page.is_playing() && !page.session().world().is_manual(), "{}", lab.id);
     }
 }
+
+#[test]
+fn first_hint_offers_to_go_back_from_a_spent_budget() {
+    let mut page = Page::open_in("raft", Some("two-leaders"), Environment::default());
+    press(&mut page, "n2: Restart");
+    page.send(HINT);
+    let request = serde_json::from_str(view(&page).hint_request.as_ref().unwrap()).unwrap();
+    page.input(Input::HintFound(handle_request(request).unwrap()));
+    assert_eq!(view(&page).offers[0].label, "Go back to the start");
+    assert!(!page.controller.has_used_puzzle_hint());
+}

@@ -32,7 +32,8 @@ const RESUMED_CLOCK_US: (u64, u64) = (1_000_000, 6_000_000);
 enum HintState {
     #[default]
     Hidden,
-    Idea,
+    /// The idea, with the request that tests the position, until that is answered.
+    Idea(Option<String>),
     /// The worker has yet to answer this request.
     Searching(String),
     /// The next move of the winning line, or the way back to that line.
@@ -91,13 +92,15 @@ pub(super) fn on_intent(page: &mut Controller, intent: &Intent) -> bool {
 /// Takes the worker's answer, unless the user has moved on.
 pub(super) fn on_hint(page: &mut Controller, answer: &str) {
     with_game(page, &mut |game, page| {
-        if !matches!(game.hint, HintState::Searching(_)) {
-            return;
-        }
+        let next = match game.hint {
+            HintState::Idea(Some(_)) => HintState::Idea(None),
+            HintState::Searching(_) => HintState::Shown,
+            _ => return,
+        };
         (game.hint, game.lang) = (HintState::Hidden, None);
         if let Ok(hint) = answer.parse::<Hint>() {
             let kept = game.made.iter().take(hint.kept_moves).map(|(made, _)| made.actions.clone());
-            (game.winning_line, game.hint) = (kept.chain(hint.moves).collect(), HintState::Shown);
+            (game.winning_line, game.hint) = (kept.chain(hint.moves).collect(), next);
         } else {
             let reason = answer.trim_start_matches("error ");
             game.refusal = Some(fill!(strings::GAME_HINT_FAILED, page.environment.lang, reason));
@@ -143,6 +146,11 @@ fn open_puzzle(page: &mut Controller, source: String, is_resumed: bool) -> Resul
 impl Game {
     fn is_won(&self) -> bool {
         self.standing.as_ref().is_some_and(|it| it.outcome == Outcome::Won)
+    }
+
+    /// Returns whether a hint has found a win only from an earlier position.
+    fn should_go_back(&self) -> bool {
+        matches!(self.hint, HintState::Idea(None) | HintState::Shown) && self.followed_moves() < self.position
     }
 
     /// Returns the number of the user's moves that follow the winning line.
@@ -337,14 +345,15 @@ impl Game {
     fn give_hint(&mut self, page: &Controller) {
         let Some(puzzle) = self.puzzle.as_ref().filter(|_| !self.is_won()) else { return };
         (self.refusal, self.toggle) = (None, None);
-        self.hint = if !std::mem::replace(&mut self.has_seen_idea, true) {
-            HintState::Idea
-        } else if self.hint == HintState::Shown || self.followed_moves() == self.position {
-            HintState::Shown
-        } else {
+        let request = (self.followed_moves() < self.position && !self.should_go_back()).then(|| {
             let request =
                 Request::Hint { run: puzzle.spec(&page.run.read()).to_string(), puzzle: self.source.clone() };
-            HintState::Searching(serde_json::to_string(&request).expect("two strings should serialise"))
+            serde_json::to_string(&request).expect("two strings should serialise")
+        });
+        self.hint = if std::mem::replace(&mut self.has_seen_idea, true) {
+            request.map_or(HintState::Shown, HintState::Searching)
+        } else {
+            HintState::Idea(request)
         };
     }
 

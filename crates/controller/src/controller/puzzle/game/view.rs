@@ -71,7 +71,7 @@ pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Bo
             ));
         }
     }
-    if let HintState::Searching(request) = &game.hint {
+    if let HintState::Searching(request) | HintState::Idea(Some(request)) = &game.hint {
         view.hint_request = Some(request.clone());
     }
     let board = session.world().is_manual().then(|| presenter.board(page.selection.item, &view.buttons));
@@ -261,7 +261,10 @@ impl Presenter<'_> {
             (_, Some(lit)) => fill!(strings::GAME_TRY, lang, what = self.labels(lit).1),
             (HintState::Shown, _) => self.text(strings::GAME_NO_KNOWN_WIN),
             (HintState::Searching(_), _) => self.text(strings::GAME_SEARCHING),
-            (HintState::Idea, _) => puzzle.idea.get(lang).to_owned(),
+            (HintState::Idea(_), _) if game.should_go_back() => {
+                fill!(strings::GAME_IDEA_EARLIER, lang, idea = puzzle.idea.get(lang))
+            }
+            (HintState::Idea(_), _) => puzzle.idea.get(lang).to_owned(),
             (HintState::Hidden, _) => game.standing.as_ref()?.remark.as_ref()?.get(lang).to_owned(),
         })
     }
@@ -291,10 +294,10 @@ impl Presenter<'_> {
             Some(puzzle) if game.is_won() && puzzle.rule.is_some() => {
                 (self.text(strings::GAME_REPLAY), PuzzleIntent::ToggleReplay)
             }
-            _ if game.hint != HintState::Shown || self.lit.is_some() => return None,
+            _ if !game.should_go_back() => return None,
             _ if count == 0 => (self.text(strings::GAME_GO_TO_START), PuzzleIntent::GoTo(0)),
             _ => (fill!(strings::GAME_GO_BACK, self.lang, count), PuzzleIntent::GoTo(count)),
         };
-        Some(Button { is_lit: game.hint == HintState::Shown, ..button(label, Intent::Puzzle(intent)) })
+        Some(Button { is_lit: game.should_go_back(), ..button(label, Intent::Puzzle(intent)) })
     }
 }
