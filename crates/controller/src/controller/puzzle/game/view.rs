@@ -59,7 +59,11 @@ pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Bo
             .as_ref()
             .map(|it| (it.original.get(lang).to_owned(), it.changed.get(lang).to_owned()));
         let best = puzzle.solution().len().min(if view.is_won { standing.move_count } else { usize::MAX });
-        view.count = fill!(strings::GAME_BEST, lang, moves = view.count, best);
+        view.count = if view.is_replay {
+            fill!(strings::GAME_REPLAYED, lang, count = game.position, total = standing.move_count)
+        } else {
+            fill!(strings::GAME_BEST, lang, moves = view.count, best)
+        };
         view.budget
             .extend(standing.progress.as_ref().filter(|_| !view.is_replay).map(|it| it.get(lang).to_owned()));
         for budget in standing.budgets.iter().filter(|_| !game.is_won()) {
@@ -278,12 +282,22 @@ impl Presenter<'_> {
         Some(match game.replay.as_ref()?.1 {
             Ending::Differs => match own_line(count.checked_sub(1)?)? {
                 line if line == game.made[count - 1].1 => fill!(strings::GAME_DIFFERS_INSIDE, lang, count),
-                line => fill!(strings::GAME_DIFFERS, lang, count, line),
+                _ => fill!(strings::GAME_DIFFERS, lang, count, line = game.made[count - 1].1),
             },
             Ending::Impossible => fill!(strings::GAME_IMPOSSIBLE, lang, line = own_line(count)?),
-            Ending::Same if puzzle.clock_us().is_some() => self.text(strings::GAME_RECOVERS),
-            Ending::Same => self.text(strings::GAME_SAME),
+            Ending::Same => self.recovery().unwrap_or_else(|| self.text(strings::GAME_SAME)),
         })
+    }
+
+    /// Tells the first decision after the replay's last move, if the clock has resumed and led to one.
+    fn recovery(&self) -> Option<String> {
+        let (Self { game, session, lang, .. }, mut found) = (*self, None);
+        session.run().replay(game.made.last()?.0.last_step + 1, session.len(), |_, step| {
+            found = found.take().or(step.node.zip(step.notes.iter().find(|it| it.is_decision()).cloned()));
+        });
+        let (node, note) = found?;
+        let what = session.variant().describe_note(&note, session.wording(lang));
+        Some(fill!(strings::GAME_RECOVERS, lang, node = session.node_name(node, lang), what))
     }
 
     fn offer(&self) -> Option<Button> {
