@@ -21,6 +21,7 @@ use crate::components::panels::{
 use crate::components::playhead::Playhead;
 use crate::components::sentence::SentenceView;
 use crate::components::spacetime::SpacetimeCanvas;
+use crate::platform::styles;
 use crate::prelude::*;
 
 /// A lazily loaded view. Its chunk builds its properties, so that the first download has no code for them.
@@ -106,6 +107,7 @@ fn load_puzzle_chunk() -> Result<(Renderer, PuzzleCode), ChunkLoadError> {
 
 #[wasm_split(sheets, fallible)]
 fn load_sheets_chunk() -> Result<Renderer, ChunkLoadError> {
+    styles::adopt("sheets", include_str!("../../../static/css/sheets.css"));
     Ok(render_sheet)
 }
 
