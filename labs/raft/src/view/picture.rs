@@ -9,7 +9,7 @@ use super::history::{CommittedEntry, ElectionTimer, RaftHistory, Subject};
 use super::log::{cell, log_of, lost_commits, unstored_state};
 use super::remark::{remark, rival};
 use super::tally::Tally;
-use crate::{Node, World};
+use crate::{Node, World, strings};
 
 pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
     let params = world.params().copied().unwrap_or_default();
@@ -18,6 +18,7 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
         nodes.iter().map(|(node, lost)| server(diagram, world, history, *node, lost)).collect();
     let clients: Vec<_> =
         world.clients().map(|node| (node.id, remark(diagram, world, history, node, &[]))).collect();
+    let (is_step_by_step, lang) = (diagram.is_step_by_step(), diagram.lang());
     let cluster = Cluster {
         servers: &servers,
         initial_servers: world.config().servers.len(),
@@ -34,7 +35,13 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
             rows: (0..servers.len()).collect(),
         },
         entry: &|position, index| {
-            nodes.get(position).and_then(|(node, lost)| cell(history, *node, lost, index))
+            let (node, lost) = nodes.get(position)?;
+            let mut chip = cell(history, *node, lost, index)?;
+            // Its command would suggest that the server has the entry.
+            if is_step_by_step && log_of(*node).is_some_and(|log| index > log.last_index()) {
+                strings::ENTRY_MISSING.get(lang).clone_into(&mut chip.label);
+            }
+            Some(chip)
         },
         pinned_index: None,
     };
@@ -92,6 +99,10 @@ fn shown_tally(
     server: &Server,
 ) -> Option<raft_diagram::Tally> {
     let is_vote = Tally::new(world, history, node.id, server)?.supported == Subject::Votes;
+    // Seats that stay in view must keep one meaning, and the table shows the replicas.
+    if diagram.is_step_by_step() && !is_vote {
+        return None;
+    }
     let arrivals = history.arrivals.get(&node.id)?;
     let is_recent = |duration_us: u64| {
         arrivals.succeeded_us.is_some_and(|at_us| diagram.now_us().saturating_sub(at_us) < duration_us)

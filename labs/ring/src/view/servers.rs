@@ -277,6 +277,12 @@ pub(super) fn client_style(cluster: &Cluster<'_>, diagram: &Diagram<'_>, client:
     if missed.is_some() && cluster.lookup.as_ref().is_some_and(|lookup| lookup.key != missed) {
         (style.status, style.status_tint) = (diagram.localize(strings::IDLE).to_owned(), Tint::Neutral);
     }
+    let has_violated = diagram.evidence(strings::evidence::no_miss::CLIENT) == Some(&client.to_string());
+    let is_stale = has_violated && diagram.evidence(strings::evidence::no_miss::FOUND) != Some("∅");
+    if diagram.is_step_by_step() && is_stale {
+        (style.status, style.status_tint) =
+            (diagram.localize(strings::READ_OLD_VALUE).to_owned(), Tint::Danger);
+    }
     let tint = if style.status_tint == Tint::Danger { Tint::Danger } else { Tint::Neutral };
     // One of several clients is known by its ID.
     let icon = style.icon.filter(|_| cluster.world.clients().len() == 1);
