@@ -22,6 +22,10 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, banks: &[DrawnBank<'_>], headroom:
 
 /// Draws the report that matters most to an undecided bank: that of a pre-committed node, or else of the lowest id.
 fn draw_report(diagram: &mut Diagram<'_>, bank: &DrawnBank<'_>) {
+    // The row is kept free even while it is empty, so that a report displaces nothing.
+    let row = Rect { y: bank.bounds.bottom(), height: SWITCH_HEIGHT, ..bank.bounds };
+    diagram.panel(bank.node.id, row);
+    diagram.widgets(bank.node.id).reserve(row);
     let Some(machine) = bank.node.machine().and_then(Commit::as_participant) else { return };
     let mut transactions = machine.transactions.values();
     let Some(txn) = transactions.find(|txn| txn.state.is_uncertain() && txn.inquiries > 0) else { return };
@@ -38,8 +42,6 @@ fn draw_report(diagram: &mut Diagram<'_>, bank: &DrawnBank<'_>) {
         },
     );
     let long = fill!(strings::HEARD, lang, report = &short);
-    let row = Rect { y: bank.bounds.bottom(), height: SWITCH_HEIGHT, ..bank.bounds };
-    diagram.panel(bank.node.id, row);
     diagram.widgets(bank.node.id).first_fitting(row, &[&long, &short], font::BODY.middle(), ColorToken::Ink);
 }
 
