@@ -68,6 +68,18 @@ fn no_lab_is_overprinted_on_a_phone() {
 }
 
 #[test]
+fn move_shifts_no_other_card() {
+    let board = Board::new(Vec::new(), None);
+    let [before, next] = ["", " deliver.n1-n2.1"].map(|last| {
+        let session = after(&format!("fire.n1.0 fire.n1.0 fire.n3.0{last}"));
+        let frame = Frame { board: Some(&board), ..(&session).into() };
+        let scene = render_into(Scene::default(), frame, &render_options(&session, PHONE));
+        Vec::from_iter((2..=6).map(|id| scene.body_of(HitTarget::Message(id)).unwrap()))
+    });
+    assert_eq!(before, next);
+}
+
+#[test]
 fn equal_messages_share_a_card() {
     let scene = picture(&after("fire.n1.0 duplicate.n1-n2.1"), DESKTOP, Lang::En);
     assert_eq!(lines(&scene, HitTarget::Message(1)), ["RequestVote ×2", "term 1 · n1→n2"]);

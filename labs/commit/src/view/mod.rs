@@ -56,9 +56,7 @@ impl Layout {
         area.take_bottom(if is_short { 4.0 } else { 12.0 });
         // Step by step, the reports that a bank has heard replace its switch, and waiting messages need room.
         let is_stepping = diagram.is_step_by_step();
-        let switches = if diagram.accepts_gestures() { gestures::SWITCH_HEIGHT } else { 0.0 };
-        // The banks' timers take the place of their switches.
-        let switches = if is_stepping { gestures::SWITCH_HEIGHT + 6.0 } else { switches };
+        let switches = if diagram.accepts_gestures() || is_stepping { gestures::SWITCH_HEIGHT } else { 0.0 };
         let (header_height, gap) = match is_short {
             _ if is_stepping && !is_wide => (0.0, 0.0),
             true => (24.0, 8.0),

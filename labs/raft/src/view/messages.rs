@@ -41,13 +41,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
             let is_stored = recipient.is_some_and(|server| {
                 server.leader_id == Some(from) && server.log.get(last_index) == entries.last()
             });
-            let short_label = Some(strings::APPEND_SHORT.get(wording.lang));
-            MessageStyle {
-                short_label,
-                is_background: is_stored,
-                is_broadcast: true,
-                ..named().with_payload(chip)
-            }
+            MessageStyle { is_background: is_stored, is_broadcast: true, ..named().with_payload(chip) }
         }
         Message::AppendEntries { term, leader_commit, .. }
         | Message::Heartbeat { term, leader_commit, .. } => {
@@ -69,6 +63,8 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
                 && !world.is_partitioned(from, to);
             MessageStyle { is_background: !is_news, ..localized(strings::ACK) }
         }
+        // The reply does not say why. A guess from the servers' states would change while it waits.
+        Message::AppendEntriesReply { .. } if world.is_manual() => localized(strings::REJECTION),
         Message::AppendEntriesReply { term, .. }
             if recipient.is_none_or(|server| server.role == Role::Leader && server.current_term >= term)
                 && !is_from_rival(term) =>

@@ -26,8 +26,8 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
         max_seats: if params.allows_membership_changes() { 2 * servers.len() } else { servers.len() },
         clients: &clients,
         table: Table {
-            // A figure or puzzle without clients is about elections, unless its user writes at a server.
-            is_needed: diagram.options.figure.is_none() && !diagram.is_step_by_step()
+            // A figure without clients is about elections, unless its reader writes at a server.
+            is_needed: diagram.options.figure.is_none()
                 || !clients.is_empty()
                 || servers.iter().any(|server| server.log.last_index > 0),
             initial_entries: initial_entries(&params),

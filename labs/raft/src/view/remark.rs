@@ -46,7 +46,10 @@ pub(super) fn remark(
     if !read.is_some_and(|read| matches!(read.reply, Some(Reply::Done(_)))) {
         if let Some(commit) = lost.last() {
             let entry = entry_name(node.params(), commit.index, Some(&commit.entry));
-            return Some(Remark::new(fill!(strings::LOST_COMMITTED, lang, entry), Tint::Danger));
+            let short =
+                if diagram.is_step_by_step() { strings::LACKS_ENTRY } else { strings::LOST_COMMITTED };
+            let texts = [strings::LOST_COMMITTED, short].map(|text| fill!(text, lang, entry));
+            return Some(Remark { texts, tint: Tint::Danger });
         }
         if rival(diagram, world, node).is_some() {
             return Some(Remark::new(SPLIT_BRAIN.get(lang), Tint::Danger));

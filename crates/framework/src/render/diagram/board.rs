@@ -5,11 +5,15 @@ mod buttons;
 mod cards;
 mod space;
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use faultscope_core::NodeId;
 use faultscope_lab::Variant;
 use faultscope_lab::diagram::Diagram;
 use faultscope_lab::interaction::Hotspot;
 
+use self::cards::Places;
 use self::space::Space;
 use crate::run::focus::Focus;
 
@@ -25,6 +29,9 @@ pub struct Board {
     pub buttons: Vec<MoveButton>,
     /// The id of the message that a hint lights.
     pub lit_message: Option<u64>,
+    /// The virtual time from which the messages sent are shown, in microseconds.
+    pub shown_from_us: u64,
+    places: Rc<RefCell<Places>>,
     /// The drawing code, so that only a page that creates a board downloads it.
     pub(super) draw: fn(&Self, &mut Diagram<'_>, &dyn Variant, &Focus),
 }
@@ -48,19 +55,28 @@ impl Board {
     /// Creates a board. Calling this links the code that draws it.
     pub fn new(buttons: Vec<MoveButton>, lit_message: Option<u64>) -> Self {
         // The optimiser would otherwise turn the only value of the pointer into a direct call.
-        std::hint::black_box(Self { buttons, lit_message, draw })
+        std::hint::black_box(Self { buttons, lit_message, shown_from_us: 0, places: Rc::default(), draw })
+    }
+
+    /// Keeps each card where `previous` last drew it, so that a move does not shift the others.
+    pub fn continue_from(&mut self, previous: &Self) {
+        self.places = Rc::clone(&previous.places);
     }
 }
 
 impl PartialEq for Board {
     fn eq(&self, other: &Self) -> bool {
-        self.buttons == other.buttons && self.lit_message == other.lit_message
+        self.buttons == other.buttons
+            && self.lit_message == other.lit_message
+            && self.shown_from_us == other.shown_from_us
     }
 }
 
 fn draw(board: &Board, diagram: &mut Diagram<'_>, variant: &dyn Variant, focus: &Focus) {
     let mut space = Space::new(diagram, &focus.hidden_nodes);
     let is_crowded = board.buttons.iter().filter(|button| button.is_timer).count() > MAX_TIMERS;
+    // What a tap or a hint adds comes after the cards, so that it displaces none.
+    let mut later = Vec::new();
     for (index, button) in board.buttons.iter().enumerate() {
         let is_sibling = |other: &&MoveButton| other.is_timer && other.node == button.node;
         let mut earlier = board.buttons[..index].iter().filter(is_sibling);
@@ -74,9 +90,17 @@ fn draw(board: &Board, diagram: &mut Diagram<'_>, variant: &dyn Variant, focus: 
         } else {
             board.buttons.iter().filter(is_sibling).count() == 1
         };
-        if is_shown && !focus.hidden_nodes.contains(&button.node) {
-            buttons::draw(diagram, &mut space, button, button.is_timer && is_alone);
+        if !is_shown || focus.hidden_nodes.contains(&button.node) {
+            continue;
+        }
+        if button.is_timer && (is_alone || !is_crowded) {
+            buttons::draw(diagram, &mut space, button, is_alone);
+        } else {
+            later.push(button);
         }
     }
-    cards::draw(diagram, &space, variant, focus, board.lit_message);
+    cards::draw(board, diagram, &mut space, variant, focus);
+    for button in later {
+        buttons::draw(diagram, &mut space, button, false);
+    }
 }

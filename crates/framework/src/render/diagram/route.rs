@@ -16,7 +16,7 @@ const TAIL_WIDTH: f64 = 9.0;
 #[derive(Clone, Copy)]
 pub(super) struct Route {
     points: [Point; 4],
-    is_straight: bool,
+    pub(super) is_straight: bool,
     /// The bodies of the sender and the receiver.
     pub(super) ends: [Rect; 2],
 }

@@ -23,7 +23,25 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveBu
     let mut others = diagram.placements.iter().filter(|other| other.id != node.id);
     let is_beside =
         node.is_round || others.all(|it| it.bounds.y > body.bottom() || it.bounds.bottom() < body.y);
+    let is_in_menu = !button.is_timer && diagram.options.selected == Some(node.id);
     let place = |width: f64| {
+        let at =
+            |center| Wish { bounds: Rect::from_center(center, width, SIZE), along: Point::new(1.0, 0.0) };
+        if is_in_menu {
+            // The first goes to the left of the node's lower edge, and the second to the right.
+            let left = at(body.at(0.5, 1.0) + Point::new(-width / 2.0 - 2.0, 4.0));
+            let is_first = space.cover(left) == space.ideal(left);
+            return space.cover(if is_first {
+                left
+            } else {
+                at(left.bounds.center() + Point::new(width + 4.0, 0.0))
+            });
+        }
+        if node.has_roof
+            && let Some(corner) = space.nearest(at(body.at(1.0, 0.0) + Point::new(-width / 2.0, 0.0)), &[])
+        {
+            return corner;
+        }
         let (offset, along) = match is_beside {
             true => (Point::new(side * (body.width + width), 0.0), Point::default()),
             false => (Point::new(0.0, 6.0_f64.copysign(outwards.y)), Point::new(0.0, 1.0)),
@@ -39,7 +57,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveBu
     let has_text = !(may_omit_text && is_cramped);
     let rect = if has_text { full } else { place(SIZE) };
     space.take(rect);
-    // A button that found no free place hides what it covers.
+    // A menu, or a button that found no free place, hides what it covers.
     diagram.scene.retain(&|mark| !matches!(&mark.shape, Shape::Text(text) if text.bounds().intersects(rect)));
     diagram.occupied.push((rect, Some(button.node)));
     diagram.hotspot(button.node, rect, button.hotspot.clone());

@@ -1,5 +1,5 @@
-//! Draws each waiting message as a card on a dotted arrow. All cards have the largest form in which they stay near their
-//! arrows. A card also names its sender and recipient, so it can be read wherever it stands.
+//! Draws each waiting message as a card on a dotted arrow. A card keeps its size and place for as long as it
+//! waits. A card also names its sender and recipient, so it can be read wherever it stands.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
@@ -8,9 +8,10 @@ use faultscope_lab::diagram::{Chip, Diagram, MessageStyle, font};
 use faultscope_scene::{
     ColorToken, HitTarget, Identity, Layer, MarkRole, Point, Rect, Style, TextStyle, digest,
 };
-use faultscope_sim::{InFlightMessage, Status};
+use faultscope_sim::{InFlightMessage, MessageId, Status};
 
-use super::space::{GAP, Space, Wish};
+use super::Board;
+use super::space::{GAP, MAX_DISTANCE, Space, Wish};
 use crate::render::diagram::motion::dropped_marker;
 use crate::render::diagram::names;
 use crate::render::diagram::pills::Look;
@@ -21,8 +22,6 @@ use crate::run::focus::Focus;
 const MAX_CARDS: usize = 40;
 /// The diameter of such a dot, in pixels.
 const DOT_SIZE: f64 = 16.0;
-/// The distance from its arrow beyond which a card calls for a smaller form, in pixels.
-const MAX_DISTANCE: f64 = 60.0;
 /// The distance of an arrow from the middle of its link, in pixels, if the nodes are large discs.
 const LANE_OFFSET: f64 = 22.0;
 
@@ -31,10 +30,9 @@ struct Form {
     title_font: TextStyle,
     height: f64,
     padding: f64,
-    /// The width of the second line beyond which the sender and recipient may move to the first.
+    /// The width of a line beyond which a part of it may move to the other.
     max_line_width: f64,
     has_short_details: bool,
-    has_short_label: bool,
 }
 
 const LARGE: Form = Form {
@@ -43,24 +41,21 @@ const LARGE: Form = Form {
     padding: 20.0,
     max_line_width: 150.0,
     has_short_details: false,
-    has_short_label: false,
-};
-const MEDIUM: Form = Form {
-    title_font: font::BODY.bold(),
-    height: 34.0,
-    padding: 8.0,
-    max_line_width: 100.0,
-    has_short_details: true,
-    ..LARGE
 };
 const SMALL: Form = Form {
     title_font: font::CAPTION.bold(),
     height: 30.0,
     padding: 4.0,
     max_line_width: 80.0,
-    has_short_label: true,
-    ..MEDIUM
+    has_short_details: true,
 };
+
+/// Where the cards were last drawn.
+#[derive(Debug, Default)]
+pub(super) struct Places {
+    view: Rect,
+    cards: Vec<(MessageId, Rect)>,
+}
 
 /// The equal messages on one link.
 struct Stack<'a> {
@@ -74,6 +69,9 @@ struct Stack<'a> {
 
 /// A stack's place, and its two lines unless it is a dot.
 struct Card {
+    /// The index of the stack.
+    stack: usize,
+    form: &'static Form,
     bounds: Rect,
     lines: Option<[String; 2]>,
 }
@@ -89,7 +87,7 @@ impl Stack<'_> {
 
     fn lines(&self, diagram: &Diagram<'_>, form: &Form) -> [String; 2] {
         let style = &self.style;
-        let label = style.short_label.filter(|_| form.has_short_label).unwrap_or(&style.label);
+        let label = style.label.as_str();
         let (name, payload) =
             (self.oldest.body.name(), style.payload.as_ref().map_or("", |chip| &chip.label));
         let label = if label.is_empty() && !name.eq_ignore_ascii_case(payload) { name } else { label };
@@ -99,10 +97,16 @@ impl Stack<'_> {
         let detail = diagram.with_custom_names(detail, font::CAPTION, form.max_line_width);
         let [from, to] = [self.oldest.from, self.oldest.to].map(|id| node_name(diagram, id, form));
         let ends = format!("{from}→{to}");
-        let usual = [title.clone(), join(&[&detail, &ends], if form.has_short_label { " " } else { " · " })];
-        let balanced = [join(&[&title, &ends], " "), detail];
-        let is_long = font::CAPTION.width_of(&usual[1]) > form.max_line_width;
-        if is_long && form.width(&balanced) < form.width(&usual) { balanced } else { usual }
+        let separator = if form.has_short_details { " " } else { " · " };
+        let mut lines = [title.clone(), join(&[&detail, &ends], separator)];
+        let payload_below = [join(&[label, &count], " "), join(&[payload, &detail, &ends], separator)];
+        for other in [payload_below, [join(&[&title, &ends], " "), detail]] {
+            let width = form.width(&lines);
+            if width > form.max_line_width + form.padding && form.width(&other) < width {
+                lines = other;
+            }
+        }
+        lines
     }
 }
 
@@ -135,49 +139,41 @@ fn node_name(diagram: &Diagram<'_>, id: NodeId, form: &Form) -> String {
 }
 
 pub(super) fn draw(
+    board: &Board,
     diagram: &mut Diagram<'_>,
-    space: &Space,
+    space: &mut Space,
     variant: &dyn Variant,
     focus: &Focus,
-    lit_message: Option<u64>,
 ) {
-    let stacks = stacks(diagram, variant, focus, lit_message);
-    let (mut form, mut cards) = (&LARGE, Vec::new());
-    for next in [&LARGE, &MEDIUM, &SMALL] {
-        if let Some(arranged) = arrange(diagram, space.clone(), &stacks, next) {
-            (form, cards) = (next, arranged);
-            break;
-        }
-    }
+    let stacks = stacks(board, diagram, variant, focus);
+    let cards = arrange(diagram, space, &stacks, &mut board.places.borrow_mut());
     for (index, stack) in stacks.iter().enumerate() {
         if stacks[index + 1..].iter().all(|later| later.link() != stack.link()) {
             let lit = stacks.iter().find(|other| other.is_lit && other.link() == stack.link());
             draw_arrow(diagram, lit.unwrap_or(stack));
         }
     }
-    for (stack, card) in stacks.iter().zip(cards) {
-        draw_card(diagram, stack, card, form);
+    for card in cards {
+        draw_card(diagram, &stacks[card.stack], card);
     }
-    for lost in diagram.source.world.recently_dropped() {
+    let world = diagram.source.world;
+    let hidden = world.messages_in_flight().filter(|message| message.sent_us < board.shown_from_us);
+    for message in world.recently_dropped().map(|lost| &lost.message).chain(hidden) {
         let mut pen = diagram.scene.pen(Layer::Messages, HitTarget::None);
-        pen.identify(dropped_marker(HitTarget::Message(lost.message.id)));
+        pen.identify(dropped_marker(HitTarget::Message(message.id)));
         pen.circle(Point::default(), 0.0, Style::default());
     }
 }
 
 /// Returns the stacks between the nodes that are drawn, the oldest first.
-fn stacks<'a>(
-    diagram: &Diagram<'a>,
-    variant: &dyn Variant,
-    focus: &Focus,
-    lit: Option<u64>,
-) -> Vec<Stack<'a>> {
+fn stacks<'a>(board: &Board, diagram: &Diagram<'a>, variant: &dyn Variant, focus: &Focus) -> Vec<Stack<'a>> {
     let world = diagram.source.world;
-    let mut messages = Vec::from_iter(world.messages_in_flight());
+    let mut messages =
+        Vec::from_iter(world.messages_in_flight().filter(|it| it.sent_us >= board.shown_from_us));
     sort_by_key(&mut messages, |message| message.id);
     let mut stacks: Vec<Stack<'a>> = Vec::new();
     for message in messages {
-        let (from, to, is_lit) = (message.from, message.to, lit == Some(message.id));
+        let (from, to, is_lit) = (message.from, message.to, board.lit_message == Some(message.id));
         let is_equal = |stack: &&mut Stack<'_>| {
             stack.link() == (from, to) && stack.oldest.body.content_hash() == message.body.content_hash()
         };
@@ -195,24 +191,45 @@ fn stacks<'a>(
     stacks
 }
 
-/// Places a card for each stack. Returns `None` if a smaller form should be tried.
-fn arrange(diagram: &Diagram<'_>, mut space: Space, stacks: &[Stack<'_>], form: &Form) -> Option<Vec<Card>> {
+/// Places a card for each stack, starting with those that have a place already.
+fn arrange(diagram: &Diagram<'_>, space: &mut Space, stacks: &[Stack<'_>], places: &mut Places) -> Vec<Card> {
+    let view = diagram.scene.viewport();
+    let old = std::mem::replace(places, Places { view, cards: Vec::new() });
+    let old_place = |index: usize| {
+        let id = stacks[index].oldest.message_id();
+        old.cards.iter().find(|it| it.0 == id && old.view == view).map(|it| it.1)
+    };
+    let with_place =
+        |has_place| (0..stacks.len()).filter(move |&index| old_place(index).is_some() == has_place);
     let mut cards = Vec::new();
-    for (index, stack) in stacks.iter().enumerate() {
-        let lines = stack.lines(diagram, form);
-        let wish = wish_of(stacks, index, form.width(&lines), form.height);
-        let find = |wish| if index < MAX_CARDS { space.find(wish) } else { None };
-        let place = find(wish);
-        let is_good = place.is_some_and(|it| wish.distance(it) <= MAX_DISTANCE && !space.is_on_node(it));
-        if !is_good && !form.has_short_label {
-            return None;
-        }
-        let dot = wish_of(stacks, index, DOT_SIZE, DOT_SIZE);
-        let bounds = place.or_else(|| find(dot)).unwrap_or_else(|| space.ideal(dot));
-        space.take(bounds);
-        cards.push(Card { bounds, lines: place.map(|_| lines) });
+    for index in with_place(true).chain(with_place(false)) {
+        let (stack, before) = (&stacks[index], old_place(index));
+        let try_form = |form: &'static Form| {
+            let lines = stack.lines(diagram, form);
+            let mut wish = wish_of(stacks, index, form.width(&lines), form.height);
+            let bounds = if let Some(before) = before {
+                wish.bounds = Rect { x: before.x, y: before.y, ..wish.bounds };
+                space.nearest(wish, &[])?
+            } else {
+                let is_good = |it: &Rect| wish.distance(*it) <= MAX_DISTANCE && !space.is_on_node(*it);
+                space.find(wish).filter(|it| form.has_short_details || is_good(it))?
+            };
+            Some(Card { stack: index, bounds, form, lines: Some(lines) })
+        };
+        let is_large = before.map_or(diagram.is_wide(), |it| it.height > SMALL.height);
+        let has_room = cards.len() < MAX_CARDS;
+        let card =
+            [&LARGE, &SMALL].into_iter().skip(usize::from(!is_large)).filter(|_| has_room).find_map(try_form);
+        places.cards.extend(card.as_ref().map(|card| (stack.oldest.message_id(), card.bounds)));
+        let card = card.unwrap_or_else(|| {
+            let dot = wish_of(stacks, index, DOT_SIZE, DOT_SIZE);
+            let bounds = has_room.then(|| space.find(dot)).flatten().unwrap_or_else(|| space.ideal(dot));
+            Card { stack: index, bounds, form: &SMALL, lines: None }
+        });
+        space.take(card.bounds);
+        cards.push(card);
     }
-    Some(cards)
+    cards
 }
 
 /// Returns the ideal place of the card at `index`. A link's cards queue in its middle, the oldest nearest to the recipient.
@@ -228,6 +245,9 @@ fn wish_of(stacks: &[Stack<'_>], index: usize, width: f64, height: f64) -> Wish 
         let needed = along.y.abs() * width + along.x.abs() * height + GAP;
         let missing = (needed - lane.at(0.5).distance(opposite.lane.at(0.5))).max(0.0);
         center = center + along.perpendicular() * (missing / 2.0);
+    } else if lane.is_straight {
+        // The card will not move when a message comes the other way.
+        center = center + along.perpendicular() * (0.25 * width * along.y.abs());
     }
     Wish { bounds: Rect::from_center(center, width, height), along }
 }
@@ -243,7 +263,7 @@ fn draw_arrow(diagram: &mut Diagram<'_>, stack: &Stack<'_>) {
     pen.arrowhead(lane.at(end - 0.05), lane.at(end), 9.0, 9.0, Style::fill(stack.color()));
 }
 
-fn draw_card(diagram: &mut Diagram<'_>, stack: &Stack<'_>, Card { bounds, lines }: Card, form: &Form) {
+fn draw_card(diagram: &mut Diagram<'_>, stack: &Stack<'_>, Card { bounds, lines, form, .. }: Card) {
     let (world, options, InFlightMessage { id, from, to, .. }) =
         (diagram.source.world, diagram.options, stack.oldest);
     let is_blocked =

@@ -7,6 +7,8 @@ use faultscope_scene::{Point, Rect};
 
 /// The smallest distance between two cards or buttons, in pixels.
 pub(super) const GAP: f64 = 4.0;
+/// The distance within which a place is near to its wish, in pixels.
+pub(super) const MAX_DISTANCE: f64 = 60.0;
 /// The distance between the rows in which a place is sought, in pixels.
 const ROW_PITCH: f64 = 3.0;
 
@@ -54,9 +56,11 @@ impl Space {
         Self { view: diagram.scene.viewport().inflated(-GAP), lab_count: taken.len(), taken, bodies }
     }
 
-    /// Returns the free place that is nearest to the wish. It lies on a node only if there is no other.
+    /// Returns the free place that is nearest to the wish. It lies on a node only if no other is near.
     pub(super) fn find(&self, wish: Wish) -> Option<Rect> {
-        self.nearest(wish, &self.bodies).or_else(|| self.nearest(wish, &[]))
+        self.nearest(wish, &self.bodies)
+            .filter(|it| wish.distance(*it) <= MAX_DISTANCE)
+            .or_else(|| self.nearest(wish, &[]))
     }
 
     /// Returns the nearest place that covers no card or button, whatever else it covers.
