@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lesson::counterexample_lessons;
 use faultscope_lesson::progress::LessonProgress;
 
 use crate::session_handle::SessionHandle;
@@ -101,19 +102,23 @@ impl LessonState {
         }
     }
 
-    /// Re-evaluates the goal after the run changed. While a question is open, discards the steps past the cursor, and
-    /// hides the verdicts if it masks them.
-    pub(crate) fn sync(&mut self, handle: &SessionHandle) {
+    /// While a question is open, discards the steps past the cursor, and hides the verdicts if it masks them.
+    pub(crate) fn sync(&self, handle: &SessionHandle) {
         let is_asking = self.lesson().is_some_and(LessonProgress::is_question_open);
         let hides_verdicts = self.lesson().is_some_and(LessonProgress::masks_verdicts);
         handle.write(|session| session.hide_verdicts(hides_verdicts));
-        let Some(lesson) = self.lesson() else { return };
         if is_asking {
             handle.write(faultscope_framework::run::session::Session::discard_future);
         }
-        if lesson.has_open_goal() {
-            let session = handle.read();
-            self.lesson_mut().into_iter().for_each(|lesson| lesson.update_goal_status(&session));
+    }
+
+    /// Re-evaluates an open goal after the run changed.
+    pub(crate) fn judge_goal(&mut self, handle: &SessionHandle) {
+        if self.lesson().is_some_and(LessonProgress::has_open_goal)
+            && let Some(lesson) = self.lesson_mut()
+        {
+            lesson.set_referee(counterexample_lessons::referee(lesson.lesson()));
+            lesson.update_goal_status(&handle.read());
         }
     }
 }

@@ -561,10 +561,8 @@ impl LessonProgress {
     }
 
     /// Sets the referee, who may disqualify a run that reaches a goal.
-    #[must_use]
-    pub fn with_referee(mut self, referee: Option<Referee>) -> Self {
+    pub fn set_referee(&mut self, referee: Option<Referee>) {
         self.player.set_referee(referee);
-        self
     }
 
     /// Re-evaluates the goal against the run up to the cursor.

@@ -83,20 +83,21 @@ impl Controller {
         Some(current.attempt.exercise())
     }
 
-    /// Re-evaluates the lesson and its exercise after the run changed, and records a lesson that has been solved.
+    /// Re-evaluates the lesson and its exercise after the run changed.
     pub(super) fn sync_lesson(&mut self) {
-        let is_solved =
-            |state: &LessonState| state.active().is_some_and(LessonProgress::has_solved_last_goal);
-        let was_solved = is_solved(&self.lesson.state);
         self.lesson.state.sync(&self.run.handle);
-        if !was_solved && is_solved(&self.lesson.state) {
-            self.record_completion();
-        }
         (self.exercise_code.sync_exercise)(self);
     }
 
-    /// Starts, follows or ends the attempt at the current step's exercise.
+    /// Records a lesson that has been solved, and starts, follows or ends the attempt at the current step's exercise.
     pub(super) fn sync_exercise(&mut self) {
+        let is_solved =
+            |state: &LessonState| state.active().is_some_and(LessonProgress::has_solved_last_goal);
+        let was_solved = is_solved(&self.lesson.state);
+        self.lesson.state.judge_goal(&self.run.handle);
+        if !was_solved && is_solved(&self.lesson.state) {
+            self.record_completion();
+        }
         let (lesson, session) = (self.lesson.state.active(), self.run.read());
         self.lesson.exercise.take_if(|current| lesson.is_none_or(|lesson| lesson.position() != current.step));
         let Some(lesson) = lesson.filter(|lesson| !lesson.is_in_transition() && !session.is_loading()) else {

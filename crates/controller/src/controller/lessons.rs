@@ -372,8 +372,7 @@ impl Controller {
     }
 
     fn open_progress(&mut self, progress: LessonProgress) {
-        let referee = counterexample_lessons::referee(progress.lesson());
-        self.lesson.state = LessonState::Open(Rc::new(progress.with_referee(referee)));
+        self.lesson.state = LessonState::Open(Rc::new(progress));
     }
 
     fn navigate_lesson(&mut self, navigate: &Navigation) {
