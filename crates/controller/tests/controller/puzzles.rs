@@ -137,6 +137,7 @@ fn each_move_adds_a_line_to_which_the_user_can_return() {
     let id = page.session().world().messages_in_flight().next().unwrap().id;
     page.input(Input::Tap(Selection::Message(id)));
     assert!(matches!(&view(&page).lines[..], [_, last] if last.ends_with("is lost")));
+    assert!(view(&page).buttons.iter().any(|it| it.is_pressed == Some(true)), "another message waits");
 }
 
 #[test]

@@ -247,6 +247,9 @@ impl Game {
                     Some(_) => Action::Duplicate,
                 });
                 self.make_move(page, action.as_slice());
+                // Messages are often dropped in a row, and a second tap must not deliver one by surprise.
+                let has_more = page.run.read().world().messages_in_flight().next().is_some();
+                self.toggle = toggle.filter(|it| has_more && *it == PuzzleIntent::ToggleDrop);
             }
             Selection::Node(node) if !was_selected && !self.is_won() => {
                 page.selection.item = target;
@@ -280,6 +283,7 @@ impl Game {
 
     /// Records the win that a move has just made and, if the goal is about availability, shows that waiting does not help.
     fn on_win(&mut self, page: &mut Controller) {
+        self.toggle = None;
         if let (LessonState::Puzzle(source), None) = (&page.lesson.state, &page.lesson.user_text) {
             page.effects.push(Effect::StoreCompletedLesson(page.run.read().lab(), source.id));
         }
@@ -302,6 +306,7 @@ impl Game {
     }
 
     fn go_to(&mut self, page: &mut Controller, count: usize) {
+        self.toggle = None;
         if self.replay.is_none() {
             self.show_own_run(page);
         }
