@@ -71,10 +71,11 @@ pub(super) fn remark(
         return Some(Remark::new(strings::NOT_A_MEMBER.get(lang), Tint::Neutral));
     }
     if let Some(tally) = Tally::new(world, history, node.id, server) {
-        // The same seats count votes first, and then replicas.
-        let names_seats =
-            diagram.is_step_by_step() && tally.supported == Subject::Replicas && world.servers().len() <= 3;
-        let caption = names_seats.then(|| fill!(strings::COPIES_OF, lang, index = server.log.last_index()));
+        // Step by step, seats count only votes.
+        let counts_copies = diagram.is_step_by_step() && tally.supported == Subject::Replicas;
+        let (n, m) = tally.score();
+        let caption =
+            counts_copies.then(|| fill!(strings::COPIES_OF, lang, index = server.log.last_index(), n, m));
         return tally
             .obstacle(lang)
             .filter(|_| node.status == Status::Up && !diagram.is_masked(parts::COUNTS))

@@ -71,7 +71,7 @@ impl<'a> Tally<'a> {
     }
 
     /// Returns the number of voters that count, and the number of all voters.
-    fn score(&self) -> (usize, usize) {
+    pub(super) fn score(&self) -> (usize, usize) {
         let voters = self.server.config.voters();
         (voters.iter().filter(|&voter| self.counted.contains(voter)).count(), voters.len() as usize)
     }
