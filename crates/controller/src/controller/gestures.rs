@@ -103,7 +103,7 @@ impl Controller {
     pub fn accepts_drags(&self) -> bool {
         let is_inspecting =
             self.visible_mode() == ViewMode::Inspect && self.lesson.state == LessonState::About;
-        is_inspecting || self.shows_play_panel() || self.has_puzzle()
+        is_inspecting || self.shows_play_panel() || self.board().is_some()
     }
 
     /// Returns the diagram as text, without what a lesson's question masks. `size` is the canvas's, or zero without one.

@@ -165,7 +165,7 @@ impl Game {
         match intent {
             // A puzzle heals all partitions at once.
             Intent::Act(Action::HealPartition(_)) if self.puzzle.is_some() => {
-                self.make_move(page, &[Action::Heal])
+                self.make_move(page, &[Action::Heal]);
             }
             Intent::Act(action) => self.make_move(page, std::slice::from_ref(action)),
             Intent::ActAndPlay(actions) => self.make_move(page, actions),
