@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
-use faultscope_lab::i18n::{Lang, describe_action, fill};
+use faultscope_lab::i18n::{Lang, describe_action, fill, format_list};
 use faultscope_sim::{Action, InFlightMessage, Payload, Step, StepKind, World};
 
 use crate::stepping::MadeMove;
@@ -79,7 +79,7 @@ pub fn describe(session: &Session, made: &MadeMove, lang: Lang) -> String {
     let notes = || later.iter().flat_map(|step| step.notes.iter().map(move |note| (step.node, note)));
     let note = notes().rfind(|(_, note)| note.is_decision()).or_else(|| notes().rfind(|_| !is_command));
     if is_command && note.is_some_and(|(concluding, _)| concluding == node) {
-        return fill!(strings::LINE_COMPLETED, lang, line);
+        return teller.with_transfers(line, made);
     }
     for (index, effect) in effects.iter().enumerate() {
         let template = if index + 1 < effects.len() { strings::LINE_COMMA } else { strings::LINE_AND };
@@ -112,6 +112,30 @@ impl Teller<'_> {
 
     fn note(&self, note: &Payload) -> String {
         self.session.variant().describe_note(note, self.session.wording(self.lang))
+    }
+
+    /// Adds to the `line` of a completed request the data that it has moved: messages that are drawn as a bare datum.
+    fn with_transfers(&self, mut line: String, made: &MadeMove) -> String {
+        let Self { session, lang } = *self;
+        let mut links: Vec<([NodeId; 2], Vec<String>)> = Vec::new();
+        session.run().replay(made.first_step, made.last_step, |state, step| {
+            for message in step.sent.iter().filter_map(|it| state.world.message_in_flight(it.id)) {
+                let style = session.variant().message_style(&state.world, message, session.wording(lang));
+                let Some(datum) = style.payload.filter(|_| style.label.is_empty()) else { continue };
+                match links.iter_mut().find(|(ends, _)| *ends == [message.from, message.to]) {
+                    Some((_, data)) => data.push(datum.label),
+                    None => links.push(([message.from, message.to], vec![datum.label])),
+                }
+            }
+        });
+        if links.is_empty() {
+            return fill!(strings::LINE_COMPLETED, lang, line);
+        }
+        for (ends, data) in links {
+            let [from, to] = ends.map(|node| self.name(node));
+            line = fill!(strings::LINE_TRANSFER, lang, line, from, to, data = format_list(&data, lang));
+        }
+        line
     }
 
     /// Returns the clause about the move itself, which was made in `world` and took `steps`, and the node that is its subject.

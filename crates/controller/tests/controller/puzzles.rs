@@ -170,3 +170,10 @@ fn first_hint_offers_to_go_back_from_a_spent_budget() {
     assert_eq!(view(&page).offers[0].label, "Go back to the start");
     assert!(!page.controller.has_used_puzzle_hint());
 }
+
+#[test]
+fn line_of_a_token_move_names_the_keys_that_move() {
+    let mut page = Page::open_in("ring", Some("equal-shares"), Environment::default());
+    page.send(Intent::Act(Action::command(NodeId::server(1), "move.n2.0.13")));
+    assert!(view(&page).lines[0].ends_with("n1 hands 10 and 13 to n2"), "{:?}", view(&page).lines);
+}
