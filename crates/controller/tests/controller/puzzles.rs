@@ -162,8 +162,8 @@ fn every_lab_can_go_step_by_step_and_resume() {
 
 #[test]
 fn first_hint_offers_to_go_back_from_a_spent_budget() {
-    let mut page = Page::open_in("raft", Some("two-leaders"), Environment::default());
-    press(&mut page, "n2: Restart");
+    let mut page = Page::open_in("ring", Some("equal-shares"), Environment::default());
+    page.send(Intent::Act(Action::command(NodeId::server(1), "move.n2.0.23")));
     page.send(HINT);
     let request = serde_json::from_str(view(&page).hint_request.as_ref().unwrap()).unwrap();
     page.input(Input::HintFound(handle_request(request).unwrap()));
