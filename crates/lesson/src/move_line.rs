@@ -17,7 +17,7 @@ pub fn message_of<'a>(action: &Action, world: &'a World) -> Option<&'a InFlightM
     world.messages_in_flight().find(|it| it.message_id() == *id)
 }
 
-/// Returns the name that a waiting message has in the picture and, if `is_detailed`, its details in parentheses.
+/// Returns the name that a waiting message has in the picture and, if `is_detailed`, its details and payload.
 pub fn message_name(
     session: &Session,
     world: &World,
@@ -35,10 +35,9 @@ pub fn message_name(
     // A label such as "prepared" would read as part of the sentence.
     let is_word = name.starts_with(|it: char| it.is_ascii_lowercase());
     let name = if is_word { format!("“{name}”") } else { name };
-    let details =
-        Vec::from_iter([payload.as_str(), style.details[0].as_str()].into_iter().filter(|it| !it.is_empty()))
-            .join(" · ");
-    if is_detailed && !details.is_empty() { fill!(strings::LINE_DETAILS, lang, name, details) } else { name }
+    let parts = [(strings::LINE_DETAILS, &style.details[0]), (strings::LINE_CARRYING, &payload)];
+    let parts = parts.into_iter().filter(|(_, details)| is_detailed && !details.is_empty());
+    parts.fold(name, |name, (template, details)| fill!(template, lang, name, details))
 }
 
 /// Tells a move and what came of it, without a full stop: "n2 gets RequestVote from n1, and votes for n1 in term 1". The
