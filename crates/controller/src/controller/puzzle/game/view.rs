@@ -293,7 +293,7 @@ impl Presenter<'_> {
         Some(match game.replay.as_ref()?.1 {
             Ending::Differs => match own_line(count.checked_sub(1)?)? {
                 line if line == game.made[count - 1].1 => fill!(strings::GAME_DIFFERS_INSIDE, lang, count),
-                _ => fill!(strings::GAME_DIFFERS, lang, count, line = game.made[count - 1].1),
+                own => fill!(strings::GAME_DIFFERS, lang, count, line = game.made[count - 1].1, own),
             },
             Ending::Impossible => fill!(strings::GAME_IMPOSSIBLE, lang, line = own_line(count)?),
             Ending::Same => self.recovery().unwrap_or_else(|| self.text(strings::GAME_SAME)),
