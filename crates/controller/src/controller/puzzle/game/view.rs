@@ -255,6 +255,7 @@ impl Presenter<'_> {
         match targets.reduce(|first, second| fill!(strings::GAME_OR, self.lang, first, second)) {
             _ if !self.session.world().is_manual() => self.text(strings::GAME_CLOCK_RESUMED),
             _ if self.game.is_won() => String::new(),
+            _ if self.game.toggle.is_some() => self.text(strings::GAME_STANDS_STILL),
             Some(targets) => fill!(strings::GAME_INSTRUCTION, self.lang, targets),
             None => self.text(strings::GAME_STANDS_STILL),
         }
