@@ -163,10 +163,8 @@ pub fn render_with_hotspots(
     if let Some(note) = &focus.note {
         note::draw(&mut diagram, note);
     }
-    if !options.is_dashboard {
-        if board.is_none() {
-            messages::draw(&mut diagram, variant, focus, world, &barriers);
-        }
+    if !options.is_dashboard && board.is_none() {
+        messages::draw(&mut diagram, variant, focus, world, &barriers);
         draw_selection(&mut diagram);
     }
     let Diagram { mut scene, mut hotspots, .. } = diagram;
