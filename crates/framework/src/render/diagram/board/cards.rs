@@ -281,6 +281,10 @@ fn draw_card(diagram: &mut Diagram<'_>, stack: &Stack<'_>, Card { bounds, lines,
         (outline.with_fill(ColorToken::Sheet), [ColorToken::Ink, ColorToken::InkSoft])
     };
     diagram.occupied.push((bounds, None));
+    if !(1..20).any(|step| bounds.inflated(2.0 * GAP).contains(stack.lane.at(f64::from(step) / 20.0))) {
+        let (middle, tie) = (stack.lane.at(0.5), Style::stroke(stack.color(), 1.0).faded(0.5));
+        diagram.scene.pen(Layer::Links, HitTarget::None).line(bounds.center(), middle, tie);
+    }
     let corner = (form.padding + 5.0).min(bounds.height / 2.0);
     if stack.is_lit {
         let halo = Style::fill(ColorToken::Accent).faded(0.25);
