@@ -213,7 +213,8 @@ impl<'a> Picture<'a> {
         // Partitions pass around the seats and the crown.
         diagram.panel(id, Seats::extent(center, radius, self.cluster.max_seats).inflated(1.5));
         let leftover = self.draw_panel(diagram, position, title);
-        if let Some(tally) = leftover.tally {
+        let keeps_crown = diagram.is_step_by_step() && style.outline == Outline::Thick;
+        if let Some(tally) = leftover.tally.filter(|_| !keeps_crown) {
             let seats = Seats::above(center, radius, tally.seat_count());
             tally.draw(diagram, id, &seats, self.cluster.servers);
             if let Some(electorate) = tally.sole_electorate().filter(|_| tally.is_victory) {

@@ -103,6 +103,8 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
         }
     };
     let details = [false, true].map(|is_short| match term_of(message) {
+        // A phone has no room for more on the cards of a larger cluster.
+        Some(term) if world.is_manual() && is_short && world.servers().len() > 3 => term_label(term),
         Some(term) if world.is_manual() => detail(message, term, is_short, wording.lang),
         _ => String::new(),
     });
@@ -119,7 +121,10 @@ fn detail(message: &Message, term: u64, is_short: bool, lang: Lang) -> String {
         Message::RequestVote { last_log_index, last_log_term, .. } => {
             add(strings::DETAIL_LAST, last_log_index, last_log_term);
         }
-        Message::AppendEntries { prev_log_index, leader_commit, .. } => {
+        Message::AppendEntries { ref entries, prev_log_index, leader_commit, .. } => {
+            if let Some(entry) = entries.last().filter(|entry| entry.term != term) {
+                add(strings::DETAIL_OLD_ENTRY, prev_log_index + entries.len() as u64, entry.term);
+            }
             add(strings::DETAIL_AFTER, prev_log_index, 0);
             add(
                 if is_short { strings::DETAIL_COMMIT_SHORT } else { strings::DETAIL_COMMIT },

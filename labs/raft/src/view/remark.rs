@@ -83,7 +83,9 @@ pub(super) fn remark(
             .or(caption.map(|text| Remark::new(text, Tint::Neutral)));
     }
     if diagram.is_step_by_step() {
-        return Some(vote_remark(world, node.id, server, wording));
+        // Once an election is over, a larger cluster on a phone needs the room for its messages.
+        let is_shown = server.leader_id.is_none() || diagram.is_wide() || world.servers().len() <= 3;
+        return is_shown.then(|| vote_remark(world, node.id, server, wording));
     }
     let may_forget = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
     (may_forget && server.current_term > 0 && server.leader_id.is_none())
