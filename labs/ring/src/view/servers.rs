@@ -233,7 +233,21 @@ impl NodePositions {
         for (index, client) in cluster.world.clients().enumerate() {
             let mut style = client_style(cluster, diagram, client.id);
             show_own_view(cluster, diagram, client.id, &mut style);
-            diagram.captioned_disc(client.id, row.column(index, count as usize, 2.0), &style);
+            let cell = row.column(index, count as usize, 2.0);
+            if diagram.is_step_by_step() && cluster.is_running(client.id) && cell.width >= NAMED_DIAMETER {
+                // A caption with the role would leave no room for the view's version and the status.
+                let disc = Rect::from_center(cell.center(), NAMED_DIAMETER, NAMED_DIAMETER);
+                diagram.node(client.id, disc, &style);
+                let line = Rect { y: disc.bottom(), height: 15.0, ..cell };
+                diagram.widgets(client.id).text(
+                    line,
+                    &style.status,
+                    font::CAPTION.middle(),
+                    style.status_tint.text(),
+                );
+            } else {
+                diagram.captioned_disc(client.id, cell, &style);
+            }
         }
     }
 }
