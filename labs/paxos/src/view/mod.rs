@@ -121,7 +121,8 @@ impl LabView for PaxosModel {
     ) -> MessageStyle {
         let is_for_learner = matches!(world.node(sent.to).and_then(Node::machine), Some(Paxos::Learner(_)));
         let mut name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
-        if let Message::Promise { ballot, accepted: Some(_), .. }
+        // The ballot stands beside the value, so it is the one in which that value was proposed.
+        if let Message::Promise { accepted: Some(Vote { ballot, .. }), .. }
         | Message::Accept { ballot, .. }
         | Message::Accepted { ballot, .. } = *sent.body
         {
