@@ -1,6 +1,9 @@
 //! The content of the panel of a puzzle, and of *Step by step* in *Play*.
 
 use faultscope_framework::render::spacetime::TimeWindow;
+use faultscope_framework::run::session::Session;
+use faultscope_lesson::move_line::message_of;
+use faultscope_scene::HitTarget;
 
 use crate::intent::Intent;
 pub use crate::intent::PuzzleIntent;
@@ -19,6 +22,16 @@ pub struct Button {
     pub is_lit: bool,
     /// The state of a toggle, or `None` for another button.
     pub is_pressed: Option<bool>,
+}
+
+impl Button {
+    /// Returns the message or node in the diagram on which the button makes a move, if any.
+    pub fn subject(&self, session: &Session) -> Option<HitTarget> {
+        let Intent::ActAndPlay(actions) = &self.intent else { return None };
+        let action = actions.last()?;
+        let message = message_of(action, session.world()).map(|it| HitTarget::Message(it.id));
+        message.or_else(|| action.node().map(|node| HitTarget::Node(node.code())))
+    }
 }
 
 /// The content of the panel. Every text is localised.

@@ -29,6 +29,8 @@ pub(crate) struct PuzzleProps {
     pub drop_preview: Option<String>,
     /// Receives the worker's answer to the latest request for a hint.
     pub on_hint: Callback<String>,
+    /// Receives the index of the legal move that has the focus, if any.
+    pub on_focus: Callback<Option<usize>>,
 }
 
 /// The panel, and the instruction below the diagram. A small screen has the task in a sheet, which the title opens.
@@ -54,7 +56,6 @@ pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
     let toggle_task = callback!([shows_task], move |_: MouseEvent| shows_task.set(!*shows_task));
     let show_copy = callback!([shows_copy], move |is_shown: bool| shows_copy.set(is_shown));
     let buttons = |buttons: &[Button]| buttons.iter().map(|it| button(it, None, panel)).collect::<Html>();
-    let moves = view.moves.iter().enumerate().map(|(index, it)| button(it, Some(index), panel));
     let class = classes!(
         "lesson-pane",
         "puzzle",
@@ -66,7 +67,7 @@ pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
         <>
             <section {class} ref={container} aria-labelledby="puzzle-title">
                 <div class="puzzle-task">{ task(props, *shows_task, &toggle_task) }</div>
-                <div class="legal-moves" role="group" aria-label={strings::YOUR_MOVES.get(lang)}>{ for moves }</div>
+                { legal_moves(props) }
                 { lines(view, panel) }
                 <div class="puzzle-note" tabindex={view.note.as_ref().map(|_| "0")}>
                     if let Some(note) = props.drop_preview.as_ref().or(view.note.as_ref()) {
@@ -182,6 +183,23 @@ fn lines(view: &PuzzleView, panel: &PanelProps) -> Html {
         }
     };
     html! { <ol class="move-lines" aria-label={strings::PUZZLE_MOVES.get(panel.lang)}>{ for (1..).zip(&view.lines).map(line) }</ol> }
+}
+
+/// Renders every legal move, for keyboards and screen readers.
+fn legal_moves(PuzzleProps { panel, view, on_focus, .. }: &PuzzleProps) -> Html {
+    let row = |(index, it): (usize, &Button)| {
+        let onfocusin = on_focus.reform(move |_: FocusEvent| Some(index));
+        // After Enter, the focused button stands for another move.
+        let onkeyup = on_focus.reform(move |_: KeyboardEvent| Some(index));
+        html! { <div {onfocusin} {onkeyup}>{ button(it, Some(index), panel) }</div> }
+    };
+    let onfocusout = on_focus.reform(|_: FocusEvent| None);
+    html! {
+        <div class="legal-moves" role="group" aria-label={strings::YOUR_MOVES.get(panel.lang)} {onfocusout}>
+            <p class="help">{ strings::PUZZLE_KEYS.get(panel.lang) }</p>
+            { for view.moves.iter().enumerate().map(row) }
+        </div>
+    }
 }
 
 /// Renders a button. If it has an `index` in a list, Tab reaches only the first.

@@ -2,6 +2,7 @@
 
 use faultscope_controller::Input;
 use faultscope_controller::lesson::LessonState;
+use faultscope_controller::view::diagram::surface::{FocusedItem, SurfaceEvent};
 
 use super::{LabPage, Msg};
 use crate::components::panels::{PanelProps, PuzzlePanel, PuzzleProps};
@@ -14,12 +15,19 @@ impl LabPage {
         let id =
             if let LessonState::Puzzle(source) = self.controller.lesson_state() { source.id } else { "" };
         let index = panel.handle.read().lab().puzzles.iter().position(|it| it.id == id);
+        let (canvas, shown, handle) = (self.diagrams.main.canvas.clone(), view.clone(), panel.handle.clone());
+        let on_focus = ctx.link().callback(move |index: Option<usize>| {
+            let subject = index.and_then(|index| shown.moves.get(index)?.subject(&handle.read()));
+            canvas.surface.borrow_mut().focused = subject.map(FocusedItem::Subject);
+            Msg::Pointer(SurfaceEvent::Repaint, true)
+        });
         let props = PuzzleProps {
             panel,
             view,
             index,
             theme: ctx.props().resolved_theme,
             drop_preview: self.diagrams.show_drop_preview(),
+            on_focus,
             on_hint: ctx.link().callback(|answer| Msg::Input(Input::HintFound(answer))),
         };
         html! { <PuzzlePanel key={id} ..props /> }
