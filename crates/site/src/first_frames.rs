@@ -46,6 +46,8 @@ type NamedSize = (&'static str, f64, f64);
 const NARROW_SIZE: NamedSize = ("narrow", 390.0, 450.0);
 /// The sizes of a lab page's diagram on a laptop and on a phone.
 const DIAGRAM_SIZES: [NamedSize; 2] = [("wide", 870.0, 600.0), NARROW_SIZE];
+/// The same beside or above the list of lessons.
+const LIST_SIZES: [NamedSize; 2] = [DIAGRAM_SIZES[0], ("narrow", 390.0, 320.0)];
 /// The sizes of an embedded run's diagram in a column of 700 pixels and on a phone.
 const EMBED_SIZES: [NamedSize; 2] = [("wide", 698.0, 466.0), NARROW_SIZE];
 
@@ -77,12 +79,12 @@ pub(crate) fn render(lab: &'static Lab) -> Result<String> {
     session.prepare_for_display();
     session.continue_loading(u64::MAX);
     let paused = RenderOptions { is_paused: true, ..RenderOptions::default() };
-    let mut frames = render_diagram("default", DIAGRAM_SIZES, &session, &paused, &[]);
+    let mut frames = render_diagram("default", LIST_SIZES, &session, &paused, &[]);
     let mut session = faultscope_catalogue::open(lab.opening)?;
     opening::seek_start(&mut session);
     let playing = RenderOptions::default();
-    frames.extend(render_diagram("opening", DIAGRAM_SIZES, &session, &playing, &[]));
-    frames.extend(render_diagram("opening.reduced-motion", DIAGRAM_SIZES, &session, &paused, &[]));
+    frames.extend(render_diagram("opening", LIST_SIZES, &session, &playing, &[]));
+    frames.extend(render_diagram("opening.reduced-motion", LIST_SIZES, &session, &paused, &[]));
     let mut lines: String = frames.iter().map(Frame::line).collect();
     let embedded = render_diagram("opening", EMBED_SIZES, &session, &playing, &[]);
     lines.extend(embedded.iter().map(|frame| frame.embed_line(None)));
