@@ -243,6 +243,8 @@ pub enum LessonErrorKind {
     ClaimFails(String, u64),
     /// The stored solution misses the goal or exceeds its budget.
     SolutionFails,
+    /// A puzzle's solution does not win with its last move, for this reason.
+    WrongSolution(i18n::LocalizedText),
     /// The goal is reached without any action.
     TrivialGoal,
     /// An action is offered although the goal does not allow its verb. Holds the verb.
@@ -263,6 +265,7 @@ impl LessonError {
             LessonErrorKind::NotReached(..)
                 | LessonErrorKind::ClaimFails(..)
                 | LessonErrorKind::SolutionFails
+                | LessonErrorKind::WrongSolution(_)
                 | LessonErrorKind::TrivialGoal
         )
     }
@@ -325,6 +328,7 @@ impl LessonErrorKind {
                 fill!(strings::LESSON_ASSERTION_FAILED, lang, condition = predicate, step)
             }
             Self::SolutionFails => strings::LESSON_SOLUTION_FAILED.get(lang).to_owned(),
+            Self::WrongSolution(reason) => reason.get(lang).to_owned(),
             Self::TrivialGoal => strings::LESSON_TRIVIAL_GOAL.get(lang).to_owned(),
             Self::OfferNotAllowed(verb) => fill!(strings::LESSON_OFFER_NOT_ALLOWED, lang, verb),
             Self::AmbiguousOffer => strings::LESSON_AMBIGUOUS_OFFER.get(lang).to_owned(),

@@ -193,7 +193,10 @@ fn mistakes_in_a_file_are_errors() {
         ("{n2} know", "{n2.trem} know", "trem"),
         ("allow crash 1", "within 1s", "afterwards"),
         ("allow crash 1", "auto crash", "auto deliver"),
-        ("allow crash 1", "allow crash 0", "solution"),
+        ("allow crash 1", "allow crash 0", "do not permit"),
+        ("= true", "= false", "no such message"),
+        ("broken election-safety", "n1.term = 9", "ends here"),
+        ("broken election-safety", "n2.voted_for = n3", "already won"),
     ] {
         let error = example(&[(from, to)]).and_then(|puzzle| puzzle.verify()).expect_err(to).to_string();
         assert!(error.contains(part), "{to}: {error}");

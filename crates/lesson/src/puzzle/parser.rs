@@ -10,7 +10,7 @@ use faultscope_lab::i18n::{LocalizedString, fill};
 use faultscope_sim::{Action, RunSpec, World};
 
 use super::conditions::Conditions;
-use super::game::{Allowance, Game, Goal};
+use super::game::{Allowance, Game, Goal, Outcome};
 use super::pattern::{Pattern, read_actions, read_move};
 use super::search::Line;
 use super::{ChangedRule, Puzzle, filled};
@@ -20,7 +20,7 @@ use crate::moves::Instruction;
 use crate::parser::{parse_run, queries};
 use crate::scope::Scope;
 use crate::step_focus::{Named, check_hidden};
-use crate::stepping::{self, MOVE_INTERVAL_US};
+use crate::stepping::{self, MOVE_INTERVAL_US, Refusal};
 use crate::syntax::{EntryExt, Translations, parse_translations};
 use crate::{LessonError, LessonErrorKind, LessonStep, MAX_LESSON_BYTES, MAX_UNTIL_STEPS, strings};
 
@@ -318,15 +318,26 @@ fn play_solutions(goal: Block<'_>, game: &Game) -> Result<(Vec<Line>, Option<Les
             let text = entry.expect_argument("solve MOVE")?;
             let actions =
                 read_move(text, &game.session, &position.state.world).map_err(|kind| entry.error(kind))?;
-            let Some(actions) =
-                actions.filter(|it| game.permits(&position, it).is_ok() && !game.is_won(&position))
-            else {
-                break;
+            let reason = match actions.map(|it| game.permits(&position, &it).map(|()| it)) {
+                _ if game.is_won(&position) => strings::SOLVE_AFTER_WIN,
+                None => strings::SOLVE_NO_TARGET,
+                Some(Err(Refusal::NotAllowed | Refusal::BudgetSpent)) => strings::SOLVE_NOT_ALLOWED,
+                Some(Err(refusal)) => refusal.text(),
+                Some(Ok(actions)) => {
+                    game.play(&mut position, &actions);
+                    continue;
+                }
             };
-            game.play(&mut position, &actions);
+            flaw = flaw.or_else(|| Some(entry.error(LessonErrorKind::WrongSolution(reason))));
+            break;
         }
-        let failed = lines.get(position.line.len()).or_else(|| (!game.is_won(&position)).then_some(last));
-        flaw = flaw.or_else(|| failed.map(|entry| entry.error(LessonErrorKind::SolutionFails)));
+        let reason = match game.outcome(&position) {
+            Outcome::Open => Some(strings::SOLVE_STOPS_SHORT),
+            Outcome::Recovers => Some(strings::OUTCOME_RECOVERS),
+            Outcome::RealRuleToo => Some(strings::OUTCOME_REAL_RULE_TOO),
+            Outcome::Won => None,
+        };
+        flaw = flaw.or_else(|| reason.map(|it| last.error(LessonErrorKind::WrongSolution(it))));
         solutions.push(position.line);
     }
     Ok((solutions, flaw))
