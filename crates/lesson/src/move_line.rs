@@ -122,6 +122,8 @@ impl Teller<'_> {
                 let style = session.variant().message_style(&state.world, message, session.wording(lang));
                 let Some(datum) = style.payload.filter(|_| style.label.is_empty()) else { continue };
                 match links.iter_mut().find(|(ends, _)| *ends == [message.from, message.to]) {
+                    // A transfer may be sent again before it is acknowledged.
+                    Some((_, data)) if data.contains(&datum.label) => {}
                     Some((_, data)) => data.push(datum.label),
                     None => links.push(([message.from, message.to], vec![datum.label])),
                 }
