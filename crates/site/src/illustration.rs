@@ -2,6 +2,7 @@
 
 use anyhow::{Error, Result, ensure};
 use askama::Template;
+use faultscope_core::NodeId;
 use faultscope_framework::render::annotated_text::name_declarations;
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::{datum_style, node_style};
@@ -10,7 +11,7 @@ use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_site_shared::paths;
 use serde::{Deserialize, Serialize};
 
-use crate::node_names::{NamedNode, is_proper_name};
+use crate::node_names::{NamedNode, is_proper_name, roles_used_as_names};
 use crate::pictures::{DarkWhen, shorten, with_variables};
 use crate::strings;
 
@@ -83,9 +84,14 @@ pub(crate) fn illustrate(
     let mut illustrations = [Vec::new(), Vec::new()];
     for ((english, chinese), number) in english.iter().zip(&chinese).zip(1..) {
         let mut played = PlayedBlock::new(english).map_err(Error::msg)?;
+        let mut named_roles = Vec::new();
         for ((block, lang), list) in [english, chinese].into_iter().zip(Lang::ALL).zip(&mut illustrations) {
             let outcome = played.outcome(block, lang, STILL_SIZES).map_err(Error::msg)?;
-            list.push(Illustration::new(block, outcome, lang, |name| paths::still(lab, number, name))?);
+            if lang == Lang::En {
+                named_roles = roles_used_as_names(&chapters[0].text, &outcome.names);
+            }
+            let path = |name: &str| paths::still(lab, number, name);
+            list.push(Illustration::new(block, outcome, &named_roles, lang, path)?);
         }
     }
     Ok(illustrations)
@@ -95,11 +101,13 @@ impl Illustration {
     fn new(
         block: &FencedBlock,
         outcome: Outcome<2>,
+        named_roles: &[NodeId],
         lang: Lang,
         path: impl Fn(&str) -> String,
     ) -> Result<Self> {
         let first = block.stills(lang, STILL_SIZES).map_err(Error::msg)?;
-        let (nodes, has_moved) = (named_nodes(block, &first[1], &outcome), !outcome.runs.is_empty());
+        let (nodes, has_moved) =
+            (named_nodes(block, &first[1], &outcome, named_roles), !outcome.runs.is_empty());
         let runs = if has_moved { outcome.runs } else { vec![(first.clone(), String::new())] };
         let label = |scene: &Scene| strings::FIGURE_LABEL.fill(lang, &[("content", &scene.label)]);
         let mut results = Vec::new();
@@ -128,7 +136,12 @@ fn to_svg(scene: &Scene, lang: Lang) -> String {
 }
 
 /// Returns the nodes that are drawn in the first frame or in the result.
-fn named_nodes(block: &FencedBlock, first: &Scene, outcome: &Outcome<2>) -> Vec<NamedNode> {
+fn named_nodes(
+    block: &FencedBlock,
+    first: &Scene,
+    outcome: &Outcome<2>,
+    named_roles: &[NodeId],
+) -> Vec<NamedNode> {
     let last = outcome.runs.first().map_or(first, |([_, wide], _)| wide);
     let is_setup = matches!(block.content, BlockContent::Setup(..));
     let nodes = outcome.names.iter().filter_map(|(id, name)| {
@@ -137,7 +150,7 @@ fn named_nodes(block: &FencedBlock, first: &Scene, outcome: &Outcome<2>) -> Vec<
             .map(|scene| if is_setup { datum_style(scene, name) } else { node_style(scene, *id) });
         let mut given =
             block.lines("names").chain(block.lines("name")).flat_map(|(line, _)| line.split([',', ' ']));
-        let is_authors = given.any(|word| word == name);
+        let is_authors = named_roles.contains(id) || given.any(|word| word == name);
         Some(NamedNode {
             id: id.to_string(),
             name: if is_authors || is_proper_name(name) { name.clone() } else { id.to_string() },

@@ -24,6 +24,19 @@ pub(crate) fn is_proper_name(name: &str) -> bool {
     name.contains(|ch: char| ch.is_ascii_alphanumeric())
 }
 
+/// Returns the nodes whose role an English text uses as a name, as in "the Commander". Chinese has no capital to show
+/// that, so the translation follows the English.
+pub(crate) fn roles_used_as_names(english: &str, names: &[(NodeId, String)]) -> Vec<NodeId> {
+    let segments = split_segments(english, &[], &mut Vec::new(), names, |_| false);
+    let nodes = segments.iter().zip(segments.iter().skip(1)).filter_map(|pair| match pair {
+        (TextSegment::Plain(before), TextSegment::Node(id, _)) => {
+            before.split_whitespace().next_back()?.eq_ignore_ascii_case("the").then_some(*id)
+        }
+        _ => None,
+    });
+    nodes.collect()
+}
+
 /// The CSS rules for the names that a chapter uses. The Content Security Policy forbids style attributes.
 #[derive(Default)]
 pub(crate) struct NameStyles {
@@ -74,4 +87,16 @@ fn may_be_article(text: &str, offset: usize) -> bool {
     let is_first_word = before.is_empty() || before.ends_with(['.', '?', '!', '“', '”']);
     is_first_word
         && rest.strip_prefix("A ").is_some_and(|next| next.chars().next().is_none_or(|ch| ch.is_ascii()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn role_is_a_name_only_with_an_article_and_a_capital() {
+        let names = [(NodeId::server(1), "Commander".to_owned()), (NodeId::server(2), "Cache".to_owned())];
+        let text = "Cache misses fill the cache. The\nCommander attacks.";
+        assert_eq!(roles_used_as_names(text, &names), [NodeId::server(1)]);
+    }
 }
