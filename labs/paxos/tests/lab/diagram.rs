@@ -122,3 +122,9 @@ fn a_promise_is_drawn_while_a_slow_disk_writes_it() {
     let spec = "paxos:single;r1;s1;clients=0;@0disk.n4.90000-90000;@1000do.n1.propose.1.7";
     assert_shows(&session_at(&LAB, spec, 50_000), NodeId::server(4), "≥1");
 }
+
+#[test]
+fn narrator_leaves_values_untranslated_like_the_diagram() {
+    let narrator = include_str!("../../lessons/paxos.narrator");
+    assert_eq!(narrator.lines().find(|line| line.contains('茶') || line.contains("咖啡")), None);
+}
