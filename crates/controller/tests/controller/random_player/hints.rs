@@ -1,5 +1,6 @@
 //! Checks that whatever the hint below the picture names is drawn.
 
+use faultscope_controller::view::panels::context_actions::NodeMenu;
 use faultscope_lab::interaction::{HotspotKind, Interaction};
 use faultscope_scene::{HitTarget, MarkRole, Shape};
 use faultscope_sim::Status;
@@ -40,8 +41,17 @@ fn is_drawn(noun: &str, screen: &Screen) -> Option<bool> {
                         || session.variant().state(it).get("role").is_some_and(|role| role == "leader")
                 })
         }
-        // These result from a move.
-        "message" | "order" | "write" => true,
+        // A tap on any running client must offer one, by the same name.
+        "order" | "write" => {
+            let is_offered = |id: NodeId| {
+                let menu = NodeMenu::unrestricted(&session, id, Lang::En);
+                menu.lab_actions.iter().any(|(label, _)| nouns(label).contains(&noun))
+            };
+            world.clients().any(|node| has_body(node.id))
+                && world.clients().all(|node| node.status != Status::Up || is_offered(node.id))
+        }
+        // One is in flight only after a move.
+        "message" => true,
         _ => return None,
     })
 }
@@ -74,4 +84,12 @@ fn coins_are_drawn_on_every_phone_and_missed_if_not() {
         screen.surface.scene.retain(&|mark| mark.identity.role != MarkRole::Coin);
         assert_eq!(problems(hint, &screen).len(), 1);
     }
+}
+
+#[test]
+fn an_order_is_missed_unless_a_drawn_client_offers_it() {
+    let mut screen = Screen::open("failover", PHONE, Lang::En);
+    assert_eq!(["order", "write"].map(|noun| is_drawn(noun, &screen)), [Some(true), Some(false)]);
+    screen.surface.scene.retain(&|_| false);
+    assert_eq!(is_drawn("order", &screen), Some(false));
 }
