@@ -14,7 +14,7 @@ use faultscope_lab::interaction::Interaction;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::block::{Figure, ShownControl};
 use faultscope_lesson::narrator::{PlannedMove, Story, StoryKey};
-use faultscope_sim::ScheduledAction;
+use faultscope_sim::{Action, ScheduledAction};
 
 use super::Controller;
 use super::embed::MAX_SEEK_STEPS;
@@ -78,6 +78,10 @@ pub(super) struct MoveProgress {
     is_automatic: [bool; 2],
     /// Whether a press has just begun with several moves in each run, of which the narrator would name only the last.
     is_combined: [bool; 2],
+    /// Whether the press gives several commands in each run, which the reader has not given one by one.
+    is_series: [bool; 2],
+    /// Whether the latest moves in each run were such commands, so that the sentence stays until their first event.
+    keeps_sentence: [bool; 2],
     /// The real time since the last sentence, in microseconds.
     silence_us: u64,
     /// The real time for which the current sentences have been shown, in microseconds.
@@ -271,11 +275,16 @@ impl Controller {
         if !own.is_empty() || !other.is_empty() {
             let is_combined =
                 [&own, &other].map(|plan| plan.get(1).is_some_and(|it| it.position.now_us <= now_us));
-            state.progress = MoveProgress { plans: [own, other], pressed: index, ..MoveProgress::default() };
+            let is_series = [&own, &other].map(|plan| {
+                plan.first().is_some_and(|it| it.position.now_us <= now_us)
+                    && plan.iter().filter(|it| is_chosen_command(it)).count() > 1
+            });
+            state.progress =
+                MoveProgress { plans: [own, other], pressed: index, is_series, ..MoveProgress::default() };
             self.close_menu();
             self.make_planned_moves(now_us);
-            if let Some(state) = &mut self.figure {
-                state.progress.is_combined = is_combined;
+            if let Some(FigureState { progress, .. }) = &mut self.figure {
+                progress.is_combined = [0, 1].map(|side| is_combined[side] || progress.keeps_sentence[side]);
             }
             self.play();
         }
@@ -288,7 +297,13 @@ impl Controller {
         else {
             return;
         };
-        let MoveProgress { pressed, mut is_automatic, .. } = state.progress;
+        let MoveProgress { pressed, mut is_automatic, is_series, mut keeps_sentence, .. } = state.progress;
+        for (side, plan) in state.progress.plans.iter().enumerate() {
+            if plan.iter().any(is_due) {
+                keeps_sentence[side] =
+                    is_series[side] && plan.iter().all(|it| !is_due(it) || is_chosen_command(it));
+            }
+        }
         // Any other move cancels the plans, and is repeated in the second run.
         let ([mut own, mut other], comparison) =
             (std::mem::take(&mut state.progress.plans), self.comparison.take());
@@ -316,6 +331,8 @@ impl Controller {
                 plans: [own, other],
                 pressed,
                 is_automatic,
+                is_series,
+                keeps_sentence,
                 keeps_event: true,
                 ..MoveProgress::default()
             };
@@ -361,7 +378,7 @@ impl Controller {
         if !is_stale && self.figure_view().is_none_or(|view| view.other_sentence == other_sentence) {
             return false;
         }
-        let Some(FigureState { figure, progress, .. }) = &self.figure else { return false };
+        let Some(FigureState { figure, progress, view: shown, .. }) = &self.figure else { return false };
         // A new setting or variant replaces the session, and with it the focus.
         for run in self.comparison.iter().map(|it| &it.handle).chain([&self.run.handle]) {
             let focus = figure.focus(&run.read());
@@ -371,9 +388,14 @@ impl Controller {
         }
         let sentence = match (&narrator.advice, self.narrator().and_then(Narrator::story)) {
             (Some(Advice::Refusal(reason)), _) => reason.clone(),
-            (_, Some(story)) => {
-                caption(story, figure, &self.run.read(), (progress, 0), self.environment.lang)
-            }
+            (_, Some(story)) => caption(
+                story,
+                figure,
+                &self.run.read(),
+                (progress, 0),
+                &shown.sentence,
+                self.environment.lang,
+            ),
             _ => String::new(),
         };
         let view = FigureView { controls: self.shown_controls(), sentence, other_sentence };
@@ -386,7 +408,7 @@ impl Controller {
 
     /// Returns the sentence on the second run, if there is one, and notes when playback must next stop for it.
     fn narrate_second_run(&mut self) -> Option<String> {
-        let (FigureState { figure, second, progress, .. }, comparison) =
+        let (FigureState { figure, second, progress, view, .. }, comparison) =
             self.figure.as_mut().zip(self.comparison.as_mut())?;
         comparison.follow(&self.run.read(), false);
         let (session, script) = (comparison.handle.read(), &figure.script);
@@ -408,18 +430,24 @@ impl Controller {
         let now = (session.step(), self.environment.lang, progress.keeps_event);
         second.sentence.take_if(|(chosen_for, _)| *chosen_for != now);
         let (_, sentence) = second.sentence.get_or_insert_with(|| {
-            (now, caption(story, figure, &session, (progress, 1), self.environment.lang))
+            let shown = view.other_sentence.as_deref().unwrap_or_default();
+            (now, caption(story, figure, &session, (progress, 1), shown, self.environment.lang))
         });
         Some(second.refusal.as_ref().unwrap_or(sentence).clone())
     }
 }
 
-/// Returns the sentence on the run at index `side`.
+fn is_chosen_command(planned: &PlannedMove) -> bool {
+    planned.is_chosen && planned.actions.iter().all(|it| matches!(it, Action::Command { .. }))
+}
+
+/// Returns the sentence on the run at index `side`, given the one that is `shown` now.
 fn caption(
     story: &Story,
     figure: &Figure,
     session: &Session,
     (progress, side): (&MoveProgress, usize),
+    shown: &str,
     lang: Lang,
 ) -> String {
     let (script, has_next_move) = (&figure.script, !progress.plans[side].is_empty());
@@ -430,6 +458,9 @@ fn caption(
         && let Some(press) = figure.describe_press(progress.pressed, lang)
     {
         return press;
+    }
+    if progress.keeps_sentence[side] && awaits_event {
+        return shown.to_owned();
     }
     if has_next_move
         && !progress.is_automatic[side]

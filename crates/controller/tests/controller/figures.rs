@@ -519,6 +519,23 @@ fn own_button_tells_its_moves_rather_than_the_situations_between_them() {
 }
 
 #[test]
+fn own_button_with_several_commands_is_acknowledged_once() {
+    let mut page = open(
+        "lab cache|variant write-delete|do do.c1.next|until idle|do do.c1.next|until idle|\
+         control do do.c2.next; until idle; do do.c2.next; until idle; do do.c1.next as Go",
+    );
+    operate(&mut page, 0);
+    let mut said = sentences(&page);
+    while page.now_ms < MAX_PLAYBACK_MS && page.frame() {
+        said.extend(sentences(&page));
+    }
+    said.dedup();
+    assert!(said.iter().any(|it| it.contains("finds no price in the cache to delete")), "{said:?}");
+    said.retain(|it| it.starts_with("You "));
+    assert_eq!(said, ["You chose “Go”."]);
+}
+
+#[test]
 fn orphan_ends_once_its_sender_pays_again() {
     let mut page = open(
         "lab recovery|variant half-restored|do do.c1.transfer.n1.n2.20|until n2.balance = 120|control do crash.n1; do restart.n1 as Go",
