@@ -82,7 +82,15 @@ pub(super) fn draw_server(
         style.status_tint = Tint::Neutral;
     } else if query::backend(world, node.id).is_some_and(Backend::is_available) && percent.is_some() {
         let with_share = format!("{} · {share}", style.status);
-        if font::BODY.width_of(&with_share) <= space {
+        let width = font::BODY.width_of(&with_share);
+        // The traffic that a faulty server attracts matters more than its role. A count of abandoned requests comes
+        // and goes, and would make the role flicker.
+        let is_faulty =
+            matches!(node.machine(), Some(Balance::Server(server)) if server.fails || server.hangs);
+        if width <= space {
+            style.status = with_share;
+        } else if is_faulty && node.status == NodeStatus::Up && width <= rect.width - 46.0 {
+            style.name.clear();
             style.status = with_share;
         }
     }

@@ -9,9 +9,9 @@ mod skills;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{
-    DESKTOP, assert_shows, body_of, diagram_at, is_triggered, machine_of, node_labels, notes_of, observe,
-    open, oracle_seeds, play, product_spec, random_trial, session_at, state_of, step_notes, violations_of,
-    visit_forwards_and_backwards,
+    DESKTOP, assert_shows, body_of, diagram_at, is_triggered, machine_of, marks_of, node_labels, notes_of,
+    observe, open, oracle_seeds, play, product_spec, random_trial, session_at, state_of, step_notes,
+    texts_of, violations_of, visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
 use faultscope_protocol::balance::{Balance, Message, Note};
@@ -185,6 +185,17 @@ fn shares_show_a_dead_server_in_rotation_and_expire_with_the_traffic() {
     assert_eq!([2, 3].map(|server| share(&session, server)), [None, None]);
     session.seek_time(1_900_000);
     assert!(share(&session, 3).is_some_and(|label| label.starts_with("Still gets 3")));
+}
+
+#[test]
+fn server_that_returns_errors_shows_its_share() {
+    let spec = "balance:round-robin;r1;s1;clients=1;requests=0;service_us=100000;workers=20;\
+        latency_us=7000-8000;@1000do.n3.answer.errors;@1000do.c1.rate.150";
+    let session = session_at(&LAB, spec, 1_500_000);
+    for size in [(344.0, 400.0), (600.0, 424.0), (636.0, 424.0), (700.0, 424.0), DESKTOP] {
+        let labels = texts_of(marks_of(&diagram_at(&session, size), NodeId::server(3))).join(" ");
+        assert!(["32%", "33%", "34%"].into_iter().any(|share| labels.contains(share)), "{size:?}: {labels}");
+    }
 }
 
 /// Reads the lines of the chart with this title. A point is the fraction of the time axis and the value.
