@@ -22,6 +22,11 @@ pub(super) fn draw_monitor(
         style.status.clear();
     }
     diagram.node(MONITOR_ID, rect, &style);
+    // The trace goes between the name and the status or button.
+    let mut middle = rect.inset(10.0, 3.0);
+    middle.take_left(font::TITLE.width_of(&diagram.name(MONITOR_ID)) + 30.0);
+    middle.take_right(postmortem::BUTTON_WIDTH.max(font::BODY.width_of(&style.status) + 8.0));
+    draw_trace(world, history, diagram, middle);
     let Some(selection) = selection else { return };
     let mut header = rect.inset(4.0, 3.0).take_top(25.0);
     // A crashed or frozen node always shows its status.
@@ -32,6 +37,20 @@ pub(super) fn draw_monitor(
     let hotspot = Hotspot::new(label, Interaction::Select(selection));
     let rect = header.take_right(postmortem::BUTTON_WIDTH);
     diagram.part("postmortem", |diagram| diagram.button(Some(MONITOR_ID), rect, label, true, Ok(hotspot)));
+}
+
+/// Draws the trace that led the monitor to the root cause. It stays after the repair, so that there is time to read it.
+fn draw_trace(world: World<'_>, history: &IncidentHistory, diagram: &mut Diagram<'_>, rect: Rect) {
+    let Some((shop, stock)) = history.timeline.latest.as_ref().and_then(|incident| incident.trace) else {
+        return;
+    };
+    let is_up = world.node(MONITOR_ID).is_some_and(|node| node.status == Status::Up);
+    if is_up && query::monitor(world).is_some_and(|monitor| monitor.incident.host == Some(stock)) {
+        let wording = diagram.wording();
+        let long = fill!(strings::FAILED_TRACE, wording, shop, stock);
+        let short = fill!(strings::FAILED_TRACE_SHORT, wording, shop, stock);
+        diagram.widgets(MONITOR_ID).first_fitting(rect, &[&long, &short], font::CAPTION, ColorToken::Ink);
+    }
 }
 
 pub(super) fn draw_customers(world: World<'_>, diagram: &mut Diagram<'_>, layout: &Layout) {

@@ -4,7 +4,8 @@
 //! steps of the run, so it also has the fault itself, and incidents that the monitor never noticed.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::incident::{BALANCER_ID, Command, Note, OperatorAction, Service};
+use faultscope_protocol::detector::monitor::SpanStatus;
+use faultscope_protocol::incident::{BALANCER_ID, Command, Note, OperatorAction, Rule, Service};
 
 use crate::{Step, World, query};
 
@@ -46,6 +47,8 @@ pub(super) struct Incident {
     /// The number of events that came after the first [`MAX_EVENTS`].
     pub(super) omitted: usize,
     pub(super) began_us: u64,
+    /// The shop and stock hosts of a trace behind the latest diagnosis. The monitor keeps it for only one check.
+    pub(super) trace: Option<(NodeId, NodeId)>,
     /// The times at which the monitor had a culprit or a command, saw no more errors, and saw full redundancy.
     milestones_us: [Option<u64>; 3],
     events: Vec<(u64, Event)>,
@@ -92,6 +95,9 @@ impl Incident {
     fn record(&mut self, world: World<'_>, step: Step<'_>, is_short: bool) {
         let (at_us, mut is_signed_off) = (step.at_us - self.began_us, false);
         for &note in step.notes() {
+            if let Note::Located { host } = note {
+                self.trace = traced_caller(world, host).map(|shop| (shop, host));
+            }
             match note {
                 Note::Alerted { .. } => self.milestones_us = [None; 3],
                 Note::Located { .. } | Note::Obeyed { .. } => _ = self.milestones_us[0].get_or_insert(at_us),
@@ -140,6 +146,18 @@ impl Incident {
             query::monitor(world).is_some_and(|monitor| monitor.incident.is_open() || monitor.bad_checks > 0);
         self.is_closed = is_signed_off || (!is_suspected && at_us - self.unhealthy_us >= quiet_us);
     }
+}
+
+/// Returns a shop whose call `host` left unanswered, if the monitor blames `host` because of such traces.
+fn traced_caller(world: World<'_>, host: NodeId) -> Option<NodeId> {
+    let monitor = query::monitor(world)?;
+    if !world.params()?.is_enabled(Rule::FollowTraces) || monitor.hosts.get(&host)?.missed > 0 {
+        return None;
+    }
+    monitor.traces.iter().find_map(|trace| match trace[..] {
+        [(stock, SpanStatus::Silent), (shop, _)] if stock == host => Some(shop),
+        _ => None,
+    })
 }
 
 /// The latest incident of a run, and the results of the one before.

@@ -178,6 +178,31 @@ fn repaired_replica_is_no_longer_called_the_root_cause() {
 }
 
 #[test]
+fn monitor_shows_a_trace_only_if_it_followed_one() {
+    for (variant, fault, is_traced) in [
+        ("whole", "do.n4.hang", true),
+        ("whole", "crash.n4", false),
+        ("blames-the-victim", "do.n4.hang", false),
+    ] {
+        let spec = format!(
+            "incident:{variant};r1;s1;clients=3;think_us=1000-8000;latency_us=7000-9000;disk_us=0-900;@600000{fault}"
+        );
+        for at_us in [1_500_000, 4_000_000] {
+            let session = session_at(&LAB, &spec, at_us);
+            for size in [(636.0, 424.0), (344.0, 320.0)] {
+                let texts = texts_of(draw(&session, false, size, Lang::En).marks());
+                let trace = texts.iter().find(|text| text.starts_with("Trace"));
+                assert_eq!(
+                    trace.map(|text| text.contains("→ n4")),
+                    is_traced.then_some(true),
+                    "{spec}: {texts:?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
 fn broken_link_ends_with_its_repair() {
     for (fault, repair) in [("pause.n3", "resume.n3"), ("cut.n3", "heal")] {
         let spec = format!("incident:whole;r1;s1;clients=3;@300000{fault};@700000{repair};t0");
