@@ -95,8 +95,14 @@ impl LabView for FailoverModel {
         let (height, is_wide) = (area.height, diagram.is_wide());
         headline::draw(world, history, diagram, area.take_top((0.08 * height).min(44.0)));
         area.take_top(0.04 * height - 10.0);
-        let mut top = area.take_top(if height < 340.0 { 52.0 } else { 62.0 });
-        area.take_top((0.15 * height - 22.0).min(60.0));
+        let count = world.clients().len();
+        // A narrow figure has height to spare, but no width. With the captions above the clients, there is room
+        // around the witness for messages and the border of a partition.
+        let has_spare_height = height >= 360.0 && diagram.is_omitted("timeline") && diagram.is_omitted("ttl");
+        let is_stacked = has_spare_height && !is_wide && count == 2;
+        let row_height = if height < 340.0 { 52.0 } else { 62.0 };
+        let mut top = area.take_top(if is_stacked { 85.0 } else { row_height });
+        area.take_top(if is_stacked { 72.0 } else { (0.15 * height - 22.0).min(60.0) });
         if !diagram.is_omitted("timeline") {
             let axis =
                 area.take_bottom(if height >= 470.0 { timeline::FULL_HEIGHT } else { timeline::MIN_HEIGHT });
@@ -105,20 +111,26 @@ impl LabView for FailoverModel {
         area.take_bottom(0.04 * height - 6.0);
         let mut sites = area.inset(4.0, 0.0).centered(780.0, 250.0);
 
-        let count = world.clients().len();
-        let witness = top.centered((0.24 * top.width).clamp(112.0, 160.0), top.height);
+        let witness =
+            top.centered((0.24 * top.width).clamp(112.0, 160.0), top.height).take_bottom(row_height);
         // A single client is in the middle, where its wire can swing from one site to the other.
         let witness = if count == 1 { Rect { x: sites.right() - witness.width, ..witness } } else { witness };
         draw_witness(world, diagram, witness);
         let side_width = match count {
             1 => top.width / 2.0 + 20.0,
+            _ if is_stacked => witness.x - top.x - 16.0,
             _ => witness.x - top.x - if is_wide { 70.0 } else { 6.0 },
         };
         let sides = [top.take_left(side_width), top.take_right(side_width)];
         for (index, client) in world.clients().enumerate() {
             let is_left = index.is_multiple_of(2);
             let on_side = if is_left { count.div_ceil(2) } else { count / 2 };
-            draw_client(world, diagram, client, sides[index % 2].column(index / 2, on_side, 6.0), is_left);
+            let anchor = match (is_stacked, is_left) {
+                (true, _) => Anchor::Middle,
+                (false, true) => Anchor::End,
+                (false, false) => Anchor::Start,
+            };
+            draw_client(world, diagram, client, sides[index % 2].column(index / 2, on_side, 6.0), anchor);
         }
 
         let width = (sites.width - (0.45 * sites.width - 130.0).max(30.0)) / 2.0;
@@ -256,19 +268,26 @@ fn draw_witness(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     }
 }
 
-/// Draws a client as a person, with its latest order and its cached address on the outer side.
-fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, mut rect: Rect, is_left: bool) {
+/// Draws a client as a person, with its latest order and its cached address. These end or start at the person,
+/// or are centred above, according to `anchor`.
+fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, mut rect: Rect, anchor: Anchor) {
     let mut style = diagram.node_style(node.id, NodeShape::Disc);
     let order = std::mem::take(&mut style.status);
-    let (size, has_caption) = ((0.25 * rect.width).clamp(28.0, 48.0), rect.width >= 90.0);
-    let mut take = |width| if is_left { rect.take_right(width) } else { rect.take_left(width) };
-    let (mut disc, _, mut inside) = (take(size), take(4.0), take(if has_caption { 130.0 } else { 0.0 }));
-    let font = font::CAPTION.anchored(if is_left { Anchor::End } else { Anchor::Start });
+    let (is_left, is_stacked) = (anchor == Anchor::End, anchor == Anchor::Middle);
+    let (size, has_caption) = ((0.25 * rect.width).clamp(28.0, 48.0), is_stacked || rect.width >= 90.0);
+    let (caption_height, line_height) = (if node.status == Status::Up { 16.0 } else { 31.0 }, 14.0);
+    let (mut disc, mut inside) = if is_stacked {
+        (rect.take_bottom(40.0).centered(34.0, 40.0), rect.take_bottom(caption_height + line_height))
+    } else {
+        let mut take = |width| if is_left { rect.take_right(width) } else { rect.take_left(width) };
+        let (disc, _) = (take(size), take(4.0));
+        (disc, take(if has_caption { 130.0 } else { 0.0 }))
+    };
+    let font = font::CAPTION.anchored(anchor);
     style.icon = style.icon.filter(|_| has_caption);
     diagram.node(node.id, disc.take_bottom(size.max(40.0)), &style);
     if has_caption {
-        let caption = inside.take_top(if node.status == Status::Up { 16.0 } else { 31.0 });
-        diagram.caption(node.id, caption, &style, font.anchor);
+        diagram.caption(node.id, inside.take_top(caption_height), &style, anchor);
     }
     let Some(Failover::Client(client)) = node.machine() else { return };
     let is_down = client.site.and_then(|site| world.node(site)).is_some_and(|site| site.status != Status::Up);
@@ -301,7 +320,6 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, mut 
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let noun = strings::write_noun(diagram);
     let mut widgets = diagram.widgets(node.id);
-    let line_height = 14.0;
     let brief = client.pending.map(|call| call.write).or(client.last_acknowledged).map(strings::order_label);
     let order = if brief.is_none() { fill!(strings::NO_ORDERS, lang, noun) } else { order };
     let choices = [order.as_str(), brief.as_deref().unwrap_or_default()];

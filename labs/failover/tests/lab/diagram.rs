@@ -1,12 +1,14 @@
 //! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
 
 use faultscope_conformance::testing::{
-    any_contains, assert_shows, counterexample, node_labels, session_at, texts_at,
+    Page, any_contains, assert_shows, counterexample, marks_of, node_labels, session_at, texts_at,
     visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
+use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
-use faultscope_protocol::failover::{Failover, SITES};
+use faultscope_lab::appearance::FigurePhase;
+use faultscope_protocol::failover::{Failover, SITES, WITNESS_ID};
 use faultscope_sim::TypedWorld;
 use lab_failover::LAB;
 
@@ -186,4 +188,20 @@ fn losses_are_not_called_orders_with_the_look_of_writes() {
     let spec = counterexample(&LAB, "active-passive-async").replace("clients=1", "clients=2;look=writes");
     let texts = texts_at(&session_at(&LAB, &spec, 3_000_000), (870.0, 588.0));
     assert!(any_contains(&texts, "1 write lost") && !any_contains(&texts, "order"), "{texts:?}");
+}
+
+#[test]
+fn narrow_figure_leaves_room_around_the_witness() {
+    let mut page = Page::open(&LAB, "failover:witness;r1;s1;clients=2", 300_000, (360.0, 408.0));
+    let hidden_parts = vec!["timeline".to_owned(), "ttl".to_owned()];
+    page.session.set_focus(Focus { hidden_parts, ..Focus::default() });
+    page.options.figure = Some(FigurePhase::AtRest);
+    let scene = page.scene();
+    let [left, witness, right, site] =
+        [NodeId::client(1), WITNESS_ID, NodeId::client(2), SITES[0]].map(|id| {
+            let mark = marks_of(&scene, id).next().expect("the node should be drawn");
+            scene.body_of(mark.hit_target).expect("the node should have a body")
+        });
+    let gaps = [witness.x - left.right(), right.x - witness.right(), site.y - witness.bottom()];
+    assert!(gaps.iter().all(|&gap| gap >= 40.0), "{gaps:?}");
 }
