@@ -406,7 +406,14 @@ impl Race<'_> {
         let lane = self.lanes[lane_of(self.params, actor).unwrap_or(1)];
         let card = Rect { x: lane.x, width: lane.width, ..row }.inset(3.0, 0.0).centered(lane.width, 42.0);
         let fill = if tint == Tint::Neutral { ColorToken::Sheet } else { tint.fill() };
-        diagram.describe(None, || wording.value(&values::name(self.params, actor, lang)));
+        let name = wording.value(&values::name(self.params, actor, lang));
+        diagram.describe(None, || name.clone());
+        // The follower and the replica act in the writer's lane, where only a name tells whose step a card is.
+        let needs_name = match self.params.role(actor) {
+            Role::Reader => false,
+            Role::Writer => self.params.follower().is_some(),
+            Role::Cache | Role::Primary | Role::Replica | Role::Follower => true,
+        };
         let mut widgets = diagram.widgets(None).named(("step", index, actor));
         widgets.pen().rect(card, 4.0, Style::fill(fill).with_stroke(tint.stroke(), 1.0));
         let mut inside = card.inset(if card.width >= 120.0 { 8.0 } else { 2.0 }, 0.0);
@@ -417,15 +424,24 @@ impl Race<'_> {
         let mut outcomes = vec![outcome, brief, verb];
         if let Some((operation, ..)) = effect.filter(|_| card.height >= 31.0) {
             inside = inside.centered(inside.width, 31.0);
-            let commands = self.with_name(actor, wording, &[operation.keyword().to_owned()]);
+            let keyword = operation.keyword().to_owned();
+            let commands = if needs_name {
+                // The outcome below implies the command, so the name is kept if only one of them fits.
+                vec![format!("{name}: {keyword}"), name, keyword]
+            } else {
+                self.with_name(actor, wording, &[keyword])
+            };
             let commands = Vec::from_iter(commands.iter().map(String::as_str));
             widgets.first_fitting(inside.take_top(14.0), &commands, COMMAND_FONT, ColorToken::InkSoft);
-        } else if note.is_none() && !actor.is_client() {
-            // This card is in the writer's lane, so without a name it would say that the writer crashed.
-            let name = wording.value(&values::name(self.params, actor, lang));
+        } else if note.is_none() && needs_name {
             outcomes = vec![format!("{name}: {}", text::CRASHES.get(lang)), format!("{name} ✗"), name];
         } else {
+            let unnamed_count = outcomes.len();
             outcomes = self.with_name(actor, wording, &outcomes);
+            if self.params.follower() == Some(actor) {
+                // It only ever deletes, so its name says more than its outcome.
+                outcomes.insert(outcomes.len() - unnamed_count, name);
+            }
         }
         let outcomes = Vec::from_iter(outcomes.iter().map(String::as_str));
         let font = if card.width >= 120.0 { font::BODY.bold() } else { font::CAPTION };

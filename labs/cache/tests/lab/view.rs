@@ -91,3 +91,12 @@ fn crash_of_the_database_is_named_in_a_narrow_lane() {
     let page = Page::open(&LAB, "cache:lease;r1;s1;automatic=off;@10000crash.n2", 20_000, PHONE);
     assert!(page.shows("Database ✗"), "{:?}", page.texts());
 }
+
+#[test]
+fn writer_and_follower_are_named_on_their_steps_in_a_narrow_lane() {
+    let spec = "cache:log-lease;r1;s1;automatic=off;@10000do.c2.next;@30000crash.c2;@40000do.n3.next";
+    let texts = Page::open(&LAB, spec, 60_000, (360.0, 700.0)).texts();
+    // Each name is in a header, and on each of that node's steps.
+    let counts = ["Writer", "Follower"].map(|name| texts.iter().filter(|it| it.starts_with(name)).count());
+    assert_eq!(counts, [3, 2], "{texts:?}");
+}
