@@ -10,9 +10,23 @@ permissions:
   contents: read
 
 jobs:
-  exhaustive:
+  # These take hours at this tier, so they have a runner and a time limit of their own.
+  slow:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test --exhaustive slow
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: test-logs-slow
+          path: target/test-logs
+
+  other:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
@@ -33,7 +47,7 @@ jobs:
           cache: false
       - name: Install the oldest Go release with a WASI port
         run: GOBIN="$HOME/.cargo/bin" go install golang.org/dl/go1.21.13@latest && go1.21.13 download
-      - run: cargo xtask test --exhaustive
+      - run: cargo xtask test --exhaustive --skip slow
       - uses: actions/upload-artifact@v4
         if: always()
         with:
