@@ -33,6 +33,14 @@ pub(super) fn value_text(value: &Value, lang: faultscope_lab::i18n::Lang) -> Str
     format!("[{}]", members.join(", "))
 }
 
+/// Like [`value_text`], with the typographic quotation marks of a sentence.
+pub(super) fn value_in_sentence(value: &Value, lang: faultscope_lab::i18n::Lang) -> String {
+    match value {
+        Value::Text(text) => format!("“{text}”"),
+        _ => value_text(value, lang),
+    }
+}
+
 /// Formats a version vector, such as `[2, 0, 1]`.
 pub(super) fn version_text(version: &VersionVector) -> String {
     format!("{:?}", version.0)

@@ -136,7 +136,8 @@ fn shrinking_keeps_only_what_a_failure_needs() {
     assert_eq!(shrink((0..10).collect(), &mut |items| items.contains(&3) && items.contains(&7)), [3, 7]);
 }
 
-/// These games once drew a typed key on another server's arc or a message in two places, ignored a drag, or said an identifier.
+/// These games once drew a typed key on another server's arc or a message in two places, ignored a drag, said an identifier,
+/// used straight quotation marks, clipped a request, or left no key to tap.
 #[test]
 fn reported_games_keep_the_invariants() {
     for (lab, seed) in [
@@ -147,6 +148,7 @@ fn reported_games_keep_the_invariants() {
         ("clocks", 855),
         ("commit", 381),
         ("queue", 113),
+        ("crdt", 47),
     ] {
         let outcome =
             Game::play(faultscope_catalogue::lab(lab).unwrap(), seed, &draw_moves(seed, MOVES_PER_GAME));

@@ -88,10 +88,7 @@ impl LabView for CrdtModel {
         });
         // The values as the devices show them, for the narrator's sentence in each language.
         let values = |lang| {
-            let [n1, n2, n3] = frame.replicas.map(|it| {
-                // A sentence has typographic quotation marks.
-                strings::value_text(&it.state.value(), lang).replacen('"', "“", 1).replace('"', "”")
-            });
+            let [n1, n2, n3] = frame.replicas.map(|it| strings::value_in_sentence(&it.state.value(), lang));
             json!({ "n1": n1, "n2": n2, "n3": n3 })
         };
         let figures = json!({
