@@ -148,6 +148,7 @@ fn reported_games_keep_the_invariants() {
         ("clocks", 855),
         ("commit", 381),
         ("queue", 113),
+        ("raft", 70),
         ("crdt", 47),
     ] {
         let outcome =

@@ -35,10 +35,11 @@ pub(super) fn remark(
     if let Raft::Client(client) = raft
         && let Some(call) = client.call
     {
-        return Some(Remark::new(format_pending(&call.command, wording), Tint::Neutral));
+        return Some(client_remark(format_pending(&call.command, wording), &call.command, wording));
     }
     let Some(server) = raft.as_server() else {
-        return request.map(|request| Remark::new(format_request(request, wording), Tint::Neutral));
+        return request
+            .map(|request| client_remark(format_request(request, wording), &request.command, wording));
     };
     // A server's own writes are already visible in its log.
     let read = request.filter(|request| matches!(request.command, Command::Read { .. }));
@@ -90,6 +91,14 @@ pub(super) fn remark(
     let may_forget = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
     (may_forget && server.current_term > 0 && server.leader_id.is_none())
         .then(|| Remark::new(follower_status(server, wording), Tint::Neutral))
+}
+
+/// Makes a remark of a `text` about a client's command. A replacement names two servers, which is too wide for a phone.
+fn client_remark(text: String, command: &Command, wording: Wording<'_>) -> Remark {
+    let Command::Replace { old, .. } = *command else { return Remark::new(text, Tint::Neutral) };
+    let short =
+        text.replace(&strings::command(command, wording), &fill!(strings::REPLACE_SHORT, wording, old));
+    Remark { texts: [text, short], tint: Tint::Neutral }
 }
 
 /// Says for whom a follower has voted. It is red if another server holds its vote in this term, or is about to.
