@@ -148,6 +148,8 @@ fn reported_games_keep_the_invariants() {
         ("clocks", 855),
         ("commit", 381),
         ("queue", 113),
+        ("ring", 22),
+        ("ring", 64),
         ("raft", 70),
         ("crdt", 47),
     ] {

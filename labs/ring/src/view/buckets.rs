@@ -354,6 +354,10 @@ fn draw_dots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, insides: &[(NodeI
         let identity = Identity { name, datum: name, role: MarkRole::Datum };
         owned_by(diagram, server, key.moves(), &mut |diagram| {
             diagram.widgets(server).pen().identify(identity).circle(at, radius * pitch, style);
+            // A key whose name does not fit in its bucket can still be looked up.
+            if let Some(gestures) = Gestures::new(cluster, diagram).filter(|_| cluster.has_few_keys()) {
+                gestures.offer_key(diagram, Rect::from_center(at, pitch, pitch), key.key);
+            }
         });
     }
 }
