@@ -83,6 +83,11 @@ impl LabAssumptions for CacheModel {
         }
     }
 
+    /// A second delete whose delay is cut short can precede the set of an older version.
+    fn timed_properties(&self, _: &Settings) -> &'static [PropertyId] {
+        if self.0 == Strategy::DoubleDelete { FRESH } else { &[] }
+    }
+
     /// Besides evictions, clients make requests between the rounds.
     fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
         let command = if node.id == CACHE { command_name::EVICT } else { command_name::NEXT };

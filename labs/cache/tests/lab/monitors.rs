@@ -166,6 +166,7 @@ fn correct_variants_fail_only_outside_their_assumptions() {
         stepped("versioned;ttl_us=15000", "c1 c1 c2 c2 do.c2.manual c1"),
         stepped("double-delete", "c1 c1 c2 c2 c2 c1"),
         format!("{slow_reader};@10001latency.c1-n1.500000;@20000do.c2.next"),
+        format!("{slow_reader};@10001do.c2.next;@32000fire.c2.0"),
         format!(
             "{};@10000do.c2.next;@40000do.c1.next",
             "cache:double-delete;r1;s1;workload=on-demand;replica=on;lag_us=500000;delay_us=1000"
