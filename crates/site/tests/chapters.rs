@@ -97,7 +97,7 @@ fn chapters_have_their_length_a_table_sources_and_a_sandbox() {
     assert_no_faults(|lab, language, chapter| {
         let is_main = MAIN_LABS.contains(&lab);
         let (words, blocks, max_bold) =
-            if is_main { (1500..=2500, 8..=14, 20) } else { (700..=1300, 4..=6, 12) };
+            if is_main { (1500..=2500, 8..=13, 20) } else { (700..=1300, 4..=6, 12) };
         let word_count =
             chapter.prose.split_whitespace().filter(|it| it.contains(char::is_alphanumeric)).count();
         let block_count = chapter.blocks.len();
