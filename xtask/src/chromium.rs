@@ -24,7 +24,8 @@ pub(crate) fn ensure_installed() -> Result<PathBuf> {
 
 fn install() -> Result<()> {
     console::run(apt_get().arg("update"))?;
-    let packages = ["chromium-headless-shell", "fonts-noto-cjk"];
+    // The layout tests measure text. Without Liberation, English falls back to the wider letters of the Chinese font.
+    let packages = ["chromium-headless-shell", "fonts-liberation", "fonts-noto-cjk"];
     console::run(apt_get().args(["install", "-y", "--no-install-recommends"]).args(packages))
 }
 

@@ -1,5 +1,5 @@
 name: Set up
-description: Installs the minimum supported Rust version and a Chinese font, and restores build caches.
+description: Installs the minimum supported Rust version and the fonts that the tests measure, and restores build caches.
 
 runs:
   using: composite
@@ -11,7 +11,7 @@ runs:
         rustup default "$version"
     - if: runner.os == 'Linux'
       shell: bash
-      run: sudo apt-get update && sudo apt-get install -y --no-install-recommends fonts-noto-cjk
+      run: sudo apt-get update && sudo apt-get install -y --no-install-recommends fonts-liberation fonts-noto-cjk
     - uses: Swatinem/rust-cache@v2
       with:
         cache-directories: ~/.cache/faultscope/tools
