@@ -10,6 +10,8 @@ use crate::{Node, World, query, strings};
 
 /// The largest number of dots drawn for a queue or a worker pool. The caption gives the exact count.
 const MAX_DOTS: usize = 60;
+/// The smallest width of a box whose header fits both a warning and the server's share, in pixels.
+const MIN_WARNING_WIDTH: f64 = 178.0;
 
 /// Draws many servers as discs: red if out of rotation, amber with a queue, and blue if busy.
 pub(super) fn draw_server_grid(
@@ -74,7 +76,7 @@ pub(super) fn draw_server(
     let space = rect.width - font::TITLE.width_of(&style.name) - 50.0;
     if is_low {
         style.status.clear();
-    } else if warning.is_none() || rect.width < 150.0 {
+    } else if warning.is_none() || rect.width < MIN_WARNING_WIDTH {
         style.status = full_share
             .clone()
             .filter(|full| font::BODY.width_of(full) <= space)
@@ -140,8 +142,8 @@ pub(super) fn draw_server(
             Style::fill(tint.stroke())
         }
     };
-    let is_stacked = !is_low && inside.width < 150.0 && inside.height >= 44.0;
-    let warning = warning.filter(|_| rect.width < 150.0);
+    let is_stacked = !is_low && rect.width < MIN_WARNING_WIDTH && inside.height >= 44.0;
+    let warning = warning.filter(|_| !is_low && rect.width < MIN_WARNING_WIDTH);
     if let Some((text, color)) = warning.as_ref().filter(|_| !is_stacked) {
         widgets.text(inside.take_bottom(14.0), text, font::CAPTION.end(), *color);
     }

@@ -188,13 +188,19 @@ fn shares_show_a_dead_server_in_rotation_and_expire_with_the_traffic() {
 }
 
 #[test]
-fn server_that_returns_errors_shows_its_share() {
+fn servers_show_their_shares_and_errors_at_every_width() {
     let spec = "balance:round-robin;r1;s1;clients=1;requests=0;service_us=100000;workers=20;\
         latency_us=7000-8000;@1000do.n3.answer.errors;@1000do.c1.rate.150";
     let session = session_at(&LAB, spec, 1_500_000);
-    for size in [(344.0, 400.0), (600.0, 424.0), (636.0, 424.0), (700.0, 424.0), DESKTOP] {
-        let labels = texts_of(marks_of(&diagram_at(&session, size), NodeId::server(3))).join(" ");
-        assert!(["32%", "33%", "34%"].into_iter().any(|share| labels.contains(share)), "{size:?}: {labels}");
+    let sizes = (320..=720_u32).step_by(2).map(|width| (f64::from(width), 424.0));
+    for size in sizes.chain([(344.0, 400.0), DESKTOP]) {
+        let scene = diagram_at(&session, size);
+        for server in 2..=4 {
+            let labels = texts_of(marks_of(&scene, NodeId::server(server))).join(" ");
+            let has_share = ["32%", "33%", "34%"].into_iter().any(|share| labels.contains(share));
+            assert!(has_share, "{size:?}: {labels}");
+            assert_eq!(labels.contains("returns errors"), server == 3, "{size:?}: {labels}");
+        }
     }
 }
 
