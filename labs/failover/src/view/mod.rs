@@ -96,13 +96,14 @@ impl LabView for FailoverModel {
         headline::draw(world, history, diagram, area.take_top((0.08 * height).min(44.0)));
         area.take_top(0.04 * height - 10.0);
         let count = world.clients().len();
-        // A narrow figure has height to spare, but no width. With the captions above the clients, there is room
+        // A narrow picture has height to spare, but no width. With the captions above the clients, there is room
         // around the witness for messages and the border of a partition.
-        let has_spare_height = height >= 360.0 && diagram.is_omitted("timeline") && diagram.is_omitted("ttl");
-        let is_stacked = has_spare_height && !is_wide && count == 2;
+        let is_stacked = height >= 360.0 && !is_wide && count == 2;
         let row_height = if height < 340.0 { 52.0 } else { 62.0 };
-        let mut top = area.take_top(if is_stacked { 85.0 } else { row_height });
-        area.take_top(if is_stacked { 72.0 } else { (0.15 * height - 22.0).min(60.0) });
+        let stack_height = if diagram.is_omitted("ttl") { 85.0 } else { 100.0 };
+        let mut top = area.take_top(if is_stacked { stack_height } else { row_height });
+        let has_long_wires = is_stacked && diagram.is_omitted("timeline");
+        area.take_top(if has_long_wires { 72.0 } else { (0.15 * height - 22.0).min(60.0) });
         if !diagram.is_omitted("timeline") {
             let axis =
                 area.take_bottom(if height >= 470.0 { timeline::FULL_HEIGHT } else { timeline::MIN_HEIGHT });
@@ -277,7 +278,8 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, mut 
     let (size, has_caption) = ((0.25 * rect.width).clamp(28.0, 48.0), is_stacked || rect.width >= 90.0);
     let (caption_height, line_height) = (if node.status == Status::Up { 16.0 } else { 31.0 }, 14.0);
     let (mut disc, mut inside) = if is_stacked {
-        (rect.take_bottom(40.0).centered(34.0, 40.0), rect.take_bottom(caption_height + line_height))
+        let disc = rect.take_bottom(40.0).centered(34.0, 40.0);
+        (disc, if diagram.is_omitted("ttl") { rect.take_bottom(caption_height + line_height) } else { rect })
     } else {
         let mut take = |width| if is_left { rect.take_right(width) } else { rect.take_left(width) };
         let (disc, _) = (take(size), take(4.0));
@@ -338,7 +340,11 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, mut 
             / timer.fires_us.saturating_sub(timer.set_us).max(1) as f64;
         diagram.part("ttl", |diagram| {
             let mut widgets = diagram.widgets(node.id);
-            inside = if is_left { inside.take_right(80.0) } else { inside.take_left(80.0) };
+            inside = match anchor {
+                Anchor::Start => inside.take_left(80.0),
+                Anchor::Middle => inside.centered(80.0, inside.height),
+                Anchor::End => inside.take_right(80.0),
+            };
             if inside.height >= 13.0 && inside.width >= 70.0 {
                 widgets.text(inside.take_left(28.0), "TTL", font::CAPTION, ColorToken::InkSoft);
             }

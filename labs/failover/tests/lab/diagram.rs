@@ -1,8 +1,8 @@
 //! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
 
 use faultscope_conformance::testing::{
-    Page, any_contains, assert_shows, counterexample, marks_of, node_labels, session_at, texts_at,
-    visit_forwards_and_backwards,
+    Page, any_contains, assert_shows, counterexample, diagram_at, marks_of, node_labels, session_at,
+    texts_at, visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
@@ -204,4 +204,19 @@ fn narrow_figure_leaves_room_around_the_witness() {
         });
     let gaps = [witness.x - left.right(), right.x - witness.right(), site.y - witness.bottom()];
     assert!(gaps.iter().all(|&gap| gap >= 40.0), "{gaps:?}");
+}
+
+#[test]
+fn play_on_a_phone_leaves_room_beside_the_witness() {
+    let session = session_at(&LAB, "failover:witness;r1;s1;clients=2", 300_000);
+    let size = (390.0, 400.0);
+    let scene = diagram_at(&session, size);
+    let [left, witness, right] = [NodeId::client(1), WITNESS_ID, NodeId::client(2)].map(|id| {
+        let mark = marks_of(&scene, id).next().expect("the node should be drawn");
+        scene.body_of(mark.hit_target).expect("the node should have a body")
+    });
+    let gaps = [witness.x - left.right(), right.x - witness.right()];
+    assert!(gaps.iter().all(|&gap| gap >= 40.0), "{gaps:?}");
+    let texts = texts_at(&session, size);
+    assert!(any_contains(&texts, "cached: Site 1") && any_contains(&texts, "TTL"), "{texts:?}");
 }
