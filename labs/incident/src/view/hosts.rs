@@ -123,8 +123,10 @@ fn draw_host(
     let has_body = rect.height >= 46.0;
     if !has_body && let Some(line) = lines.first().filter(is_shown) {
         ((style.status, style.status_tint), style.icon) = (line.clone(), None);
-        // The sentences name the root cause by its id, so a narrow box omits the role instead.
-        if rect.width < 150.0 && line.0 == strings::ROOT_CAUSE.get(lang) {
+        // The sentences name the root cause by its id, so a narrow box omits the role instead. A crashed host shows
+        // the shorter "down", which may leave room for both.
+        let fits_role = node.status == Status::Down && font::TITLE.width_of(&style.name) + 82.0 <= rect.width;
+        if rect.width < 150.0 && !fits_role && line.0 == strings::ROOT_CAUSE.get(lang) {
             style.name.clear();
         }
     }

@@ -1,6 +1,6 @@
 //! Tests that the diagram agrees with the nodes' state, and that the dashboard reveals only what was observed.
 
-use faultscope_conformance::testing::{node_labels, render_options, session_at, texts_of};
+use faultscope_conformance::testing::{marks_of, node_labels, render_options, session_at, texts_of};
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
@@ -175,6 +175,14 @@ fn repaired_replica_is_no_longer_called_the_root_cause() {
             .any(|label| label.contains("root cause"))
     };
     assert_eq!([1_500_000, 2_100_000].map(is_blamed), [true, false]);
+}
+
+#[test]
+fn crashed_root_cause_keeps_its_role_on_a_phone() {
+    let spec = "incident:whole;r1;s1;clients=3;@500000crash.n3;@500000crash.n4;@500000crash.n5";
+    let scene = draw(&session_at(&LAB, spec, 1_500_000), false, (360.0, 396.0), Lang::En);
+    let labels = texts_of(marks_of(&scene, NodeId::server(3))).join(" ");
+    assert!(["Shop", "n3", "down"].into_iter().all(|text| labels.contains(text)), "{labels}");
 }
 
 #[test]
