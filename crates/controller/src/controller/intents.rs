@@ -79,7 +79,7 @@ impl Controller {
             Intent::PauseAndSelect(selection) => {
                 let was_running = self.player.is_continuous() || self.player.is_idle;
                 self.on_intent(Intent::Pause);
-                self.player.is_idle = was_running;
+                (self.player.is_idle, self.player.is_held) = (was_running, true);
                 (self.selection.in_picture, self.selection.is_carried) = (selection, true);
             }
             Intent::CancelDrag => {

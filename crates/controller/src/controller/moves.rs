@@ -413,8 +413,9 @@ impl Controller {
     pub(super) fn continue_press(&mut self) {
         let now = self.run.read().cursor_position();
         // Playback may run out of events just before the move's time.
+        let has_run_out = self.player.is_idle && !self.player.is_held;
         let is_due = |next: &PlannedMove| {
-            now.step >= next.position.step && (now.now_us >= next.position.now_us || self.player.is_idle)
+            now.step >= next.position.step && (now.now_us >= next.position.now_us || has_run_out)
         };
         if self.moves.plan.first().is_some_and(is_due) {
             self.make_next_move();

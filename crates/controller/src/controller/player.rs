@@ -42,6 +42,8 @@ pub(super) struct Player {
     /// Whether playback stands still although the user has not paused it: at a link's cursor, during a drag, or after the last
     /// event. A move in *Play* then starts it.
     pub(super) is_idle: bool,
+    /// Whether playback was stopped by picking something up in the picture, which must then stay as it is.
+    pub(super) is_held: bool,
     /// The real time for which playback remains slowed, in microseconds.
     pub(super) slowed_us: u64,
     after_loading: AfterLoading,
@@ -61,6 +63,7 @@ impl Default for Player {
             speed: speed::DEFAULT_SPEED,
             is_speed_chosen: false,
             is_idle: false,
+            is_held: false,
             slowed_us: 0,
             after_loading: AfterLoading::Stay,
             is_new_link: false,
@@ -75,7 +78,7 @@ impl Player {
     pub(super) fn stop(&mut self) {
         self.playback.set_target(PlaybackTarget::Paused);
         self.clock.reset();
-        self.is_idle = false;
+        (self.is_idle, self.is_held) = (false, false);
     }
 
     pub(super) const fn slow_down(&mut self) {
@@ -147,7 +150,7 @@ impl Controller {
 
     pub(super) fn start_playback(&mut self, target: PlaybackTarget) {
         self.player.playback.set_target(target);
-        self.player.is_idle = false;
+        (self.player.is_idle, self.player.is_held) = (false, false);
         self.selection.lesson_nodes.clear();
         self.live_region.on_playback_start(self.run.read().step());
     }

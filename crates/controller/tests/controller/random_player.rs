@@ -137,7 +137,7 @@ fn shrinking_keeps_only_what_a_failure_needs() {
 }
 
 /// These games once drew a typed key on another server's arc or a message in two places, ignored a drag, said an identifier,
-/// used straight quotation marks, clipped a request, or left no key to tap.
+/// used straight quotation marks, clipped a request, left no key to tap, or skipped ahead at the start of a drag.
 #[test]
 fn reported_games_keep_the_invariants() {
     for (lab, seed) in [
@@ -152,6 +152,7 @@ fn reported_games_keep_the_invariants() {
         ("ring", 64),
         ("raft", 70),
         ("crdt", 47),
+        ("clocks", 513),
     ] {
         let outcome =
             Game::play(faultscope_catalogue::lab(lab).unwrap(), seed, &draw_moves(seed, MOVES_PER_GAME));
