@@ -153,6 +153,7 @@ fn reported_games_keep_the_invariants() {
         ("raft", 70),
         ("crdt", 47),
         ("clocks", 513),
+        ("byzantine", 100),
     ] {
         let outcome =
             Game::play(faultscope_catalogue::lab(lab).unwrap(), seed, &draw_moves(seed, MOVES_PER_GAME));

@@ -7,12 +7,12 @@ use faultscope_protocol::byzantine::pbft::{
 
 include!(concat!(env!("OUT_DIR"), "/pbft/pbft.rs"));
 
-/// Formats a request as `c1/3`, and the null request as `∅`.
+/// Formats a request as `(c1, 3)`, and the null request as `∅`. The id stands alone so that a name can replace it.
 pub(super) fn digest(request: Option<Request>) -> String {
-    request.map_or_else(|| "∅".to_owned(), |request| request.to_string())
+    request.map_or_else(|| "∅".to_owned(), |request| format!("({}, {})", request.client, request.timestamp))
 }
 
-/// Formats a proposal as `v0 #5 c1/3`.
+/// Formats a proposal as `v0 #5 (c1, 3)`.
 fn label(proposal: &Proposal) -> String {
     format!("v{} #{} {}", proposal.view, proposal.sequence, digest(proposal.request))
 }

@@ -3,7 +3,6 @@
 use faultscope_lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{PbftNode, Phase, Replica, Slot};
 
-use crate::pbft::strings::digest;
 use crate::pbft::{Node, query};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
@@ -41,7 +40,7 @@ fn slot_fields(replica: &Replica, slot: &Slot) -> Value {
     let voters = |phase| Vec::from_iter(replica.voters(phase, slot.proposal));
     json!({
         "sequence": slot.proposal.sequence,
-        "request": digest(slot.proposal.request),
+        "request": slot.proposal.request.map_or_else(|| "∅".to_owned(), |request| request.to_string()),
         "stage": slot.stage,
         "prepares": voters(Phase::Prepare),
         "commits": voters(Phase::Commit),
