@@ -35,11 +35,10 @@ pub(super) fn remark(
     if let Raft::Client(client) = raft
         && let Some(call) = client.call
     {
-        return Some(client_remark(format_pending(&call.command, wording), &call.command, wording));
+        return Some(client_remark(&call.command, None, wording));
     }
     let Some(server) = raft.as_server() else {
-        return request
-            .map(|request| client_remark(format_request(request, wording), &request.command, wording));
+        return request.map(|request| client_remark(&request.command, request.reply, wording));
     };
     // A server's own writes are already visible in its log.
     let read = request.filter(|request| matches!(request.command, Command::Read { .. }));
@@ -93,12 +92,15 @@ pub(super) fn remark(
         .then(|| Remark::new(follower_status(server, wording), Tint::Neutral))
 }
 
-/// Makes a remark of a `text` about a client's command. A replacement names two servers, which is too wide for a phone.
-fn client_remark(text: String, command: &Command, wording: Wording<'_>) -> Remark {
-    let Command::Replace { old, .. } = *command else { return Remark::new(text, Tint::Neutral) };
-    let short =
-        text.replace(&strings::command(command, wording), &fill!(strings::REPLACE_SHORT, wording, old));
-    Remark { texts: [text, short], tint: Tint::Neutral }
+/// Makes a remark about a client's command. A replacement names two servers, which is too wide for a phone.
+fn client_remark(command: &Command, reply: Option<Reply>, wording: Wording<'_>) -> Remark {
+    let full = strings::command(command, wording);
+    let short = match *command {
+        Command::Replace { old, .. } => fill!(strings::REPLACE_SHORT, wording, old),
+        _ => full.clone(),
+    };
+    let texts = [full, short].map(|name| format_command(&name, command, reply, wording));
+    Remark { texts, tint: Tint::Neutral }
 }
 
 /// Says for whom a follower has voted. It is red if another server holds its vote in this term, or is about to.
@@ -140,20 +142,20 @@ fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &LatestCommand) -> 
     })
 }
 
-/// Formats a command, or its result once it has completed.
 fn format_request(request: &LatestCommand, wording: Wording<'_>) -> String {
-    match (request.command, request.reply) {
+    format_command(&strings::command(&request.command, wording), &request.command, request.reply, wording)
+}
+
+/// Formats a command under the given `name`, or its result once it has completed.
+fn format_command(name: &str, command: &Command, reply: Option<Reply>, wording: Wording<'_>) -> String {
+    match (*command, reply) {
         (Command::Read { key }, Some(Reply::Done(Value::Read(value)))) => {
             let value = value
                 .map_or_else(|| strings::NO_VALUE.get(wording.lang).to_owned(), |value| value.to_string());
             fill!(strings::GOT, wording.lang, key = key_name(key), value)
         }
-        (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, wording)),
+        (_, Some(Reply::Done(_))) => format!("{name} ✓"),
         (_, Some(reply)) => strings::reply(&reply, wording),
-        (command, None) => format_pending(&command, wording),
+        (_, None) => format!("{name} …"),
     }
-}
-
-fn format_pending(command: &Command, wording: Wording<'_>) -> String {
-    format!("{} …", strings::command(command, wording))
 }
