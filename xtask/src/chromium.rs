@@ -17,7 +17,7 @@ pub(crate) fn ensure_installed() -> Result<PathBuf> {
     let _guard = INSTALLING.lock().unwrap_or_else(PoisonError::into_inner);
     let is_missing = find_chromium().is_err_and(|error| error.kind() == ErrorKind::NotFound);
     if is_missing && find_program("apt-get").is_some() && is_root() {
-        console::with_progress("installing Chromium and a Chinese font", "1 min", install)?;
+        console::with_progress("installing Chromium and fonts", "1 min", install)?;
     }
     Ok(find_chromium()?)
 }
