@@ -176,6 +176,7 @@ impl LabView for SagaModel {
     /// Returns the `price` of a trip, the `total` of all money and the part of it that is `in_transit`, in dollars.
     /// Also lists the services that are `unreachable` for the order service, and the servers that were `erased`, losing
     /// both memory and disk; an empty list is `null`. `erased_client` is whether a traveller was.
+    /// `requests` counts the travellers' unanswered commands, including queued ones.
     /// With `look=services`, `rejecting` lists the services that fail their steps. `steps` and `compensations` map services
     /// to the author's names for them.
     fn summary(&self, world: World<'_>, history: &OrderHistory, settings: &Settings) -> Map<String, Value> {
@@ -192,6 +193,7 @@ impl LabView for SagaModel {
             "price": price,
             "total": money.sum(),
             "in_transit": money.in_transit,
+            "requests": world.live_commands().filter(|it| it.node.is_client()).count() as u64,
             "unreachable": servers(&|node| node.id != ORDER_SERVICE && is_unreachable(node)),
             "rejecting": servers(&|node| !query::is_travel(node.params()) && is_rejecting(node)),
             "erased": servers(&|node| history.erased.contains(&node.id)),
