@@ -43,7 +43,15 @@ pub fn random_moves_get_the_labs_own_sentences(lab: &'static Lab) {
     for (index, variant) in variants(lab).enumerate() {
         let (seeds, lang) = (0..by_tier(2, 20), Lang::ALL[index % Lang::ALL.len()]);
         let games = check::random_games(lab, &script, variant.info().id, seeds, lang);
-        reports.extend(games.unwrap_or_else(|error| panic!("{}: {error}", variant.info().id)).concat());
+        for game in games.unwrap_or_else(|error| panic!("{}: {error}", variant.info().id)) {
+            // A failure quotes the game so far, in the form of `narrations.txt`.
+            let mut played = Vec::new();
+            for mut report in game {
+                played.push(report.moves);
+                report.moves = format!("{} | {}", variant.info().id, played.join("; "));
+                reports.push(report);
+            }
+        }
     }
     for (report, remark) in
         reports.iter().flat_map(|report| report.remarks.iter().map(move |it| (report, it)))
