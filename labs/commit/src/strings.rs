@@ -6,8 +6,8 @@ use faultscope_lab::fill;
 use faultscope_lab::i18n::Wording;
 use faultscope_lab::units::format_thousands;
 use faultscope_protocol::commit::{
-    self as protocol, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State,
-    TransferPart, TransferRejectReason, Vote,
+    self as protocol, Ballot, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply,
+    State, TransferPart, TransferRejectReason, Vote,
 };
 
 use super::query::TransactionStatus;
@@ -16,6 +16,11 @@ include!(concat!(env!("OUT_DIR"), "/commit.rs"));
 
 fn has_no(values: &VecMap<NodeId, Vote>) -> bool {
     values.values().any(|&vote| vote == Vote::No)
+}
+
+/// Formats a ballot as `1 (n5)`. The leader's id stands alone so that a name can replace it.
+fn ballot_label(Ballot { round, leader, .. }: Ballot) -> String {
+    leader.map_or_else(|| round.to_string(), |leader| format!("{round} ({leader})"))
 }
 
 pub(super) fn list<T: ToString>(items: impl Iterator<Item = T>, lang: faultscope_lab::i18n::Lang) -> String {

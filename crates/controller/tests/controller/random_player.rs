@@ -154,6 +154,7 @@ fn reported_games_keep_the_invariants() {
         ("crdt", 47),
         ("clocks", 513),
         ("byzantine", 100),
+        ("commit", 196),
     ] {
         let outcome =
             Game::play(faultscope_catalogue::lab(lab).unwrap(), seed, &draw_moves(seed, MOVES_PER_GAME));
