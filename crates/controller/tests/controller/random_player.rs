@@ -155,6 +155,7 @@ fn reported_games_keep_the_invariants() {
         ("clocks", 513),
         ("byzantine", 100),
         ("commit", 196),
+        ("crdt", 670),
     ] {
         let outcome =
             Game::play(faultscope_catalogue::lab(lab).unwrap(), seed, &draw_moves(seed, MOVES_PER_GAME));

@@ -223,7 +223,7 @@ pub(super) fn draw_replica(
 }
 
 /// Draws the buttons that send the selected request to `replica`.
-pub(super) fn draw_targets(diagram: &mut Diagram<'_>, rect: Rect, replica: NodeId) {
+pub(super) fn draw_targets(diagram: &mut Diagram<'_>, mut rect: Rect, replica: NodeId) {
     let &[index, kind @ (READ | WRITE)] = diagram.selection() else { return };
     let (Some(&client), target) = (CLIENTS.get(index as usize), replica.to_string()) else { return };
     let buttons: Vec<_> = if kind == READ {
@@ -236,9 +236,11 @@ pub(super) fn draw_targets(diagram: &mut Diagram<'_>, rect: Rect, replica: NodeI
         let write = |key_id| Action::command(client, &format!("{}.{target}.{key_id}", command_name::WRITE));
         names.map(|(key_id, name)| (name, write(key_id))).collect()
     };
-    let count = buttons.len();
-    for (index, (text, action)) in buttons.into_iter().enumerate() {
+    // On a phone, half of the width is too little for "visitors".
+    let min_width = |text: &str| font::CAPTION.bold().width_of(text) + 6.0;
+    let scale = rect.width / buttons.iter().map(|(text, _)| min_width(text)).sum::<f64>();
+    for (text, action) in buttons {
         let hotspot = Hotspot::new(labeled(diagram, replica, text), Interaction::Act(vec![action]));
-        diagram.button(Some(replica), rect.column(index, count, 0.0), text, true, Ok(hotspot));
+        diagram.button(Some(replica), rect.take_left(scale * min_width(text)), text, true, Ok(hotspot));
     }
 }
