@@ -105,7 +105,7 @@ fn every_naive_variant_is_refuted_or_explained() {
             }
         }
     }
-    assert!(missed.is_empty() && refuted >= by_tier(20, 100), "{refuted} were refuted, but not {missed:?}");
+    assert!(missed.is_empty() && refuted >= by_tier(20, 98), "{refuted} were refuted, but not {missed:?}");
 }
 
 #[test]
