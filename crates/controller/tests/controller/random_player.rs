@@ -159,6 +159,7 @@ fn reported_games_keep_the_invariants() {
         ("crdt", 670),
         ("broadcast", 103),
         ("broadcast", 786),
+        ("replication", 248),
     ] {
         let outcome =
             Game::play(faultscope_catalogue::lab(lab).unwrap(), seed, &draw_moves(seed, MOVES_PER_GAME));

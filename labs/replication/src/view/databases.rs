@@ -47,7 +47,8 @@ pub(super) fn draw(
         // already happened.
         let has_stopped = query::as_server(node).is_some_and(|server| server.has_stopped_replication);
         if style.status_tint == Tint::Neutral || (diagram.is_masked("warnings") && !has_stopped) {
-            (style.status, style.status_tint) = stacks.progress(node, lang).unwrap_or_default();
+            (style.status, style.status_tint) =
+                stacks.progress(node, rect.width - 4.0, lang).unwrap_or_default();
         }
         // Where the header has room for only the id or the author's name, the primary states its role below.
         let is_narrow = rect.width < 80.0;
@@ -99,14 +100,17 @@ fn role_name(node: Node<'_>, history: &ReplicationHistory) -> LocalizedText {
 
 impl Stacks<'_> {
     /// Returns what a running server has just discarded, or else how far it is behind.
-    fn progress(&self, node: Node<'_>, lang: Lang) -> Option<(String, Tint)> {
+    fn progress(&self, node: Node<'_>, width: f64, lang: Lang) -> Option<(String, Tint)> {
         let (server, primary) = (query::as_server(node)?, self.primary_log?);
         let discarded = self.history.discarded(node.id, primary);
         if !discarded.is_empty() {
-            return Some((
-                fill!(strings::DISCARDED, lang, writes = strings::format_batch(&discarded)),
-                Tint::Warn,
-            ));
+            let mut text = fill!(strings::DISCARDED, lang, writes = strings::format_batch(&discarded));
+            // Elision would keep the numbers, but not what became of them.
+            let short = strings::DISCARDED_SHORT.get(lang);
+            if (font::CAPTION.width_of(short)..font::CAPTION.width_of(&text)).contains(&width) {
+                short.clone_into(&mut text);
+            }
+            return Some((text, Tint::Warn));
         }
         let behind = primary.end() - common_prefix_end(primary, &server.log);
         let unapplied = server.log.end().saturating_sub(query::applied_lsn(node, server));
