@@ -106,3 +106,15 @@ fn error_logs_match_the_failed_calls() {
     assert!(shows([&format_duration(timeout_us), "call to Database timed out"]), "{texts:?}");
     assert!(counts[0] > counts[1] && shows(["0", "no errors"]), "{texts:?}");
 }
+
+#[test]
+fn later_timers_are_not_counted_as_queued_at_the_last_step() {
+    let spec = "detector:heartbeat;r1;s1;@11000000crash.n2;@11000000crash.n3;@11000000crash.n4;\
+        @11020000processor.n1.5000000-5000000";
+    let mut session = play(&LAB, spec, 13_000_000);
+    let (step, labels) = (session.step(), node_labels(&session, NodeId::server(1)));
+    assert!(!labels.iter().any(|label| label.contains("queued")), "{labels:?}");
+    assert!(session.step_forward());
+    session.seek_step(step);
+    assert_eq!(node_labels(&session, NodeId::server(1)), labels);
+}

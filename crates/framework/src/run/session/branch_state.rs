@@ -72,15 +72,8 @@ impl BranchState {
     fn set_cursor(&mut self, step: u64) {
         if step != self.step() {
             self.cursor = self.run.state_after(step);
-            // While looking for a next step, the head may have queued messages that have yet to arrive. Those
-            // include overdue ones, if an action has just released or duplicated them.
-            let world = &self.cursor.world;
-            let has_acted = || self.run.actions().iter().any(|it| it.time.at_us == world.now_us());
-            if step == self.run.len()
-                && world
-                    .messages_in_flight()
-                    .any(|it| it.waiting && (it.arrives_us >= world.now_us() || has_acted()))
-            {
+            // While looking for a next step, the head may have queued later messages and timers at a frozen or busy node.
+            if step == self.run.len() && self.cursor.world.nodes().any(|node| node.waiting_inputs() > 0) {
                 self.run.replay(step, step, |state, _| self.cursor = state.clone());
             }
         }
