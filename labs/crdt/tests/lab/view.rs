@@ -123,3 +123,14 @@ fn device_names_the_limit_that_stops_its_edits() {
     page.play(500_000);
     assert_count(&page, "Limit", 0);
 }
+
+#[test]
+fn write_buttons_name_both_teams_on_any_phone() {
+    let spec = "crdt:sessions;r1;s1;automatic=off;scenario=baseball";
+    let mut page = Page::open(&LAB, spec, 1_000_000, LAPTOP_SCREEN);
+    tap(&mut page, "Alice: Write");
+    for width in 310..=430_u32 {
+        page.options.width = f64::from(width);
+        assert_count(&page, "visitors|home", 3);
+    }
+}

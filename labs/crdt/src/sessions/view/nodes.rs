@@ -163,7 +163,9 @@ pub(super) fn draw_lagging_replica(
         let hotspot = fetch_hotspot(diagram, id, key, version, recent.newest.get(key));
         diagram.button(Some(id), inside, strings::FETCH_HERE.get(lang), true, Ok(hotspot));
     } else if matches!(diagram.selection(), [_, READ | WRITE]) {
-        draw_targets(diagram, inside, id);
+        // In a narrow box, two buttons need the padding too.
+        let width = inside.width.max(rect.width.min(94.0));
+        draw_targets(diagram, Rect::from_center(inside.center(), width, inside.height), id);
     } else {
         let text = match write_count(recent.newest).saturating_sub(write_count(received)) {
             0 => strings::UP_TO_DATE.get(lang).to_owned(),
