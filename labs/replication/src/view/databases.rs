@@ -38,9 +38,11 @@ pub(super) fn draw(
         end: servers.iter().filter_map(|&node| query::stored_log(node)).map(Log::end).max().unwrap_or(0),
     };
     let lang = diagram.lang();
+    // Five servers on a phone need the room for their statuses.
+    let gap = if area.width < 68.0 * servers.len() as f64 { 4.0 } else { 8.0 };
     for (index, &node) in servers.iter().enumerate() {
         let rect =
-            area.column(index, servers.len(), 8.0).centered((0.21 * area.width).max(130.0), area.height);
+            area.column(index, servers.len(), gap).centered((0.21 * area.width).max(130.0), area.height);
         let mut style = diagram.node_style(node.id, NodeShape::Cylinder);
         role_name(node, history).get(lang).clone_into(&mut style.name);
         // A warning would answer the lessons' questions about what this server does next, unless it reports what has
@@ -104,12 +106,11 @@ impl Stacks<'_> {
         let (server, primary) = (query::as_server(node)?, self.primary_log?);
         let discarded = self.history.discarded(node.id, primary);
         if !discarded.is_empty() {
-            let mut text = fill!(strings::DISCARDED, lang, writes = strings::format_batch(&discarded));
             // Elision would keep the numbers, but not what became of them.
-            let short = strings::DISCARDED_SHORT.get(lang);
-            if (font::CAPTION.width_of(short)..font::CAPTION.width_of(&text)).contains(&width) {
-                short.clone_into(&mut text);
-            }
+            let full = fill!(strings::DISCARDED, lang, writes = strings::format_batch(&discarded));
+            let choices = [full.as_str(), strings::DISCARDED_SHORT.get(lang)];
+            let fitting = choices.into_iter().find(|text| font::CAPTION.width_of(text) <= width);
+            let text = fitting.unwrap_or_else(|| strings::DISCARDED_SHORTEST.get(lang)).to_owned();
             return Some((text, Tint::Warn));
         }
         let behind = primary.end() - common_prefix_end(primary, &server.log);

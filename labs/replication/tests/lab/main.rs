@@ -261,6 +261,20 @@ fn servers_are_named_by_id() {
 }
 
 #[test]
+fn statuses_fit_four_or_five_servers_on_a_phone() {
+    for standbys in [3, 4] {
+        let spec = format!(
+            "replication:async;r1;s1;standbys={standbys};clients=1;operations=0;latency_us=5000-5000;\
+             @100000cut.n1_c1;@101000do.c1.write;@102000do.c1.write;@1000000heal"
+        );
+        let texts = texts_at(&session_at(&LAB, &spec, 1_900_000), (346.0, 480.0));
+        for status in ["discarded", "up to date"] {
+            assert!(texts.iter().any(|text| text == status), "{status}: {texts:?}");
+        }
+    }
+}
+
+#[test]
 fn old_primary_shows_what_it_has_not_heard_and_what_it_discards() {
     let spec = "replication:async;r1;s1;clients=1;operations=0;latency_us=5000-5000;@100000cut.n1_c1;\
         @101000do.c1.write;@102000do.c1.write;@1000000heal;@2000000do.c1.write";
