@@ -107,6 +107,10 @@ fn draw_formula(
     let count = cluster.members().len();
     let bucket = cluster.members().iter().position(|&server| server == lookup.owner).unwrap_or(0);
     let (key, position) = (strings::key_in_text(&lookup.name), lookup.position);
+    let (chip, large) = (lookup.chip(), TextStyle::sans(17.0));
+    let chip_width = chip.width().min(rect.width / 3.0) + 4.0;
+    // A hash of 20 digits on the second line would leave no room for the result.
+    let has_room = font::BODY.width_of(&format!("hash = {position},")) + chip_width + 8.0 <= rect.width;
     let formula = match cluster.params.algorithm {
         Algorithm::Slots => format!("CRC16({key}) mod 16384 = {position}"),
         Algorithm::Jump => format!("jump(hash({key}), {count}) = {bucket}"),
@@ -114,11 +118,10 @@ fn draw_formula(
         Algorithm::OffByRing => format!("(hash({key}) mod 128000 + 1) mod {count} = {bucket}"),
         Algorithm::Mod360 => format!("index({key}) mod {count} = {bucket}"),
         _ if key.parse() == Ok(position) => format!("{key} mod {count} = {bucket}"),
-        _ => format!("hash = {position}, mod {count} = {bucket}"),
+        _ if has_room => format!("hash = {position}, mod {count} = {bucket}"),
+        _ => format!("hash mod {count} = {bucket}"),
     };
-    let (chip, large) = (lookup.chip(), TextStyle::sans(17.0));
     let font = if large.width_of(&formula) + chip.width() + 14.0 <= rect.width { large } else { font::BODY };
-    let chip_width = chip.width().min(rect.width / 3.0) + 4.0;
     rect = rect.centered(font.width_of(&formula) + chip_width + 10.0, 34.0);
     let cell = rect.take_left(chip_width).centered(chip_width, Chip::HEIGHT);
     rect.take_left(8.0);
