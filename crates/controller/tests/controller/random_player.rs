@@ -151,6 +151,8 @@ fn reported_games_keep_the_invariants() {
         ("queue", 113),
         ("ring", 22),
         ("ring", 64),
+        ("ring", 167),
+        ("ring", 179),
         ("raft", 70),
         ("crdt", 47),
         ("clocks", 513),

@@ -235,7 +235,8 @@ fn draw_cluster(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
         hash_ring::draw(cluster, diagram, area, &|_, _| {});
     } else if diagram.is_step_by_step() {
         let below = area.take_bottom(panel::min_height_below(cluster, diagram) - panel::SUMMARY_HEIGHT);
-        let below = below.centered(area.height.max(NAMED_RING_HEIGHT), below.height);
+        let needed = panel::count_width(cluster) * cluster.loaded_servers().count().min(5) as f64;
+        let below = below.centered(area.height.max(NAMED_RING_HEIGHT).max(needed), below.height);
         hash_ring::draw(cluster, diagram, area, &|cluster, diagram| {
             panel::draw_counts(cluster, diagram, below, &panel::bar_loads(cluster));
         });

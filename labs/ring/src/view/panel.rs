@@ -63,8 +63,17 @@ fn count_grid(cluster: &Cluster<'_>, diagram: &Diagram<'_>, servers: usize) -> (
     if cluster.has_custom_names(diagram) && servers <= 6 {
         (3, MIN_LINE_PITCH + 5.0)
     } else {
-        (if diagram.is_step_by_step() { servers.clamp(3, 5) } else { 4 }, MIN_LINE_PITCH)
+        let fitting = (diagram.area().width / count_width(cluster)) as usize;
+        (fitting.min(if diagram.is_step_by_step() { servers } else { 4 }).clamp(3, 5), MIN_LINE_PITCH)
     }
+}
+
+/// Returns the width that a column of [`draw_counts`] needs, in pixels. It allows for a server with three quarters of the
+/// keys, so that the columns stay while keys move.
+pub(super) fn count_width(cluster: &Cluster<'_>) -> f64 {
+    let name = cluster.params.server_name(NodeId::server(1));
+    let count = format_thousands(u64::from(cluster.params.key_count()) * 3 / 4);
+    font::CAPTION.width_of(&format!("{name}: {count}")) + 3.0
 }
 
 /// Returns the height that [`draw_below`] needs to show every server's key count, in pixels.
