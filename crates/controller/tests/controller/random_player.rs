@@ -153,6 +153,7 @@ fn reported_games_keep_the_invariants() {
         ("ring", 64),
         ("ring", 167),
         ("ring", 179),
+        ("ring", 350),
         ("raft", 70),
         ("crdt", 47),
         ("clocks", 513),
