@@ -393,13 +393,18 @@ fn questions_and_setups_start_with_their_controls() {
     assert!(hidden.is_empty(), "{hidden:#?}");
 }
 
-/// Opening all labs' questions takes minutes, so only the exhaustive tier does. The cache lab has long steps.
+/// Opening all labs' questions takes minutes, so only the exhaustive tier does. The rest open the wordiest lessons.
 fn every_answer_and_move_is_in_view() {
+    let long_lessons = ["partial-partition", "semi-sync", "cross-topic-transaction"];
     let mut hidden = Vec::new();
     for view in [View { height: 720, ..View::DESKTOP }, View::PHONE] {
         let mut page = Page::open_with_script("#raft", view, FIRST_VISIT_JS);
-        let labs = LABS.iter().filter(|lab| is_exhaustive() || lab.id == "cache");
-        for lesson in labs.flat_map(|lab| lab.lessons).map(|source| Lesson::parse(source.text).unwrap()) {
+        let sources = LABS.iter().flat_map(|lab| {
+            lab.lessons
+                .iter()
+                .filter(move |it| is_exhaustive() || lab.id == "cache" || long_lessons.contains(&it.id))
+        });
+        for lesson in sources.map(|source| Lesson::parse(source.text).unwrap()) {
             for (index, step) in lesson.steps.iter().enumerate() {
                 // Pressing the button tells this step's panel from that of the next.
                 let (untouched, choices, button) = match (&step.question, &step.goal) {
