@@ -12,6 +12,8 @@ use crate::{Node, World, query, strings};
 const MAX_DOTS: usize = 60;
 /// The smallest width of a box whose header fits both a warning and the server's share, in pixels.
 const MIN_WARNING_WIDTH: f64 = 178.0;
+/// The smallest height of a queue or a worker pool with its caption, in pixels.
+const MIN_CAPTIONED_HEIGHT: f64 = 26.0;
 
 /// Draws many servers as discs: red if out of rotation, amber with a queue, and blue if busy.
 pub(super) fn draw_server_grid(
@@ -142,7 +144,8 @@ pub(super) fn draw_server(
             Style::fill(tint.stroke())
         }
     };
-    let is_stacked = !is_low && rect.width < MIN_WARNING_WIDTH && inside.height >= 44.0;
+    let fits_two_rows = inside.row(0, 2, 2.0).height >= MIN_CAPTIONED_HEIGHT;
+    let is_stacked = !is_low && rect.width < MIN_WARNING_WIDTH && fits_two_rows;
     let warning = warning.filter(|_| !is_low && rect.width < MIN_WARNING_WIDTH);
     if let Some((text, color)) = warning.as_ref().filter(|_| !is_stacked) {
         widgets.text(inside.take_bottom(14.0), text, font::CAPTION.end(), *color);
@@ -233,7 +236,7 @@ fn draw_caption(
     choices: &[&str],
     color: ColorToken,
 ) -> Rect {
-    if rect.height >= 26.0 {
+    if rect.height >= MIN_CAPTIONED_HEIGHT {
         widgets.first_fitting(rect.take_bottom(14.0), choices, font::CAPTION.end(), color);
     }
     rect.inset(0.0, 1.0)
