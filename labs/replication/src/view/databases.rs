@@ -104,12 +104,13 @@ impl Stacks<'_> {
     /// Returns what a running server has just discarded, or else how far it is behind.
     fn progress(&self, node: Node<'_>, width: f64, lang: Lang) -> Option<(String, Tint)> {
         let (server, primary) = (query::as_server(node)?, self.primary_log?);
+        let fits = |text: &str| font::CAPTION.width_of(text) <= width;
         let discarded = self.history.discarded(node.id, primary);
         if !discarded.is_empty() {
             // Elision would keep the numbers, but not what became of them.
             let full = fill!(strings::DISCARDED, lang, writes = strings::format_batch(&discarded));
             let choices = [full.as_str(), strings::DISCARDED_SHORT.get(lang)];
-            let fitting = choices.into_iter().find(|text| font::CAPTION.width_of(text) <= width);
+            let fitting = choices.into_iter().find(|text| fits(text));
             let text = fitting.unwrap_or_else(|| strings::DISCARDED_SHORTEST.get(lang)).to_owned();
             return Some((text, Tint::Warn));
         }
@@ -117,7 +118,8 @@ impl Stacks<'_> {
         let unapplied = server.log.end().saturating_sub(query::applied_lsn(node, server));
         let (text, count) = match (behind, unapplied) {
             _ if server.leading.is_some() => return None,
-            (0, 0) => (strings::UP_TO_DATE, 0),
+            (0, 0) if fits(strings::UP_TO_DATE.get(lang)) => (strings::UP_TO_DATE, 0),
+            (0, 0) => (strings::UP_TO_DATE_SHORT, 0),
             _ if unapplied > behind => (strings::TO_APPLY, unapplied),
             _ => (strings::BEHIND, behind),
         };

@@ -262,13 +262,13 @@ fn servers_are_named_by_id() {
 
 #[test]
 fn statuses_fit_four_or_five_servers_on_a_phone() {
-    for standbys in [3, 4] {
+    for (standbys, caught_up) in [(3, "up to date"), (4, "no lag")] {
         let spec = format!(
             "replication:async;r1;s1;standbys={standbys};clients=1;operations=0;latency_us=5000-5000;\
              @100000cut.n1_c1;@101000do.c1.write;@102000do.c1.write;@1000000heal"
         );
         let texts = texts_at(&session_at(&LAB, &spec, 1_900_000), (346.0, 480.0));
-        for status in ["discarded", "up to date"] {
+        for status in ["discarded", caught_up] {
             assert!(texts.iter().any(|text| text == status), "{status}: {texts:?}");
         }
     }
