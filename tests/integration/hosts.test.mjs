@@ -295,6 +295,18 @@ async function checkParts(command, cwd) {
   }
 }
 
+/** Checks that a full copy has the essays, with their pictures and live figures. */
+async function checkEssays(command, cwd) {
+  run([...command, 'copy', join(OUTPUT, 'faultscope'), '--full'], { cwd });
+  for (const path of ['book/raft.html', 'book/zh/ring.html']) {
+    await withPage(`${SITE_URL}faultscope/${path}`, async (page) => {
+      const figure = page.locator('fault-scope').first();
+      await figure.scrollIntoViewIfNeeded();
+      await figure.frameLocator('iframe').getByRole('button').first().click();
+    });
+  }
+}
+
 test('npm package', async (t) => {
   const cwd = prepareFolders(t);
   writeFileSync(join(cwd, 'package.json'), '{}');
@@ -302,6 +314,7 @@ test('npm package', async (t) => {
 
   await t.test('copy', () => checkCopy(['npx', 'faultscope'], cwd));
   await t.test('parts', () => checkParts(['npx', 'faultscope'], cwd));
+  await t.test('essays', () => checkEssays(['npx', 'faultscope'], cwd));
 
   await t.test('types', () => {
     cpSync(new URL('types.mts', import.meta.url), join(cwd, 'types.mts'));
@@ -330,6 +343,7 @@ test('Python package', async (t) => {
 
   await t.test('copy', () => checkCopy([PYTHON, '-m', 'faultscope_embed'], cwd));
   await t.test('parts', () => checkParts([PYTHON, '-m', 'faultscope_embed'], cwd));
+  await t.test('essays', () => checkEssays([PYTHON, '-m', 'faultscope_embed'], cwd));
 
   await t.test("a figure's address plays in the markup of Jupyter Book", async () => {
     run([PYTHON, '-m', 'faultscope_embed', 'copy', join(OUTPUT, 'book/faultscope'), '--labs', 'raft'], { cwd });

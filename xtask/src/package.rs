@@ -11,11 +11,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use askama::Template;
 use data_encoding::BASE64URL_NOPAD;
-use faultscope_site_shared::paths::{
-    self, BOOK_FOLDER, CARDS_FOLDER, EMBED_FRAMES_FOLDER, FRAMES_FOLDER, SINGLE_FILE_PAGE,
-};
+use faultscope_site_shared::paths::{CARDS_FOLDER, EMBED_FRAMES_FOLDER, FRAMES_FOLDER, SINGLE_FILE_PAGE};
 use fs_err as fs;
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
@@ -35,15 +32,6 @@ const ENTRY_POINTS: [&str; 4] = ["fault-scope.js", APP_SCRIPT, EMBED_PAGE, SINGL
 
 /// File contents keyed by `/`-separated relative path.
 type Files = BTreeMap<String, Vec<u8>>;
-
-/// A page that leads from a chapter to its lab.
-#[derive(Template)]
-#[template(path = "redirect.html")]
-struct Redirect<'a> {
-    /// The URL of the site's directory, relative to the page.
-    root: &'a str,
-    lab: &'a str,
-}
 
 /// The paths of the written packages.
 pub(crate) struct Packages {
@@ -80,7 +68,7 @@ pub(crate) fn write_all() -> Result<Packages> {
         wheel: folder.join(format!("{PYTHON_NAME}-{}-py3-none-any.whl", python_version(VERSION))),
     };
     fs::write(&packages.site, archive::zip(&site_archive(&site))?)?;
-    let mut site = without_book(without_shell_frames(site)?)?;
+    let mut site = without_cards(without_shell_frames(site)?);
     let paths = Vec::from_iter(site.keys().map(String::as_str));
     let parts = parts::divide(str::from_utf8(&site[APP_SCRIPT])?, &paths, &LICENSE_FILES)?;
     // The manifest describes the full site, which a copy may lack.
@@ -126,19 +114,10 @@ fn without_shell_frames(mut site: Files) -> Result<Files> {
     Ok(site)
 }
 
-/// Removes the book's thousands of figures and its social cards, which embeds do not show either. The site links to
-/// each chapter, so that leads to its lab instead.
-fn without_book(site: Files) -> Result<Files> {
-    let (book, mut site): (Files, Files) = site.into_iter().partition(|(path, _)| {
-        [BOOK_FOLDER, CARDS_FOLDER].iter().any(|folder| Path::new(path).starts_with(folder))
-    });
-    for path in book.into_keys() {
-        if let Some(lab) = path.rsplit('/').next().and_then(paths::chapter_lab) {
-            let page = Redirect { root: &paths::root_from(&path), lab }.render()?;
-            site.insert(path, page.into_bytes());
-        }
-    }
-    Ok(site)
+/// Removes the social cards, which take 3 MB and only illustrate link previews.
+fn without_cards(mut site: Files) -> Files {
+    site.retain(|path, _| !Path::new(path).starts_with(CARDS_FOLDER));
+    site
 }
 
 /// Reads the sources in `packages/NAME`, without the caches that Python and npm may have left there.
@@ -263,15 +242,12 @@ mod tests {
     }
 
     #[test]
-    fn chapters_of_a_package_lead_to_their_labs() {
-        let mut site = small_site();
-        site.extend(
-            ["book/zh/raft.html", "book/zh/raft/a.svg", "book/source/a.rs.html", "cards/raft.zh.png"]
-                .map(|path| (path.to_owned(), Vec::new())),
-        );
-        let mut site = without_book(site).unwrap();
-        assert!(take_text(&mut site, "book/zh/raft.html").unwrap().contains("url=../../#raft"));
-        assert_eq!(site, small_site());
+    fn integrations_keep_the_essays_but_omit_the_cards() {
+        let mut expected = small_site();
+        expected.insert("book/zh/raft.html".to_owned(), "essay".into());
+        let mut site = expected.clone();
+        site.insert("cards/raft.zh.png".to_owned(), Vec::new());
+        assert_eq!(without_cards(site), expected);
     }
 
     #[test]
