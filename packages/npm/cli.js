@@ -8,12 +8,14 @@ import { parseArgs } from 'node:util';
 
 const USAGE = `usage: faultscope copy DIR [--labs LAB,... [--with EXTRA,...]] [--site URL] [--full]
 
-Copies the player into DIR, such as public/faultscope.
+Copies the player into DIR, such as public/faultscope. It replaces an earlier copy, so name every lab that you use.
 
   --labs  only these labs' figures, runs and lessons (default: all labs and extras)
   --with  also these extras: chart (experiments), frames (of built-in lessons), practice (and setups), puzzle
   --site  the site to which "Open in the lab" leads (default: no link)
-  --full  the whole site, which pages opened from a file also need`;
+  --full  the whole site, which pages opened from a file also need
+
+Other commands, such as "faultscope lesson", belong to the native program, which is a separate download.`;
 const SITE = fileURLToPath(new URL('site', import.meta.url));
 const EXTRAS = ['chart', 'frames', 'practice', 'puzzle'];
 /** @type {Record<string, string[]>} */
@@ -23,7 +25,8 @@ function readArguments() {
   const list = /** @type {const} */ ({ type: 'string', multiple: true });
   const options = /** @type {const} */ ({ labs: list, with: list, site: { type: 'string' }, full: { type: 'boolean' } });
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  if (positionals.length !== 2 || positionals[0] !== 'copy') throw new Error('expected "copy DIR"; separate labs with commas');
+  if (positionals[0] !== 'copy') throw new Error('this package has only the command "copy"');
+  if (positionals.length !== 2) throw new Error('expected "copy DIR"; separate labs with commas');
   if (values.full && Object.keys(values).length > 1) throw new Error('--full takes no other option');
   if (values.with && !values.labs) throw new Error('--with has no effect without --labs');
   const site = String(values.site ?? '');
@@ -68,6 +71,8 @@ function removeCopy(original, folder) {
 
 if (process.argv.includes('--help') || process.argv.includes('-h')) {
   console.log(USAGE);
+} else if (process.argv.includes('--version')) {
+  console.log(JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8')).version);
 } else {
   let request;
   try {

@@ -316,6 +316,11 @@ test('npm package', async (t) => {
   await t.test('parts', () => checkParts(['npx', 'faultscope'], cwd));
   await t.test('essays', () => checkEssays(['npx', 'faultscope'], cwd));
 
+  await t.test('other commands', () => {
+    run(['npx', 'faultscope', '--version'], { cwd });
+    assert.throws(() => run(['npx', 'faultscope', 'lesson', 'a.md'], { cwd }), /only the command "copy".*native program/s);
+  });
+
   await t.test('types', () => {
     cpSync(new URL('types.mts', import.meta.url), join(cwd, 'types.mts'));
     const tsc = fileURLToPath(new URL('node_modules/.bin/tsc', import.meta.url));

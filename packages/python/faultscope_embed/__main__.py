@@ -21,7 +21,8 @@ def copy(args):
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser("python -m faultscope_embed", description="Copies the player into DIR.")
+    description = "Copies the player into DIR. It replaces an earlier copy, so name every lab that you use."
+    parser = argparse.ArgumentParser("python -m faultscope_embed", description=description)
     names = {"action": "extend", "default": [], "type": lambda text: [name.strip() for name in text.split(",")]}
     parser.add_argument("command", choices=["copy"])
     parser.add_argument("folder", metavar="DIR", type=Path, help="a folder such as static/faultscope")
