@@ -10,6 +10,9 @@ use faultscope_raster::RasterError;
 
 use crate::script::ScriptError;
 
+/// The exit code that shells report for a program that `SIGPIPE` has ended.
+const BROKEN_PIPE_EXIT_CODE: u8 = 141;
+
 /// The outcome of a command that ran to completion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CliOutcome {
@@ -70,8 +73,10 @@ pub(crate) fn exit_code(result: Result<CliOutcome, CliError>) -> ExitCode {
             eprintln!("faultscope: {line}");
             ExitCode::from(2)
         }
-        // A reader such as `head` may close the pipe early; that is not an error.
-        Err(CliError::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => ExitCode::SUCCESS,
+        // A reader such as `head` may close the pipe early. That needs no message, but the verdict is unknown.
+        Err(CliError::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => {
+            ExitCode::from(BROKEN_PIPE_EXIT_CODE)
+        }
         Err(error) => {
             eprintln!("faultscope: {error}");
             ExitCode::from(2)

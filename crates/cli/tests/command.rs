@@ -926,16 +926,16 @@ fn script_error_includes_file_and_line() {
 }
 
 #[test]
-fn broken_pipe_exits_quietly() {
-    let (lab, _) = find_variant("correct");
-    let mut child = command(&["run", &lab, "--until", "20s", "--format", "events"])
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("the command runs");
-    drop(child.stdout.take());
-    let output = child.wait_with_output().expect("the command should exit");
-    assert_eq!((output.status.code(), utf8(&output.stderr)), (Some(0), String::new()));
+fn broken_pipe_exits_quietly_without_reporting_success() {
+    let trace = ["run", "raft", "--until", "20s", "--format", "events"];
+    let violation = ["run", "lock:setnx;@18000crash.c1;@50000restart.c1", "--until", "60s"];
+    assert_eq!(invoke(&violation).status.code(), Some(1));
+    for args in [&trace[..], &violation] {
+        let (reader, writer) = std::io::pipe().expect("a pipe should open");
+        drop(reader);
+        let output = command(args).stdout(writer).output().expect("the command should run");
+        assert_eq!((output.status.code(), utf8(&output.stderr)), (Some(141), String::new()), "{args:?}");
+    }
 }
 
 #[test]
