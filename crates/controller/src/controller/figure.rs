@@ -26,7 +26,7 @@ use crate::narrator::{Advice, Narrator, Refusal};
 use crate::{reopen, strings};
 
 /// The real time for which playback goes on after the last sentence, in microseconds: the least, and the most for which it
-/// waits for the messages in flight.
+/// waits for messages in flight and forced writes.
 const FINAL_PLAYBACK_US: (u64, u64) = (2_000_000, 8_000_000);
 
 /// What a figure shows beside its picture.
@@ -354,7 +354,11 @@ impl Controller {
         let is_unread = progress.sentence_us.max(progress.silence_us) < FINAL_PLAYBACK_US.0;
         let keeps_event = !has_said_all || (progress.keeps_event && is_unread);
         self.run.is_edited |= std::mem::replace(&mut progress.keeps_event, keeps_event) != keeps_event;
-        let is_empty = |run: &Session| run.world().messages_in_flight().next().is_none();
+        // A forced write holds back its node's messages, which are not yet in flight.
+        let is_empty = |run: &Session| {
+            run.world().messages_in_flight().next().is_none()
+                && run.world().nodes().all(|node| node.pending_writes().all(|write| !write.force))
+        };
         let is_quiet = !has_traffic
             && is_empty(&self.run.read())
             && self.comparison.iter().all(|it| is_empty(&it.handle.read()));

@@ -547,6 +547,23 @@ fn orphan_ends_once_its_sender_pays_again() {
 }
 
 #[test]
+fn second_press_does_not_leave_a_snapshot_waiting_for_a_disk() {
+    for delay_ms in (0..3_000).step_by(250) {
+        let mut page = open(
+            "run recovery:chandy-lamport;r1;s1;clients=1;commands=0;idle_checkpoints=manual;patience_us=2000000;\
+             latency_us=20000-20000;@1000latency.n2-n3.60000-60000|until time >= 20ms|\
+             control do do.c1.transfer.n2.n3.20; wait 25ms; do do.n1.checkpoint as Go",
+        );
+        operate(&mut page, 0);
+        let second_press_ms = page.now_ms + f64::from(delay_ms);
+        page.wait_until(|page| page.now_ms >= second_press_ms);
+        operate(&mut page, 0);
+        page.settle();
+        assert_eq!(holds(&page, "all.recovery_line >= 2"), [true], "after {delay_ms} ms");
+    }
+}
+
+#[test]
 fn reversed_arrivals_are_held_back() {
     for variant in ["fifo", "causal", "total"] {
         let mut page = open(&format!("lab broadcast|variant {variant}|control reverse-arrivals"));
