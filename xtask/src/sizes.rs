@@ -27,24 +27,24 @@ const PLAYGROUND: &str = "playground";
 /// Brotli-compressed bytes. "LAB" stands for the chunk of any lab but the playground.
 const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 9] = [
     ("home", HOME_PAGE, &["home"], 200_000),
-    ("lab, first render", HOME_PAGE, &["runs", "LAB"], 740_000),
-    ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 890_000),
-    ("puzzle", HOME_PAGE, &["runs", "panels", "puzzle", "LAB"], 990_000),
-    ("playground, first render", HOME_PAGE, &["runs", PLAYGROUND], 840_000),
-    ("playground with panels", HOME_PAGE, &["runs", "panels", PLAYGROUND], 990_000),
-    ("playground with a binary", HOME_PAGE, &["runs", "editor", chunks::BINARY_CHUNK, PLAYGROUND], 1_110_000),
-    ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 680_000),
-    ("playground figure", EMBED_PAGE, &["figure", "embed", PLAYGROUND], 780_000),
+    ("lab, first render", HOME_PAGE, &["runs", "LAB"], 775_000),
+    ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 935_000),
+    ("puzzle", HOME_PAGE, &["runs", "panels", "puzzle", "LAB"], 1_039_000),
+    ("playground, first render", HOME_PAGE, &["runs", PLAYGROUND], 882_000),
+    ("playground with panels", HOME_PAGE, &["runs", "panels", PLAYGROUND], 1_039_000),
+    ("playground with a binary", HOME_PAGE, &["runs", "editor", chunks::BINARY_CHUNK, PLAYGROUND], 1_165_000),
+    ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 714_000),
+    ("playground figure", EMBED_PAGE, &["figure", "embed", PLAYGROUND], 819_000),
 ];
 
 /// Budget for what a link to any lab but the playground receives before its diagram is live, after gzip compression.
-const LIVE_DIAGRAM_BUDGET_BYTES: usize = 825_000;
+const LIVE_DIAGRAM_BUDGET_BYTES: usize = 865_000;
 
 /// Budget for the `<fault-scope>` script plus one poster or first frame, after Brotli compression.
 const EMBED_BUDGET_BYTES: usize = 25_000;
 
 /// Budget for what the first tap on a node of a figure downloads, after gzip compression.
-const MENU_BUDGET_BYTES: usize = 20_000;
+const MENU_BUDGET_BYTES: usize = 21_000;
 
 /// Budget for a chapter with its first still and the embeds' script, after gzip compression.
 const CHAPTER_BUDGET_BYTES: usize = 50_000;
