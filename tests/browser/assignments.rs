@@ -6,7 +6,7 @@ use super::axe::{Audit, assert_no_violations};
 use super::binaries::wait_for_text;
 use super::exports::CAPTURE_DOWNLOADS_JS;
 use super::harness::{dist_dir, serve};
-use super::site_fixtures::{TempDir, copy_dir};
+use super::site_fixtures::{copy_dir, site_copy};
 use crate::prelude::*;
 
 checks![
@@ -197,7 +197,7 @@ fn unfinished_puzzle_is_resumed_and_reviewed() {
 }
 
 fn assignment_stays_on_the_version_that_made_it() {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     copy_dir(&dist_dir(), &folder.path().join("v1.0.0"));
     let index = fs::read_to_string(dist_dir().join("index.html")).unwrap();
     let publish = |path: &str, version: &str| {

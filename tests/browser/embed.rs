@@ -1,7 +1,9 @@
 //! Embedding runs in third-party pages, using `examples/plain` and small pages that each imitate one kind of host.
 
+use tempfile::TempDir;
+
 use super::harness::{Server, Theme, dist_dir, serve, workspace_dir};
-use super::site_fixtures::{self, TempDir};
+use super::site_fixtures;
 use crate::prelude::*;
 
 checks![
@@ -54,7 +56,7 @@ fn wait_for_embedded_step(page: &mut Page, element: &str, step: u64) {
 
 impl EmbedFixture {
     pub(crate) fn new() -> Self {
-        let folder = TempDir::new();
+        let folder = TempDir::new().unwrap();
         for name in ["plain", "scrolling"] {
             site_fixtures::copy_dir(&workspace_dir().join("examples").join(name), &folder.path().join(name));
         }

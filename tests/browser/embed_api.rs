@@ -1,8 +1,10 @@
 //! Tests of the embedded player: clips, the script API, unloading when offscreen, and missing or stale files.
 
+use tempfile::TempDir;
+
 use super::embed::{EmbedFixture, click_card, wait_for_run};
 use super::harness::serve;
-use super::site_fixtures::TempDir;
+use super::site_fixtures::site_copy;
 use crate::prelude::*;
 
 checks![
@@ -31,7 +33,7 @@ fn watch(page: &mut Page, selector: &str) {
 }
 
 fn methods_control_a_player_on_another_origin() {
-    let (fixture, folder) = (EmbedFixture::new(), TempDir::with_site_copy());
+    let (fixture, folder) = (EmbedFixture::new(), site_copy());
     let other = serve(folder.path().to_owned());
     let src = other.url().trim_end_matches('/').to_owned();
     let html = format!(
@@ -219,7 +221,7 @@ fn bad_url_gives_one_error() {
 }
 
 fn fallback_from_another_host_does_not_get_the_page_origin() {
-    let (fixture, empty) = (EmbedFixture::new(), TempDir::new());
+    let (fixture, empty) = (EmbedFixture::new(), TempDir::new().unwrap());
     let other = serve(empty.path().to_owned());
     let html = format!("<fault-scope src='{}' lab=saga></fault-scope>", other.url());
     let mut page = fixture.open_cards(&html, View::DESKTOP);

@@ -7,7 +7,7 @@ use faultscope_framework::run::link;
 use super::embed::EmbedFixture;
 use super::harness::{Server, dist_dir, serve, workspace_dir};
 use super::lab_page::load_home_figure;
-use super::site_fixtures::TempDir;
+use super::site_fixtures::site_copy;
 use crate::prelude::*;
 
 checks![
@@ -65,7 +65,7 @@ fn chunks_name_no_directory_of_the_builder() {
 }
 
 fn offline_navigation_resumes_when_back_online() {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     let site = serve(folder.path().to_owned());
     let mut page = open_first_lab(&site);
     let next = paxos();
@@ -81,7 +81,7 @@ fn offline_navigation_resumes_when_back_online() {
 }
 
 fn chunk_from_another_build_is_rejected() {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     let site = serve(folder.path().to_owned());
     let mut page = open_first_lab(&site);
     let next = paxos();
@@ -114,7 +114,7 @@ fn failed_experiments_load_can_be_retried() {
 
 /// Presses the key of a sheet while a chunk that it needs is missing, and retries once the chunk is back.
 fn assert_sheet_opens_after_retry(chunk: &str, key: &str) {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     let site = serve(folder.path().to_owned());
     let file = chunk_path(folder.path(), chunk);
     let backup = file.with_extension("aside");

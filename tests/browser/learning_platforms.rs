@@ -6,10 +6,10 @@ use std::path::Path;
 use data_encoding::BASE64;
 use faultscope_assignment::{Assignment, Item, Name, Place, Scorecard, TaskList, Work};
 use faultscope_practice::export::Quiz;
+use tempfile::TempDir;
 
 use super::exports::{CAPTURE_DOWNLOADS_JS, download};
 use super::harness::serve;
-use super::site_fixtures::TempDir;
 use crate::prelude::*;
 
 checks![
@@ -87,7 +87,7 @@ fn answer_correctly(page: &mut Page, card: &Scorecard, task: usize) {
 
 fn package_reports_and_resumes_each_student() {
     let assignment = Assignment::new(1, TITLE, vec![Item::parse("skill.ring.owner.2").unwrap()]).unwrap();
-    let folder = TempDir::new();
+    let folder = TempDir::new().unwrap();
     unpack_package(&assignment, folder.path());
     let href = read_manifest(folder.path());
     let library = std::env::var_os("FAULTSCOPE_SCORM")
@@ -126,7 +126,7 @@ fn package_reports_and_resumes_each_student() {
 /// The launch page believes a platform that saves later or returns nothing, but reports every provable failure.
 fn only_provable_failures_are_reported() {
     let assignment = Assignment::new(1, TITLE, vec![Item::parse("skill.ring.owner.2").unwrap()]).unwrap();
-    let folder = TempDir::new();
+    let folder = TempDir::new().unwrap();
     // The test's page makes the reports, so the app is empty.
     let package =
         faultscope_assignment::scorm::package(&assignment, "<!doctype html><link rel=icon href=data:,>")

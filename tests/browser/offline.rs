@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::harness::{dist_dir, serve};
-use super::site_fixtures::TempDir;
+use super::site_fixtures::site_copy;
 use crate::prelude::*;
 
 checks![
@@ -47,7 +47,7 @@ fn wait_for_activation_checks(page: &mut Page, count: u32) {
 
 fn home_lab_and_lesson_work_offline() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     let site = serve(folder.path().to_owned());
     let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
     wait_until_cached(&mut page);
@@ -140,7 +140,7 @@ fn is_updated(page: &mut Page) -> (bool, bool) {
 }
 
 fn update_applies_atomically_after_old_tabs_close() {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     let site = serve(folder.path().to_owned());
     let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
     // A service worker with DevTools attached stays busy and cannot be replaced.
@@ -198,7 +198,7 @@ fn update_applies_atomically_after_old_tabs_close() {
 }
 
 fn site_is_cached_although_the_host_adds_to_its_pages() {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     for name in ["index.html", "embed.html", "teachers.html"] {
         let path = folder.path().join(name);
         fs::write(&path, fs::read_to_string(&path).unwrap().replace("</body>", "<!-- added --></body>"))
@@ -211,7 +211,7 @@ fn site_is_cached_although_the_host_adds_to_its_pages() {
 }
 
 fn root_does_not_answer_for_the_folder_of_a_release() {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     for name in ["v1.0.0", "videos"] {
         fs::create_dir(folder.path().join(name)).unwrap();
         fs::write(folder.path().join(name).join("a.txt"), "server").unwrap();
@@ -236,7 +236,7 @@ fn partially_deployed_site_is_not_cached() {
 
 /// Asserts that nothing is cached if the file `name` does not match its digest in the manifest.
 fn check_mismatch_prevents_caching(name: &str) {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     let site = serve(folder.path().to_owned());
     fs::write(folder.path().join(name), "another").unwrap();
     let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);

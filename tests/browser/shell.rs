@@ -1,8 +1,10 @@
 //! The static HTML shell, shown until the app loads or if it fails to load.
 
+use tempfile::TempDir;
+
 use super::harness::{Server, serve};
 use super::lab_page::load_home_figure;
-use super::site_fixtures::TempDir;
+use super::site_fixtures::site_copy;
 use crate::prelude::*;
 
 checks![
@@ -15,7 +17,7 @@ checks![
 
 /// Serves a copy of the site without its WebAssembly module, so that the shell stays visible.
 fn site_without_wasm() -> (TempDir, Server) {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     fs::remove_file(folder.path().join("faultscope-page_bg.wasm")).unwrap();
     let site = serve(folder.path().to_owned());
     (folder, site)
@@ -103,7 +105,7 @@ fn load_failure_is_reported_in_both_languages() {
 }
 
 fn missing_webassembly_is_named_in_error() {
-    let folder = TempDir::with_site_copy();
+    let folder = site_copy();
     for name in ["index.html", "faultscope.html"] {
         // Remove the CSP, which would block the injected script.
         let page = fs::read_to_string(folder.path().join(name)).unwrap();

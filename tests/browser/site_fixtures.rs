@@ -1,39 +1,17 @@
 //! Temporary copies of the built site, for tests that modify it or stop its server.
 
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::path::Path;
+
+use tempfile::TempDir;
 
 use super::harness::dist_dir;
 use crate::prelude::*;
 
-/// A temporary directory that is removed on drop.
-pub(crate) struct TempDir(PathBuf);
-
-impl TempDir {
-    pub(crate) fn new() -> Self {
-        static COUNT: AtomicU32 = AtomicU32::new(0);
-        let number = COUNT.fetch_add(1, Ordering::Relaxed);
-        let path = std::env::temp_dir().join(format!("faultscope-copy-{}-{number}", std::process::id()));
-        fs::create_dir_all(&path).unwrap();
-        Self(path)
-    }
-
-    /// Creates a directory that contains a copy of the built site.
-    pub(crate) fn with_site_copy() -> Self {
-        let folder = Self::new();
-        copy_dir(&dist_dir(), &folder.0);
-        folder
-    }
-
-    pub(crate) fn path(&self) -> &Path {
-        &self.0
-    }
-}
-
-impl Drop for TempDir {
-    fn drop(&mut self) {
-        fs::remove_dir_all(&self.0).unwrap();
-    }
+/// Creates a temporary directory that contains a copy of the built site.
+pub(crate) fn site_copy() -> TempDir {
+    let folder = TempDir::new().unwrap();
+    copy_dir(&dist_dir(), folder.path());
+    folder
 }
 
 /// Copies a directory recursively. SVG files, which are most of the site, become hard links if both directories are on
