@@ -10,13 +10,13 @@ use std::rc::Rc;
 
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::worker::handlers;
-use faultscope_controller::worker::request::Request;
+use faultscope_controller::worker::request::{Request, Response};
 use faultscope_core::collections::VecMap;
 use gloo::timers::future::TimeoutFuture;
 use js_sys::{Function, JSON, Object, Promise, Reflect};
 use serde_json::Value;
 use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::{JsFuture, future_to_promise, spawn_local};
 use wasm_split_helpers::wasm_split;
 use web_sys::{Event, MessageEvent, Worker};
 
@@ -29,19 +29,20 @@ pub async fn faultscope_handle_request(text: String) -> String {
     handle_request(text).await
 }
 
-type RequestHandler = fn(String) -> Pin<Box<dyn Future<Output = String>>>;
+type RequestHandler = fn(String) -> Pin<Box<dyn Future<Output = Response>>>;
 
 #[wasm_split(worker, fallible)]
 fn load_handlers_chunk() -> Result<RequestHandler, ChunkLoadError> {
     Ok(|request| Box::pin(handlers::load_and_handle(request, binary_store::read)))
 }
 
-/// Loads the worker's request handlers and handles one request.
+/// Loads the worker's request handlers and handles one request. Returns the JSON of its [`Response`].
 async fn handle_request(request: String) -> String {
-    match load_handlers_chunk().await {
+    let response = match load_handlers_chunk().await {
         Ok(handler) => handler(request).await,
-        Err(_) => "error failed to load the request handlers".to_owned(),
-    }
+        Err(_) => Err("failed to load the request handlers".to_owned()),
+    };
+    serde_json::to_string(&response).expect("strings should serialise")
 }
 
 /// A worker and its pending requests.
@@ -70,17 +71,21 @@ thread_local! {
     static IS_UNAVAILABLE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Exposes `window.faultscope_request(request) -> Promise<string>`, which takes a [`Request`] as an object.
+/// Exposes `window.faultscope_request(request) -> Promise<string>`, which takes a [`Request`] as an object. If the
+/// request fails, the promise is rejected with the reason.
 pub(crate) fn expose_api() {
     let callback =
         Closure::<dyn FnMut(JsValue) -> Promise>::new(|request: JsValue| match JSON::stringify(&request) {
-            Ok(text) => dispatch(client().as_deref(), &text.as_string().unwrap_or_default()),
+            Ok(text) => {
+                let response = dispatch(client().as_deref(), &text.as_string().unwrap_or_default());
+                future_to_promise(async { Ok(receive(response).await?.into()) })
+            }
             Err(error) => Promise::reject(&error),
         });
     test_api::expose("faultscope_request", callback.into_js_value());
 }
 
-/// Sends a request and returns a promise of the response.
+/// Sends a request and returns a promise of the response's JSON.
 fn dispatch(client: Option<&WorkerClient>, text: &str) -> Promise {
     match client.filter(|_| !IS_UNAVAILABLE.get()) {
         Some(client) => client.send(text),
@@ -97,18 +102,14 @@ fn handle_on_main_thread(text: String, resolve: Function) {
     });
 }
 
-/// Sends a request and parses the JSON response. An error response becomes `Err`.
+/// Sends a request whose successful response is JSON, and parses that.
 pub(crate) async fn send_request(request: &Request) -> Result<Value, String> {
     parse_response(post(client().as_deref(), request)).await
 }
 
-/// Sends a [`Request`] that is written as JSON. Returns the response as it is, or `error REASON`.
-pub(crate) async fn send_text(request: &str) -> String {
-    let response = dispatch(client().as_deref(), request);
-    match JsFuture::from(response).await {
-        Ok(text) => text.as_string().unwrap_or_default(),
-        Err(failure) => format!("error {failure:?}"),
-    }
+/// Sends a [`Request`] that is written as JSON.
+pub(crate) async fn send_text(request: &str) -> Response {
+    receive(dispatch(client().as_deref(), request)).await
 }
 
 /// Runs a batch of the open experiment's trials, returns its progress, and adapts the size of the next batch.
@@ -155,13 +156,14 @@ fn post(client: Option<&WorkerClient>, request: &Request) -> Promise {
     }
 }
 
+/// Waits for the promise that [`dispatch`] returned. A failure of the worker itself also becomes `Err`.
+async fn receive(response: Promise) -> Response {
+    let json = JsFuture::from(response).await.map_err(|failure| format!("{failure:?}"))?;
+    serde_json::from_str(&json.as_string().unwrap_or_default()).map_err(|error| error.to_string())?
+}
+
 async fn parse_response(response: Promise) -> Result<Value, String> {
-    let response = JsFuture::from(response).await.map_err(|failure| format!("{failure:?}"))?;
-    let response = response.as_string().unwrap_or_default();
-    match response.strip_prefix("error ") {
-        Some(reason) => Err(reason.to_owned()),
-        None => serde_json::from_str(&response).map_err(|error| error.to_string()),
-    }
+    serde_json::from_str(&receive(response).await?).map_err(|error| error.to_string())
 }
 
 /// Returns the wall-clock time, in milliseconds.

@@ -1,8 +1,9 @@
 // Web worker that handles requests using the page's WebAssembly module. The first message supplies the URL of the
 // page's script and the compiled module. In the single-file build, the script is prepended to this file instead.
 //
-// Each later request `{ id, text }` receives `{ id, text }`, or `{ id, failure }` on error. If the text is
-// `{"timed": request}`, the response is prefixed with the processing time in milliseconds, excluding messaging.
+// Each later request `{ id, text }` receives `{ id, text }`, or `{ id, failure }` if the handler throws. The texts are the
+// JSON of a `Request` and a `Response` (`crates/controller/src/worker/request.rs`). If the request is `{"timed": request}`,
+// a successful response starts with the processing time in milliseconds, excluding messaging.
 
 const { promise: ready, resolve: resolveReady } = Promise.withResolvers?.() ?? deferred();
 
@@ -26,7 +27,9 @@ async function handleRequest(glue, text) {
   if (!timed) return glue.faultscope_handle_request(text);
   const startMs = performance.now();
   const response = await glue.faultscope_handle_request(JSON.stringify(timed));
-  return `${performance.now() - startMs} ${response}`;
+  const elapsedMs = performance.now() - startMs;
+  const { Ok, Err } = JSON.parse(response);
+  return JSON.stringify(Err === undefined ? { Ok: `${elapsedMs} ${Ok}` } : { Err });
 }
 
 // The page supplies the JavaScript interpreter, which it has already compiled, and the user's binaries.

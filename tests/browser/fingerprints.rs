@@ -71,9 +71,8 @@ fn worker_rejects_invalid_requests() {
     for (request, needle) in
         [("'dance'", "invalid request"), ("{ fingerprint: { run: 'nowhere:x', steps: 10 } }", "nowhere")]
     {
-        let response = page.eval(&format!("faultscope_request({request})"));
-        let response = response.as_str().unwrap_or_default();
-        assert!(response.starts_with("error ") && response.contains(needle), "{request}: {response}");
+        let reason = page.eval(&format!("faultscope_request({request}).then(() => '', (reason) => reason)"));
+        assert!(reason.as_str().unwrap_or_default().contains(needle), "{request}: {reason}");
     }
     page.finish();
 }

@@ -7,6 +7,7 @@ use faultscope_sim::Action;
 use crate::intent::{Intent, Selection};
 use crate::progress::CompletedLessons;
 use crate::shortcuts::Shortcut;
+use crate::worker::request::Response;
 
 /// An event that the controller handles.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,7 +39,7 @@ pub enum Input {
         starts_playback: bool,
     },
     /// The worker's answer to [`PuzzleView::hint_request`](crate::puzzle::PuzzleView::hint_request).
-    HintFound(String),
+    HintFound(Response),
     /// The user closed the notice.
     DismissNotice,
     /// An animation frame, with its timestamp in milliseconds. This is the controller's only source of time.

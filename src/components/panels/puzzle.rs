@@ -4,7 +4,7 @@ use faultscope_catalogue::places::Place;
 use faultscope_controller::puzzle::{Button, PuzzleIntent, PuzzleView};
 use faultscope_controller::url;
 use faultscope_controller::view::panels::downloads::{ExportOptions, spacetime_svg};
-use faultscope_controller::worker::request::Request;
+use faultscope_controller::worker::request::{Request, Response};
 use faultscope_framework::analysis::assumptions::extra_disabled_rules;
 use faultscope_lab::Correctness;
 use faultscope_lesson::puzzle::names;
@@ -37,7 +37,7 @@ pub(crate) struct PuzzleProps {
     /// What releasing the dragged item would do.
     pub drop_preview: Option<String>,
     /// Receives the worker's answer to the latest request for a hint.
-    pub on_hint: Callback<String>,
+    pub on_hint: Callback<Response>,
     /// Receives the mistake that the worker has found in the puzzle's file.
     pub(crate) on_invalid: Callback<String>,
     /// Receives the index of the legal move that has the focus, if any.
@@ -133,8 +133,13 @@ fn use_worker(props: &PuzzleProps) {
         let is_wanted = Rc::new(Cell::new(true));
         let (subject, is_current) = (subject.clone(), is_wanted.clone());
         spawn_local(async move {
-            let (callback, answer) = match subject {
-                (Some(request), _) => (on_hint, worker::send_text(&request).await),
+            match subject {
+                (Some(request), _) => {
+                    let answer = worker::send_text(&request).await;
+                    if is_current.get() {
+                        on_hint.emit(answer);
+                    }
+                }
                 (None, Some(text)) => {
                     // The worker reports a missing file.
                     let names = host::fetch_text(&names::path(lab))
@@ -148,17 +153,13 @@ fn use_worker(props: &PuzzleProps) {
                         names,
                         lang,
                     };
-                    let answer = worker::send_text(
-                        &serde_json::to_string(&request).expect("strings should serialise"),
-                    )
-                    .await;
-                    let Some(reason) = answer.strip_prefix("error ") else { return };
-                    (on_invalid, reason.to_owned())
+                    if let Err(reason) = worker::send_request(&request).await
+                        && is_current.get()
+                    {
+                        on_invalid.emit(reason);
+                    }
                 }
-                (None, None) => return,
-            };
-            if is_current.get() {
-                callback.emit(answer);
+                (None, None) => {}
             }
         });
         move || is_wanted.set(false)

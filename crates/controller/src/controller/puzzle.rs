@@ -16,13 +16,14 @@ use crate::intent::{Intent, Tab};
 use crate::lesson::LessonState;
 use crate::puzzle::PuzzleView;
 use crate::view_mode::ViewMode;
+use crate::worker::request::Response;
 
 /// Pointers to the code of puzzles and of *Step by step*. The default has them all.
 #[derive(Clone, Copy, Debug)]
 pub struct PuzzleCode {
     /// Returns whether the intent needs no further handling.
     pub(super) on_intent: fn(&mut Controller, &Intent) -> bool,
-    pub(super) on_hint: fn(&mut Controller, &str),
+    pub(super) on_hint: fn(&mut Controller, &Response),
     allows: fn(&Controller, &Interaction) -> bool,
     sync: fn(&mut Controller),
 }

@@ -16,7 +16,7 @@ use faultscope_lesson::puzzle::Puzzle;
 use faultscope_lesson::puzzle::names::{self, Names};
 use faultscope_sim::{Run, RunSpec};
 
-use super::request::{Request, SeedRange};
+use super::request::{Request, Response, SeedRange};
 
 /// The maximum total number of steps simulated per request.
 const MAX_STEPS: u64 = 50_000_000;
@@ -33,28 +33,23 @@ thread_local! {
 
 /// Parses a request, loads the lab and binaries that it needs and handles it. `read_binary` returns the contents
 /// of the file with a digest.
-pub async fn load_and_handle(text: String, read_binary: impl AsyncFn(String) -> Option<Vec<u8>>) -> String {
-    let response = async {
-        let request = parse_request(&text)?;
-        if let Some(name) = required_lab(&request) {
-            if catalogue::load_for_link(name).await.is_err() {
-                return Err(format!("failed to load the lab of `{name}`"));
-            }
-            while let Some(digest) = catalogue::binary::missing(name) {
-                let bytes = read_binary(digest.clone())
-                    .await
-                    .ok_or_else(|| format!("the page has no binary with the digest {digest}"))?;
-                catalogue::binary::load(bytes, Some(&digest))
-                    .await
-                    .map_err(|error| error.message(Lang::En))?;
-            }
+pub async fn load_and_handle(text: String, read_binary: impl AsyncFn(String) -> Option<Vec<u8>>) -> Response {
+    let request = parse_request(&text)?;
+    if let Some(name) = required_lab(&request) {
+        if catalogue::load_for_link(name).await.is_err() {
+            return Err(format!("failed to load the lab of `{name}`"));
         }
-        if let Request::OpenExperiment(options) = &request {
-            catalogue::load_experiments(&options.lab).await.map_err(|error| error.to_string())?;
+        while let Some(digest) = catalogue::binary::missing(name) {
+            let bytes = read_binary(digest.clone())
+                .await
+                .ok_or_else(|| format!("the page has no binary with the digest {digest}"))?;
+            catalogue::binary::load(bytes, Some(&digest)).await.map_err(|error| error.message(Lang::En))?;
         }
-        handle_request(request)
-    };
-    response.await.unwrap_or_else(|reason| format!("error {reason}"))
+    }
+    if let Request::OpenExperiment(options) = &request {
+        catalogue::load_experiments(&options.lab).await.map_err(|error| error.to_string())?;
+    }
+    handle_request(request)
 }
 
 fn parse_request(text: &str) -> Result<Request, String> {
@@ -78,7 +73,7 @@ fn required_lab(request: &Request) -> Option<&str> {
 }
 
 /// Handles a request whose lab is loaded.
-pub fn handle_request(request: Request) -> Result<String, String> {
+pub fn handle_request(request: Request) -> Response {
     let json = match request {
         Request::Fingerprint { run, steps } => return fingerprint(&run, steps),
         Request::Fingerprints(seeds) => return seeds.fingerprints(),

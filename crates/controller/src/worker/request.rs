@@ -1,9 +1,12 @@
 //! Requests to the web worker, sent as JSON such as `{"seek":{"step":10}}`.
 //!
-//! Only the worker's chunk deserialises them. A failed request returns `error` followed by the reason.
+//! Only the worker's chunk deserialises them. It answers each with a [`Response`].
 
 use faultscope_lab::i18n::Lang;
 use serde::{Deserialize, Serialize};
+
+/// The text that a request returns, or the reason why it failed. It is sent as `{"Ok":TEXT}` or `{"Err":REASON}`.
+pub type Response = Result<String, String>;
 
 /// A request to the worker. Fingerprints in responses are hexadecimal.
 #[derive(Debug, Serialize, Deserialize)]

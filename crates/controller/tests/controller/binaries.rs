@@ -192,10 +192,11 @@ fn worker_refuses_a_missing_or_different_file() {
     for (file, expected) in [(None, "no binary"), (Some(modules::go(Behavior::Echo)), "bbbb")] {
         let request = json!({"fingerprint": {"run": run, "steps": 9}}).to_string();
         let response = pin!(load_and_handle(request, async |_| file.clone()));
-        let Poll::Ready(text) = response.poll(&mut Context::from_waker(Waker::noop())) else {
+        let Poll::Ready(response) = response.poll(&mut Context::from_waker(Waker::noop())) else {
             panic!("pending")
         };
-        assert!(text.starts_with("error ") && text.contains(expected), "{text}");
+        let reason = response.unwrap_err();
+        assert!(reason.contains(expected), "{reason}");
     }
 }
 

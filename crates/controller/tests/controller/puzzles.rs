@@ -52,7 +52,7 @@ pub(crate) fn play_randomly(page: &mut Page, seed: u64, count: u64) {
 fn follow_hint(screen: &mut Screen) {
     screen.page.send(HINT);
     if let Some(request) = &view(&screen.page).hint_request {
-        screen.page.input(Input::HintFound(handle_request(serde_json::from_str(request).unwrap()).unwrap()));
+        screen.page.input(Input::HintFound(handle_request(serde_json::from_str(request).unwrap())));
     }
     screen.paint();
     let (before, board) = (view(&screen.page), screen.page.controller.board().unwrap().clone());
@@ -184,7 +184,7 @@ fn first_hint_offers_to_go_back_from_a_spent_budget() {
     page.send(Intent::Act(Action::command(NodeId::server(1), "move.n2.0.23")));
     page.send(HINT);
     let request = serde_json::from_str(view(&page).hint_request.as_ref().unwrap()).unwrap();
-    page.input(Input::HintFound(handle_request(request).unwrap()));
+    page.input(Input::HintFound(handle_request(request)));
     assert_eq!(view(&page).offers[0].label, "Go back to the start");
     assert!(!page.controller.has_used_puzzle_hint());
 }
@@ -242,4 +242,13 @@ fn step_by_step_reports_a_violation() {
     let moves = view(&page).moves.clone();
     page.send(moves.into_iter().find(|it| it.label.ends_with("from n2 to n1")).unwrap().intent);
     assert!(view(&page).note.is_some(), "n1 has voted twice");
+}
+
+#[test]
+fn failed_search_for_a_hint_shows_the_reason() {
+    let mut page = Page::open_in("ring", Some("dedicated-server"), Environment::default());
+    page.send(Intent::Act(Action::command(NodeId::server(1), "move.n2.0.23")));
+    page.send(HINT);
+    page.input(Input::HintFound(Err("the job was stopped".to_owned())));
+    assert_eq!(view(&page).note.as_deref(), Some("The search for a hint failed: the job was stopped"));
 }

@@ -22,7 +22,7 @@ use crate::intent::{Intent, Overlay, Selection, Tool};
 use crate::lesson::LessonState;
 use crate::puzzle::{PuzzleIntent, PuzzleView};
 use crate::strings;
-use crate::worker::request::Request;
+use crate::worker::request::{Request, Response};
 
 /// The least and the most real time for which the clock runs after a win against availability, in microseconds.
 const RESUMED_CLOCK_US: (u64, u64) = (1_000_000, 6_000_000);
@@ -101,7 +101,7 @@ pub(super) fn allows(page: &Controller, interaction: &Interaction) -> bool {
 }
 
 /// Takes the worker's answer, unless the user has moved on.
-pub(super) fn on_hint(page: &mut Controller, answer: &str) {
+pub(super) fn on_hint(page: &mut Controller, answer: &Response) {
     with_game(page, &mut |game, page| {
         let next = match game.hint {
             HintState::Idea(Some(_)) => HintState::Idea(None),
@@ -109,14 +109,25 @@ pub(super) fn on_hint(page: &mut Controller, answer: &str) {
             _ => return,
         };
         (game.hint, game.lang) = (HintState::Hidden, None);
-        if let Ok(hint) = answer.parse::<Hint>() {
-            let kept = game.made.iter().take(hint.kept_moves).map(|(made, _)| made.actions.clone());
-            (game.winning_line, game.hint) = (kept.chain(hint.moves).collect(), next);
-        } else {
-            let reason = answer.trim_start_matches("error ");
-            game.refusal = Some(fill!(strings::GAME_HINT_FAILED, page.environment.lang, reason));
+        match parse_hint(answer) {
+            Ok(hint) => {
+                let kept = game.made.iter().take(hint.kept_moves).map(|(made, _)| made.actions.clone());
+                game.winning_line = kept.chain(hint.moves).collect();
+                game.hint = next;
+            }
+            Err(reason) => {
+                game.refusal = Some(fill!(strings::GAME_HINT_FAILED, page.environment.lang, reason));
+            }
         }
     });
+}
+
+/// Returns the hint in the worker's answer. The error is the worker's reason, or else the text that is not a hint.
+fn parse_hint(answer: &Response) -> Result<Hint, &str> {
+    match answer {
+        Ok(text) => text.parse().map_err(|_| text.as_str()),
+        Err(reason) => Err(reason),
+    }
 }
 
 /// Starts the game if that is due, and brings its view up to date.
