@@ -23,41 +23,74 @@ const { player: PLAYER, ...PARTS } = JSON.parse(readFileSync(join(SITE, 'parts.j
 
 function readArguments() {
   const list = /** @type {const} */ ({ type: 'string', multiple: true });
-  const options = /** @type {const} */ ({ labs: list, with: list, site: { type: 'string' }, full: { type: 'boolean' } });
+  const options = /** @type {const} */ ({
+    labs: list,
+    with: list,
+    site: { type: 'string' },
+    full: { type: 'boolean' },
+  });
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   if (positionals[0] !== 'copy') throw new Error('this package has only the command "copy"');
   if (positionals.length !== 2) throw new Error('expected "copy DIR"; separate labs with commas');
   if (values.full && Object.keys(values).length > 1) throw new Error('--full takes no other option');
   if (values.with && !values.labs) throw new Error('--with has no effect without --labs');
   const site = String(values.site ?? '');
-  if (site && !/^(https?:\/)?\/[^\s"<>&#?]*$/.test(site)) throw new Error('the site must be a URL such as https://example.org/faultscope/');
+  if (site && !/^(https?:\/)?\/[^\s"<>&#?]*$/.test(site))
+    throw new Error('the site must be a URL such as https://example.org/faultscope/');
   const known = Object.keys(PARTS);
-  const parts = values.labs?.concat(values.with ?? []).flatMap((names) => names.split(',')).map((name) => name.trim()) ?? known;
+  const parts =
+    values.labs
+      ?.concat(values.with ?? [])
+      .flatMap((names) => names.split(','))
+      .map((name) => name.trim()) ?? known;
   const unknown = parts.find((name) => !known.includes(name));
   if (unknown !== undefined) {
     const labs = known.filter((name) => !EXTRAS.includes(name));
     throw new Error(`unknown name "${unknown}". Labs: ${labs.join(', ')}. Extras: ${EXTRAS.join(', ')}`);
   }
-  return { folder: positionals[1], parts, site: site.replace(/(?<=.)(?<!\/|\.html)$/, '/'), isFull: values.full };
+  return {
+    folder: positionals[1],
+    parts,
+    site: site.replace(/(?<=.)(?<!\/|\.html)$/, '/'),
+    isFull: values.full,
+  };
 }
 
 /** @param {ReturnType<typeof readArguments>} request */
 function copy({ folder, parts, site, isFull }) {
   // The site has an index.html, which must not replace the author's.
-  if (existsSync(folder) && readdirSync(folder).length > 0 && !existsSync(join(folder, 'faultscope-page.js'))) {
-    throw new Error(`${folder} contains other files: use a new folder, such as ${join(folder, 'faultscope')}`);
+  if (
+    existsSync(folder) &&
+    readdirSync(folder).length > 0 &&
+    !existsSync(join(folder, 'faultscope-page.js'))
+  ) {
+    throw new Error(
+      `${folder} contains other files: use a new folder, such as ${join(folder, 'faultscope')}`,
+    );
   }
   removeCopy(SITE, folder);
   // An earlier version's chunks have other names.
   rmSync(join(folder, 'chunks'), { recursive: true, force: true });
-  const filesOf = (name) => PARTS[name].filter((path) => name !== 'frames' || parts.includes(path.split('/')[2]));
+  const filesOf = (name) =>
+    PARTS[name].filter((path) => name !== 'frames' || parts.includes(path.split('/')[2]));
   const paths = isFull ? ['.'] : new Set(PLAYER.concat(...parts.map(filesOf)));
   for (const path of paths) cpSync(join(SITE, path), join(folder, path), { recursive: true });
   if (!isFull) {
-    const [page, omitted] = [join(folder, 'embed.html'), Object.keys(PARTS).filter((name) => !parts.includes(name))];
-    writeFileSync(page, readFileSync(page, 'utf8').replace('<html', () => `<html data-site="${site}" data-omitted="${omitted.join(' ')}"`));
+    const [page, omitted] = [
+      join(folder, 'embed.html'),
+      Object.keys(PARTS).filter((name) => !parts.includes(name)),
+    ];
+    writeFileSync(
+      page,
+      readFileSync(page, 'utf8').replace(
+        '<html',
+        () => `<html data-site="${site}" data-omitted="${omitted.join(' ')}"`,
+      ),
+    );
   }
-  console.log(`Copied the ${isFull ? 'site' : 'player'}. Load ${join(folder, 'fault-scope.js')} in your pages.`);
+  console.log(
+    `Copied the ${isFull ? 'site' : 'player'}. Load ${join(folder, 'fault-scope.js')} in your pages.`,
+  );
 }
 
 // Removes the files of `folder` that `original` also has.

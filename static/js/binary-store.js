@@ -10,10 +10,11 @@
   const files = new Map();
 
   /** @type {<T>(request: IDBRequest<T>) => Promise<T>} */
-  const resultOf = (request) => new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  });
+  const resultOf = (request) =>
+    new Promise((resolve, reject) => {
+      request.onsuccess = () => resolve(request.result);
+      request.onerror = () => reject(request.error);
+    });
 
   // Calls `use` with the object store, and returns its result once committed, or `undefined` if storage fails.
   /** @type {<T>(mode: IDBTransactionMode, use: (store: IDBObjectStore) => Promise<T>) => Promise<T | undefined>} */
@@ -24,7 +25,9 @@
       request.onupgradeneeded = () => request.result.createObjectStore(STORE, { keyPath: 'digest' });
       database = await resultOf(request);
       const transaction = database.transaction(STORE, mode);
-      const committed = new Promise((oncomplete, onabort) => Object.assign(transaction, { oncomplete, onabort }));
+      const committed = new Promise((oncomplete, onabort) =>
+        Object.assign(transaction, { oncomplete, onabort }),
+      );
       return (await Promise.all([use(transaction.objectStore(STORE)), committed]))[0];
     } catch (reason) {
       console.debug('failed to access the stored programs:', reason);
@@ -35,16 +38,17 @@
   };
 
   /** @param {string} digest @param {File} file */
-  const persist = (digest, file) => transact('readwrite', async (store) => {
-    const others = (await resultOf(store.getAll())).filter((other) => other.digest !== digest);
-    others.sort((a, b) => b.lastUse - a.lastUse);
-    let totalBytes = file.size;
-    others.forEach((other, index) => {
-      totalBytes += other.file.size;
-      if (index + 1 >= MAX_STORED_FILES || totalBytes > MAX_STORED_BYTES) store.delete(other.digest);
+  const persist = (digest, file) =>
+    transact('readwrite', async (store) => {
+      const others = (await resultOf(store.getAll())).filter((other) => other.digest !== digest);
+      others.sort((a, b) => b.lastUse - a.lastUse);
+      let totalBytes = file.size;
+      others.forEach((other, index) => {
+        totalBytes += other.file.size;
+        if (index + 1 >= MAX_STORED_FILES || totalBytes > MAX_STORED_BYTES) store.delete(other.digest);
+      });
+      store.put({ digest, file, lastUse: (others[0]?.lastUse ?? 0) + 1 });
     });
-    store.put({ digest, file, lastUse: (others[0]?.lastUse ?? 0) + 1 });
-  });
 
   /** @type {Partial<FaultscopeHost>} */
   const services = {

@@ -17,7 +17,8 @@
 
   // An embed shows its own errors. That event does not bubble, so it is captured.
   /** @param {Event} event */
-  const uncover = ({ target }) => /** @type {Element} */ (target).closest('fault-scope')?.classList.add('loaded');
+  const uncover = ({ target }) =>
+    /** @type {Element} */ (target).closest('fault-scope')?.classList.add('loaded');
   for (const type of ['ready', 'error']) root.addEventListener(type, uncover, true);
 
   /** @typedef {import('../../packages/npm/index.d.ts').FaultScopeElement} Embed */
@@ -28,7 +29,9 @@
   const recolorNames = ({ target }) => {
     const embed = /** @type {Embed} */ (target);
     for (const [node, colors] of Object.entries(embed.nodeColors ?? {})) {
-      const names = document.querySelectorAll(`[data-figure="${embeds().indexOf(embed) + 1}"][data-node=${node}]`);
+      const names = document.querySelectorAll(
+        `[data-figure="${embeds().indexOf(embed) + 1}"][data-node=${node}]`,
+      );
       for (const name of names) /** @type {HTMLElement} */ (name).style.cssText = colors;
     }
   };
@@ -72,7 +75,11 @@
   addEventListener('click', (event) => {
     const link = /** @type {Element} */ (event.target).closest('a');
     if (!link) return;
-    if (link.matches('[title][href*="#term-"]') && link.showPopover && !(event.ctrlKey || event.metaKey || event.shiftKey)) {
+    if (
+      link.matches('[title][href*="#term-"]') &&
+      link.showPopover &&
+      !(event.ctrlKey || event.metaKey || event.shiftKey)
+    ) {
       event.preventDefault();
       showDefinition(link);
     }
@@ -80,17 +87,23 @@
     if (link.hreflang) link.hash = location.hash;
     // The other pages of the site take their language from storage.
     withStorage((storage) => {
-      if (link.hreflang || !storage.getItem('faultscope.language')) storage.setItem('faultscope.language', (link.hreflang || root.lang).slice(0, 2));
+      if (link.hreflang || !storage.getItem('faultscope.language'))
+        storage.setItem('faultscope.language', (link.hreflang || root.lang).slice(0, 2));
     });
   });
 
   // Asks the service worker to cache this page and its stills. On a first visit, it has seen none of their requests.
   const keepOffline = async () => {
     await navigator.serviceWorker.register(root.dataset.serviceWorker, { updateViaCache: 'none' });
-    const chapter = [...new Set([location.href, ...[...document.images].map((image) => image.src)].map((url) => url.split(/[?#]/)[0]))];
+    const chapter = [
+      ...new Set(
+        [location.href, ...[...document.images].map((image) => image.src)].map((url) => url.split(/[?#]/)[0]),
+      ),
+    ];
     (await navigator.serviceWorker.ready).active.postMessage({ chapter });
   };
   addEventListener('load', () => {
-    if (root.dataset.serviceWorker) keepOffline().catch((reason) => console.debug('failed to register the service worker:', reason));
+    if (root.dataset.serviceWorker)
+      keepOffline().catch((reason) => console.debug('failed to register the service worker:', reason));
   });
 }

@@ -31,5 +31,6 @@ function showStopped() {
   return false;
 }
 
-while (!(await update().catch(showStopped))) await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+while (!(await update().catch(showStopped)))
+  await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
 location.reload();

@@ -10,7 +10,8 @@ const chunkFileCache = new Map();
 // The window that lists the compiled modules.
 const sharedScope = (() => {
   try {
-    if (globalThis.faultscopeEmbedChunks && parent.origin === origin) return /** @type {typeof window} */ (parent);
+    if (globalThis.faultscopeEmbedChunks && parent.origin === origin)
+      return /** @type {typeof window} */ (parent);
   } catch {
     // The host page has another origin, or this frame is sandboxed.
   }
@@ -28,28 +29,32 @@ const rejectUnlessUnloading = (reason) => new Promise((_, reject) => setTimeout(
 const compileOnce = async (key, download) => {
   const modules = sharedScope.faultscopeModules;
   try {
-    const module = modules.has(key) && await modules.get(key);
+    const module = modules.has(key) && (await modules.get(key));
     // A clone shares the code, but does not keep the other frame in memory.
     if (module) return module instanceof WebAssembly.Module ? module : structuredClone(module);
   } catch (reason) {
     console.debug('failed to share a module:', reason);
   }
   const compiled = download().then(compilePacked, rejectUnlessUnloading);
-  modules.set(key, new sharedScope.Promise((resolve) => {
-    // Whoever is waiting then loads the file itself, and reports its own failure.
-    const withdraw = () => {
-      modules.delete(key);
-      resolve(undefined);
-    };
-    compiled.then(resolve, withdraw);
-    addEventListener('pagehide', withdraw);
-  }));
+  modules.set(
+    key,
+    new sharedScope.Promise((resolve) => {
+      // Whoever is waiting then loads the file itself, and reports its own failure.
+      const withdraw = () => {
+        modules.delete(key);
+        resolve(undefined);
+      };
+      compiled.then(resolve, withdraw);
+      addEventListener('pagehide', withdraw);
+    }),
+  );
   return compiled;
 };
 
 /** @param {ArrayBuffer} packed */
 const compilePacked = (packed) => {
-  const bytes = unpackModule(packed), module = WebAssembly.compile(bytes);
+  const bytes = unpackModule(packed),
+    module = WebAssembly.compile(bytes);
   // The compiler has its own copy, and the next garbage collection may be a minute away.
   for (const buffer of [packed, bytes.buffer]) buffer.transfer?.(0);
   return module;
@@ -69,10 +74,13 @@ const chunkLoader = (chunk) => async (callbackIndex, data) => {
   // The app would advise reloading, which cannot help, so it is left waiting.
   if (globalThis.faultscopeHost?.reportOmitted?.(chunk)) return;
   const files = CHUNKS[chunk] ?? [];
-  const loaded = await Promise.all(files.map(loadChunkFile)).then(() => 1, (reason) => {
-    console.error(`chunk ${chunk}:`, reason);
-    return 0;
-  });
+  const loaded = await Promise.all(files.map(loadChunkFile)).then(
+    () => 1,
+    (reason) => {
+      console.error(`chunk ${chunk}:`, reason);
+      return 0;
+    },
+  );
   wasm.__indirect_function_table.get(callbackIndex)(data, loaded);
 };
 
@@ -80,8 +88,9 @@ const chunkLoader = (chunk) => async (callbackIndex, data) => {
 /** @param {[path: string, digest: string]} file */
 const loadChunkFile = ([path, digest]) => {
   if (!chunkFileCache.has(path)) {
-    const pending = compileOnce(digest, () => fetchChunkFile(path, digest))
-      .then((module) => WebAssembly.instantiate(module, { __wasm_split: wasm }));
+    const pending = compileOnce(digest, () => fetchChunkFile(path, digest)).then((module) =>
+      WebAssembly.instantiate(module, { __wasm_split: wasm }),
+    );
     chunkFileCache.set(path, pending);
     pending.catch(() => chunkFileCache.delete(path));
   }
@@ -129,7 +138,8 @@ for (const [chunk, files] of Object.entries(CHUNKS)) {
 // Reverses `xtask/src/chunks/packing.rs`, which also defines the constants.
 /** @param {ArrayBuffer} buffer */
 const unpackModule = (buffer) => {
-  const packed = new Uint8Array(buffer), header = new Uint32Array(buffer, 0, STREAM_COUNT + 3);
+  const packed = new Uint8Array(buffer),
+    header = new Uint32Array(buffer, 0, STREAM_COUNT + 3);
   let offset = header.byteLength;
   const cursors = header.subarray(1).map((length) => {
     offset += length;
@@ -139,8 +149,9 @@ const unpackModule = (buffer) => {
   const module = new Uint8Array(header[0]);
   const codeEnd = module.length - (packed.length - after);
   const operandStreams = Array.from({ length: 256 }, (_, opcode) => OPERAND_STREAMS[opcode] ?? []);
-  for (let at = after - before, start = at; at < codeEnd;) {
-    const opcode = packed[cursors[0]++], streams = operandStreams[opcode];
+  for (let at = after - before, start = at; at < codeEnd; ) {
+    const opcode = packed[cursors[0]++],
+      streams = operandStreams[opcode];
     if (opcode === TERMINATOR) {
       const size = [];
       for (let rest = at - start; rest > 0; rest >>= 7) size.push(rest > 0x7f ? rest | 0x80 : rest);
@@ -160,4 +171,7 @@ const unpackModule = (buffer) => {
 };
 
 // biome-ignore lint/correctness/noUnusedVariables: the app's script uses it
-const chunkImports = new Proxy({}, { get: (_, name) => chunkLoader(String(name).replace('__wasm_split_load_', '')) });
+const chunkImports = new Proxy(
+  {},
+  { get: (_, name) => chunkLoader(String(name).replace('__wasm_split_load_', '')) },
+);

@@ -48,7 +48,8 @@ globalThis.faultscopeEditor = (parent, onInput) => {
       if (mark === `${line} ${isError}`) return;
       mark = `${line} ${isError}`;
       if (markedLine) editor.removeLineClass(markedLine, 'background');
-      markedLine = line > 0 && editor.addLineClass(line - 1, 'background', isError ? 'error-line' : 'handler-line');
+      markedLine =
+        line > 0 && editor.addLineClass(line - 1, 'background', isError ? 'error-line' : 'handler-line');
       if (markedLine && isError) editor.scrollIntoView({ line: editor.getLineNumber(markedLine), ch: 0 }, 40);
     },
   };

@@ -6,7 +6,10 @@ if (document.documentElement.dataset.embed !== undefined) {
   const root = document.documentElement;
   // WCAG 2.2, criteria 1.4.3 and 1.4.6.
   const [TEXT_CONTRAST, ENHANCED_CONTRAST] = [4.5, 7];
-  const [BLACK, WHITE] = [[0, 0, 0], [255, 255, 255]];
+  const [BLACK, WHITE] = [
+    [0, 0, 0],
+    [255, 255, 255],
+  ];
   const NUMBERS = [1, 2, 3, 4, 5, 6, 7, 8];
   // The texts that belong to a picture: its sentence, and the names of runs that are side by side.
   const PICTURE_TEXTS = '.narration, .figure-sentence, :is(.diagram, .figure) > .name';
@@ -16,10 +19,13 @@ if (document.documentElement.dataset.embed !== undefined) {
   /** @param {Rgb} color */
   const toHex = (color) => `#${color.map((channel) => channel.toString(16).padStart(2, '0')).join('')}`;
   /** @param {Rgb} from @param {Rgb} to @param {number} fraction */
-  const mix = (from, to, fraction) => from.map((channel, index) => Math.round(channel + fraction * (to[index] - channel)));
+  const mix = (from, to, fraction) =>
+    from.map((channel, index) => Math.round(channel + fraction * (to[index] - channel)));
   /** @param {Rgb} color */
   const luminance = (color) => {
-    const [red, green, blue] = color.map((channel) => (channel <= 10 ? channel / 255 / 12.92 : ((channel / 255 + 0.055) / 1.055) ** 2.4));
+    const [red, green, blue] = color.map((channel) =>
+      channel <= 10 ? channel / 255 / 12.92 : ((channel / 255 + 0.055) / 1.055) ** 2.4,
+    );
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
   };
   /** @param {Rgb} one @param {Rgb} other */
@@ -29,7 +35,8 @@ if (document.documentElement.dataset.embed !== undefined) {
   };
   // Returns black or white, whichever is more legible. One of them has a contrast of at least 4.58 with any colour.
   /** @param {Rgb} background */
-  const strongestOn = (background) => (contrast(WHITE, background) > contrast(BLACK, background) ? WHITE : BLACK);
+  const strongestOn = (background) =>
+    contrast(WHITE, background) > contrast(BLACK, background) ? WHITE : BLACK;
 
   // Moves `color` towards `limit` no further than is needed for a contrast of `ratio` with each of `others`.
   /** @param {Rgb} color @param {Rgb} limit @param {Rgb[]} others @param {number} ratio */
@@ -54,7 +61,10 @@ if (document.documentElement.dataset.embed !== undefined) {
   /** @param {HostAppearance} host */
   const deriveTokens = ({ theme, font, colors: chosen }) => {
     /** @param {string} name @param {string} theme */
-    const defaultColor = (name, theme) => defaultToken(name, theme).match(/\w\w/g).map((digits) => parseInt(digits, 16));
+    const defaultColor = (name, theme) =>
+      defaultToken(name, theme)
+        .match(/\w\w/g)
+        .map((digits) => parseInt(digits, 16));
     const sheet = chosen.background ?? defaultColor('sheet', theme);
     const strongest = strongestOn(sheet);
     const isDark = strongest === WHITE;
@@ -71,10 +81,12 @@ if (document.documentElement.dataset.embed !== undefined) {
     /** @param {string} name */
     const gray = (name) => withContrast(sheet, strongest, [sheet], standardContrast(name));
     /** @param {string} name */
-    const mark = (name) => withContrast(standard(name), strongest, [sheet], Math.min(TEXT_CONTRAST, standardContrast(name)));
+    const mark = (name) =>
+      withContrast(standard(name), strongest, [sheet], Math.min(TEXT_CONTRAST, standardContrast(name)));
     const [sunk, paper] = ['sunk', 'paper'].map((name) => fill(gray(name)));
     /** @param {Rgb} color @param {...Rgb} fills */
-    const text = (color, ...fills) => withContrast(color, strongest, [sheet, paper, sunk, ...fills], TEXT_CONTRAST);
+    const text = (color, ...fills) =>
+      withContrast(color, strongest, [sheet, paper, sunk, ...fills], TEXT_CONTRAST);
 
     /** @type {Record<string, Rgb>} */
     const colors = { sheet, sunk, paper: sheet, 'node-down': sunk, 'on-key': sheet };
@@ -96,7 +108,12 @@ if (document.documentElement.dataset.embed !== undefined) {
     }
     const accent = chosen.accent ?? standard('accent');
     // A wash is translucent, and has a fourth channel.
-    const washes = Object.entries({ wash: accent, 'wash-2': accent, 'warn-wash': colors.warn, 'danger-wash': colors.danger }).map(([name, color]) => {
+    const washes = Object.entries({
+      wash: accent,
+      'wash-2': accent,
+      'warn-wash': colors.warn,
+      'danger-wash': colors.danger,
+    }).map(([name, color]) => {
       const alpha = standard(name)[3];
       const isLegible = contrast(mix(sheet, color, alpha / 255), strongest) >= fillContrast;
       colors[name] = [...(isLegible ? color : strongestOn(strongest)), alpha];
@@ -113,7 +130,9 @@ if (document.documentElement.dataset.embed !== undefined) {
       'accent-fill': accent,
       'on-accent': contrast(sheet, accent) >= TEXT_CONTRAST ? sheet : strongestOn(accent),
     });
-    const page = Object.fromEntries(Object.entries(colors).map(([name, color]) => [`--${name}`, toHex(color)]));
+    const page = Object.fromEntries(
+      Object.entries(colors).map(([name, color]) => [`--${name}`, toHex(color)]),
+    );
     page['--sans'] = page['--serif'] = font ? `${font},${defaultFont}` : defaultFont;
     page['--mono'] = defaultToken('mono', theme);
     // A diagram shades areas with `--paper`, and fills its buttons with `--accent`.
@@ -128,13 +147,16 @@ if (document.documentElement.dataset.embed !== undefined) {
     @media screen { .printed-picture { display: none } }
     .printed-picture { position: fixed; inset: 0; line-height: 1.2 }`);
   document.adoptedStyleSheets = [...document.adoptedStyleSheets, styles];
-  const [screenRule, printRule] = [0, 1].map((index) => /** @type {CSSMediaRule} */ (styles.cssRules[index]).cssRules[0]);
+  const [screenRule, printRule] = [0, 1].map(
+    (index) => /** @type {CSSMediaRule} */ (styles.cssRules[index]).cssRules[0],
+  );
 
   // Defines the page's tokens in `rule`, and returns those of diagrams.
   /** @param {CSSRule} rule @param {HostAppearance} appearance */
   const defineTokens = (rule, appearance) => {
     const { page, diagram } = deriveTokens(appearance);
-    for (const [name, value] of Object.entries(page)) /** @type {CSSStyleRule} */ (rule).style.setProperty(name, value);
+    const { style } = /** @type {CSSStyleRule} */ (rule);
+    for (const [name, value] of Object.entries(page)) style.setProperty(name, value);
     return diagram;
   };
 
@@ -146,9 +168,15 @@ if (document.documentElement.dataset.embed !== undefined) {
     const tokens = defineTokens(screenRule, host);
     faultscopeHost.tokens = () => tokens;
     // The app answers this event by painting the canvas again.
-    for (const canvas of document.querySelectorAll('canvas')) canvas.dispatchEvent(new Event('contextrestored'));
+    for (const canvas of document.querySelectorAll('canvas'))
+      canvas.dispatchEvent(new Event('contextrestored'));
   };
-  const definePrintTokens = () => defineTokens(printRule, { ...host, theme: 'light', colors: { ...host?.colors, background: WHITE, text: undefined } });
+  const definePrintTokens = () =>
+    defineTokens(printRule, {
+      ...host,
+      theme: 'light',
+      colors: { ...host?.colors, background: WHITE, text: undefined },
+    });
 
   /** @param {string} text */
   const escapeXml = (text) => text.replace(/[<&"]/g, (character) => `&#${character.charCodeAt(0)};`);
@@ -165,7 +193,12 @@ if (document.documentElement.dataset.embed !== undefined) {
   const withTokens = (markup, tokens) => {
     // A diagram is laid out for the default font, and SVG cannot condense only the labels that are too wide.
     /** @type {Record<string, string>} */
-    const values = { ...tokens, '--host-font': tokens['--sans'], '--sans': defaultFont, '--serif': defaultSerifFont };
+    const values = {
+      ...tokens,
+      '--host-font': tokens['--sans'],
+      '--sans': defaultFont,
+      '--serif': defaultSerifFont,
+    };
     return markup.replace(/"var\((--[\w-]+)\)"/g, (_, name) => `"${escapeXml(values[name])}"`);
   };
 
@@ -178,18 +211,28 @@ if (document.documentElement.dataset.embed !== undefined) {
       return `x="${x}" y="${y}" width="${width}" height="${height}"`;
     };
     /** @param {string} selector */
-    const shown = (selector) => [...document.querySelectorAll(selector)].filter((element) => element.offsetWidth > 1);
-    const diagrams = shown('canvas').map((canvas) => {
-      const svg = sceneOf(canvas);
-      return svg && `<svg ${place(canvas)}>${svg}</svg>`;
-    }).join('');
-    const texts = shown(PICTURE_TEXTS).map((element) => {
-      const { fontSize, fontWeight, textAlign } = getComputedStyle(element);
-      return `<foreignObject ${place(element)} overflow="visible" color="var(--ink)" font-family="var(--host-font)" font-size="${fontSize}" font-weight="${fontWeight}">`
-        + `<div xmlns="http://www.w3.org/1999/xhtml" align="${textAlign}">${escapeXml(element.textContent)}</div></foreignObject>`;
-    }).join('');
+    const shown = (selector) =>
+      [...document.querySelectorAll(selector)].filter((element) => element.offsetWidth > 1);
+    const diagrams = shown('canvas')
+      .map((canvas) => {
+        const svg = sceneOf(canvas);
+        return svg && `<svg ${place(canvas)}>${svg}</svg>`;
+      })
+      .join('');
+    const texts = shown(PICTURE_TEXTS)
+      .map((element) => {
+        const { fontSize, fontWeight, textAlign } = getComputedStyle(element);
+        return (
+          `<foreignObject ${place(element)} overflow="visible" color="var(--ink)" font-family="var(--host-font)" font-size="${fontSize}" font-weight="${fontWeight}">` +
+          `<div xmlns="http://www.w3.org/1999/xhtml" align="${textAlign}">${escapeXml(element.textContent)}</div></foreignObject>`
+        );
+      })
+      .join('');
     const content = withTokens(diagrams + texts, tokens);
-    return diagrams && `<svg xmlns="http://www.w3.org/2000/svg" width="100%" height="100%" viewBox="0 0 ${innerWidth} ${innerHeight}">${content}</svg>`;
+    return (
+      diagrams &&
+      `<svg xmlns="http://www.w3.org/2000/svg" width="100%" height="100%" viewBox="0 0 ${innerWidth} ${innerHeight}">${content}</svg>`
+    );
   };
 
   // A canvas has the colours and the size of the screen. The shadow root keeps the page's rules from the picture.
@@ -214,7 +257,8 @@ if (document.documentElement.dataset.embed !== undefined) {
   // At a phone's pixel density, a canvas that has played holds about 25 MB. The frame learns of its return only after it is
   // visible, so the scene stays as a background.
   const releaseCanvases = () => {
-    const theme = root.dataset.theme ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
+    const theme =
+      root.dataset.theme ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
     const tokens = faultscopeHost.tokens() ?? deriveTokens({ theme, font: defaultFont, colors: {} }).diagram;
     for (const canvas of document.querySelectorAll('canvas')) {
       const svg = isOutOfView(canvas) && withTokens(sceneOf(canvas), tokens);
@@ -254,9 +298,11 @@ if (document.documentElement.dataset.embed !== undefined) {
     if (data?.faultscope === 'appearance') followHost(data.json);
     const screen = data?.faultscope === 'picture' && host && picture(faultscopeHost.tokens());
     // Without a picture the frame stays loaded, so a practice question keeps its answer and streak.
-    if (screen) parent.postMessage({ faultscope: 'picture', screen, print: picture(definePrintTokens()) }, '*');
+    if (screen)
+      parent.postMessage({ faultscope: 'picture', screen, print: picture(definePrintTokens()) }, '*');
   });
 
-  const initial = window.name.startsWith('faultscope?') && new URLSearchParams(root.dataset.embed).get('appearance');
+  const initial =
+    window.name.startsWith('faultscope?') && new URLSearchParams(root.dataset.embed).get('appearance');
   if (initial) followHost(initial);
 }

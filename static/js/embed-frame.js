@@ -9,7 +9,8 @@ if (document.documentElement.dataset.embed !== undefined) {
   const root = document.documentElement;
   const options = new URLSearchParams(root.dataset.embed);
   /** @param {string} faultscope @param {object} [fields] */
-  const post = (faultscope, fields) => parent !== window && parent.postMessage({ faultscope, ...fields }, '*');
+  const post = (faultscope, fields) =>
+    parent !== window && parent.postMessage({ faultscope, ...fields }, '*');
   /** @type {EmbedState} */
   let state;
   let isReady = false;
@@ -21,16 +22,18 @@ if (document.documentElement.dataset.embed !== undefined) {
   /** @type {((error: string) => void)[]} */
   const pending = [];
   /** @param {string} command @returns {Promise<void>} */
-  const run = (command) => new Promise((resolve, reject) => {
-    pending.push((error) => (error ? reject(new Error(error)) : resolve()));
-    dispatchEvent(new CustomEvent('faultscope-command', { detail: command }));
-  });
+  const run = (command) =>
+    new Promise((resolve, reject) => {
+      pending.push((error) => (error ? reject(new Error(error)) : resolve()));
+      dispatchEvent(new CustomEvent('faultscope-command', { detail: command }));
+    });
   faultscopeHost.finishCommand = (error) => pending.shift()?.(error);
 
   /** @param {string} time */
   const microseconds = (time) => {
     const [, number, unit] = /^([\d.]+)(us|ms|s)$/.exec(time === '0' ? '0s' : time) ?? [];
-    if (!Number.isFinite(Number(number))) throw new Error(`invalid time “${time}”; expected one like 350ms or 1.5s`);
+    if (!Number.isFinite(Number(number)))
+      throw new Error(`invalid time “${time}”; expected one like 350ms or 1.5s`);
     return Math.round(Number(number) * { us: 1, ms: 1e3, s: 1e6 }[unit]);
   };
 
@@ -38,13 +41,18 @@ if (document.documentElement.dataset.embed !== undefined) {
     if (options.has('clip')) await run(`clip ${options.get('clip')}`);
     if (options.has('exercise')) await run(`exercise ${options.get('exercise')}`);
     if (['start', 'end', 'speed'].some((name) => options.has(name))) {
-      const lines = ['start', 'end', 'speed', 'clip', 'lesson'].filter((name) => options.has(name)).map((name) => `${name} ${options.get(name)}`);
+      const lines = ['start', 'end', 'speed', 'clip', 'lesson']
+        .filter((name) => options.has(name))
+        .map((name) => `${name} ${options.get(name)}`);
       // A later `start` replaces this one.
       if (options.has('end')) lines.unshift(`start ${state.timeUs}us`);
       await run(`check-attributes ${lines.join('\n')}`);
     }
-    const [start, end] = ['start', 'end'].map((name) => (options.has(name) ? microseconds(options.get(name)) : undefined));
-    if (options.has('speed')) await run(`speed ${Math.round(100 * Math.log10(Number(options.get('speed'))))}`);
+    const [start, end] = ['start', 'end'].map((name) =>
+      options.has(name) ? microseconds(options.get(name)) : undefined,
+    );
+    if (options.has('speed'))
+      await run(`speed ${Math.round(100 * Math.log10(Number(options.get('speed'))))}`);
     if (!state.lesson) {
       if (start !== undefined) await run(`start ${start}`);
       if (end !== undefined) await run(`end ${end}`);
@@ -67,9 +75,11 @@ if (document.documentElement.dataset.embed !== undefined) {
   faultscopeHost.reportOmitted = (chunk) => {
     if (!root.dataset.omitted?.split(' ').includes(chunk)) return false;
     const option = ['chart', 'practice', 'puzzle'].includes(chunk) ? '--with' : '--labs';
-    showError(root.lang === 'en'
-      ? `“${chunk}” is not installed. Add it to ${option} in the copy command, or to the plugin's “include” option.`
-      : `未安装“${chunk}”。请把它加入 copy 命令的 ${option}，或插件的“include”选项。`);
+    showError(
+      root.lang === 'en'
+        ? `“${chunk}” is not installed. Add it to ${option} in the copy command, or to the plugin's “include” option.`
+        : `未安装“${chunk}”。请把它加入 copy 命令的 ${option}，或插件的“include”选项。`,
+    );
     return true;
   };
 
@@ -79,11 +89,16 @@ if (document.documentElement.dataset.embed !== undefined) {
     const content = document.querySelector('.block-view, [data-exercise] #app');
     if (!content) return;
     let [widthPx, heightPx] = [0, 0];
-    new ResizeObserver(() => requestAnimationFrame(() => {
-      heightPx = Math.max(Math.ceil(content.getBoundingClientRect().height), innerWidth === widthPx ? heightPx : 0);
-      widthPx = innerWidth;
-      if (heightPx) post('height', { heightPx });
-    })).observe(content);
+    new ResizeObserver(() =>
+      requestAnimationFrame(() => {
+        heightPx = Math.max(
+          Math.ceil(content.getBoundingClientRect().height),
+          innerWidth === widthPx ? heightPx : 0,
+        );
+        widthPx = innerWidth;
+        if (heightPx) post('height', { heightPx });
+      }),
+    ).observe(content);
   };
 
   faultscopeHost.reportState = (json) => {
@@ -91,19 +106,24 @@ if (document.documentElement.dataset.embed !== undefined) {
     state = JSON.parse(json);
     if (isReady) post('state', { state });
     if (!isFirst) return;
-    applyOptions().then(() => {
-      isReady = true;
-      setVisible(isInView);
-      reportHeight();
-      post('state', { state });
-    }, (error) => showError(error.message));
+    applyOptions().then(
+      () => {
+        isReady = true;
+        setVisible(isInView);
+        reportHeight();
+        post('state', { state });
+      },
+      (error) => showError(error.message),
+    );
   };
 
   // Every error is shown in the frame, so the parent learns of them by watching the document.
   /** @type {string | undefined} */
   let reportedError;
   const reportError = () => {
-    const message = document.querySelector('.error-card p, .lesson > [role=alert], #loading[data-failed]')?.textContent;
+    const message = document.querySelector(
+      '.error-card p, .lesson > [role=alert], #loading[data-failed]',
+    )?.textContent;
     if (message && message !== reportedError) post('error', { message });
     reportedError = message;
     if (!isReady && document.querySelector('.binary-card, [data-recovery]')) post('prompt');
@@ -118,38 +138,50 @@ if (document.documentElement.dataset.embed !== undefined) {
     document.dispatchEvent(new Event('visibilitychange'));
   };
   // A plain iframe has no element to tell it when it leaves the viewport.
-  if (!options.has('managed')) new IntersectionObserver((entries) => setVisible(entries.at(-1).isIntersecting)).observe(root);
+  if (!options.has('managed'))
+    new IntersectionObserver((entries) => setVisible(entries.at(-1).isIntersecting)).observe(root);
 
   addEventListener('message', ({ source, data }) => {
     if (source !== parent || parent === window) return;
     if (data?.faultscope === 'visible') setVisible(data.isVisible);
-    if (data?.faultscope === 'preference') dispatchEvent(new CustomEvent('faultscope-preference', { detail: String(data.value) }));
+    if (data?.faultscope === 'preference')
+      dispatchEvent(new CustomEvent('faultscope-preference', { detail: String(data.value) }));
     if (data?.faultscope === 'command' && isReady) {
-      const command = async () => run(String(data.command).replace(/^time (.*)/, (_, time) => `time ${microseconds(time)}`));
-      command().then(() => post('done', { id: data.id }), (error) => post('done', { id: data.id, error: error.message }));
+      const command = async () =>
+        run(String(data.command).replace(/^time (.*)/, (_, time) => `time ${microseconds(time)}`));
+      command().then(
+        () => post('done', { id: data.id }),
+        (error) => post('done', { id: data.id, error: error.message }),
+      );
     }
   });
 
   // Hand keys that the player has no use for back to the host, so that a presenter's remote keeps working.
-  addEventListener('keydown', (event) => {
-    const lesson = state?.lesson;
-    const isUnused = {
-      Escape: !document.querySelector('.sheet, .diagram[data-tool]'),
-      PageDown: !lesson || lesson.isPuzzle || state.ended,
-      PageUp: !lesson || state.ended || lesson.step === 1,
-    }[event.key];
-    if (isUnused !== true || !options.has('managed')) return;
-    if (event.key !== 'Escape') {
-      event.preventDefault();
-      event.stopImmediatePropagation();
-    }
-    post('release', { key: event.key });
-  }, true);
+  addEventListener(
+    'keydown',
+    (event) => {
+      const lesson = state?.lesson;
+      const isUnused = {
+        Escape: !document.querySelector('.sheet, .diagram[data-tool]'),
+        PageDown: !lesson || lesson.isPuzzle || state.ended,
+        PageUp: !lesson || state.ended || lesson.step === 1,
+      }[event.key];
+      if (isUnused !== true || !options.has('managed')) return;
+      if (event.key !== 'Escape') {
+        event.preventDefault();
+        event.stopImmediatePropagation();
+      }
+      post('release', { key: event.key });
+    },
+    true,
+  );
 
   // After a new deployment, the browser's cached copy of this page names files that are gone. Reloading the host
   // page does not revalidate a frame that a script creates later, so the frame reloads itself, once.
   addEventListener('faultscope-stale', () => {
-    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (
+      performance.getEntriesByType('navigation')
+    );
     if (navigation?.type !== 'reload') location.reload();
   });
 

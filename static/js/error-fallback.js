@@ -37,11 +37,15 @@ document.addEventListener('click', async (event) => {
     }
     // A cached page may not match the files of a newer deployment.
     dispatchEvent(new Event('faultscope-stale'));
-    const messages = missingFeature() ? [`this browser has no ${missingFeature()}`, `浏览器不支持 ${missingFeature()}`] : [reason, reason];
+    const messages = missingFeature()
+      ? [`this browser has no ${missingFeature()}`, `浏览器不支持 ${missingFeature()}`]
+      : [reason, reason];
     statusElement().dataset.failed = '';
     statusElement().textContent = `Faultscope cannot start: ${messages[0]} · Faultscope 无法启动：${messages[1]}`;
   };
-  const needsSingleFile = () => !isSingleFile() && (location.protocol === 'file:' || (self.origin === 'null' && /^http/.test(location.protocol)));
+  const needsSingleFile = () =>
+    !isSingleFile() &&
+    (location.protocol === 'file:' || (self.origin === 'null' && /^http/.test(location.protocol)));
   addEventListener('error', (event) => reportStartupError(event.message ?? 'a file cannot be loaded'), true);
   addEventListener('unhandledrejection', (event) => reportStartupError(event.reason));
 }

@@ -27,48 +27,102 @@
 
   // A module has no `currentScript`.
   const CURRENT_SCRIPT = /** @type {HTMLScriptElement | null} */ (document.currentScript);
-  const SCRIPT = CURRENT_SCRIPT?.src.includes('fault-scope') ? CURRENT_SCRIPT
-    : /** @type {HTMLScriptElement} */ (document.querySelector('script[src*="fault-scope."]')) ?? CURRENT_SCRIPT;
+  const SCRIPT = CURRENT_SCRIPT?.src.includes('fault-scope')
+    ? CURRENT_SCRIPT
+    : /** @type {HTMLScriptElement} */ (
+        document.querySelector('script[src*="fault-scope."]') ?? CURRENT_SCRIPT
+      );
   // The build inserts each lab's title in English and Chinese.
   /** @type {Record<string, [english: string, chinese: string]>} */
   const LAB_TITLES = {};
   /** @type {Record<'en' | 'zh-CN', Strings>} */
   const STRINGS = {
     en: {
-      play: 'Play', run: 'Interactive simulation', lesson: 'Interactive lesson', practice: 'Practice questions', retry: 'Try again',
-      puzzle: 'A puzzle', solve: 'Solve it',
-      start: 'Start the lesson', steps: (count) => `A lesson in ${count} ${count === 1 ? 'step' : 'steps'}`,
-      missing: (url) => `Cannot load ${url}. Check that the file is deployed, and that the host allows its scripts and frames (Content-Security-Policy, X-Frame-Options).`,
-      empty: 'This embed names no run or lesson. Set “run”, “lab” or “lesson-src”, or replace it with a block in <pre class="faultscope">.',
+      play: 'Play',
+      run: 'Interactive simulation',
+      lesson: 'Interactive lesson',
+      practice: 'Practice questions',
+      retry: 'Try again',
+      puzzle: 'A puzzle',
+      solve: 'Solve it',
+      start: 'Start the lesson',
+      steps: (count) => `A lesson in ${count} ${count === 1 ? 'step' : 'steps'}`,
+      missing: (url) =>
+        `Cannot load ${url}. Check that the file is deployed, and that the host allows its scripts and frames (Content-Security-Policy, X-Frame-Options).`,
+      empty:
+        'This embed names no run or lesson. Set “run”, “lab” or “lesson-src”, or replace it with a block in <pre class="faultscope">.',
       loading: 'Loading …',
       full: ' A local or sandboxed page needs the full site: use a web server, or install with the option “full”.',
-      forbidden: (url, header) => `Cannot show ${url} in a frame, because of the header “${header}”. Change that header to allow this frame.`,
-      height: (line, value) => `line ${line}: invalid height “${value}”; expected a number of pixels such as 400`,
-      url: (name, value) => `Invalid “${name}”: “${value}”. Use a relative path, or an http:, https: or blob: URL. Only a local page may use file:.`,
+      forbidden: (url, header) =>
+        `Cannot show ${url} in a frame, because of the header “${header}”. Change that header to allow this frame.`,
+      height: (line, value) =>
+        `line ${line}: invalid height “${value}”; expected a number of pixels such as 400`,
+      url: (name, value) =>
+        `Invalid “${name}”: “${value}”. Use a relative path, or an http:, https: or blob: URL. Only a local page may use file:.`,
     },
     'zh-CN': {
-      play: '播放', run: '交互式模拟', lesson: '交互式课程', practice: '练习题', retry: '重试',
-      puzzle: '谜题', solve: '开始解题',
-      start: '开始学习', steps: (count) => `本课共 ${count} 步`,
-      missing: (url) => `无法加载 ${url}。请确认文件已部署，且站点允许运行其中的脚本并允许嵌入（Content-Security-Policy、X-Frame-Options）。`,
+      play: '播放',
+      run: '交互式模拟',
+      lesson: '交互式课程',
+      practice: '练习题',
+      retry: '重试',
+      puzzle: '谜题',
+      solve: '开始解题',
+      start: '开始学习',
+      steps: (count) => `本课共 ${count} 步`,
+      missing: (url) =>
+        `无法加载 ${url}。请确认文件已部署，且站点允许运行其中的脚本并允许嵌入（Content-Security-Policy、X-Frame-Options）。`,
       empty: '未指定运行或课程。请设置“run”“lab”或“lesson-src”，或改用 <pre class="faultscope"> 包住代码块。',
       loading: '正在加载……',
       full: '本地文件或沙箱中的页面需要完整站点：请改用 Web 服务器，或在安装时使用“full”选项。',
       forbidden: (url, header) => `响应头“${header}”禁止在 iframe 中显示 ${url}。请修改该响应头以允许嵌入。`,
       height: (line, value) => `第 ${line} 行：高度“${value}”无效，应为像素数，例如 400`,
-      url: (name, value) => `“${name}”无效：“${value}”。请使用相对路径，或 http:、https:、blob: URL。只有本地页面可以使用 file:。`,
+      url: (name, value) =>
+        `“${name}”无效：“${value}”。请使用相对路径，或 http:、https:、blob: URL。只有本地页面可以使用 file:。`,
     },
   };
   // The attributes that a fenced block may set, with and without steps. `crates/lesson/src/block/lines.rs` has the same lists.
-  const DISPLAY_ATTRIBUTES = ['caption', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme', 'clip', 'loop', 'exercise'];
-  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'title', ...DISPLAY_ATTRIBUTES];
+  const DISPLAY_ATTRIBUTES = [
+    'caption',
+    'poster',
+    'poster-dark',
+    'loading',
+    'height',
+    'lang',
+    'theme',
+    'clip',
+    'loop',
+    'exercise',
+  ];
+  const BLOCK_ATTRIBUTES = [
+    'run',
+    'lab',
+    'lesson',
+    'lesson-src',
+    'start',
+    'end',
+    'speed',
+    'title',
+    ...DISPLAY_ATTRIBUTES,
+  ];
   // A line that sets up the run, which only the frame can read.
   const SETUP_LINE = /^(variant|set|names|look|leader|show|do|until|control|setup|experiment)(\s|$)/m;
   // The values that the element understands. The frame explains any other; see `block/attributes.rs`.
   /** @type {Record<string, RegExp>} */
-  const CHOICES = { theme: /^(light|dark)$/, lang: /^(en|zh)(-|$)/, loading: /^(lazy|click)$/, loop: /^(true|false)?$/ };
+  const CHOICES = {
+    theme: /^(light|dark)$/,
+    lang: /^(en|zh)(-|$)/,
+    loading: /^(lazy|click)$/,
+    loop: /^(true|false)?$/,
+  };
   // The author's colours: each is a custom property with the prefix `--faultscope-`.
-  const COLOR_PROPERTIES = ['accent', 'ok', 'warn', 'danger', ...[1, 2, 3, 4, 5, 6, 7, 8].map((number) => `node-${number}`)];
+  const COLOR_PROPERTIES = [
+    'accent',
+    'ok',
+    'warn',
+    'danger',
+    ...[1, 2, 3, 4, 5, 6, 7, 8].map((number) => `node-${number}`),
+  ];
   const URL_ATTRIBUTES = ['src', 'single', 'lesson-src', 'poster', 'poster-dark'];
   const SOURCE_CHILD = 'pre, script[type="text/faultscope"]';
   // A slide of reveal.js, which Quarto also uses, of Marp or of Slidev.
@@ -178,7 +232,10 @@
   const allowedUrl = (text, base = document.baseURI) => {
     try {
       const url = new URL(text, base);
-      const isAllowed = url.protocol === 'file:' ? document.baseURI.startsWith('file:') : /^(https?|blob):$/.test(url.protocol);
+      const isAllowed =
+        url.protocol === 'file:'
+          ? document.baseURI.startsWith('file:')
+          : /^(https?|blob):$/.test(url.protocol);
       return isAllowed ? url : undefined;
     } catch {
       return undefined;
@@ -214,7 +271,8 @@
   /** @param {Element | undefined} element @returns {string[]} */
   const backgroundsOf = (element) => {
     if (!element) return [];
-    const parent = element.assignedSlot ?? element.parentElement ?? /** @type {ShadowRoot} */ (element.getRootNode()).host;
+    const parent =
+      element.assignedSlot ?? element.parentElement ?? /** @type {ShadowRoot} */ (element.getRootNode()).host;
     return [...backgroundsOf(parent), getComputedStyle(element).backgroundColor];
   };
 
@@ -227,7 +285,10 @@
     const ancestors = /frame-ancestors[^;,]*/.exec(response.headers.get('Content-Security-Policy'))?.[0];
     // This directive takes precedence over the older header.
     if (ancestors) {
-      const isAllowed = ancestors.includes('*') || ancestors.includes(location.host) || (isOwn && ancestors.includes("'self'"));
+      const isAllowed =
+        ancestors.includes('*') ||
+        ancestors.includes(location.host) ||
+        (isOwn && ancestors.includes("'self'"));
       return isAllowed ? undefined : `Content-Security-Policy: ${ancestors}`;
     }
     const option = response.headers.get('X-Frame-Options');
@@ -238,7 +299,11 @@
   /** @param {string} text */
   const dedent = (text) => {
     const indent = Math.min(...[...text.matchAll(/^[ \t]*(?=\S)/gm)].map(([spaces]) => spaces.length));
-    return text.replace(/^\r?\n/, '').split('\n').map((line) => line.slice(indent)).join('\n');
+    return text
+      .replace(/^\r?\n/, '')
+      .split('\n')
+      .map((line) => line.slice(indent))
+      .join('\n');
   };
 
   // Encodes a lesson or block as `crates/framework/src/run/lesson_link.rs` describes.
@@ -254,30 +319,45 @@
 
   // Identifies a block's stills; see `key` in `crates/cli/src/stills.rs`.
   /** @param {string} block */
-  const stillKey = (block) => block.split('\n').reduce((sum, line) => {
-    const words = line.trim().split(/\s+/);
-    if (['', 'caption', 'check', 'poster', 'poster-dark'].includes(words[0])) return sum;
-    const text = words[0] === 'lesson-src' ? words.at(-1).split('/').pop() : words.join(' ');
-    return (sum + new TextEncoder().encode(text).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5)) >>> 0;
-  }, 0);
+  const stillKey = (block) =>
+    block.split('\n').reduce((sum, line) => {
+      const words = line.trim().split(/\s+/);
+      if (['', 'caption', 'check', 'poster', 'poster-dark'].includes(words[0])) return sum;
+      const text = words[0] === 'lesson-src' ? words.at(-1).split('/').pop() : words.join(' ');
+      return (
+        (sum +
+          new TextEncoder()
+            .encode(text)
+            .reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5)) >>>
+        0
+      );
+    }, 0);
 
   // Returns the id of the lab in a run spec or link.
   /** @param {string} link */
-  const labOf = (link) => link.slice(link.indexOf('#') + 1).replace('practice:', '').split(/[:/]/)[0].trim();
+  const labOf = (link) =>
+    link
+      .slice(link.indexOf('#') + 1)
+      .replace('practice:', '')
+      .split(/[:/]/)[0]
+      .trim();
 
   // Returns the commands that bring a new frame to `state`. A lesson step that was still playing starts again.
   /** @param {EmbedState} state */
-  const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson, clipUs }) => [
-    speed !== null && `speed ${speed}`,
-    lesson && `lesson-step ${lesson.step}`,
-    ...(lesson?.isAnimating ? [paused && 'pause'] : [
-      lesson && 'skip',
-      Number.isInteger(lesson?.choice) ? `choose ${lesson.choice}` : lesson && ended && 'reveal',
-      lesson && ended && 'next',
-      Number.isInteger(clipUs) ? `clip-time ${clipUs}` : `restore ${run} ${step} ${timeUs}`,
-      !paused && 'play',
-    ]),
-  ].filter(Boolean);
+  const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson, clipUs }) =>
+    [
+      speed !== null && `speed ${speed}`,
+      lesson && `lesson-step ${lesson.step}`,
+      ...(lesson?.isAnimating
+        ? [paused && 'pause']
+        : [
+            lesson && 'skip',
+            Number.isInteger(lesson?.choice) ? `choose ${lesson.choice}` : lesson && ended && 'reveal',
+            lesson && ended && 'next',
+            Number.isInteger(clipUs) ? `clip-time ${clipUs}` : `restore ${run} ${step} ${timeUs}`,
+            !paused && 'play',
+          ]),
+    ].filter(Boolean);
 
   /** @param {HTMLElement} element */
   const childrenOf = (element) => /** @type {HTMLElement[]} */ ([...element.children]);
@@ -288,27 +368,41 @@
     const style = getComputedStyle(slide);
     // A slide of reveal.js grows with its content. The deck has the limit, which may be a percentage.
     const configured = style.getPropertyValue('--slide-height');
-    const height = configured.endsWith('px') ? parseFloat(configured) : (slide.closest('.slides') ?? slide).clientHeight;
+    const height = configured.endsWith('px')
+      ? parseFloat(configured)
+      : (slide.closest('.slides') ?? slide).clientHeight;
     // Quarto positions footnotes over the bottom of the slide.
-    const notes = childrenOf(slide).find((child) => child.matches('aside') && !isInFlow(child) && child.offsetTop > height / 2);
+    const notes = childrenOf(slide).find(
+      (child) => child.matches('aside') && !isInFlow(child) && child.offsetTop > height / 2,
+    );
     return (notes?.offsetTop ?? height - parseFloat(style.paddingBottom)) - parseFloat(style.paddingTop);
   };
 
   /** @param {HTMLElement} element */
-  const isInFlow = (element) => element.offsetHeight > 0 && !/absolute|fixed/.test(getComputedStyle(element).position);
+  const isInFlow = (element) =>
+    element.offsetHeight > 0 && !/absolute|fixed/.test(getComputedStyle(element).position);
 
   // Returns an element's children, looking through those without a box of their own, such as Quarto's columns.
   /** @param {HTMLElement} element @returns {HTMLElement[]} */
-  const childBoxes = (element) => childrenOf(element)
-    .flatMap((child) => (/^(inline|contents)$/.test(getComputedStyle(child).display) && child.querySelector('div, fault-scope') ? childBoxes(child) : child));
+  const childBoxes = (element) =>
+    childrenOf(element).flatMap((child) =>
+      /^(inline|contents)$/.test(getComputedStyle(child).display) && child.querySelector('div, fault-scope')
+        ? childBoxes(child)
+        : child,
+    );
 
   // Measures a slide's content. Unlike `scrollHeight`, this ignores headers, footers and vertical centring.
   /** @param {HTMLElement} slide */
   const contentHeight = (slide) => {
-    const edges = childBoxes(slide).filter(isInFlow).flatMap((child) => {
-      const { marginTop, marginBottom } = getComputedStyle(child);
-      return [child.offsetTop - parseFloat(marginTop), child.offsetTop + Math.max(child.scrollHeight, child.offsetHeight + parseFloat(marginBottom))];
-    });
+    const edges = childBoxes(slide)
+      .filter(isInFlow)
+      .flatMap((child) => {
+        const { marginTop, marginBottom } = getComputedStyle(child);
+        return [
+          child.offsetTop - parseFloat(marginTop),
+          child.offsetTop + Math.max(child.scrollHeight, child.offsetHeight + parseFloat(marginBottom)),
+        ];
+      });
     return Math.max(...edges) - Math.min(...edges);
   };
 
@@ -325,7 +419,7 @@
     let low = getComputedStyle(slide).overflowY === 'auto' ? MIN_LAYOUT_HEIGHT_PX : MIN_HEIGHT_ON_SLIDE_PX;
     // Another column may overflow whatever the embeds do.
     const limit = Math.max(available, measureAt(low));
-    for (let high = available; high - low >= 2;) {
+    for (let high = available; high - low >= 2; ) {
       const middle = Math.floor((low + high) / 2);
       if (measureAt(middle) <= limit) low = middle;
       else high = middle;
@@ -382,23 +476,42 @@
       const sheet = new CSSStyleSheet();
       sheet.replaceSync(STYLE);
       root.adoptedStyleSheets = [sheet]; // The page's CSP may forbid style elements.
-      const track = create('div', { className: 'track' }, create('div', { className: 'container' }, this.#viewport));
+      const track = create(
+        'div',
+        { className: 'track' },
+        create('div', { className: 'container' }, this.#viewport),
+      );
       root.append(this.#canvasProbe, ...this.#colorProbes, track, this.#caption);
       // Outside the shadow root, a slide show cannot see that these keys press a button, and would turn the page.
       this.#viewport.addEventListener('keydown', (event) => {
-        if (/** @type {Element} */ (event.target).matches('button') && [' ', 'Enter'].includes(event.key)) event.stopPropagation();
+        if (/** @type {Element} */ (event.target).matches('button') && [' ', 'Enter'].includes(event.key))
+          event.stopPropagation();
       });
     }
 
     // No method may have the name of an attribute: React and Vue would overwrite it with the attribute's value.
-    play() { return this.#command('play'); }
-    pause() { return this.#command('pause'); }
+    play() {
+      return this.#command('play');
+    }
+    pause() {
+      return this.#command('pause');
+    }
     /** @param {string} action */
-    act(action) { return this.#command(`act ${action}`); }
-    highlight(node = '') { return this.#command(`highlight ${node}`); }
-    next() { return this.#command('next'); }
-    previous() { return this.#command('previous'); }
-    reset() { return this.#command('reset'); }
+    act(action) {
+      return this.#command(`act ${action}`);
+    }
+    highlight(node = '') {
+      return this.#command(`highlight ${node}`);
+    }
+    next() {
+      return this.#command('next');
+    }
+    previous() {
+      return this.#command('previous');
+    }
+    reset() {
+      return this.#command('reset');
+    }
     /** @param {{ step?: number, time?: number | string, lessonStep?: number }} target */
     async seek({ step, time, lessonStep } = {}) {
       if (step !== undefined) return this.#command(`step ${step}`);
@@ -407,17 +520,39 @@
       return this.#command(`time ${typeof time === 'number' ? `${time.toFixed(6)}s` : time}`);
     }
 
-    get ready() { return this.#state !== null; }
-    get paused() { return this.#state?.paused ?? true; }
-    get ended() { return this.#state?.ended ?? false; }
-    get currentTime() { return (this.#state?.timeUs ?? 0) / 1e6; }
-    get currentStep() { return this.#state?.step ?? 0; }
-    get currentRun() { return this.#state?.run ?? null; }
-    get lessonStep() { return this.#state?.lesson?.step ?? null; }
-    get verdicts() { return this.#state?.verdicts ?? []; }
-    get nodeColors() { return this.#state?.nodeColors ?? null; }
-    get source() { return this.getAttribute('source'); }
-    set source(text) { this.setAttribute('source', text ?? ''); }
+    get ready() {
+      return this.#state !== null;
+    }
+    get paused() {
+      return this.#state?.paused ?? true;
+    }
+    get ended() {
+      return this.#state?.ended ?? false;
+    }
+    get currentTime() {
+      return (this.#state?.timeUs ?? 0) / 1e6;
+    }
+    get currentStep() {
+      return this.#state?.step ?? 0;
+    }
+    get currentRun() {
+      return this.#state?.run ?? null;
+    }
+    get lessonStep() {
+      return this.#state?.lesson?.step ?? null;
+    }
+    get verdicts() {
+      return this.#state?.verdicts ?? [];
+    }
+    get nodeColors() {
+      return this.#state?.nodeColors ?? null;
+    }
+    get source() {
+      return this.getAttribute('source');
+    }
+    set source(text) {
+      this.setAttribute('source', text ?? '');
+    }
 
     connectedCallback() {
       this.#connection = new AbortController();
@@ -446,15 +581,26 @@
       // The parser may not have reached the children yet.
       const children = new MutationObserver(() => this.#configure());
       children.observe(this, { childList: true, characterData: true, subtree: true });
-      for (const observer of [intersections, proximity, sizes, children]) signal.addEventListener('abort', () => observer.disconnect());
+      for (const observer of [intersections, proximity, sizes, children])
+        signal.addEventListener('abort', () => observer.disconnect());
       addEventListener('message', (event) => this.#onMessage(event), { signal });
       addEventListener('resize', () => this.#updateCard(), { signal });
       // A browser does not wait for this, but the next printout has the picture.
-      addEventListener('beforeprint', () => !this.#snapshot && this.#loadsByItself() && this.#load(), { signal });
-      document.addEventListener('securitypolicyviolation', ({ effectiveDirective, blockedURI, disposition }) => {
-        const isOwnFrame = effectiveDirective === 'frame-src' && !this.#player?.blobUrl && this.#player?.frame?.src.startsWith(blockedURI);
-        if (isOwnFrame && disposition === 'enforce') this.#player.forbiddenBy = 'Content-Security-Policy: frame-src';
-      }, { signal });
+      addEventListener('beforeprint', () => !this.#snapshot && this.#loadsByItself() && this.#load(), {
+        signal,
+      });
+      document.addEventListener(
+        'securitypolicyviolation',
+        ({ effectiveDirective, blockedURI, disposition }) => {
+          const isOwnFrame =
+            effectiveDirective === 'frame-src' &&
+            !this.#player?.blobUrl &&
+            this.#player?.frame?.src.startsWith(blockedURI);
+          if (isOwnFrame && disposition === 'enforce')
+            this.#player.forbiddenBy = 'Content-Security-Policy: frame-src';
+        },
+        { signal },
+      );
       this.#watchPage(signal);
       this.#configure();
       this.#watchSlide(signal);
@@ -475,13 +621,25 @@
     // Reads the attributes and the source, and starts over if they name something else.
     #configure() {
       /** @param {Options} options */
-      const identity = ({ caption, title, poster, loading, load, height, lang, theme, 'poster-dark': _, ...rest }) => JSON.stringify(rest);
+      const identity = ({
+        caption,
+        title,
+        poster,
+        loading,
+        load,
+        height,
+        lang,
+        theme,
+        'poster-dark': _,
+        ...rest
+      }) => JSON.stringify(rest);
       const before = this.#options;
       const options = this.#readOptions();
       this.#options = options;
       const badUrl = URL_ATTRIBUTES.find((name) => options[name] && !allowedUrl(options[name]));
       // A lesson's link names it after the lab, or in the query.
-      const [, lab, lesson] = [options.lesson, this.#fragment()].map((id) => /^([\w-]+)\/([\w-]+)$/.exec(id)).find(Boolean) ?? [];
+      const [, lab, lesson] =
+        [options.lesson, this.#fragment()].map((id) => /^([\w-]+)\/([\w-]+)$/.exec(id)).find(Boolean) ?? [];
       if (lesson) Object.assign(options, { run: lab, lesson });
       options.lesson ??= /^[^#]*[?&]lesson=([\w-]+)/.exec(options.run ?? '')?.[1];
       if (badUrl) options.invalid ??= ['url', badUrl, options[badUrl].slice(0, 100)];
@@ -493,11 +651,18 @@
       this.#viewport.classList.toggle('fitted', this.#isFitted());
       // A chapter's styles reserve the embed's height by these.
       this.toggleAttribute('data-fitted', this.#isFitted());
-      this.toggleAttribute('data-has-inputs', this.#isFitted() && !/^(experiment|setup\s+none)(\s|$)/m.test(options.blockText ?? ''));
-      this.#viewport.classList.toggle('paired', /^variant\s.*,|^[^#\n]*&vs=/m.test(`${options.blockText}\n${this.#fragment()}`));
+      this.toggleAttribute(
+        'data-has-inputs',
+        this.#isFitted() && !/^(experiment|setup\s+none)(\s|$)/m.test(options.blockText ?? ''),
+      );
+      this.#viewport.classList.toggle(
+        'paired',
+        /^variant\s.*,|^[^#\n]*&vs=/m.test(`${options.blockText}\n${this.#fragment()}`),
+      );
       this.#caption.textContent = options.caption ?? '';
       /** @param {Node & Partial<Pick<Element, 'matches'>>} node */
-      const hasCaption = (node) => !node.matches?.(SOURCE_CHILD) && node.nodeType !== Node.COMMENT_NODE && node.textContent.trim();
+      const hasCaption = (node) =>
+        !node.matches?.(SOURCE_CHILD) && node.nodeType !== Node.COMMENT_NODE && node.textContent.trim();
       // White space between the tags would suppress the slot's fallback content.
       this.#caption.name = [...this.childNodes].some(hasCaption) ? '' : 'unused';
       this.#caption.style.display = this.#caption.name && !options.caption ? 'none' : '';
@@ -518,11 +683,15 @@
       /** @type {Options} */
       const options = Object.fromEntries(names.map((name) => [name, this.getAttribute(name)]));
       // Only the command line reads a block's checks.
-      const source = dedent(options.source ?? this.querySelector(SOURCE_CHILD)?.textContent ?? '').replace(/^check( .*)?$/gm, '');
+      const source = dedent(options.source ?? this.querySelector(SOURCE_CHILD)?.textContent ?? '').replace(
+        /^check( .*)?$/gm,
+        '',
+      );
       const seen = new Set();
       /** @param {string} name @param {string} value @param {number} index */
       const set = (name, value, index) => {
-        if (name === 'height' && !/^[1-9]\d*(px)?$/.test(value)) options.invalid ??= ['height', index + 1, value];
+        if (name === 'height' && !/^[1-9]\d*(px)?$/.test(value))
+          options.invalid ??= ['height', index + 1, value];
         else if (CHOICES[name]?.test(value) === false || seen.has(name)) options.blockText = source;
         else options[name] = value;
         seen.add(name);
@@ -534,13 +703,17 @@
       };
       if (/^step\s*$/m.test(source)) {
         // An attribute leaves a blank line, so that errors in the lesson keep their line numbers.
-        const lessonText = source.split('\n').map((line, index) => {
-          const [, name, value] = /^(\S*)\s*(.*)/.exec(line.trimEnd());
-          if (!DISPLAY_ATTRIBUTES.includes(name)) return line;
-          set(name, value, index);
-          return '';
-        }).join('\n');
-        if (SETUP_LINE.test(source) || /^lab(\s|$)/m.test(source)) options.blockText = wholeBlock(/^(lab|run)\s/m.test(source));
+        const lessonText = source
+          .split('\n')
+          .map((line, index) => {
+            const [, name, value] = /^(\S*)\s*(.*)/.exec(line.trimEnd());
+            if (!DISPLAY_ATTRIBUTES.includes(name)) return line;
+            set(name, value, index);
+            return '';
+          })
+          .join('\n');
+        if (SETUP_LINE.test(source) || /^lab(\s|$)/m.test(source))
+          options.blockText = wholeBlock(/^(lab|run)\s/m.test(source));
         return Object.assign(options, { lessonText });
       }
       const lines = source.split('\n').map((line) => line.trim());
@@ -548,7 +721,8 @@
       let [isForFrame, namesRun] = [false, false];
       lines.forEach((line, index) => {
         if (!line || line.startsWith('# ')) return;
-        const isSpec = index === first && !/\s/.test(line) && !BLOCK_ATTRIBUTES.includes(line) && !SETUP_LINE.test(line);
+        const isSpec =
+          index === first && !/\s/.test(line) && !BLOCK_ATTRIBUTES.includes(line) && !SETUP_LINE.test(line);
         const [, name, value] = /^(\S*)\s*(.*)/.exec(isSpec ? `run ${line}` : line);
         if (!namesRun && (name === 'run' || name === 'lab')) {
           // This line replaces both attributes.
@@ -557,7 +731,8 @@
           namesRun = true;
         }
         // The frame also explains an unknown line or lab, and refuses a lab together with a run.
-        isForFrame ||= !BLOCK_ATTRIBUTES.includes(name) || (name === 'lab' && !Object.hasOwn(LAB_TITLES, labOf(value)));
+        isForFrame ||=
+          !BLOCK_ATTRIBUTES.includes(name) || (name === 'lab' && !Object.hasOwn(LAB_TITLES, labOf(value)));
         if (BLOCK_ATTRIBUTES.includes(name)) set(name, value, index);
       });
       if (isForFrame || (options.run && options.lab)) options.blockText = wholeBlock(namesRun);
@@ -573,7 +748,8 @@
     // Returns what the element shows, as a key of STRINGS.
     #kind() {
       const { lessonText, lesson, run } = this.#options;
-      if (lessonText || lesson || this.#lessonUrl() || run?.includes('lesson=')) return this.#isSet('clip') ? 'run' : 'lesson';
+      if (lessonText || lesson || this.#lessonUrl() || run?.includes('lesson='))
+        return this.#isSet('clip') ? 'run' : 'lesson';
       return run?.includes('practice:') ? 'practice' : 'run';
     }
 
@@ -584,7 +760,11 @@
     // Returns whether the embed is a setup, an experiment or an exercise, whose frame reports its height.
     #isFitted() {
       const { run, blockText } = this.#options;
-      return this.#isSet('exercise') || /(^|#)setup:/.test(run ?? '') || /^(setup|experiment)(\s|$)/m.test(blockText ?? '');
+      return (
+        this.#isSet('exercise') ||
+        /(^|#)setup:/.test(run ?? '') ||
+        /^(setup|experiment)(\s|$)/m.test(blockText ?? '')
+      );
     }
 
     // Returns whether the embed is a clip, a lesson or practice questions, which can be started and resumed.
@@ -599,7 +779,9 @@
 
     // Returns whether the card gives way to a frame without a click. An error's card does not.
     #loadsByItself() {
-      return Boolean((this.#snapshot || !this.#waitsForClick()) && this.#viewport.querySelector('button.card'));
+      return Boolean(
+        (this.#snapshot || !this.#waitsForClick()) && this.#viewport.querySelector('button.card'),
+      );
     }
 
     #lessonUrl() {
@@ -620,7 +802,9 @@
       this.#unloadTimer = undefined;
       for (const { reject } of player ? [player, ...player.commands.values()] : []) reject(reason);
       if (player?.blobUrl) URL.revokeObjectURL(player.blobUrl);
-      const hadFocus = childrenOf(this.#viewport).some((child) => child.contains(this.shadowRoot.activeElement));
+      const hadFocus = childrenOf(this.#viewport).some((child) =>
+        child.contains(this.shadowRoot.activeElement),
+      );
       this.#viewport.replaceChildren(content);
       if (hadFocus) (this.#viewport.querySelector('button') ?? this.#viewport).focus({ preventScroll: true });
     }
@@ -641,9 +825,20 @@
       if (!this.#player && this.#viewport.querySelector('button.card')) return this.#updateCard();
       const icon = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
       icon.setAttribute('viewBox', '0 0 64 64');
-      icon.appendChild(document.createElementNS(icon.namespaceURI, 'path')).setAttribute('d', 'M25 19l22 13-22 13z');
+      icon
+        .appendChild(document.createElementNS(icon.namespaceURI, 'path'))
+        .setAttribute('d', 'M25 19l22 13-22 13z');
       const [sentence, start] = ['sentence', 'start'].map((name) => create('span', { className: name }));
-      const text = create('div', { className: 'text' }, create('b'), create('span'), sentence, start, icon, create('span', { className: 'brand' }, 'Faultscope'));
+      const text = create(
+        'div',
+        { className: 'text' },
+        create('b'),
+        create('span'),
+        sentence,
+        start,
+        icon,
+        create('span', { className: 'brand' }, 'Faultscope'),
+      );
       // A browser requests a lazy image that is hidden only in order to print it.
       const printed = create('img', { className: 'printed', alt: '', hidden: true, loading: 'lazy' });
       const card = create('button', { type: 'button', className: 'card' }, printed, text);
@@ -666,7 +861,11 @@
       const firstFrame = this.#isLaidOut ? this.#firstFrameUrl() : undefined;
       const isPart = this.#isSet('clip') || this.#isSet('exercise');
       const still = this.#isLaidOut && (isPart || !firstFrame) ? this.#stillUrl() : undefined;
-      const poster = this.#snapshot?.screen || (theme === 'dark' && this.#options['poster-dark']) || this.#options.poster || still;
+      const poster =
+        this.#snapshot?.screen ||
+        (theme === 'dark' && this.#options['poster-dark']) ||
+        this.#options.poster ||
+        still;
       const url = this.#isNear || this.#snapshot || this.#waitsForClick() ? poster || firstFrame : undefined;
       const printed = card.querySelector('img.printed');
       const printUrl = this.#snapshot?.print || this.#options.poster || still || (!isPart && firstFrame);
@@ -693,7 +892,12 @@
       card.ariaLabel = layout === 'poster' ? `${strings.play}: ${title}` : null;
       setText(heading, title);
       const extent = lesson?.isPuzzle ? strings.puzzle : strings.steps(lesson?.stepCount);
-      setText(subheading, layout && lesson ? extent : [title !== lab && lab, strings[loading ? 'loading' : this.#kind()]].filter(Boolean).join(' · '));
+      setText(
+        subheading,
+        layout && lesson
+          ? extent
+          : [title !== lab && lab, strings[loading ? 'loading' : this.#kind()]].filter(Boolean).join(' · '),
+      );
       setText(sentence, layout && lesson ? lesson.sentence : '');
       setText(start, lesson?.isPuzzle ? strings.solve : strings.start);
     }
@@ -702,10 +906,15 @@
     #stillUrl() {
       const hasStills = SCRIPT?.matches('[data-stills], [src$="?stills"]');
       if (!hasStills || this.#kind() === 'practice') return undefined;
-      const lines = BLOCK_ATTRIBUTES.filter((name) => this.hasAttribute(name)).map((name) => `${name} ${this.getAttribute(name)}`);
-      const key = stillKey([this.source ?? this.querySelector(SOURCE_CHILD)?.textContent, ...lines].join('\n'));
+      const lines = BLOCK_ATTRIBUTES.filter((name) => this.hasAttribute(name)).map(
+        (name) => `${name} ${this.getAttribute(name)}`,
+      );
+      const key = stillKey(
+        [this.source ?? this.querySelector(SOURCE_CHILD)?.textContent, ...lines].join('\n'),
+      );
       const layout = childrenOf(this.#viewport)[0].offsetWidth <= MAX_NARROW_WIDTH_PX ? 'narrow' : 'wide';
-      return allowedUrl(`../faultscope-stills/${key}.${layout}.${this.#language()}.svg`, FaultScope.baseUrl)?.href;
+      return allowedUrl(`../faultscope-stills/${key}.${layout}.${this.#language()}.svg`, FaultScope.baseUrl)
+        ?.href;
     }
 
     // Returns the URL of the first frame, if the site has one of the element's lesson or of exactly its run.
@@ -713,8 +922,16 @@
       const { blockText, lessonText, lesson, start, end, single } = this.#options;
       const [, lab, variant] = /^([\w-]+)(:[\w-]+)?$/.exec(this.#fragment()) ?? [];
       // The single-file build may be the only file that is deployed.
-      if (!Object.hasOwn(LAB_TITLES, lab) || blockText || lessonText || this.#lessonUrl() || single !== undefined) return undefined;
-      if (lesson ? !/^[\w-]+$/.test(lesson) : variant || start || end || this.#isSet('clip')) return undefined;
+      if (
+        !Object.hasOwn(LAB_TITLES, lab) ||
+        blockText ||
+        lessonText ||
+        this.#lessonUrl() ||
+        single !== undefined
+      )
+        return undefined;
+      if (lesson ? !/^[\w-]+$/.test(lesson) : variant || start || end || this.#isSet('clip'))
+        return undefined;
       const isNarrow = lesson || childrenOf(this.#viewport)[0].offsetWidth <= MAX_NARROW_WIDTH_PX;
       const name = `${lesson ? `lessons/${lesson}` : 'opening'}.${isNarrow ? 'narrow' : 'wide'}.${this.#language()}`;
       return allowedUrl(`frames/embeds/${lab}/${name}.svg`, this.#siteUrl() ?? 'about:blank')?.href;
@@ -729,16 +946,21 @@
       this.#picture = picture;
       if (!url) return;
       card.prepend(picture.image);
-      picture.image.addEventListener('load', async () => {
-        // A local page cannot read the texts, nor can another origin without CORS headers. It still shows the picture.
-        if (['lesson', 'title'].includes(kind) && !url.startsWith('file:')) {
-          picture.lesson = await fetch(url, { cache: 'force-cache' }).then((response) => response.text())
-            .then((markup) => JSON.parse(/<metadata>(.*)<\/metadata>/.exec(markup)[1]))
-            .catch((reason) => console.debug('fault-scope: cannot read the texts of the lesson:', reason));
-        }
-        picture.layout = kind === 'title' ? '' : kind;
-        this.#updateCard();
-      }, { once: true });
+      picture.image.addEventListener(
+        'load',
+        async () => {
+          // A local page cannot read the texts, nor can another origin without CORS headers. It still shows the picture.
+          if (['lesson', 'title'].includes(kind) && !url.startsWith('file:')) {
+            picture.lesson = await fetch(url, { cache: 'force-cache' })
+              .then((response) => response.text())
+              .then((markup) => JSON.parse(/<metadata>(.*)<\/metadata>/.exec(markup)[1]))
+              .catch((reason) => console.debug('fault-scope: cannot read the texts of the lesson:', reason));
+          }
+          picture.layout = kind === 'title' ? '' : kind;
+          this.#updateCard();
+        },
+        { once: true },
+      );
     }
 
     /** @param {string} message */
@@ -746,7 +968,10 @@
       const retry = create('button', { type: 'button' }, this.#strings().retry);
       retry.addEventListener('click', () => this.#load({ isClicked: true }));
       const text = create('span', { role: 'alert' }, message);
-      this.#replace(create('div', { className: 'card' }, text, this.#options.invalid ? '' : retry), new Error(message));
+      this.#replace(
+        create('div', { className: 'card' }, text, this.#options.invalid ? '' : retry),
+        new Error(message),
+      );
       queueMicrotask(FaultScope.#syncAll);
       this.#reportError(message);
     }
@@ -778,7 +1003,8 @@
       const { blockText, lessonText } = this.#options;
       if (blockText) return textLink('block', blockText);
       if (lessonText) return textLink('lesson', lessonText);
-      if (this.#lessonUrl()) return textLink('lesson', await this.#fetchText(this.#lessonUrl(), (text) => !/^\s*</.test(text)));
+      if (this.#lessonUrl())
+        return textLink('lesson', await this.#fetchText(this.#lessonUrl(), (text) => !/^\s*</.test(text)));
       if (!this.#fragment()) throw new Error(this.#strings().empty);
       return this.#fragment();
     }
@@ -792,7 +1018,10 @@
     // Fetches a file. Development servers answer with their home page if it is missing, hence `isValid`.
     /** @param {string | URL} path @param {(text: string) => boolean} isValid @param {string | URL} reportedUrl */
     async #fetchText(path, isValid, reportedUrl = new URL(path, document.baseURI)) {
-      const text = await fetch(path).then((response) => (response.ok ? response.text() : ''), () => '');
+      const text = await fetch(path).then(
+        (response) => (response.ok ? response.text() : ''),
+        () => '',
+      );
       if (!text || !isValid(text)) throw new Error(this.#strings().missing(reportedUrl));
       return text;
     }
@@ -800,18 +1029,32 @@
     /** @param {Player} player @param {string} link @param {boolean} isClicked */
     #openFrame(player, link, isClicked) {
       const [options, appearance] = [this.#options, this.#appearance()];
-      const params = new URLSearchParams({ managed: '', theme: appearance.theme, lang: this.#language(), appearance: JSON.stringify(appearance) });
+      const params = new URLSearchParams({
+        managed: '',
+        theme: appearance.theme,
+        lang: this.#language(),
+        appearance: JSON.stringify(appearance),
+      });
       for (const name of ['start', 'end', 'speed']) if (options[name]) params.set(name, options[name]);
       if (options.lesson) params.set('lesson', options.lesson);
       for (const name of ['clip', 'exercise']) if (this.#isSet(name)) params.set(name, options[name]);
       if (this.#isSet('loop')) params.set('loop', '');
-      const loopsAtOnce = this.#isSet('loop') && this.#kind() === 'run' && !matchMedia('(prefers-reduced-motion: reduce)').matches;
-      if (this.#state && this.#isPlayable()) for (const command of resumeCommands(this.#state)) params.append('resume', command);
+      const loopsAtOnce =
+        this.#isSet('loop') &&
+        this.#kind() === 'run' &&
+        !matchMedia('(prefers-reduced-motion: reduce)').matches;
+      if (this.#state && this.#isPlayable())
+        for (const command of resumeCommands(this.#state)) params.append('resume', command);
       else if ((isClicked || loopsAtOnce) && this.#isPlayable()) params.set('play', '');
       else if (this.#kind() === 'lesson' && !this.#waitsForClick()) params.set('paused', '');
 
       const pageUrl = this.#pageUrl();
-      const frame = create('iframe', { name: `faultscope?${params}`, title: this.#title(), allow: 'clipboard-write', tabIndex: -1 });
+      const frame = create('iframe', {
+        name: `faultscope?${params}`,
+        title: this.#title(),
+        allow: 'clipboard-write',
+        tabIndex: -1,
+      });
       player.frame = frame;
       if ('sandbox' in options) frame.setAttribute('sandbox', options.sandbox);
       frame.src = `${pageUrl}#${link}`;
@@ -819,10 +1062,16 @@
       // A CDN may serve pages as plain text. The single-file build then runs from a blob, which needs no other file.
       const recover = async () => {
         if (player.blobUrl || pageUrl.startsWith('blob:')) throw new Error(this.#strings().missing(pageUrl));
-        const page = await this.#fetchText(new URL('faultscope.html', pageUrl), (text) => text.includes('id="program"'), pageUrl);
+        const page = await this.#fetchText(
+          new URL('faultscope.html', pageUrl),
+          (text) => text.includes('id="program"'),
+          pageUrl,
+        );
         if (!isSilent()) return;
         // A blob has this page's origin, which only this page's host and the script's may use.
-        const isTrusted = [location.href, FaultScope.baseUrl].some((url) => allowedUrl(url)?.origin === new URL(pageUrl).origin);
+        const isTrusted = [location.href, FaultScope.baseUrl].some(
+          (url) => allowedUrl(url)?.origin === new URL(pageUrl).origin,
+        );
         const sandbox = options.sandbox ?? 'allow-scripts allow-downloads allow-popups';
         if (!isTrusted) frame.setAttribute('sandbox', sandbox.replace(/allow-same-origin/gi, ' '));
         player.blobUrl = URL.createObjectURL(new Blob([page], { type: 'text/html' }));
@@ -830,9 +1079,10 @@
       };
       /** @param {Error} error */
       const fail = async (error) => {
-        const header = player.forbiddenBy ?? await headerAgainstFrames(pageUrl);
+        const header = player.forbiddenBy ?? (await headerAgainstFrames(pageUrl));
         const advice = pageUrl.endsWith('/faultscope.html') ? this.#strings().full : '';
-        if (isSilent()) this.#showError(header ? this.#strings().forbidden(pageUrl, header) : error.message + advice);
+        if (isSilent())
+          this.#showError(header ? this.#strings().forbidden(pageUrl, header) : error.message + advice);
       };
       frame.addEventListener('load', () => {
         // Transfer focus from the card, unless the user moved it during loading.
@@ -840,7 +1090,8 @@
         setTimeout(() => isSilent() && recover().catch(fail), HELLO_TIMEOUT_MS);
       });
       // Safari does not focus a button that is clicked.
-      const takesFocus = isClicked && (this.shadowRoot.activeElement || document.activeElement === document.body);
+      const takesFocus =
+        isClicked && (this.shadowRoot.activeElement || document.activeElement === document.body);
       this.#viewport.append(frame);
       if (!this.#viewport.querySelector('button.card')) this.#revealFrame(player);
       this.#updateCard();
@@ -862,7 +1113,8 @@
         throw new Error(this.#strings().url(src ? 'src' : 'baseUrl', src || FaultScope.baseUrl));
       };
       const baseUrl = this.#siteUrl() ?? fail();
-      const hasOrigin = self.origin !== 'null' && (sandbox === undefined || /\ballow-same-origin\b/.test(sandbox));
+      const hasOrigin =
+        self.origin !== 'null' && (sandbox === undefined || /\ballow-same-origin\b/.test(sandbox));
       const isSingleFile = !hasOrigin || baseUrl.protocol === 'file:' || single !== undefined;
       return (allowedUrl(isSingleFile ? single || 'faultscope.html' : 'embed.html', baseUrl) ?? fail()).href;
     }
@@ -870,7 +1122,11 @@
     /** @param {string} faultscope @param {object} [fields] */
     #post(faultscope, fields) {
       const player = this.#player;
-      if (player?.hasGreeted) player.frame.contentWindow?.postMessage({ faultscope, ...fields }, player.origin === 'null' ? '*' : player.origin);
+      if (player?.hasGreeted)
+        player.frame.contentWindow?.postMessage(
+          { faultscope, ...fields },
+          player.origin === 'null' ? '*' : player.origin,
+        );
     }
 
     /** @param {string} command */
@@ -937,7 +1193,8 @@
       const before = this.#state;
       this.#state = state;
       // No command restores what a figure's narrator has said, or an attempt, so such an embed stays loaded once it was used.
-      player.isKept ||= player.isReady && !this.#isPlayable() && (state.run !== before.run || state.timeUs !== before.timeUs);
+      player.isKept ||=
+        player.isReady && !this.#isPlayable() && (state.run !== before.run || state.timeUs !== before.timeUs);
       if (!player.isReady) {
         Object.assign(player, { isReady: true, preferences: undefined });
         this.#revealFrame(player);
@@ -948,7 +1205,8 @@
       /** @param {string} type */
       const bubbles = (type) => type !== 'ready' || !this.closest('.reveal');
       /** @param {string} type @param {object} [detail] */
-      const emit = (type, detail) => this.dispatchEvent(new CustomEvent(type, { detail, bubbles: bubbles(type), composed: true }));
+      const emit = (type, detail) =>
+        this.dispatchEvent(new CustomEvent(type, { detail, bubbles: bubbles(type), composed: true }));
       const { lesson } = state;
       if (!before) emit('ready');
       if (state.paused !== (before?.paused ?? true)) emit(state.paused ? 'pause' : 'play');
@@ -957,7 +1215,8 @@
         emit('lessonstep', { step: lesson.step, count: lesson.count, text: lesson.text });
       }
       for (const verdict of state.verdicts.filter(({ violated }) => violated)) {
-        if (!before?.verdicts.some((old) => old.property === verdict.property && old.violated)) emit('violation', verdict);
+        if (!before?.verdicts.some((old) => old.property === verdict.property && old.violated))
+          emit('violation', verdict);
       }
       if (lesson?.isGoalReached && !before?.lesson?.isGoalReached) emit('goal');
       if (state.ended && !before?.ended) emit('ended');
@@ -970,7 +1229,14 @@
       this.#viewport.focus({ preventScroll: true });
       const keyCode = { PageUp: 33, PageDown: 34 }[key];
       if (!keyCode) return;
-      const event = new KeyboardEvent('keydown', { key, code: key, keyCode, which: keyCode, bubbles: true, cancelable: true });
+      const event = new KeyboardEvent('keydown', {
+        key,
+        code: key,
+        keyCode,
+        which: keyCode,
+        bubbles: true,
+        cancelable: true,
+      });
       if (this.dispatchEvent(event)) scrollBy(0, (key === 'PageUp' ? -0.9 : 0.9) * innerHeight);
     }
 
@@ -986,7 +1252,14 @@
     // Returns whether the reader sees this embed's card, and waits for its frame. Its observers may not have reported yet.
     #isAwaited() {
       const { top, right, bottom, left } = this.getBoundingClientRect();
-      return bottom > 0 && right > 0 && top < innerHeight && left < innerWidth && this.#isShown() && this.#loadsByItself();
+      return (
+        bottom > 0 &&
+        right > 0 &&
+        top < innerHeight &&
+        left < innerWidth &&
+        this.#isShown() &&
+        this.#loadsByItself()
+      );
     }
 
     #syncVisibility() {
@@ -1000,7 +1273,8 @@
       if (!player) {
         if (!isNear || !this.#loadsByItself()) return;
         // The embeds in view have the connection to themselves.
-        if (isVisible || ![...FaultScope.#connected].some((embed) => embed !== this && embed.#isAwaited())) this.#load();
+        if (isVisible || ![...FaultScope.#connected].some((embed) => embed !== this && embed.#isAwaited()))
+          this.#load();
         return;
       }
       if (player.hasGreeted && player.isVisible !== isVisible) {
@@ -1026,13 +1300,17 @@
         if (!this.offsetWidth) return;
         const embeds = [...slide.querySelectorAll('fault-scope')].filter((embed) => #viewport in embed);
         const before = height;
-        height = fitViewports(slide, embeds.map((embed) => embed.#viewport));
+        height = fitViewports(
+          slide,
+          embeds.map((embed) => embed.#viewport),
+        );
         // This makes reveal.js centre the slide again.
         if (height !== before) dispatchEvent(new Event('resize'));
       };
       // Resizing an observed element within the callback is reported as an error.
       const observer = new ResizeObserver(() => requestAnimationFrame(fit));
-      for (const node of [this, slide.closest('.slides') ?? slide, ...childBoxes(slide)]) observer.observe(node);
+      for (const node of [this, slide.closest('.slides') ?? slide, ...childBoxes(slide)])
+        observer.observe(node);
       signal.addEventListener('abort', () => observer.disconnect());
       fit();
     }
@@ -1050,14 +1328,16 @@
         requestAnimationFrame(check);
       };
       const observer = new MutationObserver(sync);
-      for (let node = this.parentElement; node; node = node.parentElement) observer.observe(node, { attributes: true });
+      for (let node = this.parentElement; node; node = node.parentElement)
+        observer.observe(node, { attributes: true });
       for (const node of [this, document.documentElement]) observer.observe(node, { attributes: true });
       observer.observe(document.head, { attributes: true, childList: true, subtree: true });
       signal.addEventListener('abort', () => observer.disconnect());
       matchMedia('(prefers-color-scheme: dark)').addEventListener('change', sync, { signal });
       // Catches all other colour changes, including animated ones; see the transition in STYLE.
       for (const node of [document, this.shadowRoot]) {
-        for (const type of ['transitionend', 'transitioncancel']) node.addEventListener(type, sync, { signal });
+        for (const type of ['transitionend', 'transitioncancel'])
+          node.addEventListener(type, sync, { signal });
       }
     }
 
@@ -1085,9 +1365,16 @@
       const isDark = lightness(text) > (hasColor ? lightness(background) : seemsDark ? 0.4 : 0.7);
       const pageTheme = isDark ? 'dark' : 'light';
       const theme = ['light', 'dark'].includes(this.#options.theme) ? this.#options.theme : pageTheme;
-      const chosen = this.#colorProbes.map((probe, index) => [COLOR_PROPERTIES[index], blend(getComputedStyle(probe).backgroundColor)]);
+      const chosen = this.#colorProbes.map((probe, index) => [
+        COLOR_PROPERTIES[index],
+        blend(getComputedStyle(probe).backgroundColor),
+      ]);
       const followsPage = theme === pageTheme && (hasColor || isDark === seemsDark);
-      return { theme, font: fontFamily, colors: { ...Object.fromEntries(chosen), ...(followsPage && { background, text }) } };
+      return {
+        theme,
+        font: fontFamily,
+        colors: { ...Object.fromEntries(chosen), ...(followsPage && { background, text }) },
+      };
     }
 
     #language() {
@@ -1108,19 +1395,29 @@
       const [, inline, block = ''] = this.#options.lessonText?.match(/^title\b(.*)((?:\r?\n .*)*)/m) ?? [];
       /** @param {string} key */
       const text = (key) => block.match(new RegExp(`^ +${key}: *(.*)`, 'm'))?.[1];
-      const lessonTitle = text(this.#language().slice(0, 2)) || inline?.trim() || text('text') || text('(?:en|zh)');
-      return this.getAttribute('aria-label') || this.#options.title || lessonTitle || this.#picture.lesson?.title || this.#labTitle() || 'Faultscope';
+      const lessonTitle =
+        text(this.#language().slice(0, 2)) || inline?.trim() || text('text') || text('(?:en|zh)');
+      return (
+        this.getAttribute('aria-label') ||
+        this.#options.title ||
+        lessonTitle ||
+        this.#picture.lesson?.title ||
+        this.#labTitle() ||
+        'Faultscope'
+      );
     }
   }
 
   customElements.define('fault-scope', FaultScope);
 
   // Fenced blocks. A framework may own the block, so it is hidden rather than removed.
-  const BLOCKS = '.language-faultscope, .lang-faultscope, .highlight-faultscope, .src-faultscope, pre.faultscope, code.faultscope, '
-    + '[data-language=faultscope], [data-lang=faultscope], pre[lang=faultscope]';
+  const BLOCKS =
+    '.language-faultscope, .lang-faultscope, .highlight-faultscope, .src-faultscope, pre.faultscope, code.faultscope, ' +
+    '[data-language=faultscope], [data-lang=faultscope], pre[lang=faultscope]';
   // The boxes that Marp, Pandoc, Quarto, Starlight, rustdoc and Rspress draw around code.
-  const WRAPPERS = 'pre, marp-pre, div.sourceCode, .code-copy-outer-scaffold, .code-with-filename, '
-    + '.expressive-code > figure, .example-wrap, .rp-codeblock';
+  const WRAPPERS =
+    'pre, marp-pre, div.sourceCode, .code-copy-outer-scaffold, .code-with-filename, ' +
+    '.expressive-code > figure, .example-wrap, .rp-codeblock';
   const HYDRATION_POLL_MS = 100;
   /** @type {Map<HTMLElement, HTMLElement & { source: string }>} */
   const embeds = new Map();
@@ -1133,7 +1430,12 @@
 
   /** @param {HTMLElement} block */
   const blockText = (block) => {
-    const code = (block.querySelector('code') ?? block.querySelector('.code pre') ?? block.querySelector('pre') ?? block).cloneNode(true);
+    const code = (
+      block.querySelector('code') ??
+      block.querySelector('.code pre') ??
+      block.querySelector('pre') ??
+      block
+    ).cloneNode(true);
     for (const number of code.querySelectorAll('.linenos')) number.remove();
     // Some highlighters make each line an element, without a line break in the text.
     const lines = [...code.querySelectorAll('.token-line, .ec-line')];
@@ -1145,12 +1447,15 @@
   const upgradeBlocks = () => {
     // Docusaurus and VitePress report an error if the page changes before they hydrate it. Hydrating changes the
     // document, which calls this function again.
-    const isHydrating = document.documentElement.dataset.hasHydrated === 'false'
-      || (globalThis.__VP_SITE_DATA__ && !document.getElementById('app')?.__vue_app__);
+    const isHydrating =
+      document.documentElement.dataset.hasHydrated === 'false' ||
+      (globalThis.__VP_SITE_DATA__ && !document.getElementById('app')?.__vue_app__);
     if (isHydrating || document.readyState === 'loading') return;
     // A notebook's output has this script, but no site from which a Markdown cell could load.
     if (!SCRIPT?.src && FaultScope.baseUrl === './' && document.querySelector('.jp-Cell')) return;
-    const outermost = [...document.querySelectorAll(BLOCKS)].filter((block) => !block.parentElement.closest(`${BLOCKS}, fault-scope`));
+    const outermost = [...document.querySelectorAll(BLOCKS)].filter(
+      (block) => !block.parentElement.closest(`${BLOCKS}, fault-scope`),
+    );
     const blocks = new Set(outermost.map(withWrappers));
     for (const [block, embed] of embeds) {
       if (blocks.has(block)) continue;
@@ -1161,10 +1466,14 @@
     // A page that is restored from a copy, as by Turbo or htmx, has copies of the embeds too.
     /** @type {Set<HTMLElement>} */
     const current = new Set(embeds.values());
-    for (const embed of document.querySelectorAll('fault-scope[data-from-block]')) if (!current.has(embed)) embed.remove();
+    for (const embed of document.querySelectorAll('fault-scope[data-from-block]'))
+      if (!current.has(embed)) embed.remove();
     for (const block of blocks) {
       // Rspress hydrates without changing the document. React marks each element that it has adopted.
-      if (block.closest('#__rspress_root') && !Object.keys(block).some((key) => key.startsWith('__reactFiber'))) {
+      if (
+        block.closest('#__rspress_root') &&
+        !Object.keys(block).some((key) => key.startsWith('__reactFiber'))
+      ) {
         scheduleUpgrade(HYDRATION_POLL_MS);
         continue;
       }
@@ -1186,7 +1495,12 @@
       upgradeBlocks();
     }, delayMs);
   };
-  const changes = { childList: true, characterData: true, subtree: true, attributeFilter: ['data-has-hydrated'] };
+  const changes = {
+    childList: true,
+    characterData: true,
+    subtree: true,
+    attributeFilter: ['data-has-hydrated'],
+  };
   new MutationObserver(() => scheduleUpgrade()).observe(document, changes);
   document.addEventListener('readystatechange', () => scheduleUpgrade());
   scheduleUpgrade();

@@ -28,7 +28,10 @@
     if (!lesson) return [[`${lab}/${fragment === lab ? `opening${suffix}` : 'default'}.${size}`, '.diagram']];
     root.dataset.lesson = lesson;
     // The app needs only this lesson of the lab's bundle, unless the link changes before it starts.
-    const forget = faultscopeHost.prefetchText(`lessons/${lab}.json`, `frames/${lab}/lessons/${lesson}.json?v=${version}`);
+    const forget = faultscopeHost.prefetchText(
+      `lessons/${lab}.json`,
+      `frames/${lab}/lessons/${lesson}.json?v=${version}`,
+    );
     addEventListener('hashchange', forget, { once: true });
     return [[`${lab}/lessons/${lesson}${suffix}.${size}`, '.diagram']];
   };
@@ -36,7 +39,11 @@
   // Keeps a frame in the element that matches `selector`, which the app replaces, until a canvas there is painted.
   /** @param {string} markup @param {string} selector */
   const show = (markup, selector) => {
-    const frame = Object.assign(document.createElement('div'), { className: 'first-frame', translate: false, innerHTML: markup });
+    const frame = Object.assign(document.createElement('div'), {
+      className: 'first-frame',
+      translate: false,
+      innerHTML: markup,
+    });
     const remove = () => {
       observer.disconnect();
       frame.remove();
@@ -44,7 +51,12 @@
     const update = () => {
       const container = document.querySelector(selector);
       // Without a container, the app shows another page, or the shell is not complete yet.
-      if (container ? container.querySelector('canvas[data-painted]') : document.querySelector('#app > :not(.shell)')) remove();
+      if (
+        container
+          ? container.querySelector('canvas[data-painted]')
+          : document.querySelector('#app > :not(.shell)')
+      )
+        remove();
       else if (container && frame.parentNode !== container) container.append(frame);
     };
     const observer = new MutationObserver(update);

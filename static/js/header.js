@@ -24,16 +24,24 @@
     menu?.querySelector('summary').focus();
   };
   for (const type of ['pointerdown', 'focusin']) {
-    document.addEventListener(type, ({ target }) => {
-      const menu = openMenu();
-      if (menu && !menu.closest('.dropdown').contains(/** @type {Node} */ (target))) menu.open = false;
-    }, true);
+    document.addEventListener(
+      type,
+      ({ target }) => {
+        const menu = openMenu();
+        if (menu && !menu.closest('.dropdown').contains(/** @type {Node} */ (target))) menu.open = false;
+      },
+      true,
+    );
   }
-  document.addEventListener('keydown', (event) => {
-    if (event.key !== 'Escape' || !openMenu()) return;
-    event.stopPropagation();
-    closeMenu();
-  }, true);
+  document.addEventListener(
+    'keydown',
+    (event) => {
+      if (event.key !== 'Escape' || !openMenu()) return;
+      event.stopPropagation();
+      closeMenu();
+    },
+    true,
+  );
 
   // Records the address that a link is about to leave, which the app has just brought up to date.
   const rememberPlace = () => {
@@ -74,16 +82,20 @@
     }
   };
 
-  document.addEventListener('click', (event) => {
-    const control = /** @type {Element} */ (event.target).closest('a[href], button');
-    if (!control || root.dataset.embed !== undefined) return;
-    if (!control.matches('.theme-switch')) closeMenu();
-    if (control.matches('[data-static] button')) withStorage(() => switchPreference(control));
-    // A modifier asks the browser for a new tab or window.
-    if (!control.matches('a:not([download])') || event.ctrlKey || event.metaKey || event.shiftKey) return;
-    withStorage(rememberPlace);
-    // Within *Practice*, its link returns to the list of puzzles.
-    if (control.matches('[data-place=practice][aria-current]')) return;
-    if (control.matches(`.places ${RESUMED}`)) withStorage(() => resumePlace(control.closest('a'), event));
-  }, true);
+  document.addEventListener(
+    'click',
+    (event) => {
+      const control = /** @type {Element} */ (event.target).closest('a[href], button');
+      if (!control || root.dataset.embed !== undefined) return;
+      if (!control.matches('.theme-switch')) closeMenu();
+      if (control.matches('[data-static] button')) withStorage(() => switchPreference(control));
+      // A modifier asks the browser for a new tab or window.
+      if (!control.matches('a:not([download])') || event.ctrlKey || event.metaKey || event.shiftKey) return;
+      withStorage(rememberPlace);
+      // Within *Practice*, its link returns to the list of puzzles.
+      if (control.matches('[data-place=practice][aria-current]')) return;
+      if (control.matches(`.places ${RESUMED}`)) withStorage(() => resumePlace(control.closest('a'), event));
+    },
+    true,
+  );
 }

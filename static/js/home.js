@@ -19,7 +19,10 @@ for (const home of document.querySelectorAll('.home')) {
     if (still.dataset.path === path) return;
     still.dataset.path = path;
     still.replaceChildren();
-    const markup = await faultscopeHost.fetchText(path).catch((reason) => console.debug('failed to load a still:', reason)) || '';
+    const markup =
+      (await faultscopeHost
+        .fetchText(path)
+        .catch((reason) => console.debug('failed to load a still:', reason))) || '';
     // Some hosts answer a missing file with a page.
     if (still.dataset.path === path && markup.startsWith('<svg')) still.innerHTML = markup;
   };
@@ -80,7 +83,10 @@ for (const home of document.querySelectorAll('.home')) {
       const lessons = (localStorage.getItem('faultscope.lessons') ?? '').split(' ');
       for (const row of home.querySelectorAll('.topic-list > li')) {
         const total = Number(row.dataset.lessons);
-        const done = Math.min(total, lessons.filter((lesson) => lesson.startsWith(`${row.dataset.topic}/`)).length);
+        const done = Math.min(
+          total,
+          lessons.filter((lesson) => lesson.startsWith(`${row.dataset.topic}/`)).length,
+        );
         if (done) row.querySelector('h3').dataset.done = `✓ ${done} / ${total}`;
       }
     } catch (reason) {
@@ -100,7 +106,9 @@ for (const home of document.querySelectorAll('.home')) {
     root.toggleAttribute('data-offscreen', isOffscreen);
     document.dispatchEvent(new Event('visibilitychange'));
   };
-  const visibility = new IntersectionObserver((entries) => home.isConnected && setOffscreen(!entries.at(-1).isIntersecting));
+  const visibility = new IntersectionObserver(
+    (entries) => home.isConnected && setOffscreen(!entries.at(-1).isIntersecting),
+  );
 
   const followApp = () => {
     // The app empties its element before it first renders.

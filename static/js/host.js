@@ -29,7 +29,8 @@
   };
 
   const startWorker = () => {
-    if (inlineText('glue')) return new Worker(blobUrl([inlineText('glue'), inlineText('worker')], JS_MIME_TYPE));
+    if (inlineText('glue'))
+      return new Worker(blobUrl([inlineText('glue'), inlineText('worker')], JS_MIME_TYPE));
     const url = new URL(metaContent('worker'), document.baseURI).href;
     try {
       return new Worker(url, { type: 'module' });
@@ -53,7 +54,8 @@
   /** @param {string} path */
   const fetchText = async (path) => {
     const inlineFiles = inlineText('files');
-    if (inlineFiles) return JSON.parse(inlineFiles)[path] ?? Promise.reject(new Error(`${path}: not in this file`));
+    if (inlineFiles)
+      return JSON.parse(inlineFiles)[path] ?? Promise.reject(new Error(`${path}: not in this file`));
     const prefetched = await prefetchedFiles.get(path);
     prefetchedFiles.delete(path);
     const response = prefetched?.ok ? prefetched : await fetch(path);
@@ -69,10 +71,11 @@
   const once = (load) => {
     /** @type {Promise<T> | undefined} */
     let result;
-    return () => (result ??= load().catch((reason) => {
-      result = undefined;
-      throw reason;
-    }));
+    return () =>
+      (result ??= load().catch((reason) => {
+        result = undefined;
+        throw reason;
+      }));
   };
 
   // Returns the compiled JavaScript interpreter. `static/js/single-file-bootstrap.js` defines `inlineModule`.
@@ -82,22 +85,30 @@
   });
 
   /** @param {string} tag @param {object} properties */
-  const loadElement = (tag, properties) => new Promise((onload, onerror) => {
-    document.head.append(Object.assign(document.createElement(tag), properties, { onload, onerror }));
-  });
-  const loadEditor = once(async () => inlineText('editor') ?? Promise.all([
-    loadElement('script', { src: metaContent('editor-script') }),
-    loadElement('link', { rel: 'stylesheet', href: metaContent('editor-style') }),
-  ]));
-  const loadVideoEncoder = once(async () => faultscopeHost.createVideoEncoder
-    ?? loadElement('script', { src: metaContent('video-encoder') }));
+  const loadElement = (tag, properties) =>
+    new Promise((onload, onerror) => {
+      document.head.append(Object.assign(document.createElement(tag), properties, { onload, onerror }));
+    });
+  const loadEditor = once(
+    async () =>
+      inlineText('editor') ??
+      Promise.all([
+        loadElement('script', { src: metaContent('editor-script') }),
+        loadElement('link', { rel: 'stylesheet', href: metaContent('editor-style') }),
+      ]),
+  );
+  const loadVideoEncoder = once(
+    async () =>
+      faultscopeHost.createVideoEncoder ?? loadElement('script', { src: metaContent('video-encoder') }),
+  );
 
   /** @returns {Promise<void>} */
-  const nextTask = () => new Promise((resolve) => {
-    const { port1, port2 } = new MessageChannel();
-    port1.onmessage = () => resolve(port1.close());
-    port2.postMessage(null);
-  });
+  const nextTask = () =>
+    new Promise((resolve) => {
+      const { port1, port2 } = new MessageChannel();
+      port1.onmessage = () => resolve(port1.close());
+      port2.postMessage(null);
+    });
 
   // Renders an SVG to a PNG at 2x scale.
   /** @param {string} svg */
@@ -111,7 +122,10 @@
       [canvas.width, canvas.height] = [image.naturalWidth * 2, image.naturalHeight * 2];
       canvas.getContext('2d').drawImage(image, 0, 0, canvas.width, canvas.height);
       return await new Promise((resolve, reject) => {
-        canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new Error('failed to encode the PNG'))), 'image/png');
+        canvas.toBlob(
+          (blob) => (blob ? resolve(blob) : reject(new Error('failed to encode the PNG'))),
+          'image/png',
+        );
       });
     } finally {
       URL.revokeObjectURL(url);
@@ -120,7 +134,8 @@
 
   // Safari allows a write only during the click, so the item gets a promise.
   /** @param {string} svg */
-  const copyAsPng = async (svg) => navigator.clipboard.write([new ClipboardItem({ 'image/png': svgToPng(svg) })]);
+  const copyAsPng = async (svg) =>
+    navigator.clipboard.write([new ClipboardItem({ 'image/png': svgToPng(svg) })]);
 
   // The first paint may show only part of the shell; it is complete by the second frame after that. The timeout covers
   // off-screen iframes, which are never painted, and browsers that do not report paints.
@@ -134,19 +149,31 @@
 
   // Resolves when optional work may run. A busy device is never idle, so the wait is limited.
   const IDLE_TIMEOUT_MS = 1000;
-  const waitForIdle = () => new Promise((resolve) => {
-    if (navigator.connection?.saveData) return;
-    if (globalThis.requestIdleCallback) requestIdleCallback(resolve, { timeout: IDLE_TIMEOUT_MS });
-    else setTimeout(resolve);
-  });
+  const waitForIdle = () =>
+    new Promise((resolve) => {
+      if (navigator.connection?.saveData) return;
+      if (globalThis.requestIdleCallback) requestIdleCallback(resolve, { timeout: IDLE_TIMEOUT_MS });
+      else setTimeout(resolve);
+    });
 
   const started = new Promise((resolve) => {
     addEventListener('faultscope-started', resolve);
   });
   const notifyStarted = () => dispatchEvent(new Event('faultscope-started'));
   globalThis.faultscopeHost = {
-    spawnWorker, prefetchText, fetchText, loadInterpreter, loadEditor, loadVideoEncoder, svgToPng, copyAsPng, nextTask,
-    waitForIdle, waitForShell, notifyStarted, tokens: () => undefined,
+    spawnWorker,
+    prefetchText,
+    fetchText,
+    loadInterpreter,
+    loadEditor,
+    loadVideoEncoder,
+    svgToPng,
+    copyAsPng,
+    nextTask,
+    waitForIdle,
+    waitForShell,
+    notifyStarted,
+    tokens: () => undefined,
   };
 
   // Enables offline use. A waiting update activates once this page has loaded, unless another page still uses the old
@@ -157,7 +184,8 @@
     // On the first visit to a release's folder, the controller is the worker of the site's root.
     const isControlled = serviceWorker.controller?.scriptURL === new URL(script, document.baseURI).href;
     // Listen at once: an update that the previous page requested can activate while this one is starting.
-    if (isControlled) serviceWorker.addEventListener('controllerchange', () => location.reload(), { once: true });
+    if (isControlled)
+      serviceWorker.addEventListener('controllerchange', () => location.reload(), { once: true });
     const waiting = (await serviceWorker.getRegistration())?.waiting;
     await started;
     if (waiting && isControlled) waiting.postMessage('take over if alone');
@@ -165,6 +193,8 @@
   };
   if (metaContent('offline') && !isEmbedded) {
     // Registration can fail for many reasons; the page still works online.
-    registerServiceWorker(metaContent('offline')).catch((reason) => console.debug('failed to register the service worker:', reason));
+    registerServiceWorker(metaContent('offline')).catch((reason) =>
+      console.debug('failed to register the service worker:', reason),
+    );
   }
 }

@@ -20,7 +20,9 @@ addEventListener('fetch', (event) => {
   const { request } = event;
   if (request.method !== 'GET' || !request.url.startsWith(START_URL)) return;
   if (RELEASE_FOLDER.test(request.url.slice(START_URL.length))) return;
-  event.respondWith(respond(request.mode === 'navigate' && isStartUrl(request.url) ? new Request(START_URL) : request));
+  event.respondWith(
+    respond(request.mode === 'navigate' && isStartUrl(request.url) ? new Request(START_URL) : request),
+  );
 });
 
 /** @param {string} url */
@@ -34,7 +36,9 @@ async function respond(request) {
   const cache = await caches.open(CACHE);
   // The book has hundreds of files and no digests, so the server's copy comes first.
   if (request.url.startsWith(BOOK_URL)) {
-    return fetch(request).catch(async () => await cache.match(request, { ignoreVary: true, ignoreSearch: true }) ?? Response.error());
+    return fetch(request).catch(
+      async () => (await cache.match(request, { ignoreVary: true, ignoreSearch: true })) ?? Response.error(),
+    );
   }
   const cached = await cache.match(request, { ignoreVary: true });
   const optional = site.optional.find(([name]) => new URL(name, START_URL).href === request.url);
@@ -47,13 +51,15 @@ async function respond(request) {
 /** @param {string} url */
 async function cacheBookFile(url) {
   const cache = await caches.open(CACHE);
-  if (url.startsWith(BOOK_URL) && !await cache.match(url, { ignoreVary: true })) await cache.add(url);
+  if (url.startsWith(BOOK_URL) && !(await cache.match(url, { ignoreVary: true }))) await cache.add(url);
 }
 
 async function precache() {
   const cache = await caches.open(CACHE);
   try {
-    await Promise.all(site.files.map(async ([name, digest]) => cache.put(name, await fetchVerified(name, digest))));
+    await Promise.all(
+      site.files.map(async ([name, digest]) => cache.put(name, await fetchVerified(name, digest))),
+    );
   } catch (error) {
     await caches.delete(CACHE);
     throw error;
@@ -68,9 +74,13 @@ async function fetchVerified(name, digest) {
     const content = await response.arrayBuffer();
     // Some hosts add a script or comment to every page, so a page states the digest that it was built with.
     const isPage = name === './' || name.endsWith('.html');
-    const isVerified = isPage ? new TextDecoder().decode(content).includes(digest) : (await computeDigest(content)) === digest;
+    const isVerified = isPage
+      ? new TextDecoder().decode(content).includes(digest)
+      : (await computeDigest(content)) === digest;
     if (response.ok && isVerified) {
-      return new Response(content, { headers: { 'Content-Type': response.headers.get('Content-Type') ?? '' } });
+      return new Response(content, {
+        headers: { 'Content-Type': response.headers.get('Content-Type') ?? '' },
+      });
     }
   }
   throw new Error(`${name}: not the file of version ${site.version}`);
@@ -84,7 +94,11 @@ async function computeDigest(content) {
 
 async function deleteOldCaches() {
   const names = await caches.keys();
-  await Promise.all(names.filter((name) => name.startsWith(CACHE_PREFIX) && name !== CACHE).map((name) => caches.delete(name)));
+  await Promise.all(
+    names
+      .filter((name) => name.startsWith(CACHE_PREFIX) && name !== CACHE)
+      .map((name) => caches.delete(name)),
+  );
 }
 
 // A loading page keeps the old worker busy, and a tab that just closed still counts as a client. Without this delay,

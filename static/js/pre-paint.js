@@ -4,7 +4,9 @@
   const root = document.documentElement;
   // `<fault-scope>` passes its options in the frame's name, which survives redirects that drop the query.
   const hasNamedOptions = parent !== window && window.name.startsWith('faultscope?');
-  const params = new URLSearchParams(hasNamedOptions ? window.name.slice('faultscope'.length) : location.search);
+  const params = new URLSearchParams(
+    hasNamedOptions ? window.name.slice('faultscope'.length) : location.search,
+  );
   const isEmbedded = hasNamedOptions || params.has('embed') || root.dataset.embed !== undefined;
   /** @param {string} key */
   const readStorage = (key) => {

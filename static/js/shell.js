@@ -8,7 +8,8 @@
     summary.className = 'linked-lab';
     // The problem describes the lab's usual scenario, which a link's own settings or names may contradict.
     const hasOwnRun = /[;&]|%3B/i.test(location.hash);
-    for (const part of card.querySelectorAll(hasOwnRun ? 'h3' : 'h3, p')) summary.append(part.cloneNode(true));
+    for (const part of card.querySelectorAll(hasOwnRun ? 'h3' : 'h3, p'))
+      summary.append(part.cloneNode(true));
     document.getElementById('loading').before(summary);
   }
   const { dataset } = document.documentElement;
@@ -34,13 +35,16 @@
 
   // The embed page has a smaller style sheet for figures; see `xtask/src/postprocess/embed.rs`.
   /** @param {'figure' | 'player'} kind */
-  const loadStyles = (kind) => new Promise((resolve) => {
-    const link = document.querySelector(`link[rel=${kind}-styles]`);
-    // As with a link in the markup, the browser reports a failure, and the app starts anyway.
-    if (link) Object.assign(link, { onload: resolve, onerror: resolve, rel: 'stylesheet' });
-    else resolve(undefined);
-  });
-  const styled = loadStyles(dataset.figureLab === undefined ? 'player' : 'figure').then(faultscopeHost.waitForShell);
+  const loadStyles = (kind) =>
+    new Promise((resolve) => {
+      const link = document.querySelector(`link[rel=${kind}-styles]`);
+      // As with a link in the markup, the browser reports a failure, and the app starts anyway.
+      if (link) Object.assign(link, { onload: resolve, onerror: resolve, rel: 'stylesheet' });
+      else resolve(undefined);
+    });
+  const styled = loadStyles(dataset.figureLab === undefined ? 'player' : 'figure').then(
+    faultscopeHost.waitForShell,
+  );
   faultscopeHost.waitForShell = () => styled;
   addEventListener('hashchange', () => loadStyles('player'));
 

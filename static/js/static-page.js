@@ -3,7 +3,9 @@
 {
   const root = document.documentElement;
   const unfoldTarget = () => {
-    for (const fold of document.getElementById(location.hash.slice(1))?.querySelectorAll('details.foldout') ?? []) fold.open = true;
+    for (const fold of document.getElementById(location.hash.slice(1))?.querySelectorAll('details.foldout') ??
+      [])
+      fold.open = true;
   };
   const englishTitle = document.title;
   const updateTitle = () => {
@@ -20,7 +22,11 @@ for (const filter of document.querySelectorAll('.term-filter')) {
   const [input, status] = [filter.querySelector('input'), filter.querySelector('[role=status]')];
   // Ignores case, character width, spaces and dashes, so that “two phase” finds “Two-phase commit”.
   /** @param {string} text */
-  const fold = (text) => text.normalize('NFKC').toLowerCase().replace(/[\s\p{Pd}]/gu, '');
+  const fold = (text) =>
+    text
+      .normalize('NFKC')
+      .toLowerCase()
+      .replace(/[\s\p{Pd}]/gu, '');
   // An element's text contains both languages.
   const terms = [...document.querySelectorAll('[data-forms]')].map((element) => ({
     element,
@@ -43,7 +49,8 @@ for (const filter of document.querySelectorAll('.term-filter')) {
     /** @type {HTMLTemplateElement} */
     const template = document.querySelector(found.size > 0 ? '#some-terms' : '#no-terms');
     const message = template.content.cloneNode(true);
-    for (const text of message.children) text.textContent = text.textContent.replace('{count}', String(found.size));
+    for (const text of message.children)
+      text.textContent = text.textContent.replace('{count}', String(found.size));
     status.replaceChildren(words.length > 0 ? message : '');
   };
   input.oninput = update;

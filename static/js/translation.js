@@ -12,7 +12,9 @@
 
 {
   // The elements that a translator treats as part of the surrounding sentence.
-  const INLINE_TAGS = new Set('a abbr b button code dfn em i kbd label mark small span strong sub sup u'.split(' '));
+  const INLINE_TAGS = new Set(
+    'a abbr b button code dfn em i kbd label mark small span strong sub sup u'.split(' '),
+  );
   /** @type {[WeakMap<Node, AppNode>, WeakMap<Node, AppNode[]>, WeakMap<Node, string>]} */
   const [parents, children, texts] = [new WeakMap(), new WeakMap(), new WeakMap()];
   // The elements that are known to be intact. A translator cannot run until the app's current microtask ends.
@@ -31,13 +33,20 @@
     /** @param {Node} node */
     const isOwn = (node) => parents.get(node) === element;
     // Other scripts may add nodes too, but not with translatable text.
-    const actual = [...element.childNodes].filter((/** @type {AppNode} */ node) => isOwn(node) || (node.translate !== false && node.textContent));
-    if (actual.length === expected.length && expected.every((node, index) => node === actual[index] && hasOwnText(node))) return;
+    const actual = [...element.childNodes].filter(
+      (/** @type {AppNode} */ node) => isOwn(node) || (node.translate !== false && node.textContent),
+    );
+    if (
+      actual.length === expected.length &&
+      expected.every((node, index) => node === actual[index] && hasOwnText(node))
+    )
+      return;
     for (const node of actual) if (!isOwn(node)) node.remove();
     let next = null;
     for (const node of [...expected].reverse()) {
       // Moving an element would take the focus from it.
-      if (/** @type {Node} */ (node.parentNode) !== element || node.nextSibling !== next) element.insertBefore(node, next);
+      if (/** @type {Node} */ (node.parentNode) !== element || node.nextSibling !== next)
+        element.insertBefore(node, next);
       if (!hasOwnText(node)) node.data = texts.get(node);
       if (INLINE_TAGS.has(node.localName)) restore(node);
       next = node;

@@ -8,7 +8,11 @@ faultscopeHost.createVideoEncoder = async (canvas, frameMs) => {
   const quality = new Quality({ bitrate: 4_000_000, bitrateMode: 'variable' });
   const { width, height } = canvas;
   // Presentation software accepts only H.264 everywhere.
-  const codec = await Mediabunny.getFirstEncodableVideoCodec(['avc', 'vp9', 'vp8'], { width, height, quality });
+  const codec = await Mediabunny.getFirstEncodableVideoCodec(['avc', 'vp9', 'vp8'], {
+    width,
+    height,
+    quality,
+  });
   if (!codec) return null;
   const format = codec === 'avc' ? new Mp4OutputFormat({ fastStart: 'in-memory' }) : new WebMOutputFormat();
   const output = new Output({ format, target: new BufferTarget() });

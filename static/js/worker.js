@@ -10,13 +10,15 @@ const { promise: ready, resolve: resolveReady } = Promise.withResolvers?.() ?? d
 /** @returns {Pick<PromiseWithResolvers<any>, 'promise' | 'resolve'>} */
 function deferred() {
   let resolve;
-  const promise = new Promise((settle) => { resolve = settle; });
+  const promise = new Promise((settle) => {
+    resolve = settle;
+  });
   return { promise, resolve };
 }
 
 /** @param {{ script?: string, program: WebAssembly.Module }} message */
 async function load({ script, program }) {
-  const glue = globalThis.faultscope ?? await import(script);
+  const glue = globalThis.faultscope ?? (await import(script));
   await glue.default({ module_or_path: program });
   return glue;
 }
@@ -39,9 +41,12 @@ let pendingCall;
 const callPage = (call) => async (argument) => {
   pendingCall = deferred();
   postMessage({ call, argument });
-  return await pendingCall.promise ?? Promise.reject(new Error(`${call} failed in the page`));
+  return (await pendingCall.promise) ?? Promise.reject(new Error(`${call} failed in the page`));
 };
-globalThis.faultscopeHost = { loadInterpreter: callPage('loadInterpreter'), readBinary: callPage('readBinary') };
+globalThis.faultscopeHost = {
+  loadInterpreter: callPage('loadInterpreter'),
+  readBinary: callPage('readBinary'),
+};
 
 // Handle requests one at a time, even while one is waiting for a download.
 /** @type {Promise<unknown>} */
@@ -56,11 +61,13 @@ addEventListener('message', ({ data }) => {
     pendingCall.resolve(data.result);
     return;
   }
-  queue = queue.catch(() => {}).then(async () => {
-    try {
-      postMessage({ id: data.id, text: await handleRequest(await ready, data.text) });
-    } catch (error) {
-      postMessage({ id: data.id, failure: String(error) });
-    }
-  });
+  queue = queue
+    .catch(() => {})
+    .then(async () => {
+      try {
+        postMessage({ id: data.id, text: await handleRequest(await ready, data.text) });
+      } catch (error) {
+        postMessage({ id: data.id, failure: String(error) });
+      }
+    });
 });

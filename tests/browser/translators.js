@@ -3,7 +3,8 @@
 {
   const isTranslatable = (node) => node.nodeType === Node.TEXT_NODE && /[a-z]/.test(node.data);
   const upperCase = (text) => text.replace(/[a-z]/g, (letter) => letter.toUpperCase());
-  const isSentence = (element) => [...element.children].every((child) => getComputedStyle(child).display === 'inline');
+  const isSentence = (element) =>
+    [...element.children].every((child) => getComputedStyle(child).display === 'inline');
 
   // Each translates the text directly inside an element, in which adjacent text nodes count as one.
   const translators = {
@@ -27,12 +28,14 @@
 
   // Translates all text that is new, and returns the number of elements that had some.
   window.translatePage = (name) => {
-    const elements = [...document.querySelectorAll(':is(#app, .home) :not(textarea, svg *)')]
-      .filter((element) => element.translate && [...element.childNodes].some(isTranslatable));
+    const elements = [...document.querySelectorAll(':is(#app, .home) :not(textarea, svg *)')].filter(
+      (element) => element.translate && [...element.childNodes].some(isTranslatable),
+    );
     for (const element of elements) {
       translators[name](element);
       // Another language has another word order.
-      if (isSentence(element) && !element.contains(document.activeElement)) element.append(element.firstChild);
+      if (isSentence(element) && !element.contains(document.activeElement))
+        element.append(element.firstChild);
     }
     return elements.length;
   };

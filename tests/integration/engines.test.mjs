@@ -50,11 +50,13 @@ await once(host.listen(0, '127.0.0.1'), 'listening');
 after(() => host.close());
 
 /** One run of each lab under random faults, as simulated by the native CLI. */
-const nativeRuns = JSON.parse(run([FAULTSCOPE_CLI, 'labs', '--json'])).map(({ id, variants, runs_user_code }) => {
-  // A starter program fails its challenge, and the command with it.
-  const spec = `${id}:${variants[0].id};r1;s7${runs_user_code ? ';code=solution' : ''}`;
-  return JSON.parse(run([FAULTSCOPE_CLI, 'run', spec, '--faults', 'random', '--until', '3s', '--json']));
-});
+const nativeRuns = JSON.parse(run([FAULTSCOPE_CLI, 'labs', '--json'])).map(
+  ({ id, variants, runs_user_code }) => {
+    // A starter program fails its challenge, and the command with it.
+    const spec = `${id}:${variants[0].id};r1;s7${runs_user_code ? ';code=solution' : ''}`;
+    return JSON.parse(run([FAULTSCOPE_CLI, 'run', spec, '--faults', 'random', '--until', '3s', '--json']));
+  },
+);
 
 async function openLab(browser) {
   await browser.get('about:blank');
@@ -66,7 +68,9 @@ async function compareFingerprints(browser) {
   await openLab(browser);
   assert.ok(nativeRuns.length > 0);
   for (const { run, steps, fingerprint } of nativeRuns) {
-    const response = await browser.executeScript((request) => faultscope_request(request), { fingerprint: { run, steps } });
+    const response = await browser.executeScript((request) => faultscope_request(request), {
+      fingerprint: { run, steps },
+    });
     assert.equal(response, `${steps} ${fingerprint}`, run);
   }
 }
@@ -78,18 +82,34 @@ async function playFencedLesson(browser) {
   await browser.wait(() => browser.executeScript((embed) => embed.currentStep > 3, embed), TIMEOUT_MS);
   await browser.executeScript((embed) => embed.seek({ lessonStep: 2 }), embed);
   assert.equal(await browser.executeScript((embed) => embed.lessonStep, embed), 2);
-  await browser.switchTo().frame(await browser.executeScript((embed) => embed.shadowRoot.querySelector('iframe'), embed));
-  await browser.wait(until.elementTextContains(browser.findElement(By.css('body')), 'The primary crashes.'), TIMEOUT_MS);
+  await browser
+    .switchTo()
+    .frame(await browser.executeScript((embed) => embed.shadowRoot.querySelector('iframe'), embed));
+  await browser.wait(
+    until.elementTextContains(browser.findElement(By.css('body')), 'The primary crashes.'),
+    TIMEOUT_MS,
+  );
 }
 
 async function useFigure(browser) {
   await browser.get(`http://127.0.0.1:${portOf(host)}/figure`);
   const embed = await browser.wait(until.elementLocated(By.css('fault-scope')), TIMEOUT_MS);
   await browser.wait(() => browser.executeScript((embed) => embed.ready, embed), TIMEOUT_MS);
-  await browser.switchTo().frame(await browser.executeScript((embed) => embed.shadowRoot.querySelector('iframe'), embed));
-  assert.equal(await browser.executeScript(() => getComputedStyle(document.body).backgroundColor), 'rgb(30, 33, 41)');
-  await browser.executeScript((button) => button.click(), await browser.wait(until.elementLocated(By.css('.direct-controls .btn')), TIMEOUT_MS));
-  await browser.wait(until.elementTextContains(browser.findElement(By.css('.figure-sentence')), 'store-d'), TIMEOUT_MS);
+  await browser
+    .switchTo()
+    .frame(await browser.executeScript((embed) => embed.shadowRoot.querySelector('iframe'), embed));
+  assert.equal(
+    await browser.executeScript(() => getComputedStyle(document.body).backgroundColor),
+    'rgb(30, 33, 41)',
+  );
+  await browser.executeScript(
+    (button) => button.click(),
+    await browser.wait(until.elementLocated(By.css('.direct-controls .btn')), TIMEOUT_MS),
+  );
+  await browser.wait(
+    until.elementTextContains(browser.findElement(By.css('.figure-sentence')), 'store-d'),
+    TIMEOUT_MS,
+  );
 }
 
 for (const [name, { driver, capabilities }] of Object.entries(ENGINES)) {

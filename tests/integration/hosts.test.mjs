@@ -3,7 +3,17 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -14,7 +24,8 @@ import { chromium } from 'playwright-core';
 import { TIMEOUT_MS, freePort, run, withServer } from './processes.mjs';
 import { SCREENS, checkDeck } from './slides.mjs';
 
-const { CHROME, FAULTSCOPE_EXAMPLES, FAULTSCOPE_NPM_TARBALL, FAULTSCOPE_SITE_ARCHIVE, FAULTSCOPE_WHEEL } = process.env;
+const { CHROME, FAULTSCOPE_EXAMPLES, FAULTSCOPE_NPM_TARBALL, FAULTSCOPE_SITE_ARCHIVE, FAULTSCOPE_WHEEL } =
+  process.env;
 const { FAULTSCOPE_CLI, FAULTSCOPE_PLAYER_ARCHIVE } = process.env;
 // The folder OUTPUT is served at SITE_URL, under a sub-path.
 const { FAULTSCOPE_OUTPUT: OUTPUT, FAULTSCOPE_URL: SITE_URL } = process.env;
@@ -41,7 +52,8 @@ const GENERATORS = {
     serve: (port) => [PYTHON, '-m', 'mkdocs', 'serve', '--dev-addr', `127.0.0.1:${port}`],
     // The server adds its live-reload script to every HTML file, and the frame's Content-Security-Policy blocks it.
     serveError: /\/embed\.html\S*: .*inline script/,
-    isRouterReady: () => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/sitemap.xml')),
+    isRouterReady: () =>
+      performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/sitemap.xml')),
     checksPaths: true,
   },
   sphinx: {
@@ -78,7 +90,10 @@ const GENERATORS = {
     deck: 'guide/slides.html',
   },
   revealjs: {
-    install: [NPM_INSTALL, ['npx', 'faultscope', 'copy', 'faultscope', '--labs', 'raft,ring', '--with', 'practice']],
+    install: [
+      NPM_INSTALL,
+      ['npx', 'faultscope', 'copy', 'faultscope', '--labs', 'raft,ring', '--with', 'practice'],
+    ],
     build: ['cp', '-R', '.', OUTPUT],
     links: [],
     deck: 'index.html',
@@ -92,17 +107,40 @@ const GENERATORS = {
 };
 
 // Text that each embed of a nested page shows while it plays. The last embed has no lesson.
-const LESSON_TEXTS = [/(Frankfurt|Dublin|Paris) is the primary of our config store/, /wins the first election/, null];
+const LESSON_TEXTS = [
+  /(Frankfurt|Dublin|Paris) is the primary of our config store/,
+  /wins the first election/,
+  null,
+];
 
-const FIGURES = [{ button: 'Add server', outcome: 'store-d' }, { button: 'Crash Checkout', outcome: 'Restart Checkout' }];
+const FIGURES = [
+  { button: 'Add server', outcome: 'store-d' },
+  { button: 'Crash Checkout', outcome: 'Restart Checkout' },
+];
 
 // A tenth of what every copy had at commit 95391279, and three tenths of a notebook's output.
 const [MAX_LAB_FILES, MAX_LAB_BYTES, MAX_NOTEBOOK_BYTES] = [85, 3_900_000, 2_420_000];
 // A block for each extra, and a function that waits until its frame works.
 const EXTRAS = [
-  { part: 'chart', block: 'lab ring\nexperiment ring-balance', use: (frame) => frame.locator('.block-view svg text').first().waitFor() },
-  { part: 'practice', block: 'lab raft\nsetup', use: (frame) => frame.getByRole('textbox').first().waitFor() },
-  { part: 'puzzle', block: 'raft/two-leaders', use: (frame) => frame.getByRole('button', { name: /Hint|Start/ }).first().waitFor() },
+  {
+    part: 'chart',
+    block: 'lab ring\nexperiment ring-balance',
+    use: (frame) => frame.locator('.block-view svg text').first().waitFor(),
+  },
+  {
+    part: 'practice',
+    block: 'lab raft\nsetup',
+    use: (frame) => frame.getByRole('textbox').first().waitFor(),
+  },
+  {
+    part: 'puzzle',
+    block: 'raft/two-leaders',
+    use: (frame) =>
+      frame
+        .getByRole('button', { name: /Hint|Start/ })
+        .first()
+        .waitFor(),
+  },
 ];
 
 const browser = await chromium.launch({ executablePath: CHROME });
@@ -126,10 +164,14 @@ async function withPage(url, use, expectedError) {
   page.on('console', (message) => {
     const source = message.location().url;
     const text = `${source}: ${message.text()}`;
-    if (message.type() === 'error' && !source.endsWith('/favicon.ico') && !expectedError?.test(text)) errors.push(text);
+    if (message.type() === 'error' && !source.endsWith('/favicon.ico') && !expectedError?.test(text))
+      errors.push(text);
   });
   // A timeout is reported together with the page's errors, which usually explain it.
-  await page.goto(url).then(() => use(page)).catch((error) => errors.push(error.stack));
+  await page
+    .goto(url)
+    .then(() => use(page))
+    .catch((error) => errors.push(error.stack));
   await page.close();
   assert.deepEqual(errors, []);
 }
@@ -157,18 +199,22 @@ async function playAll(page) {
 async function checkSite(url, generator, expectedError) {
   const { links = ['how elections work'], isRouterReady } = generator;
   for (const name of links) {
-    await withPage(url, async (page) => {
-      const link = page.getByRole('link', { name });
-      await link.waitFor();
-      // A link is an ordinary one until the router has started.
-      if (isRouterReady) await page.waitForFunction(isRouterReady);
-      await page.evaluate(() => (window.isFirstDocument = true));
-      await link.click();
-      await playAll(page);
-      assert.equal(await page.evaluate(() => 'isFirstDocument' in window), Boolean(isRouterReady));
-      await page.reload();
-      await playAll(page);
-    }, expectedError);
+    await withPage(
+      url,
+      async (page) => {
+        const link = page.getByRole('link', { name });
+        await link.waitFor();
+        // A link is an ordinary one until the router has started.
+        if (isRouterReady) await page.waitForFunction(isRouterReady);
+        await page.evaluate(() => (window.isFirstDocument = true));
+        await link.click();
+        await playAll(page);
+        assert.equal(await page.evaluate(() => 'isFirstDocument' in window), Boolean(isRouterReady));
+        await page.reload();
+        await playAll(page);
+      },
+      expectedError,
+    );
   }
 }
 
@@ -190,23 +236,36 @@ async function checkFigures(page) {
     const embed = page.locator('fault-scope').nth(index);
     await embed.scrollIntoViewIfNeeded();
     await embed.frameLocator('iframe').getByRole('button', { name: button }).click();
-    await embed.frameLocator('iframe').locator('.figure-sentence, .direct-controls').filter({ hasText: outcome }).waitFor();
+    await embed
+      .frameLocator('iframe')
+      .locator('.figure-sentence, .direct-controls')
+      .filter({ hasText: outcome })
+      .waitFor();
   }
   const last = await page.locator('fault-scope').last().elementHandle();
   for (const colorScheme of ['dark', 'light']) {
     await page.emulateMedia({ colorScheme });
-    await page.waitForFunction(([embed, theme]) => {
-      const { documentElement, body } = embed.shadowRoot.querySelector('iframe').contentDocument;
-      const [own, ...ofPage] = [body, document.body, document.documentElement].map((element) => getComputedStyle(element).backgroundColor);
-      return documentElement.dataset.theme === theme && own === (ofPage.find((color) => color.startsWith('rgb(')) ?? 'rgb(255, 255, 255)');
-    }, [last, colorScheme]);
+    await page.waitForFunction(
+      ([embed, theme]) => {
+        const { documentElement, body } = embed.shadowRoot.querySelector('iframe').contentDocument;
+        const [own, ...ofPage] = [body, document.body, document.documentElement].map(
+          (element) => getComputedStyle(element).backgroundColor,
+        );
+        return (
+          documentElement.dataset.theme === theme &&
+          own === (ofPage.find((color) => color.startsWith('rgb(')) ?? 'rgb(255, 255, 255)')
+        );
+      },
+      [last, colorScheme],
+    );
   }
   await page.setViewportSize({ width: 390, height: 664 });
   await page.waitForFunction((embed) => embed.offsetWidth <= innerWidth, last);
 }
 
 for (const name of FAULTSCOPE_HOSTS?.split(',') ?? Object.keys(GENERATORS)) {
-  const generator = GENERATORS[name] ?? assert.fail(`FAULTSCOPE_HOSTS: “${name}” is not one of ${Object.keys(GENERATORS)}`);
+  const generator =
+    GENERATORS[name] ?? assert.fail(`FAULTSCOPE_HOSTS: “${name}” is not one of ${Object.keys(GENERATORS)}`);
   test(name, async (t) => {
     const cwd = prepareFolders(t);
     const options = { cwd, env: { ...process.env, SITE_URL } };
@@ -221,8 +280,13 @@ for (const name of FAULTSCOPE_HOSTS?.split(',') ?? Object.keys(GENERATORS)) {
       const { status, log } = build();
       assert.equal(status, 0, log);
       assert.doesNotMatch(log, /language.*faultscope/i);
-      if (FAULTSCOPE_KEEP_SITES) cpSync(OUTPUT, join(FAULTSCOPE_KEEP_SITES, name, BASE_PATH), { recursive: true });
-      if (generator.copied) assert.deepEqual(readdirSync(join(OUTPUT, generator.copied.folder, 'frames/embeds')), generator.copied.labs);
+      if (FAULTSCOPE_KEEP_SITES)
+        cpSync(OUTPUT, join(FAULTSCOPE_KEEP_SITES, name, BASE_PATH), { recursive: true });
+      if (generator.copied)
+        assert.deepEqual(
+          readdirSync(join(OUTPUT, generator.copied.folder, 'frames/embeds')),
+          generator.copied.labs,
+        );
       await checkSite(SITE_URL, generator);
     });
 
@@ -238,7 +302,9 @@ for (const name of FAULTSCOPE_HOSTS?.split(',') ?? Object.keys(GENERATORS)) {
       await t.test('development server', async () => {
         const port = await freePort();
         const url = `http://127.0.0.1:${port}${generator.servePath ?? BASE_PATH}`;
-        await withServer(generator.serve(port), options, url, () => checkSite(url, generator, generator.serveError));
+        await withServer(generator.serve(port), options, url, () =>
+          checkSite(url, generator, generator.serveError),
+        );
       });
     }
 
@@ -265,7 +331,10 @@ function checkCopy(command, cwd) {
 
 /** Writes a home page that loads the copy in OUTPUT, and has one block. */
 function writePage(block) {
-  writeFileSync(join(OUTPUT, 'index.html'), `<!doctype html><script src="faultscope/fault-scope.js"></script><pre class="faultscope">${block}</pre>`);
+  writeFileSync(
+    join(OUTPUT, 'index.html'),
+    `<!doctype html><script src="faultscope/fault-scope.js"></script><pre class="faultscope">${block}</pre>`,
+  );
 }
 
 /** Checks the size of a copy with one lab, its link to the lab, and that each other part is either named as missing or works. */
@@ -275,21 +344,29 @@ async function checkParts(command, cwd) {
   assert.throws(() => copy('--labs', 'rafx'), /unknown name "rafx".* raft,/);
   writePage('lab raft\ncontrol crash-leader');
   const site = 'https://example.org/labs/';
-  for (const [expected, ...options] of [[`${SITE_URL}faultscope/`, '--full'], [site, '--site', site], [undefined, '--labs', 'raft']]) {
+  for (const [expected, ...options] of [
+    [`${SITE_URL}faultscope/`, '--full'],
+    [site, '--site', site],
+    [undefined, '--labs', 'raft'],
+  ]) {
     copy(...options);
     await withPage(SITE_URL, async (page) => {
       const link = page.frameLocator('iframe').locator('.full-page-link');
       const href = await link.getAttribute('href');
-      assert.equal(await link.isVisible() ? href.split('#')[0] : undefined, expected);
+      assert.equal((await link.isVisible()) ? href.split('#')[0] : undefined, expected);
     });
   }
-  const files = readdirSync(folder, { recursive: true }).map((path) => statSync(join(folder, path))).filter((it) => it.isFile());
+  const files = readdirSync(folder, { recursive: true })
+    .map((path) => statSync(join(folder, path)))
+    .filter((it) => it.isFile());
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   assert.ok(files.length <= MAX_LAB_FILES && bytes <= MAX_LAB_BYTES, `${files.length} files, ${bytes} bytes`);
   for (const { part, block, use } of EXTRAS) {
     writePage(block);
     copy('--labs', 'raft,ring', '--with', 'frames');
-    await withPage(SITE_URL, (page) => page.frameLocator('iframe').getByText(`“${part}” is not installed`).waitFor());
+    await withPage(SITE_URL, (page) =>
+      page.frameLocator('iframe').getByText(`“${part}” is not installed`).waitFor(),
+    );
     copy('--labs', 'raft,ring', '--with', `frames,${part}`);
     await withPage(SITE_URL, (page) => use(page.frameLocator('iframe')));
   }
@@ -318,13 +395,19 @@ test('npm package', async (t) => {
 
   await t.test('other commands', () => {
     run(['npx', 'faultscope', '--version'], { cwd });
-    assert.throws(() => run(['npx', 'faultscope', 'lesson', 'a.md'], { cwd }), /only the command "copy".*native program/s);
+    assert.throws(
+      () => run(['npx', 'faultscope', 'lesson', 'a.md'], { cwd }),
+      /only the command "copy".*native program/s,
+    );
   });
 
   await t.test('types', () => {
     cpSync(new URL('types.mts', import.meta.url), join(cwd, 'types.mts'));
     const tsc = fileURLToPath(new URL('node_modules/.bin/tsc', import.meta.url));
-    run([tsc, '--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2022', 'types.mts'], { cwd, stdio: 'inherit' });
+    run([tsc, '--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2022', 'types.mts'], {
+      cwd,
+      stdio: 'inherit',
+    });
   });
 
   await t.test('the module does nothing on a server', () => {
@@ -351,7 +434,9 @@ test('Python package', async (t) => {
   await t.test('essays', () => checkEssays([PYTHON, '-m', 'faultscope_embed'], cwd));
 
   await t.test("a figure's address plays in the markup of Jupyter Book", async () => {
-    run([PYTHON, '-m', 'faultscope_embed', 'copy', join(OUTPUT, 'book/faultscope'), '--labs', 'raft'], { cwd });
+    run([PYTHON, '-m', 'faultscope_embed', 'copy', join(OUTPUT, 'book/faultscope'), '--labs', 'raft'], {
+      cwd,
+    });
     cpSync(new URL('jupyter-book.html', import.meta.url), join(OUTPUT, 'book/index.html'));
     await withPage(`${SITE_URL}book/index.html`, async (page) => {
       const frame = page.frameLocator('iframe');
@@ -362,7 +447,15 @@ test('Python package', async (t) => {
   });
 
   const writeOutput = (block) => {
-    const output = run([PYTHON, '-c', 'import sys, faultscope_embed; print(faultscope_embed.Embed(sys.argv[1])._repr_html_())', block], { cwd });
+    const output = run(
+      [
+        PYTHON,
+        '-c',
+        'import sys, faultscope_embed; print(faultscope_embed.Embed(sys.argv[1])._repr_html_())',
+        block,
+      ],
+      { cwd },
+    );
     writeFileSync(join(OUTPUT, 'index.html'), output);
     return String(output);
   };
@@ -380,7 +473,8 @@ test('Python package', async (t) => {
       writeFileSync(join(OUTPUT, name), readFileSync(new URL(name, import.meta.url), 'utf8') + tail);
       return withPage(SITE_URL + name, use);
     };
-    const waitForButton = (parent) => parent.frameLocator('iframe').getByRole('button', { name: 'Crash the leader' }).waitFor();
+    const waitForButton = (parent) =>
+      parent.frameLocator('iframe').getByRole('button', { name: 'Crash the leader' }).waitFor();
     await open('jupyterlab.html', output, async (page) => {
       await waitForButton(page);
       assert.ok(await page.locator('pre').isVisible(), 'a fence should stay code');
@@ -388,12 +482,16 @@ test('Python package', async (t) => {
     await open('marimo.html', '', async (page) => {
       const frame = page.frameLocator('iframe');
       await waitForButton(frame);
-      assert.ok(await frame.locator('html').evaluate((it) => it.scrollHeight > it.clientHeight), 'marimo enlarges only a frame that overflows');
+      assert.ok(
+        await frame.locator('html').evaluate((it) => it.scrollHeight > it.clientHeight),
+        'marimo enlarges only a frame that overflows',
+      );
     });
   });
 
   await t.test('notebook output plays without the site', async () => {
-    const lesson = 'title A\nrun raft:basic;r1;s42\nstep\n  until any.role = leader\n  text: Not </script> markup.';
+    const lesson =
+      'title A\nrun raft:basic;r1;s42\nstep\n  until any.role = leader\n  text: Not </script> markup.';
     const output = writeOutput(lesson);
     assert.ok(output.startsWith('<!doctype html>'), "marimo's frame does not grow in quirks mode");
     assert.ok(output.length <= MAX_NOTEBOOK_BYTES, `${output.length} bytes`);

@@ -32,7 +32,11 @@ export async function freePort() {
 
 /** Starts a server, calls `use` once it responds at `url`, and then stops it together with its children. */
 export async function withServer([program, ...args], options, url, use) {
-  const server = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit'], detached: true, ...options });
+  const server = spawn(program, args, {
+    stdio: ['ignore', 'inherit', 'inherit'],
+    detached: true,
+    ...options,
+  });
   await once(server, 'spawn');
   const exited = once(server, 'exit');
   const isRunning = () => server.exitCode === null && server.signalCode === null;
@@ -40,7 +44,11 @@ export async function withServer([program, ...args], options, url, use) {
   process.once('exit', stop);
   try {
     const signal = AbortSignal.timeout(START_TIMEOUT_MS);
-    const responds = () => fetch(url, { signal, headers: { accept: 'text/html' } }).then(({ ok }) => ok, () => false);
+    const responds = () =>
+      fetch(url, { signal, headers: { accept: 'text/html' } }).then(
+        ({ ok }) => ok,
+        () => false,
+      );
     while (!(await responds())) {
       if (!isRunning()) throw new Error(`${program} exited before responding at ${url}`);
       if (signal.aborted) throw new Error(`${program} did not respond at ${url}`);

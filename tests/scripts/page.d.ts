@@ -77,7 +77,9 @@ declare const faultscope: { default(options: { module_or_path: WebAssembly.Modul
 // The chunk loaders become part of the app's script, which defines these. See `xtask/src/chunks.rs`.
 declare const CHUNKS: Record<string, [path: string, digest: string][]>;
 declare const STREAM_COUNT: number, TERMINATOR: number, ESCAPE: number, OPERAND_STREAMS: number[][];
-declare const wasm: Record<string, (...args: unknown[]) => unknown> & { __indirect_function_table: WebAssembly.Table };
+declare const wasm: Record<string, (...args: unknown[]) => unknown> & {
+  __indirect_function_table: WebAssembly.Table;
+};
 
 // The libraries that the build prepends. Their types are not downloaded.
 // biome-ignore lint/suspicious/noExplicitAny: see above

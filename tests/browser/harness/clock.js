@@ -9,9 +9,11 @@
   // The real time between two looks at a page that waits for the browser, a worker or a frame.
   const POLL_MS = 10;
   const { requestAnimationFrame, setTimeout, clearTimeout } = window;
-  const frames = new Map(), timers = new Map();
+  const frames = new Map(),
+    timers = new Map();
   // Virtual ids start far above the browser's own.
-  let nowMs = 0, lastId = 2 ** 30;
+  let nowMs = 0,
+    lastId = 2 ** 30;
   // Work that ends by itself: downloads, compilations, and timers without a delay, which only yield to the browser.
   const tasks = new Set();
   // The number of downloads and compilations so far.
@@ -25,23 +27,36 @@
 
   // Resolves in a task of its own, and so after every microtask and every message that is already posted.
   /** @returns {Promise<void>} */
-  const nextTask = () => new Promise((resolve) => {
-    const { port1, port2 } = new MessageChannel();
-    port1.onmessage = () => { port1.close(); resolve(); };
-    port2.postMessage(null);
-  });
+  const nextTask = () =>
+    new Promise((resolve) => {
+      const { port1, port2 } = new MessageChannel();
+      port1.onmessage = () => {
+        port1.close();
+        resolve();
+      };
+      port2.postMessage(null);
+    });
 
   // Lets the app render, which it does in microtasks, without letting the browser paint.
-  const flushMicrotasks = async () => { for (let turn = 0; turn < 20; turn++) await null; };
+  const flushMicrotasks = async () => {
+    for (let turn = 0; turn < 20; turn++) await null;
+  };
 
   // Resolves once no task is left, or after `timeoutMs`.
   const finishTasks = async (timeoutMs) => {
-    await new Promise((resolve) => { wakers.push(resolve); setTimeout(resolve, timeoutMs); });
+    await new Promise((resolve) => {
+      wakers.push(resolve);
+      setTimeout(resolve, timeoutMs);
+    });
     await nextTask();
   };
 
   const run = async (callback) => {
-    try { callback(); } catch (error) { reportError(error); }
+    try {
+      callback();
+    } catch (error) {
+      reportError(error);
+    }
     await flushMicrotasks();
   };
 
@@ -52,7 +67,9 @@
 
   const tick = async () => {
     nowMs += FRAME_MS;
-    const due = [...timers].filter(([, { dueMs }]) => dueMs <= nowMs).sort(([, a], [, b]) => a.dueMs - b.dueMs);
+    const due = [...timers]
+      .filter(([, { dueMs }]) => dueMs <= nowMs)
+      .sort(([, a], [, b]) => a.dueMs - b.dueMs);
     // A timeout must not overtake the message that it waits for.
     if (due.length > 0) await nextTask();
     for (const [id, { callback }] of due) if (timers.delete(id)) await run(callback);
@@ -60,19 +77,31 @@
   };
 
   const install = () => {
-    window.requestAnimationFrame = (callback) => { frames.set(++lastId, callback); return lastId; };
-    window.cancelAnimationFrame = (id) => { frames.delete(id); };
+    window.requestAnimationFrame = (callback) => {
+      frames.set(++lastId, callback);
+      return lastId;
+    };
+    window.cancelAnimationFrame = (id) => {
+      frames.delete(id);
+    };
     window.setTimeout = (handler, delayMs, ...args) => {
       const callback = /** @type {Function} */ (handler);
       if (delayMs > 0) {
         timers.set(++lastId, { callback: () => callback(...args), dueMs: nowMs + Number(delayMs) });
         return lastId;
       }
-      const id = setTimeout(() => { endTask(id); callback(...args); });
+      const id = setTimeout(() => {
+        endTask(id);
+        callback(...args);
+      });
       tasks.add(id);
       return id;
     };
-    window.clearTimeout = (id) => { timers.delete(id); clearTimeout(id); endTask(id); };
+    window.clearTimeout = (id) => {
+      timers.delete(id);
+      clearTimeout(id);
+      endTask(id);
+    };
     window.requestIdleCallback = (callback) => window.setTimeout(callback, FRAME_MS);
 
     /** @type {[object, string[]][]} */
@@ -86,7 +115,8 @@
       for (const name of names) {
         const original = owner[name];
         owner[name] = function (...args) {
-          const promise = original.apply(this, args), task = `${name} ${++lastId}`;
+          const promise = original.apply(this, args),
+            task = `${name} ${++lastId}`;
           tasks.add(task);
           loadCount++;
           return promise.finally(() => endTask(task));
@@ -153,16 +183,19 @@
 
     // Advances the clock by `durationMs`, one frame at a time.
     async advance(durationMs) {
-      for (const endMs = nowMs + durationMs; nowMs < endMs;) await (tasks.size > 0 ? finishTasks(1000) : tick());
+      for (const endMs = nowMs + durationMs; nowMs < endMs; )
+        await (tasks.size > 0 ? finishTasks(1000) : tick());
     },
 
     // Resolves once the browser has rendered the page, and the app has reacted to the resulting resize, scroll and
     // media events.
     async settle() {
-      const finishAll = async () => { while (tasks.size > 0) await finishTasks(1000); };
+      const finishAll = async () => {
+        while (tasks.size > 0) await finishTasks(1000);
+      };
       await finishAll();
       // Only a load needs another round. Yew yields after any slow frame, and an animation always has another.
-      for (let seenLoads = -1; seenLoads !== loadCount;) {
+      for (let seenLoads = -1; seenLoads !== loadCount; ) {
         seenLoads = loadCount;
         await document.fonts.ready;
         await new Promise(requestAnimationFrame);

@@ -3,9 +3,15 @@
 
 {
   const { app, link, texts } = document.body.dataset;
-  const [frame, bar, status] = [document.querySelector('iframe'), document.querySelector('header'), document.querySelector('p')];
+  const [frame, bar, status] = [
+    document.querySelector('iframe'),
+    document.querySelector('header'),
+    document.querySelector('p'),
+  ];
   /** @type {HTMLButtonElement[]} */
-  const [retry, back, exit] = ['#retry', '#back', '#exit'].map((selector) => document.querySelector(selector));
+  const [retry, back, exit] = ['#retry', '#back', '#exit'].map((selector) =>
+    document.querySelector(selector),
+  );
 
   // Searches a window's ancestors, and then those of the window that opened them (Run-Time Environment, section 3.3.6).
   /** @type {(view: Window | null, visited?: Window[]) => Window['API']} */
@@ -71,7 +77,11 @@
 
   const connect = () => {
     call('LMSInitialize', '');
-    launch = { studentId: get('core.student_id'), studentName: get('core.student_name'), suspendData: get('suspend_data') };
+    launch = {
+      studentId: get('core.student_id'),
+      studentName: get('core.student_name'),
+      suspendData: get('suspend_data'),
+    };
     const [copiedScore, copiedStatus] = get('core.lesson_location').split(' ');
     score = Math.max(Number(get('core.score.raw')) || 0, Number(copiedScore) || 0);
     isComplete = copiedStatus === 'completed';
@@ -81,7 +91,9 @@
   // Returns the time since this page opened, as a `CMITimespan`.
   const sessionTime = () => {
     const seconds = performance.now() / 1000;
-    return [seconds / 3600, (seconds / 60) % 60, seconds % 60].map((part) => String(Math.floor(part)).padStart(2, '0')).join(':');
+    return [seconds / 3600, (seconds / 60) % 60, seconds % 60]
+      .map((part) => String(Math.floor(part)).padStart(2, '0'))
+      .join(':');
   };
 
   // Sets everything but the work. The score and status never go back, because this browser may lack an omitted program.
@@ -195,7 +207,9 @@
   frame.addEventListener('load', () => {
     if (!frame.contentDocument) return; // Local files have distinct origins.
     frame.contentWindow.addEventListener('hashchange', render);
-    new MutationObserver(render).observe(frame.contentDocument.documentElement, { attributeFilter: ['lang', 'data-theme'] });
+    new MutationObserver(render).observe(frame.contentDocument.documentElement, {
+      attributeFilter: ['lang', 'data-theme'],
+    });
     render();
   });
   retry.addEventListener('click', save);

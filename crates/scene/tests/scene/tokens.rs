@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use faultscope_scene::{FontFamily, Theme, theme};
+use faultscope_scene::{ColorToken, FontFamily, Theme, theme};
 
 const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/css/tokens.css");
 
@@ -27,22 +27,28 @@ fn declarations(css: &str) -> String {
     plain
 }
 
-/// Returns the custom properties in the block for `selector`, which must occur exactly once.
-fn block<'a>(sheet: &'a str, selector: &str) -> BTreeMap<&'a str, &'a str> {
+/// Returns the custom properties in the block for `selector`, which must occur exactly once. The white space
+/// that the formatter puts after commas is removed.
+fn block<'a>(sheet: &'a str, selector: &str) -> BTreeMap<&'a str, String> {
     let found: Vec<_> = sheet.split(selector).skip(1).collect();
     let [after] = found[..] else { panic!("{selector} occurs {} times in tokens.css", found.len()) };
     let (body, _) = after.split_once('}').expect("unterminated block in tokens.css");
     body.split(';')
         .filter_map(|declaration| declaration.split_once(':'))
-        .map(|(name, value)| (name.trim(), value.trim()))
+        .map(|(name, value)| (name.trim(), value.split(',').map(str::trim).collect::<Vec<_>>().join(",")))
         .filter(|(name, _)| name.starts_with("--"))
         .collect()
+}
+
+/// Returns a token's colour as the CSS formatter writes it.
+fn css_color(token: ColorToken, theme: Theme) -> String {
+    theme::hex(token, theme).to_ascii_lowercase()
 }
 
 fn check_theme(sheet: &str, selector: &str, theme: Theme) {
     let found = block(sheet, selector);
     let expected: BTreeMap<_, _> = theme::all_tokens()
-        .map(|color_token| (theme::css_variable(color_token), theme::hex(color_token, theme)))
+        .map(|color_token| (theme::css_variable(color_token), css_color(color_token, theme)))
         .collect();
     assert_eq!(found, expected, "{selector}");
     assert_eq!(expected.len(), 67, "every colour token should have its own CSS variable");
@@ -54,7 +60,7 @@ fn write_colors(css: &mut String, selector: &str, theme: Theme) {
     for token in theme::all_tokens() {
         let (body, _) = css[start..].split_once('}').expect("unterminated block in tokens.css");
         let name = format!("{}:", theme::css_variable(token));
-        let declaration = format!("{name} {}", theme::hex(token, theme));
+        let declaration = format!("{name} {}", css_color(token, theme));
         if let Some(offset) = body.find(&name) {
             let len = body[offset..].find(';').expect("unterminated declaration in tokens.css");
             css.replace_range(start + offset..start + offset + len, &declaration);
@@ -80,6 +86,6 @@ fn colors_and_font_stacks_match_css() {
     }
     let base = block(&sheet, "\n:root {");
     for family in [FontFamily::Sans, FontFamily::Serif, FontFamily::Mono] {
-        assert_eq!(base.get(family.css_variable()), Some(&family.css_font_stack()), "{family:?}");
+        assert_eq!(base[family.css_variable()], family.css_font_stack(), "{family:?}");
     }
 }
