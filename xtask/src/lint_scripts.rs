@@ -1,6 +1,7 @@
-//! `cargo xtask lint-scripts`: type-checks the JavaScript with TypeScript, and lints it and the CSS with Biome.
+//! `cargo xtask lint-scripts`: type-checks the JavaScript with TypeScript. Biome lints it and the CSS, and checks their
+//! formatting.
 //!
-//! Both are native programs, so this needs no Node.js. `biome.jsonc` has the lint rules. `tests/scripts` has the types of
+//! Both are native programs, so this needs no Node.js. `biome.jsonc` has the rules. `tests/scripts` has the types of
 //! the globals, and one TypeScript project for each environment in which scripts run.
 
 use std::path::{Path, PathBuf};
@@ -16,10 +17,15 @@ use crate::{console, workspace};
 const PROJECTS_DIR: &str = "tests/scripts";
 
 /// Runs every check, even if one fails. The programs print their findings.
-pub(crate) fn run() -> Result<()> {
+///
+/// With `should_fix`, Biome first formats the files and applies its safe fixes.
+pub(crate) fn run(should_fix: bool) -> Result<()> {
     let root = workspace::root();
     let mut biome = Command::new(BIOME.ensure_installed()?);
-    biome.args(["lint", "--error-on-warnings"]);
+    biome.args(["check", "--error-on-warnings"]);
+    if should_fix {
+        biome.arg("--write");
+    }
     let mut checks = vec![biome];
     let (typescript, node_types) = (TYPESCRIPT.ensure_installed()?, NODE_TYPES.ensure_installed()?);
     for project in list_projects(&root)? {

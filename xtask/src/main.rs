@@ -79,8 +79,12 @@ enum Task {
     Animations,
     /// Check project-specific source rules
     Tidy,
-    /// Type-check the JavaScript, and lint it and the CSS
-    LintScripts,
+    /// Type-check the JavaScript, and check the lints and formatting of it and the CSS
+    LintScripts {
+        /// Format the files, and apply safe fixes
+        #[arg(long)]
+        fix: bool,
+    },
     /// Print the licence notices of the third-party code in the CLI
     Licenses {
         /// A target triple, such as x86_64-unknown-linux-gnu
@@ -102,7 +106,7 @@ fn main() -> ExitCode {
         Task::Screenshots { only } => screenshots::run(only.as_deref()),
         Task::Animations => featured::write_animations(),
         Task::Tidy => tidy::run(&workspace::root()).map(|()| println!("tidy: no findings")),
-        Task::LintScripts => lint_scripts::run(),
+        Task::LintScripts { fix } => lint_scripts::run(fix),
         Task::Licenses { target } => licenses::cli_notices(&target).map(|text| print!("{text}")),
         Task::Postprocess => postprocess::run(),
     };

@@ -31,7 +31,7 @@ pub(super) enum Step {
     Format,
     /// Check project-specific source rules
     Tidy,
-    /// Type-check the JavaScript, and lint it and the CSS
+    /// Type-check the JavaScript, and check the lints and formatting of it and the CSS
     LintScripts,
     /// Run Clippy for the host
     Lint,
