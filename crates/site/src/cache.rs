@@ -51,6 +51,7 @@ impl Cache {
     }
 
     /// Makes the next run compute an entry again.
+    #[cfg(feature = "cards")]
     pub(crate) fn remove(&self, kind: &str, name: &str) -> Result<()> {
         let file = self.path(kind, name);
         if file.exists() {

@@ -19,17 +19,15 @@ use faultscope_scene::{
     ColorToken, HitTarget, Layer, Pen, Point, Rect, Scene, Shape, Style, SvgOptions, TextStyle, Theme, svg,
 };
 use faultscope_sim::Action;
-use faultscope_site_shared::paths::CARDS_FOLDER;
 use fs_err as fs;
 use rayon::prelude::*;
 
 use crate::cache::Cache;
 use crate::labs::{self, SiteLab};
+use crate::metadata::{CARD, card_path};
 use crate::pictures::paused_options;
 use crate::strings;
 
-/// The card in pixels, at the size that Open Graph's consumers recommend.
-pub(crate) const CARD: Rect = Rect::new(0.0, 0.0, 1200.0, 630.0);
 /// The width of the panel with the title, to the left of the diagram.
 const PANEL_WIDTH_PX: f64 = 400.0;
 const MARGIN_PX: f64 = 32.0;
@@ -41,11 +39,6 @@ const TITLE_LINE_HEIGHT_PX: f64 = 62.0;
 
 /// The lab whose diagram the site's own card shows: two leaders, on either side of a partition.
 const SITE_CARD_LAB: &str = "election";
-
-/// Returns the path in the site of a lab's card, or of the site's.
-pub(crate) fn path(lab: Option<&str>, lang: Lang) -> String {
-    format!("{CARDS_FOLDER}/{}.{}.png", lab.unwrap_or("faultscope"), lang.code())
-}
 
 /// Returns each card's path in the site and its PNG file, and prints a warning for each font that is missing.
 pub(crate) fn render_all(labs: &[&SiteLab], cache: &Cache) -> Result<Vec<(String, Vec<u8>)>> {
@@ -72,7 +65,10 @@ pub(crate) fn render_all(labs: &[&SiteLab], cache: &Cache) -> Result<Vec<(String
     let mut cards = Vec::new();
     for (id, ..) in subjects {
         for lang in Lang::ALL {
-            cards.push((path(id, lang), fs::read(cache.path("cards", name_of(id)).join(file_name(lang)))?));
+            cards.push((
+                card_path(id, lang),
+                fs::read(cache.path("cards", name_of(id)).join(file_name(lang)))?,
+            ));
         }
     }
     Ok(cards)

@@ -5,6 +5,7 @@
 
 mod book;
 mod cache;
+#[cfg(feature = "cards")]
 mod card;
 mod course;
 mod essay;
@@ -21,6 +22,7 @@ mod pictures;
 mod posters;
 mod shell;
 mod static_page;
+#[cfg_attr(not(feature = "cards"), expect(dead_code, reason = "only the cards use their title"))]
 mod strings;
 mod text;
 mod textbooks;
@@ -29,7 +31,7 @@ mod tutorials;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use askama::Template;
 use clap::Parser;
 use faultscope_lesson::puzzle::names;
@@ -56,7 +58,7 @@ struct Options {
     /// Add canonical links and hreflang links for a site published at this address
     #[arg(long, value_name = "URL")]
     base_url: Option<BaseUrl>,
-    /// Render the social cards
+    /// Render the social cards; needs the feature `cards`
     #[arg(long)]
     cards: bool,
     /// Reuse the pictures of a lab from the last run that gave it the same stamp
@@ -81,6 +83,7 @@ fn main() -> ExitCode {
 }
 
 fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> {
+    ensure!(!cards || cfg!(feature = "cards"), "--cards needs a generator with the feature `cards`");
     let write = |path: &str, content: &[u8]| -> Result<()> {
         let path = output.join(path);
         path.parent().map_or(Ok(()), fs::create_dir_all)?;
@@ -125,6 +128,7 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
         write(&path, content.as_bytes())?;
     }
     if cards {
+        #[cfg(feature = "cards")]
         card::render_all(&labs, &cache)?.iter().try_for_each(|(path, png)| write(path, png))?;
     }
     for run in &featured {

@@ -5,9 +5,16 @@
 use anyhow::Result;
 use askama::Template;
 use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_scene::Rect;
 use faultscope_site_shared::{BaseUrl, paths};
 
-use crate::card;
+/// A social card in pixels, at the size that Open Graph's consumers recommend.
+pub(crate) const CARD: Rect = Rect::new(0.0, 0.0, 1200.0, 630.0);
+
+/// Returns the path in the site of a lab's social card, or of the site's.
+pub(crate) fn card_path(lab: Option<&str>, lang: Lang) -> String {
+    format!("{}/{}.{}.png", paths::CARDS_FOLDER, lab.unwrap_or("faultscope"), lang.code())
+}
 
 /// What distinguishes one page of the site. Texts are plain, not HTML.
 #[derive(Clone, Copy, Debug)]
@@ -68,7 +75,7 @@ impl Metadata {
         };
         let tags = HeadTags {
             page,
-            card_url: self.has_cards.then(|| url(&card::path(page.lab, page.lang))),
+            card_url: self.has_cards.then(|| url(&card_path(page.lab, page.lang))),
             canonical_url: self.base_url.is_some().then(|| url(page.path)),
             alternate_urls: self.base_url.as_ref().and(page.translation).map(alternates),
         };
