@@ -4,7 +4,10 @@
 //! [`Variant`](faultscope_lab::Variant), so they never name a protocol.
 //!
 //! A list of labs needs only each lab's [`LabSummary`], which is extracted at compile time. On the web, the
-//! lab itself is loaded on demand as a separate chunk. Native builds include all labs.
+//! lab itself is loaded on demand as a separate chunk. Native builds link the labs directly.
+//!
+//! Each lab with a built-in protocol has a feature, such as `lab-raft`, and `all-labs` enables them all. The lists here
+//! have only the enabled labs, and [`OMITTED_LABS`] names the others. The coding lab is in every build.
 
 pub mod bench;
 pub mod binary;
@@ -89,30 +92,35 @@ pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
 }
 
 macro_rules! catalogue {
-    ($($name:ident => $package:ident $(+ $experiments:ident)?,)*) => {
+    ($($name:ident => $package:ident $(+ $experiments:ident)? if $feature:literal,)*) => {
         /// The labs with built-in protocols. Not available on the web, where it would
         /// defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
-        pub static LABS: &[&Lab] = &[$(&$package::LAB),*];
+        pub static LABS: &[&Lab] = &[$(#[cfg(feature = $feature)] &$package::LAB),*];
+
+        /// The ids of the labs whose features are not enabled. Content that refers to one of them is left out, whereas
+        /// any other unknown id is a mistake.
+        pub static OMITTED_LABS: &[&str] = &[$(#[cfg(not(feature = $feature))] stringify!($name)),*];
 
         /// The summaries of the labs with built-in protocols.
         pub static LAB_SUMMARIES: &[LabSummary] =
-            &[$(LabSummary::from_lab(&$package::LAB)),*];
+            &[$(#[cfg(feature = $feature)] LabSummary::from_lab(&$package::LAB)),*];
 
         /// The id and the opening scenario of every lab, including the coding lab. Opening a link needs no more, so
         /// it does not download the summaries.
         pub static OPENINGS: &[(&str, &str)] = &[
-            $((stringify!($name), $package::LAB.opening),)*
+            $(#[cfg(feature = $feature)] (stringify!($name), $package::LAB.opening),)*
             (CODING_LAB_ID, lab_playground::LAB.opening),
         ];
 
         /// The id and the title of every lab with a built-in protocol, for links that need no more of its summary.
-        pub static TITLES: &[(&str, LocalizedText)] = &[$((stringify!($name), $package::LAB.title)),*];
+        pub static TITLES: &[(&str, LocalizedText)] =
+            &[$(#[cfg(feature = $feature)] (stringify!($name), $package::LAB.title)),*];
 
         /// Returns the practice skills of the lab with this id, easiest first. The playground and unknown labs have none.
         pub fn skills(lab: &str) -> &'static [Skill] {
             match lab {
-                $(stringify!($name) => $package::SKILLS,)*
+                $(#[cfg(feature = $feature)] stringify!($name) => $package::SKILLS,)*
                 _ => &[],
             }
         }
@@ -139,16 +147,18 @@ macro_rules! catalogue {
         }
 
         mod chunks {
-            use super::{ChunkLoadError, Experiment, Lab};
+            use super::ChunkLoadError;
             $(
+                #[cfg(feature = $feature)]
                 #[wasm_split_helpers::wasm_split($name, fallible)]
-                pub(super) fn $name() -> Result<&'static Lab, ChunkLoadError> {
+                pub(super) fn $name() -> Result<&'static super::Lab, ChunkLoadError> {
                     Ok(&$package::LAB)
                 }
 
                 $(
+                    #[cfg(feature = $feature)]
                     #[wasm_split_helpers::wasm_split($experiments, fallible)]
-                    pub(super) fn $experiments() -> Result<&'static [&'static Experiment], ChunkLoadError> {
+                    pub(super) fn $experiments() -> Result<&'static [&'static super::Experiment], ChunkLoadError> {
                         Ok($package::EXPERIMENTS)
                     }
                 )?
@@ -171,11 +181,16 @@ macro_rules! catalogue {
             // Their chunk lacks whatever the lab's has.
             load_lab(id).await?;
             let entry = match id {
-                _ if !experiments_of(id).is_empty() => return Ok(()),
-                $($(stringify!($name) => (stringify!($name), chunks::$experiments().await?),)?)*
-                _ => return Ok(()),
+                _ if !experiments_of(id).is_empty() => None,
+                $($(
+                    #[cfg(feature = $feature)]
+                    stringify!($name) => Some((stringify!($name), chunks::$experiments().await?)),
+                )?)*
+                _ => None,
             };
-            LOADED_EXPERIMENTS.lock().map_err(|_| ChunkLoadError)?.push(entry);
+            if let Some(entry) = entry {
+                LOADED_EXPERIMENTS.lock().map_err(|_| ChunkLoadError)?.push(entry);
+            }
             Ok(())
         }
 
@@ -183,9 +198,12 @@ macro_rules! catalogue {
         /// [loaded](load_experiments).
         pub fn experiments_of(id: &str) -> &'static [&'static Experiment] {
             #[cfg(not(target_family = "wasm"))]
-            let loaded = {
-                $($(let $experiments = (stringify!($name), $package::EXPERIMENTS);)?)*
-                [$($($experiments,)?)*]
+            let loaded: &[(&str, &[&Experiment])] = {
+                $($(
+                    #[cfg(feature = $feature)]
+                    let $experiments = (stringify!($name), $package::EXPERIMENTS);
+                )?)*
+                &[$($(#[cfg(feature = $feature)] $experiments,)?)*]
             };
             #[cfg(target_family = "wasm")]
             let Ok(loaded) = LOADED_EXPERIMENTS.lock() else { return &[] };
@@ -201,7 +219,7 @@ macro_rules! catalogue {
                 return Ok(Some(lab));
             }
             let lab = match id {
-                $(stringify!($name) => chunks::$name().await?,)*
+                $(#[cfg(feature = $feature)] stringify!($name) => chunks::$name().await?,)*
                 CODING_LAB_ID => {
                     let (lab, interpreter) = chunks::playground().await?;
                     interpreter.await.map_err(|_| ChunkLoadError)?;
@@ -217,39 +235,57 @@ macro_rules! catalogue {
     };
 }
 
-// Each line has a lab's id, its crate and, if it has experiments, the name of their chunk.
+// Each line has a lab's id, its crate, the name of its experiments' chunk if it has any, and its feature.
 catalogue! {
-    raft => lab_raft + raft_experiments,
-    paxos => lab_paxos,
-    election => lab_election + election_experiments,
-    lock => lab_lock,
-    commit => lab_commit + commit_experiments,
-    saga => lab_saga,
-    ring => lab_ring + ring_experiments,
-    replication => lab_replication + replication_experiments,
-    queue => lab_queue,
-    detector => lab_detector + detector_experiments,
-    balance => lab_balance + balance_experiments,
-    quorum => lab_quorum + quorum_experiments,
-    recovery => lab_recovery + recovery_experiments,
-    mapreduce => lab_mapreduce + mapreduce_experiments,
-    failover => lab_failover + failover_experiments,
-    incident => lab_incident + incident_experiments,
-    clocks => lab_clocks,
-    broadcast => lab_broadcast,
-    isolation => lab_isolation,
-    crdt => lab_crdt,
-    byzantine => lab_byzantine,
-    cache => lab_cache,
+    raft => lab_raft + raft_experiments if "lab-raft",
+    paxos => lab_paxos if "lab-paxos",
+    election => lab_election + election_experiments if "lab-election",
+    lock => lab_lock if "lab-lock",
+    commit => lab_commit + commit_experiments if "lab-commit",
+    saga => lab_saga if "lab-saga",
+    ring => lab_ring + ring_experiments if "lab-ring",
+    replication => lab_replication + replication_experiments if "lab-replication",
+    queue => lab_queue if "lab-queue",
+    detector => lab_detector + detector_experiments if "lab-detector",
+    balance => lab_balance + balance_experiments if "lab-balance",
+    quorum => lab_quorum + quorum_experiments if "lab-quorum",
+    recovery => lab_recovery + recovery_experiments if "lab-recovery",
+    mapreduce => lab_mapreduce + mapreduce_experiments if "lab-mapreduce",
+    failover => lab_failover + failover_experiments if "lab-failover",
+    incident => lab_incident + incident_experiments if "lab-incident",
+    clocks => lab_clocks if "lab-clocks",
+    broadcast => lab_broadcast if "lab-broadcast",
+    isolation => lab_isolation if "lab-isolation",
+    crdt => lab_crdt if "lab-crdt",
+    byzantine => lab_byzantine if "lab-byzantine",
+    cache => lab_cache if "lab-cache",
 }
 
 /// The ids of the labs that have [`editors`]. Unlike that function, this does not make a page download them.
-pub const SETUP_LABS: [&str; 4] = ["raft", "commit", "ring", "election"];
+pub const SETUP_LABS: &[&str] = &[
+    #[cfg(feature = "lab-raft")]
+    "raft",
+    #[cfg(feature = "lab-commit")]
+    "commit",
+    #[cfg(feature = "lab-ring")]
+    "ring",
+    #[cfg(feature = "lab-election")]
+    "election",
+];
 
 /// Returns the editors of *Your case* for the lab with this id. The first opens the lab's run specs.
 pub fn editors(lab: &str) -> &'static [Editor] {
-    let editors = [lab_raft::EDITORS, lab_commit::EDITORS, lab_ring::EDITORS, lab_election::EDITORS];
-    SETUP_LABS.iter().position(|id| *id == lab).map_or(&[], |index| editors[index])
+    match lab {
+        #[cfg(feature = "lab-raft")]
+        "raft" => lab_raft::EDITORS,
+        #[cfg(feature = "lab-commit")]
+        "commit" => lab_commit::EDITORS,
+        #[cfg(feature = "lab-ring")]
+        "ring" => lab_ring::EDITORS,
+        #[cfg(feature = "lab-election")]
+        "election" => lab_election::EDITORS,
+        _ => &[],
+    }
 }
 
 /// Returns what follows `setup:` in the link that opens a run spec in one of a lab's [`editors`].

@@ -28,7 +28,8 @@ pub fn block_fragment(spec: &RunSpec, fields: &str) -> String {
 pub fn lab_id(fragment: &str) -> Result<&'static str, Text> {
     let id = fragment.trim_start_matches(LINK_PREFIX).split([':', '/', ';']).next().unwrap_or_default();
     let labs = faultscope_catalogue::SETUP_LABS;
-    labs.into_iter()
+    labs.iter()
+        .copied()
         .find(|known| *known == id)
         .ok_or_else(|| text!(strings::SETUP_UNKNOWN_LAB, labs = labs.to_vec()))
 }

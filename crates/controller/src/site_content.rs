@@ -5,9 +5,9 @@ use faultscope_lab::i18n::LocalizedText;
 
 static COURSE_LABS: &[&str] = &include!(concat!(env!("OUT_DIR"), "/course_labs.rs"));
 
-/// Returns the ids of the labs, in course order.
+/// Returns the ids of the labs in this build, in course order.
 pub fn course_labs() -> impl Iterator<Item = &'static str> {
-    COURSE_LABS.iter().copied()
+    COURSE_LABS.iter().copied().filter(|id| !catalogue::OMITTED_LABS.contains(id))
 }
 
 /// Returns the id and title of the lab that follows `lab` in the course.

@@ -64,15 +64,24 @@ pub struct Check {
     pub instructions: String,
 }
 
-/// Reads every block in `markdown`, which is the text of `file`.
+/// Reads every block in `markdown`, which is the text of `file`, except those of an [`omitted_lab`].
 ///
 /// # Errors
 /// Returns the first mistake, with the file and the line.
 pub fn read_blocks(file: &str, markdown: &str, read_file: &FileReader) -> Result<Vec<FencedBlock>, String> {
     blocks(file, markdown)
         .iter()
+        .filter(|(_, text)| omitted_lab(text).is_none())
         .map(|(fence_line, text)| FencedBlock::read(file, *fence_line, text, read_file))
         .collect()
+}
+
+/// Returns the lab that a block's `lab` or `run` line names, if it is one of [`catalogue::OMITTED_LABS`].
+pub fn omitted_lab(block: &str) -> Option<&'static str> {
+    let mut lines = block.lines().map(|line| split_attribute(line.trim()));
+    let (_, value) = lines.find(|(key, _)| matches!(*key, "lab" | "run"))?;
+    let id = value.split([':', ';']).next()?;
+    catalogue::OMITTED_LABS.iter().copied().find(|omitted| *omitted == id)
 }
 
 impl FencedBlock {

@@ -4,12 +4,13 @@ use faultscope_lesson::block::CHECK_KEYWORD;
 use faultscope_lesson::puzzle::is_puzzle;
 use pulldown_cmark::{Event, Options, Parser, Tag};
 
-use crate::{BlockContent, Check, FencedBlock, fences, split_attribute};
+use crate::{BlockContent, Check, FencedBlock, fences, omitted_lab, split_attribute};
 
 /// What stands for a heading's id above the first heading that has one.
 const OPENING_KEY: &str = "opening";
 
-/// Gives `blocks`, which are all those of `markdown`, the checks in `text`, which is the content of `file`.
+/// Gives `blocks`, which [`read_blocks`](crate::read_blocks) found in `markdown`, the checks in `text`, which is the content of
+/// `file`. The checks of a block of an [`omitted_lab`] are left out with it.
 ///
 /// # Errors
 /// Returns the first mistake, with its file and line: a malformed line, a key that is repeated or names no block, a block
@@ -23,28 +24,30 @@ pub fn attach_checks(
     if let Some(check) = blocks.iter().find_map(|block| block.checks.first()) {
         return Err(format!("{}: move this check to {file}", check.place));
     }
-    let (keys, fence_lines): (Vec<_>, Vec<_>) = block_keys(markdown).into_iter().unzip();
+    let entries = block_entries(markdown);
     let mut named = Vec::new();
     for (line, number) in text.lines().zip(1..) {
         let place = format!("{file}: line {number}");
         match split_attribute(line.trim()) {
             ("" | "#", _) => {}
             ("block", key) => {
-                let Some(index) = keys.iter().position(|known| known == key) else {
+                let Some(entry) = entries.iter().find(|entry| entry.key == key) else {
+                    let keys: Vec<&str> = entries.iter().map(|entry| entry.key.as_str()).collect();
                     return Err(format!(
                         "{place}: there is no block “{key}”; choose from: {}",
                         keys.join(", ")
                     ));
                 };
-                if named.contains(&index) {
+                if named.contains(&entry) {
                     return Err(format!("{place}: “block {key}” is repeated"));
                 }
-                named.push(index);
+                named.push(entry);
             }
             (CHECK_KEYWORD, instructions) => {
-                let Some(block) = named.last().and_then(|&index| blocks.get_mut(index)) else {
+                let Some(entry) = named.last() else {
                     return Err(format!("{place}: a “block” line must come first"));
                 };
+                let Some(block) = entry.index.and_then(|index| blocks.get_mut(index)) else { continue };
                 if matches!(&block.content, BlockContent::Lesson { source, .. } if is_puzzle(source)) {
                     return Err(format!("{place}: “check” does not apply to a puzzle"));
                 }
@@ -53,7 +56,8 @@ pub fn attach_checks(
             _ => return Err(format!("{place}: expected “block”, “check” or a comment")),
         }
     }
-    for ((block, key), line) in blocks.iter().zip(keys).zip(fence_lines) {
+    let read_entries = entries.iter().filter(|entry| entry.index.is_some());
+    for (block, BlockEntry { key, line, .. }) in blocks.iter().zip(read_entries) {
         // A lesson has its own assertions, and a clip can have none.
         if block.checks.is_empty()
             && !matches!(block.content, BlockContent::Lesson { .. } | BlockContent::Run(_))
@@ -64,20 +68,34 @@ pub fn attach_checks(
     Ok(())
 }
 
-/// Returns each block's key, and the line of its opening fence.
-fn block_keys(markdown: &str) -> Vec<(String, usize)> {
+/// A block that a `block` line can name.
+#[derive(PartialEq)]
+struct BlockEntry {
+    /// The id of the heading above it and, from the second block there, its number.
+    key: String,
+    /// The line of its opening fence.
+    line: usize,
+    /// Its position among the blocks that are read, or `None` if its lab is omitted.
+    index: Option<usize>,
+}
+
+fn block_entries(markdown: &str) -> Vec<BlockEntry> {
     let mut headings = Vec::new();
     for (event, range) in Parser::new_ext(markdown, Options::ENABLE_HEADING_ATTRIBUTES).into_offset_iter() {
         if let Event::Start(Tag::Heading { id: Some(id), .. }) = event {
             headings.push((markdown[..range.start].matches('\n').count(), id.into_string()));
         }
     }
-    let (mut ids, mut keys) = (Vec::new(), Vec::new());
-    for (line, _) in fences::blocks("", markdown) {
+    let mut ids = Vec::new();
+    let mut entries = Vec::new();
+    let mut indices = 0..;
+    for (line, text) in fences::blocks("", markdown) {
         let id = headings.iter().rfind(|(start, _)| *start < line).map_or(OPENING_KEY, |(_, id)| id.as_str());
         ids.push(id);
         let number = ids.iter().filter(|other| **other == id).count();
-        keys.push((if number == 1 { id.to_owned() } else { format!("{id} {number}") }, line));
+        let key = if number == 1 { id.to_owned() } else { format!("{id} {number}") };
+        let index = if omitted_lab(&text).is_some() { None } else { indices.next() };
+        entries.push(BlockEntry { key, line, index });
     }
-    keys
+    entries
 }

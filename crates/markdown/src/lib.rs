@@ -11,7 +11,7 @@ pub mod reader;
 mod still;
 
 pub use self::attributes::split_attribute;
-pub use self::block::{BlockContent, Check, FencedBlock, FileReader, read_blocks};
+pub use self::block::{BlockContent, Check, FencedBlock, FileReader, omitted_lab, read_blocks};
 pub use self::check_file::attach_checks;
 pub use self::fences::is_document;
 pub use self::outcome::{Outcome, PlayedBlock};

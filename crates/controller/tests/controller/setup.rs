@@ -36,7 +36,7 @@ fn refused_text_applies_once_another_field_makes_it_valid() {
 
 #[test]
 fn every_variant_and_example_opens_and_plays_without_a_notice() {
-    for id in SETUP_LABS {
+    for &id in SETUP_LABS {
         let variants = lab(id).unwrap().variants.iter().map(|it| format!("{id}:{}", it.info().id));
         for spec in variants.chain(editors(id)[0].examples.iter().map(|(_, spec)| (*spec).to_owned())) {
             let form = open(&format!("setup:{spec}"));
