@@ -7,13 +7,15 @@ for (const home of document.querySelectorAll('.home')) {
   const root = document.documentElement;
   const app = document.getElementById('app');
   const [live, still] = [home.querySelector('#live-figure'), home.querySelector('.first-frame')];
+  // There are none if `cargo xtask serve --labs` names no featured lab.
   const cards = [...home.querySelectorAll('.topic-cards button')];
   const actions = [...home.querySelectorAll('.hero-actions button')];
   let current = 0;
 
   const showStill = async () => {
     // The single-file build has no stills, and nothing to wait for.
-    if (!home.isConnected || !document.querySelector('meta[name="faultscope-frames"]')) return;
+    if (!home.isConnected || !cards.length || !document.querySelector('meta[name="faultscope-frames"]'))
+      return;
     const size = matchMedia('(max-width: 560px)').matches ? 'narrow' : 'wide';
     const path = `stills/${cards[current].dataset.topic}.${size}.${root.lang}.svg`;
     if (still.dataset.path === path) return;
@@ -29,6 +31,7 @@ for (const home of document.querySelectorAll('.home')) {
 
   // Asks the app for the current figure, unless it has been asked and has not failed.
   const requestFigure = () => {
+    if (!cards.length) return;
     const { topic, block } = cards[current].dataset;
     if (!home.isConnected || (live.dataset.topic === topic && !live.querySelector('.error-card'))) return;
     Object.assign(live.dataset, { topic, block });
@@ -121,7 +124,7 @@ for (const home of document.querySelectorAll('.home')) {
       scrollTo(0, 0);
       home.remove();
       live.removeAttribute('data-topic');
-      actions[current].removeAttribute('aria-busy');
+      actions[current]?.removeAttribute('aria-busy');
       return;
     }
     if (!home.isConnected) {

@@ -66,7 +66,7 @@ pub(crate) fn render(labs: &[&SiteLab]) -> Result<String> {
     render_body(&fs::read_to_string(SOURCE)?, labs, books).context(SOURCE)
 }
 
-/// Returns the labs in course order. Fails unless `labs` has every lab of the course.
+/// Returns the labs in course order. Fails unless `labs` has every lab of the course that is not omitted.
 pub(crate) fn chapters<'a>(labs: &[&'a SiteLab]) -> Result<Vec<&'a SiteLab>> {
     let source = fs::read_to_string(SOURCE)?;
     let entries = parse(&source).context(SOURCE)?;
@@ -77,10 +77,12 @@ pub(crate) fn chapters<'a>(labs: &[&'a SiteLab]) -> Result<Vec<&'a SiteLab>> {
     Ok(chapters)
 }
 
-/// Returns the labs that a unit lists.
+/// Returns the labs that a unit lists, except omitted ones.
 fn resolve_labs<'a>(unit: &Entry<'_>, labs: &[&'a SiteLab]) -> Result<Vec<&'a SiteLab>> {
     let listed = field(unit, "labs")?;
-    listed.text().split_ascii_whitespace().map(|id| resolve_lab(id, listed.line, labs)).collect()
+    let text = listed.text();
+    let ids = text.split_ascii_whitespace().filter(|id| !labs::is_omitted(id));
+    ids.map(|id| resolve_lab(id, listed.line, labs)).collect()
 }
 
 fn resolve_lab<'a>(id: &str, line: usize, labs: &[&'a SiteLab]) -> Result<&'a SiteLab> {
@@ -104,6 +106,7 @@ fn render_body(source: &str, labs: &[&SiteLab], mut appendices: Vec<Section>) ->
             other => bail!("line {}: unknown keyword “{other}”; expected section, unit or guide", entry.line),
         }
     }
+    units.retain(|unit| !unit.labs.is_empty());
     let listed: Vec<&UnitLab<'_>> = units.iter().flat_map(|unit| &unit.labs).collect();
     for lab in labs {
         let count = listed.iter().filter(|it| it.lab.id == lab.id).count();
@@ -114,7 +117,10 @@ fn render_body(source: &str, labs: &[&SiteLab], mut appendices: Vec<Section>) ->
         Some(format!("{}/{}", it.lab.id, lesson.id))
     });
     for guide in guides {
-        let exercise = exercise.as_deref().context("no assigned lesson has an exercise")?;
+        let Some(exercise) = &exercise else {
+            ensure!(!labs::is_complete(), "no assigned lesson has an exercise");
+            break;
+        };
         appendices.push(Section::new(guide, Guide::read(guide, exercise)?.render()?)?);
     }
     Ok(Course { sections, units, appendices }.render()?)
@@ -127,7 +133,11 @@ impl<'a> Unit<'a> {
         for practice in fields(entry, "practice") {
             for name in practice.text().split_ascii_whitespace() {
                 let is_assigned = labs.iter_mut().any(|lab| lab.assign(name));
-                ensure!(is_assigned, "line {}: the unit's labs have no lesson “{name}”", practice.line);
+                ensure!(
+                    is_assigned || labs::is_in_omitted_lab(name),
+                    "line {}: the unit's labs have no lesson “{name}”",
+                    practice.line
+                );
             }
         }
         let objectives = fields(entry, "objective").map(bilingual).collect::<Result<Vec<_>>>()?;
@@ -189,7 +199,9 @@ impl Section {
 impl<'a> Guide<'a> {
     /// Reads a `guide` entry. `{exercise}` in a command stands for a lesson that can be graded.
     fn read(entry: &'a Entry<'a>, exercise: &str) -> Result<Self> {
-        let links = fields(entry, "link").map(|link| Ok((link.rest, bilingual(link)?)));
+        let links = fields(entry, "link")
+            .filter(|link| !link.rest.strip_prefix("./#").is_some_and(labs::is_in_omitted_lab))
+            .map(|link| Ok((link.rest, bilingual(link)?)));
         let steps = fields(entry, "step").map(|step| {
             let commands =
                 fields(step, "command").map(|command| command.text().replace("{exercise}", exercise));

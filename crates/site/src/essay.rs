@@ -10,7 +10,7 @@ use faultscope_site_shared::paths;
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd, TextMergeStream, html};
 
 use crate::illustration::{Illustration, SourceFile};
-use crate::labs::SiteLab;
+use crate::labs::{self, SiteLab};
 use crate::node_names::NameStyles;
 use crate::{glossary, static_page, strings};
 
@@ -98,6 +98,8 @@ struct Converter<'a> {
     /// For each figure, the index of its section, and the number of paragraphs before it there.
     figures: Vec<(usize, usize)>,
     sources: BTreeSet<String>,
+    /// Whether the current link leads to an omitted lab, so that only its text is kept.
+    is_link_omitted: bool,
 }
 
 impl<'a> Converter<'a> {
@@ -122,7 +124,15 @@ impl<'a> Converter<'a> {
                 event = Event::Html(if is_embed { self.figure(&text)? } else { code_block(&text)? }.into());
             }
             Event::Start(Tag::Link { dest_url, title, .. }) => {
-                *dest_url = self.link_url(dest_url, title)?.into();
+                let Some(url) = self.link_url(dest_url, title)? else {
+                    self.is_link_omitted = true;
+                    return Ok(());
+                };
+                *dest_url = url.into();
+            }
+            Event::End(TagEnd::Link) if self.is_link_omitted => {
+                self.is_link_omitted = false;
+                return Ok(());
             }
             // A name may continue on the next line.
             Event::SoftBreak if self.lang == Lang::En => event = Event::Text(" ".into()),
@@ -139,6 +149,10 @@ impl<'a> Converter<'a> {
 
     /// Returns the HTML of the next block.
     fn figure(&mut self, block: &str) -> Result<String> {
+        if let Some(lab) = faultscope_markdown::omitted_lab(block) {
+            let note = strings::FIGURE_OMITTED.fill(self.lang, &[("lab", lab)]);
+            return Ok(format!("<blockquote>{note}</blockquote>"));
+        }
         let illustration = self.illustrations.get(self.figures.len()).context("this block was not drawn")?;
         let (_, events) = self.sections.last().context("a `# Title` must come before this block")?;
         self.figures.push((self.sections.len() - 1, events.iter().filter(|it| ends_paragraph(it)).count()));
@@ -155,21 +169,27 @@ impl<'a> Converter<'a> {
         Ok(figure.render()?)
     }
 
-    /// Returns the URL that a link of the Markdown file has in the site. A term's definition becomes its `title`.
-    fn link_url(&mut self, link: &str, title: &mut CowStr<'a>) -> Result<String> {
+    /// Returns the URL that a link of the Markdown file has in the site, or `None` if it leads to an omitted lab. A term's
+    /// definition becomes its `title`.
+    fn link_url(&mut self, link: &str, title: &mut CowStr<'a>) -> Result<Option<String>> {
         if link.starts_with("https://") || link.starts_with('#') {
-            return Ok(link.to_owned());
+            return Ok(Some(link.to_owned()));
         }
         if let Some(reference) = link.strip_prefix("term:") {
-            let (anchor, term) = glossary::find(self.labs, self.lab, reference)?;
+            let (anchor, term) = match glossary::find(self.labs, self.lab, reference) {
+                Ok(found) => found,
+                Err(error) if labs::is_complete() => return Err(error),
+                // An omitted lab may define it.
+                Err(_) => return Ok(None),
+            };
             *title = term.definition[usize::from(self.lang == Lang::Zh)].clone().into();
-            return Ok(format!("{}{}#{anchor}", self.root, static_page::GLOSSARY.path));
+            return Ok(Some(format!("{}{}#{anchor}", self.root, static_page::GLOSSARY.path)));
         }
         if let Some(file) = link.strip_prefix("../../").filter(|it| it.ends_with(".rs") && !it.contains(".."))
         {
             ensure!(Path::new(file).is_file(), "there is no file {file}");
             self.sources.insert(file.to_owned());
-            return Ok(format!("{}{}", self.root, paths::source_page(file)));
+            return Ok(Some(format!("{}{}", self.root, paths::source_page(file))));
         }
         let file = format!("/chapter.{}.md", self.lang.code());
         let (lab, fragment) = (link.strip_prefix("../").and_then(|rest| rest.split_once(&file)))
@@ -178,7 +198,7 @@ impl<'a> Converter<'a> {
                     "cannot link to “{link}”; expected https://…, #id, term:ID, ../../FILE.rs or ../LAB{file}"
                 )
             })?;
-        Ok(format!("{lab}.html{fragment}"))
+        Ok(if labs::is_omitted(lab) { None } else { Some(format!("{lab}.html{fragment}")) })
     }
 
     /// Returns the index of a section's figure that is nearest to one of its paragraphs. Of two, that is the later.

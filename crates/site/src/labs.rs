@@ -72,6 +72,22 @@ impl SiteLesson {
     }
 }
 
+/// Returns whether this build leaves out the lab with this id, as `cargo xtask serve --labs` does. Whatever refers to
+/// such a lab is left out too.
+pub(crate) fn is_omitted(id: &str) -> bool {
+    faultscope_catalogue::OMITTED_LABS.contains(&id)
+}
+
+/// Returns whether a reference such as `raft/first-election` is to a lab that [is omitted](is_omitted).
+pub(crate) fn is_in_omitted_lab(reference: &str) -> bool {
+    reference.split_once('/').is_some_and(|(lab, _)| is_omitted(lab))
+}
+
+/// Returns whether this build has every lab.
+pub(crate) fn is_complete() -> bool {
+    faultscope_catalogue::OMITTED_LABS.is_empty()
+}
+
 /// Looks up a lab by id.
 pub(crate) fn find<'a>(labs: &[&'a SiteLab], id: &str) -> Option<&'a SiteLab> {
     labs.iter().copied().find(|lab| lab.id == id)

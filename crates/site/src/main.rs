@@ -89,7 +89,8 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
         path.parent().map_or(Ok(()), fs::create_dir_all)?;
         Ok(fs::write(path, content)?)
     };
-    let featured = featured::load(Path::new("."))?;
+    let mut featured = featured::load(Path::new("."))?;
+    featured.retain(|run| !labs::is_omitted(&run.lab));
     let (metadata, cache) = (Metadata { base_url, has_cards: cards }, Cache::new("target", stamps));
     let all_labs = Vec::from_iter(faultscope_catalogue::all_labs());
     let all_labs = all_labs.into_par_iter().map(SiteLab::new).collect::<Result<Vec<_>>>()?;

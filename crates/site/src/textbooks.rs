@@ -36,8 +36,16 @@ struct Chapter<'a> {
 pub(crate) fn render_book(book: &Entry<'_>, labs: &[&SiteLab]) -> Result<String> {
     check_keywords(std::slice::from_ref(book), &["book"])?;
     check_keywords(&book.children, &["title", "lead", "chapter"])?;
-    let chapters = fields(book, "chapter").map(|chapter| read_chapter(chapter, labs));
+    let chapters = fields(book, "chapter")
+        .filter(|chapter| !is_only_in_omitted_labs(chapter))
+        .map(|chapter| read_chapter(chapter, labs));
     Ok(Textbook { chapters: chapters.collect::<Result<_>>()? }.render()?)
+}
+
+/// Returns whether only omitted labs cover a chapter. The page would wrongly call it not covered.
+fn is_only_in_omitted_labs(chapter: &Entry<'_>) -> bool {
+    let mut lists = fields(chapter, "lessons").peekable();
+    lists.peek().is_some() && lists.all(|list| list.text().split(' ').next().is_some_and(labs::is_omitted))
 }
 
 /// Rejects a misspelt keyword, which would otherwise change what the page claims to cover.
@@ -59,6 +67,9 @@ fn read_chapter<'a>(chapter: &Entry<'a>, labs: &[&SiteLab]) -> Result<Chapter<'a
         let (text, line) = (entry.text(), entry.line);
         let (lab_id, ids) =
             text.split_once(' ').with_context(|| format!("line {line}: expected `lessons LAB ID…`"))?;
+        if labs::is_omitted(lab_id) {
+            continue;
+        }
         let lab = labs::find(labs, lab_id).with_context(|| format!("line {line}: unknown lab “{lab_id}”"))?;
         let mut links = Vec::new();
         for id in ids.split_ascii_whitespace() {

@@ -48,6 +48,7 @@ fn render_body(source: &str, labs: &[&SiteLab]) -> Result<String> {
     for entry in &parse(source)? {
         match entry.keyword {
             "page" => page.heading = Some(Heading::read(entry)?),
+            "myth" if labs::is_in_omitted_lab(entry.rest) => {}
             "myth" => page.myths.push(read_myth(entry, labs)?),
             keyword => bail!("line {}: unknown keyword “{keyword}”; expected page or myth", entry.line),
         }
