@@ -1,6 +1,7 @@
 //! `cargo xtask serve`: a development server that rebuilds the site when sources change.
 //!
-//! It listens from the start, and shows a [`StatusPage`] until the site is built and whenever a build fails.
+//! It listens from the start, and shows a [`StatusPage`] until the site is built and whenever the page fails to
+//! compile.
 
 mod status_page;
 
@@ -101,7 +102,16 @@ pub(crate) fn run(options: &Options) -> Result<()> {
                 }
                 Ok(())
             });
-            result.or_else(|error| status.show_error(&error))?;
+            // The page stays, because the usual cause is a changed rule whose effect the user is watching there.
+            if let Err(error) = result {
+                eprintln!("error: {error:#}");
+                eprintln!(
+                    "    the page has your change, but its essays, pictures and search were not updated"
+                );
+                eprintln!(
+                    "    (their figures and lessons are checked against the protocols, so a changed rule can cause this)"
+                );
+            }
         }
         // Debounce: files are often saved in bursts.
         while events.recv_timeout(DEBOUNCE).is_ok() {}
