@@ -15,6 +15,7 @@ use faultscope_site_shared::{BaseUrl, Fragments};
 use fs_err as fs;
 use source_stamps::SourceStamps;
 
+use crate::labs::LabSelection;
 use crate::programs::{self, Profile};
 use crate::{staging, workspace};
 
@@ -24,8 +25,10 @@ const PICTURE_FOLDERS: [&str; 4] = [BOOK_FOLDER, CARDS_FOLDER, FRAMES_FOLDER, PO
 /// What content a site has, and how it is generated.
 #[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct Options {
+    #[command(flatten)]
+    pub(crate) labs: LabSelection,
     /// The build of the site generator
-    #[arg(long, value_enum, default_value_t, hide = true)]
+    #[arg(long, value_enum, default_value_t, hide = true, conflicts_with = "ids")]
     pub(crate) generator: Profile,
     /// Whether to render the social cards, which only a published site needs.
     #[arg(skip)]
@@ -54,10 +57,13 @@ impl GeneratedContent {
         let root = workspace::root();
         // Reading these first ensures that a file that is edited during the build counts as changed next time.
         let stamps = SourceStamps::read(&root)?;
-        let mut generator = Command::new(programs::build_generator(options.generator)?);
+        let mut generator =
+            Command::new(programs::build_generator(options.generator, &options.labs, options.has_cards)?);
         generator.current_dir(&root).args(options.has_cards.then_some("--cards"));
         generator.args(options.base_url.iter().flat_map(|url| ["--base-url", url.as_str()]));
-        generator.args(stamps.lab_ids().map(|id| format!("--stamp={id}={}", stamps.of_lab(id))));
+        // A chapter may have a figure of another lab, so its pictures also depend on which labs are built.
+        let selection = options.labs.features();
+        generator.args(stamps.lab_ids().map(|id| format!("--stamp={id}={} {selection}", stamps.of_lab(id))));
         staging::with_scratch_dir("content", |folder| {
             let output = generator.arg(folder).output().context("cannot start the site generator")?;
             let messages = String::from_utf8_lossy(&output.stderr);

@@ -33,7 +33,7 @@ pub(crate) fn run(is_single_file: bool, generator: Profile, base_url: Option<Bas
 
 /// Builds the release site, replacing `dist/` only once the build is complete.
 pub(crate) fn build(generator: Profile, base_url: Option<BaseUrl>) -> Result<()> {
-    let options = Options { generator, has_cards: true, base_url };
+    let options = Options { generator, has_cards: true, base_url, ..Options::default() };
     let (app, generated) = console::with_progress(
         "compiling the page and its content",
         "15 min at first, on two cores",

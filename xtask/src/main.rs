@@ -11,6 +11,7 @@ mod dist;
 mod dom_calls;
 mod featured;
 mod html;
+mod labs;
 mod licenses;
 mod lint_scripts;
 mod package;
@@ -127,6 +128,7 @@ mod tests {
         for valid in [
             "serve",
             "serve --open --port 9000 --release",
+            "serve --labs raft,ring",
             "screenshots --only raft",
             "test format tidy",
             "release check v1.2.0",
@@ -141,6 +143,8 @@ mod tests {
             "serve --port 0",
             "serve --port 65536",
             "serve --port x",
+            "serve --labs",
+            "site --labs raft --generator test",
             "screenshots --only",
             "screenshots raft",
             "test tydi",

@@ -33,6 +33,7 @@ use fs_err as fs;
 use self::csp::Deployment;
 use crate::content::{self, GeneratedContent};
 use crate::html::{self, InlineCode, Position, Tag};
+use crate::labs::LabSelection;
 use crate::workspace::APP_NAME;
 use crate::{chunks, workspace};
 
@@ -60,8 +61,9 @@ pub(crate) fn run() -> Result<()> {
     let mode = if is_release { BuildMode::Release } else { BuildMode::Development };
     chunks::install_stub_loader(&site)?;
     let page = fs::read_to_string(site.join(HOME_PAGE))?;
-    let generated = GeneratedContent::generate(&content::Options::default())?;
-    finish_site(&site, &page, mode, Some(&generated))?;
+    let options = content::Options::default();
+    let generated = GeneratedContent::generate(&options)?;
+    finish_site(&site, &page, mode, &options.labs, Some(&generated))?;
     generated.write_pictures(&site)
 }
 
@@ -72,6 +74,7 @@ pub(crate) fn finish_site(
     site: &Path,
     page: &str,
     mode: BuildMode,
+    labs: &LabSelection,
     generated: Option<&GeneratedContent>,
 ) -> Result<()> {
     write_lessons(&workspace::root(), site)?;
@@ -89,7 +92,8 @@ pub(crate) fn finish_site(
         embed::add_lab_titles(site, &content.fragments.lab_titles)?;
         page = fill_shell(&page, &content.fragments).context(HOME_PAGE)?;
     } else {
-        let home = PendingHome { featured: featured::load(&workspace::root())? };
+        let mut home = PendingHome { featured: featured::load(&workspace::root())? };
+        home.featured.retain(|run| labs.contains(&run.lab));
         page = html::fill_placeholder(&page, "home", &home.render()?)?;
     }
     // This must follow `add_lab_titles`, which looks for a line of the source.

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::Result;
 
+use crate::labs::LabSelection;
 use crate::{tools, workspace};
 
 /// The name of the site generator's package and executable.
@@ -15,14 +16,20 @@ pub(crate) enum Profile {
     /// Unoptimised, which is quickest to build.
     #[default]
     Tools,
-    /// Optimised, which costs nothing if the tests are built anyway.
+    /// Optimised and with every feature, which costs nothing if the tests are built anyway.
     Test,
 }
 
 /// Builds the site generator, and returns its path.
-pub(crate) fn build_generator(profile: Profile) -> Result<PathBuf> {
+pub(crate) fn build_generator(profile: Profile, labs: &LabSelection, has_cards: bool) -> Result<PathBuf> {
     match profile {
-        Profile::Tools => tools::build_in_background(GENERATOR),
+        Profile::Tools => {
+            let mut features = Vec::from(labs.cargo_args());
+            if has_cards {
+                features.push(format!("--features={GENERATOR}/cards"));
+            }
+            tools::build_in_background(GENERATOR, &features)
+        }
         Profile::Test => build_for_test(GENERATOR, "generator"),
     }
 }

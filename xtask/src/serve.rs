@@ -67,7 +67,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, generated))
     };
     // The build will fail for the same reason, and must be able to show that on the page.
-    let total = site::count_packages().inspect_err(|error| eprintln!("warning: {error:#}")).unwrap_or(0);
+    let total = site::count_packages(&options.content.labs)
+        .inspect_err(|error| eprintln!("warning: {error:#}"))
+        .unwrap_or(0);
     let mut published = None;
     for build in 0.. {
         // Neither the page nor the next build waits for the generated content, which needs a native build of the labs.

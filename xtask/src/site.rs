@@ -17,6 +17,7 @@ use lol_html::html_content::{ContentType, Element};
 
 use crate::content::{GeneratedContent, Options};
 use crate::html::{self, Position, Tag};
+use crate::labs::LabSelection;
 use crate::postprocess::{self, BuildMode};
 use crate::workspace::APP_NAME;
 use crate::{chunks, tools, workspace};
@@ -40,6 +41,7 @@ pub(crate) fn build(
     on_built: &dyn Fn(usize),
 ) -> (Result<CompiledApp>, PendingContent) {
     let (sender, bindgen) = channel();
+    let labs = options.labs.clone();
     let options = options.clone();
     let content = thread::spawn(move || {
         // Sending fails only if the app did not compile, and then wasm-bindgen is not needed.
@@ -49,9 +51,9 @@ pub(crate) fn build(
         }
         GeneratedContent::generate(&options)
     });
-    let app = CompiledApp::compile(mode, on_built).and_then(|wasm| {
+    let app = CompiledApp::compile(mode, &labs, on_built).and_then(|wasm| {
         let bindgen = bindgen.recv().context("building xtask/bindgen panicked")??;
-        let app = CompiledApp { mode, wasm, bindgen };
+        let app = CompiledApp { mode, labs, wasm, bindgen };
         app.generate_bindings()?;
         if mode == BuildMode::Release {
             app.split()?;
@@ -71,9 +73,10 @@ impl PendingContent {
 }
 
 /// Counts the packages that the app is built from.
-pub(crate) fn count_packages() -> Result<usize> {
+pub(crate) fn count_packages(labs: &LabSelection) -> Result<usize> {
     let mut cargo = workspace::cargo();
     cargo.args(["tree", "--package", workspace::PAGE_PACKAGE, "--target", tools::WASM_TARGET]);
+    cargo.args(labs.cargo_args());
     let tree = console::read_stdout(cargo.args(["--edges=no-dev", "--prefix=none"]))?;
     Ok(tree.lines().map(|line| line.trim_end_matches(" (*)")).collect::<BTreeSet<_>>().len())
 }
@@ -81,17 +84,18 @@ pub(crate) fn count_packages() -> Result<usize> {
 /// The app's linked WebAssembly module, and the tools that post-process it.
 pub(crate) struct CompiledApp {
     mode: BuildMode,
+    labs: LabSelection,
     wasm: PathBuf,
     bindgen: PathBuf,
 }
 
 impl CompiledApp {
     /// Compiles the app, and returns the path of its module.
-    fn compile(mode: BuildMode, on_built: &dyn Fn(usize)) -> Result<PathBuf> {
+    fn compile(mode: BuildMode, labs: &LabSelection, on_built: &dyn Fn(usize)) -> Result<PathBuf> {
         tools::ensure_target(tools::WASM_TARGET)?;
         let mut cargo = workspace::cargo();
         cargo.args(["rustc", "--package", workspace::PAGE_PACKAGE, "--bin", APP_NAME]);
-        cargo.args(["--target", tools::WASM_TARGET]);
+        cargo.args(["--target", tools::WASM_TARGET]).args(labs.cargo_args());
         if mode == BuildMode::Release {
             cargo.args(["--config", &path_remapping()?]);
         }
@@ -119,7 +123,7 @@ impl CompiledApp {
                 page = html::insert(&page, Position::End, "body", &Tag::Script { code: &reload }.render()?)?;
             }
         }
-        postprocess::finish_site(site, &page, self.mode, generated)?;
+        postprocess::finish_site(site, &page, self.mode, &self.labs, generated)?;
         // The remaining files are written last so that the service worker does not cache them.
         if self.mode == BuildMode::Release
             && let Some(generated) = generated

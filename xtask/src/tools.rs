@@ -30,15 +30,16 @@ pub(crate) fn build(name: &'static str) -> Result<PathBuf> {
     Ok(built[name].clone())
 }
 
-/// Like [`build`], but on every call. On systems that have `nice`, it yields to the build of the page.
-pub(crate) fn build_in_background(name: &str) -> Result<PathBuf> {
+/// Like [`build`], but on every call, and with further arguments for Cargo. On systems that have `nice`, it yields to the
+/// build of the page.
+pub(crate) fn build_in_background(name: &str, args: &[String]) -> Result<PathBuf> {
     let mut cargo = workspace::cargo();
     if let Some(nice) = find_program("nice") {
         let program = cargo.get_program().to_owned();
         cargo = Command::new(nice);
         cargo.args(["-n", "10"]).arg(program).current_dir(workspace::root());
     }
-    cargo.args(BUILD_ARGS).arg(name);
+    cargo.args(BUILD_ARGS).arg(name).args(args);
     workspace::build_executable(&mut cargo, name, &[])
 }
 

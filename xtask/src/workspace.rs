@@ -134,6 +134,15 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(files)
 }
 
+/// Returns the packages that `cargo tree` lists, each with its features.
+#[cfg(test)]
+pub(crate) fn tree_with_features(selection: &[&str]) -> BTreeSet<String> {
+    let mut tree = cargo();
+    tree.args(["tree", "--prefix=none", "--format={p} {f}"]).args(selection);
+    let tree = console::read_stdout(&mut tree).unwrap();
+    tree.lines().map(|line| line.trim_end_matches(" (*)").trim_end().to_owned()).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -144,19 +153,11 @@ mod tests {
         assert!(list_files(&root().join("xtask")).unwrap().contains(&PathBuf::from("src/main.rs")));
     }
 
-    /// Returns the packages that `cargo tree` lists, each with its features.
-    fn packages(selection: &[&str]) -> BTreeSet<String> {
-        let mut tree = cargo();
-        tree.args(["tree", "--prefix=none", "--format={p} {f}"]).args(selection);
-        let tree = console::read_stdout(&mut tree).unwrap();
-        tree.lines().map(|line| line.trim_end_matches(" (*)").trim_end().to_owned()).collect()
-    }
-
     /// A build script and a program share a library only if it and all its dependencies have equal features in both.
     #[test]
     fn walrus_is_compiled_once() {
-        let all = packages(&["--edges=no-dev"]);
-        for package in packages(&["--edges=normal,no-proc-macro", "--package=walrus"]) {
+        let all = tree_with_features(&["--edges=no-dev"]);
+        for package in tree_with_features(&["--edges=normal,no-proc-macro", "--package=walrus"]) {
             let id = Vec::from_iter(package.split(' ').take(2));
             let builds = Vec::from_iter(all.iter().filter(|it| it.split(' ').take(2).eq(id.iter().copied())));
             assert_eq!(builds.len(), 1, "give {builds:?} equal features in crates/conformance/Cargo.toml");
@@ -168,10 +169,10 @@ mod tests {
     fn labs_use_the_features_of_the_workspace() {
         // Macros and build scripts have features of their own, which could hide a difference in the other code.
         for edges in ["--edges=normal,dev,build", "--edges=normal,dev,no-proc-macro"] {
-            let all = packages(&[edges]);
-            for entry in fs::read_dir(root().join("labs")).unwrap() {
-                let name = format!("lab-{}", entry.unwrap().file_name().display());
-                let own = packages(&[edges, "--package", &name]);
+            let all = tree_with_features(&[edges]);
+            for id in crate::labs::all_ids().unwrap() {
+                let name = format!("lab-{id}");
+                let own = tree_with_features(&[edges, "--package", &name]);
                 let differing = Vec::from_iter(own.difference(&all));
                 assert!(
                     differing.is_empty(),

@@ -8,12 +8,10 @@ use anyhow::Result;
 use faultscope_site_shared::paths::CHAPTER_CHECKS_FILE;
 use fs_err as fs;
 
-use crate::workspace;
+use crate::{labs, workspace};
 
-/// The folder with a subfolder for each lab.
-const LABS_FOLDER: &str = "labs";
 /// The folders of the sources.
-const INPUT_FOLDERS: [&str; 3] = ["crates", LABS_FOLDER, "static/templates"];
+const INPUT_FOLDERS: [&str; 3] = ["crates", labs::FOLDER, "static/templates"];
 /// The folder in which each lab's protocol has a subfolder of the same name.
 const PROTOCOLS_FOLDER: &str = "crates/protocol/src";
 /// The inputs outside [`INPUT_FOLDERS`].
@@ -45,11 +43,11 @@ impl SourceStamps {
                 workspace::list_files(&root.join(folder))?.into_iter().filter(|file| is_source(file));
             files.extend(sources.map(|file| Path::new(folder).join(file)));
         }
-        let ids: BTreeSet<&str> = files.iter().filter_map(|file| subfolder(file, LABS_FOLDER)).collect();
+        let ids: BTreeSet<&str> = files.iter().filter_map(|file| subfolder(file, labs::FOLDER)).collect();
         let mut stamps = Self::default();
         for file in &files {
             let path = root.join(file);
-            let lab = subfolder(file, LABS_FOLDER);
+            let lab = subfolder(file, labs::FOLDER);
             let protocol = subfolder(file, PROTOCOLS_FOLDER).filter(|name| ids.contains(name));
             let sources = match (lab, protocol) {
                 (Some(id), _) => stamps.labs.entry(id.to_owned()).or_default(),
