@@ -17,7 +17,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
-      - run: cargo xtask test --exhaustive slow
+      - run: cargo xtask test --exhaustive slow slow-labs
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -47,7 +47,7 @@ jobs:
           cache: false
       - name: Install the oldest Go release with a WASI port
         run: GOBIN="$HOME/.cargo/bin" go install golang.org/dl/go1.21.13@latest && go1.21.13 download
-      - run: cargo xtask test --exhaustive --skip slow
+      - run: cargo xtask test --exhaustive --skip slow,slow-labs
       - uses: actions/upload-artifact@v4
         if: always()
         with:

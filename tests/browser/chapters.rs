@@ -36,7 +36,7 @@ fn open_chapter(path: &str, view: View) -> Page {
 }
 
 /// Returns the values of an attribute in a page.
-fn attributes<'a>(html: &'a str, name: &str) -> Vec<&'a str> {
+pub(crate) fn attributes<'a>(html: &'a str, name: &str) -> Vec<&'a str> {
     html.split(&format!(" {name}=\"")).skip(1).map(|rest| rest.split('"').next().unwrap()).collect()
 }
 

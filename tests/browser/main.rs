@@ -36,6 +36,7 @@ mod home;
 mod hotspots;
 mod keyboard;
 mod lab_page;
+mod lab_subset;
 mod lazy_loading;
 mod learning_platforms;
 mod legend;
@@ -75,6 +76,10 @@ fn main() -> std::process::ExitCode {
     // These need Go, so they have a step of their own.
     if std::env::var_os(go::PROGRAMS_VARIABLE).is_some() {
         return harness::run(&[go::CHECKS]);
+    }
+    // These need a site that was built with `--labs`.
+    if std::env::var_os(lab_subset::LABS_VARIABLE).is_some() {
+        return harness::run(&[lab_subset::CHECKS]);
     }
     // Modules with long tests come first, so that all threads finish at about the same time.
     harness::run(&[

@@ -134,6 +134,7 @@ mod tests {
             "release check v1.2.0",
             "dist --base-url https://example.org/a",
             "test --skip format,tidy",
+            "test --tier 1 --skip native",
         ] {
             parse(valid).unwrap();
         }
@@ -148,6 +149,8 @@ mod tests {
             "screenshots --only",
             "screenshots raft",
             "test tydi",
+            "test --tier 3",
+            "test --tier 2 docs",
             "release pack-site main",
             "dist --base-url example.org",
             "test tidy --skip format",

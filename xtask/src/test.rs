@@ -1,4 +1,4 @@
-//! `cargo xtask test`: runs the lints and the tests. Without options, it runs the same steps as `.ci/run`.
+//! `cargo xtask test`: runs the lints and the tests. Without options, it runs both tiers of CI.
 //!
 //! The site is built and tested in parallel with the native steps, because both have long single-threaded
 //! phases. Each step's output is written to `target/test-logs/STEP.log` as it is produced.
@@ -16,8 +16,8 @@ use clap::{Args, ValueEnum};
 use faultscope_devserver::find_program;
 use report::Outcome;
 use runner::{Runner, Tier};
-use steps::Step;
 pub(crate) use steps::browser_test_command;
+use steps::{CiTier, Step};
 
 use crate::console::{Stopwatch, format_duration};
 use crate::workspace;
@@ -25,9 +25,12 @@ use crate::workspace;
 /// Command-line options.
 #[derive(Args, Debug)]
 pub(crate) struct Options {
-    /// Run every step, with fuzzing and every lab in every browser test; needs other tools (see CONTRIBUTING.md)
+    /// Run every step, with fuzzing and every lab in every browser test; needs other tools (see docs/exhaustive-tests.md)
     #[arg(long)]
     exhaustive: bool,
+    /// Run only one tier of CI, instead of both
+    #[arg(long, conflicts_with_all = ["exhaustive", "steps"])]
+    tier: Option<CiTier>,
     /// Leave out these steps
     #[arg(long, value_name = "STEPS", value_delimiter = ',', conflicts_with = "steps")]
     skip: Vec<Step>,
@@ -40,8 +43,7 @@ pub(crate) struct Options {
 pub(crate) fn run(options: &Options) -> Result<()> {
     let stopwatch = Stopwatch::start();
     let tier = if options.exhaustive { Tier::Exhaustive } else { Tier::Full };
-    let mut steps = select_steps(tier, &options.steps);
-    steps.retain(|step| !options.skip.contains(step));
+    let steps = options.selected_steps();
     check_external_tools(&steps, |tool| find_program(tool).is_some())?;
     for step in &steps {
         step.install_prerequisites()?;
@@ -62,10 +64,22 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     Ok(())
 }
 
-/// Returns the named steps, or all steps of the tier, in execution order.
-fn select_steps(tier: Tier, named: &[Step]) -> Vec<Step> {
-    let is_selected = |step: &Step| if named.is_empty() { step.is_in(tier) } else { named.contains(step) };
-    Step::value_variants().iter().copied().filter(is_selected).collect()
+impl Options {
+    /// Returns the steps to run, in execution order.
+    fn selected_steps(&self) -> Vec<Step> {
+        let steps = Step::value_variants().iter().copied();
+        steps.filter(|&step| self.includes(step) && !self.skip.contains(&step)).collect()
+    }
+
+    fn includes(&self, step: Step) -> bool {
+        if !self.steps.is_empty() {
+            self.steps.contains(&step)
+        } else if self.tier.is_some() {
+            step.ci_tier() == self.tier
+        } else {
+            self.exhaustive || step.ci_tier().is_some()
+        }
+    }
 }
 
 /// Fails with one error that lists every missing tool.
@@ -78,7 +92,10 @@ fn check_external_tools(steps: &[Step], is_installed: impl Fn(&str) -> bool) -> 
             report += &format!("\n  {} needs {}", step.name(), missing.join(", "));
         }
     }
-    ensure!(report.is_empty(), "some tools are not in PATH; CONTRIBUTING.md says where to get them{report}");
+    ensure!(
+        report.is_empty(),
+        "some tools are not in PATH; docs/exhaustive-tests.md says where to get them{report}"
+    );
     Ok(())
 }
 
@@ -116,22 +133,45 @@ fn check_site_built(step: Step, earlier: &[Outcome]) -> Result<()> {
 mod tests {
     use std::time::Duration;
 
+    use clap::Parser;
+
     use super::*;
+
+    fn select(args: &[&str]) -> Vec<Step> {
+        #[derive(Parser)]
+        struct Command {
+            #[command(flatten)]
+            options: Options,
+        }
+        Command::parse_from(["test"].iter().chain(args)).options.selected_steps()
+    }
 
     #[test]
     fn steps_are_chosen_by_tier_or_name() {
-        let full = select_steps(Tier::Full, &[]);
+        let full = select(&[]);
         assert!(full.starts_with(&[Step::Format, Step::Tidy]) && !full.contains(&Step::Trunk));
         for step in Step::value_variants().iter().filter(|step| step.external_tools().is_empty()) {
             assert_eq!(full.contains(step), !matches!(step, Step::DocsWasm | Step::Wasmtime), "{step:?}");
         }
-        assert_eq!(select_steps(Tier::Exhaustive, &[]), Step::value_variants());
-        assert_eq!(select_steps(Tier::Full, &[Step::Deny, Step::Format]), [Step::Format, Step::Deny]);
+        assert_eq!(select(&["--exhaustive"]), Step::value_variants());
+        assert_eq!(select(&["deny", "format"]), [Step::Format, Step::Deny]);
+    }
+
+    #[test]
+    fn each_step_of_ci_is_in_one_tier() {
+        let (first, second) = (select(&["--tier=1"]), select(&["--tier=2"]));
+        let full = select(&[]);
+        assert_eq!(first.len() + second.len(), full.len());
+        for step in full {
+            assert_ne!(first.contains(&step), second.contains(&step), "{step:?}");
+            let build_tier = step.site_build().map_or(step.ci_tier(), Step::ci_tier);
+            assert_eq!(build_tier, step.ci_tier(), "{step:?} would test a site that its tier does not build");
+        }
     }
 
     #[test]
     fn only_exhaustive_steps_need_external_tools() {
-        assert!(check_external_tools(&select_steps(Tier::Full, &[]), |_| false).is_ok());
+        assert!(check_external_tools(&select(&[]), |_| false).is_ok());
         let is_installed = |tool: &str| !["python3", "mdbook", "trunk"].contains(&tool);
         let error = check_external_tools(Step::value_variants(), is_installed).unwrap_err().to_string();
         assert!(error.ends_with("\n  hosts needs python3, mdbook\n  trunk needs trunk"), "{error}");

@@ -17,7 +17,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 /// The interval at which a running step's log is searched for failures.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// A set of steps. The exhaustive tier also makes the tests more thorough, through `FAULTSCOPE_TIER`.
+/// How thorough the tests are, as `FAULTSCOPE_TIER` tells them. Both tiers of CI use `Full`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tier {
     Full,

@@ -11,18 +11,33 @@ use clap::ValueEnum;
 
 use super::runner::{Runner, Tier};
 use super::{go, integration};
-use crate::chromium;
 use crate::console::{self, Stopwatch};
+use crate::programs::GENERATOR;
 use crate::tools::{WASM_TARGET, ensure_target};
 use crate::workspace::{self, PAGE_PACKAGE, cargo, cargo_test};
+use crate::{chromium, labs};
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
 /// Enables Wasmtime, as in the published binaries.
 const WITH_WASMTIME: &str = "--features=faultscope-cli/wasmtime";
-/// Selects the page, in the profile that has already compiled its macros and build scripts for the development site.
-const FOR_WASM: [&str; 5] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET, "--profile=serve"];
+/// Selects the page, in the profile that has already compiled its macros and build scripts for the release site.
+const FOR_WASM: [&str; 5] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET, "--profile=page"];
 /// Maximum start-up time of `trunk serve` once the page is compiled.
 const TRUNK_TIMEOUT: Duration = Duration::from_secs(900);
+
+/// The labs whose slow tests are in the first tier.
+const MAIN_LABS: [&str; 4] = ["raft", "ring", "commit", "election"];
+
+/// A part of the checks that every commit on the main branch must pass.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum CiTier {
+    /// What `.ci/run` checks for every change
+    #[value(name = "1")]
+    First,
+    /// The other labs' slow tests, the API documentation and the development site
+    #[value(name = "2")]
+    Second,
+}
 
 /// A check or test suite. Steps run in declaration order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -37,18 +52,22 @@ pub(super) enum Step {
     Lint,
     /// Run `cargo test`
     Native,
-    /// Run the tests that `cargo test` ignores because they are slow
+    /// Run the slow tests, which `cargo test` ignores, of the shared crates and of Raft, the ring, 2PC and election
     Slow,
+    /// Run the slow tests of the other labs (tier 2)
+    SlowLabs,
     /// Run Clippy for WebAssembly
     LintWasm,
-    /// Build the API documentation
+    /// Build the API documentation (tier 2)
     Docs,
     /// Build the page's API documentation (exhaustive)
     DocsWasm,
-    /// Build the development site
+    /// Build the development site (tier 2)
     Site,
-    /// Drive the main paths of every lab of the development site in Chromium
+    /// Drive the main paths of every lab of the development site in Chromium (tier 2)
     MainPaths,
+    /// Lint and build the development site with only some labs, and check its pages and links (tier 2)
+    LabSubset,
     /// Build the release site
     Dist,
     /// Check the transfer budgets of dist/
@@ -79,16 +98,39 @@ impl Step {
         self.to_possible_value().unwrap_or_default().get_name().to_owned()
     }
 
-    /// Returns whether a tier runs this step.
-    pub(super) fn is_in(self, tier: Tier) -> bool {
-        tier == Tier::Exhaustive
-            || (!matches!(self, Self::DocsWasm | Self::Wasmtime) && self.external_tools().is_empty())
+    /// Returns the tier of CI that runs this step, or `None` if only `--exhaustive` does.
+    pub(super) fn ci_tier(self) -> Option<CiTier> {
+        match self {
+            Self::Format
+            | Self::Tidy
+            | Self::LintScripts
+            | Self::Lint
+            | Self::LintWasm
+            | Self::Native
+            | Self::Slow
+            | Self::Dist
+            | Self::Sizes
+            | Self::Browser => Some(CiTier::First),
+            Self::SlowLabs | Self::Docs | Self::Site | Self::MainPaths | Self::LabSubset => {
+                Some(CiTier::Second)
+            }
+            Self::DocsWasm
+            | Self::Hosts
+            | Self::Engines
+            | Self::Go
+            | Self::Wasmtime
+            | Self::Trunk
+            | Self::Deny
+            | Self::Advisories
+            | Self::Actionlint => None,
+        }
     }
 
     /// Returns the step that builds the site that this step writes or reads.
     pub(super) fn site_build(self) -> Option<Self> {
         match self {
             Self::Site | Self::MainPaths => Some(Self::Site),
+            Self::LabSubset => Some(Self::LabSubset),
             Self::Dist | Self::Browser | Self::Sizes | Self::Hosts | Self::Engines | Self::Go => {
                 Some(Self::Dist)
             }
@@ -112,7 +154,7 @@ impl Step {
     /// Installs the WebAssembly target that this step needs, if any. Fails early without a second Go release.
     pub(super) fn install_prerequisites(self) -> Result<()> {
         match self {
-            Self::LintWasm | Self::DocsWasm | Self::Site | Self::Dist | Self::Trunk => {
+            Self::LintWasm | Self::DocsWasm | Self::Site | Self::LabSubset | Self::Dist | Self::Trunk => {
                 ensure_target(WASM_TARGET)
             }
             Self::Go => go::find_old_release().and_then(|_| ensure_target(go::WASI_TARGET)),
@@ -132,9 +174,8 @@ impl Step {
                     .try_for_each(|targets| runner.run(cargo().args(["clippy", targets]).args(DENY_WARNINGS)))
             }
             Self::Native => runner.run_tests(cargo_test().arg("--no-fail-fast")),
-            Self::Slow => {
-                runner.run_tests(cargo_test().args(["--tests", "--no-fail-fast", "--", "--ignored"]))
-            }
+            Self::Slow => run_slow_tests(runner, CiTier::First),
+            Self::SlowLabs => run_slow_tests(runner, CiTier::Second),
             Self::LintWasm => runner.run(cargo().arg("clippy").args(FOR_WASM).args(DENY_WARNINGS)),
             Self::Docs => build_docs(runner, &[]),
             Self::DocsWasm => build_docs(runner, &FOR_WASM),
@@ -143,6 +184,7 @@ impl Step {
                 tests.env("FAULTSCOPE_DIST", workspace::development_site()).env("FAULTSCOPE_MAIN_PATHS", "1");
                 runner.with_tier(Tier::Full).run_tests(&mut tests)
             }
+            Self::LabSubset => test_lab_subset(runner),
             Self::Browser => runner.run_tests(
                 browser_test_command()?
                     .env("FAULTSCOPE_MERMAID", faultscope_npm::MERMAID.ensure_installed()?)
@@ -174,6 +216,36 @@ impl Step {
         command.arg(self.name());
         Ok(command)
     }
+}
+
+fn run_slow_tests(runner: &Runner, tier: CiTier) -> Result<()> {
+    let packages = slow_test_packages(tier)?;
+    runner.run_tests(cargo_test().args(packages).args(["--tests", "--no-fail-fast", "--", "--ignored"]))
+}
+
+/// Returns Cargo's arguments for the packages whose slow tests a tier runs. The first tier excludes exactly what the
+/// second selects, so a new crate or lab is always in one of them.
+fn slow_test_packages(tier: CiTier) -> Result<Vec<String>> {
+    let other_labs = labs::all_ids()?.into_iter().filter(|id| !MAIN_LABS.contains(&id.as_str()));
+    Ok(match tier {
+        CiTier::First => {
+            let exclusions = other_labs.map(|id| format!("--exclude=lab-{id}"));
+            ["--workspace".to_owned()].into_iter().chain(exclusions).collect()
+        }
+        CiTier::Second => other_labs.map(|id| format!("--package=lab-{id}")).collect(),
+    })
+}
+
+fn test_lab_subset(runner: &Runner) -> Result<()> {
+    // Raft's essay has a figure of the cache lab. Paxos is not on the home page's cards, and has no experiments or setups.
+    const IDS: [&str; 2] = ["raft", "paxos"];
+    let features = labs::LabSelection::new(&IDS).cargo_args();
+    runner.run(cargo().args(["clippy", "--bin", GENERATOR]).args(&features).args(DENY_WARNINGS))?;
+    runner.run(cargo().arg("clippy").args(FOR_WASM).args(&features).args(DENY_WARNINGS))?;
+    runner.run(Step::Site.subcommand()?.args(["--labs", &IDS.join(",")]))?;
+    let mut tests = browser_test_command()?;
+    tests.env("FAULTSCOPE_DIST", workspace::development_site()).env("FAULTSCOPE_LABS", IDS.join(","));
+    runner.with_tier(Tier::Full).run_tests(&mut tests)
 }
 
 fn build_docs(runner: &Runner, selection: &[&str]) -> Result<()> {
@@ -250,4 +322,25 @@ fn wait_for_trunk(server: &mut Child, port: u16) -> Result<()> {
         thread::park_timeout(Duration::from_millis(200));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::workspace::tree_with_features;
+
+    /// Otherwise a tier would compile again much of what `cargo test` has just compiled.
+    #[test]
+    fn slow_tests_use_the_features_of_the_workspace() {
+        for edges in ["--edges=normal,dev,build", "--edges=normal,dev,no-proc-macro"] {
+            let all = tree_with_features(&[edges]);
+            for &tier in CiTier::value_variants() {
+                let packages = slow_test_packages(tier).unwrap();
+                let args: Vec<&str> = packages.iter().map(String::as_str).chain([edges]).collect();
+                let own = tree_with_features(&args);
+                let differing: Vec<&String> = own.difference(&all).collect();
+                assert!(differing.is_empty(), "{tier:?}: {differing:?}");
+            }
+        }
+    }
 }
