@@ -1,5 +1,5 @@
 # Deploys the site of every published release. The release workflow calls this once a tag has passed its tests. Nothing
-# is built from a branch, so running it by hand only deploys the releases again. CONTRIBUTING.md lists the settings.
+# is built from a branch, so running it by hand only deploys the releases again. docs/releasing.md lists the settings.
 name: Pages
 
 on:
