@@ -11,7 +11,6 @@ use std::thread::{self, JoinHandle};
 
 use anyhow::{Context, Result, anyhow};
 use askama::Template;
-use faultscope_devserver::RELOAD_PATH;
 use fs_err as fs;
 use lol_html::html_content::{ContentType, Element};
 
@@ -118,8 +117,7 @@ impl CompiledApp {
             BuildMode::Release => copy_files(&self.wasm.with_extension("chunks"), site)?,
             BuildMode::Development => {
                 self.write_unsplit(site)?;
-                let reload =
-                    format!("new EventSource('./{RELOAD_PATH}').onmessage = () => location.reload();");
+                let reload = fs::read_to_string(root.join("static/js/live-reload.js"))?;
                 page = html::insert(&page, Position::End, "body", &Tag::Script { code: &reload }.render()?)?;
             }
         }

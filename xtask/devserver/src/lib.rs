@@ -4,4 +4,4 @@ mod executables;
 mod server;
 
 pub use executables::{find_chromium, find_program};
-pub use server::{Config, RELOAD_PATH, Server};
+pub use server::{Config, Server};

@@ -11,7 +11,7 @@ use percent_encoding::percent_decode_str;
 use tiny_http::{Method, Request};
 
 /// Path, relative to the site, of the server-sent event stream that announces rebuilds.
-pub const RELOAD_PATH: &str = "live-reload";
+const RELOAD_PATH: &str = "live-reload";
 
 /// Server options. The default serves files from `/` on a free port.
 #[derive(Clone, Copy, Debug)]
@@ -87,7 +87,7 @@ impl Server {
         format!("{}{}", self.origin(), self.handler.config.base_path)
     }
 
-    /// Sends an event to every page that listens on [`RELOAD_PATH`].
+    /// Sends an event to every page that listens for one, as `static/js/live-reload.js` does.
     pub fn notify_rebuilt(&self) {
         for request in self.handler.subscribers.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
             // The page may have been closed.
