@@ -69,7 +69,7 @@ impl GeneratedContent {
             let messages = String::from_utf8_lossy(&output.stderr);
             ensure!(
                 output.status.success(),
-                "the site generator failed ({}) {}",
+                "the site generator failed ({}):\n{}",
                 output.status,
                 messages.trim()
             );

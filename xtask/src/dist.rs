@@ -13,7 +13,7 @@ use fs_err as fs;
 use crate::content::Options;
 use crate::postprocess::{BuildMode, metadata};
 use crate::programs::Profile;
-use crate::site;
+use crate::site::{self, ContentStart};
 use crate::staging::build_and_replace;
 use crate::{console, licenses, workspace};
 
@@ -38,7 +38,7 @@ pub(crate) fn build(generator: Profile, base_url: Option<BaseUrl>) -> Result<()>
         "compiling the page and its content",
         "15 min at first, on two cores",
         || {
-            let (app, content) = site::build(BuildMode::Release, &options, &|_| ());
+            let (app, content) = site::build(BuildMode::Release, &options, ContentStart::WithApp, &|_| ());
             let generated = content.wait();
             Ok((app?, generated?))
         },

@@ -21,7 +21,7 @@ use status_page::StatusPage;
 use crate::console::with_progress;
 use crate::content::{self, GeneratedContent};
 use crate::postprocess::BuildMode;
-use crate::site::{self, CompiledApp};
+use crate::site::{self, CompiledApp, ContentStart};
 use crate::{staging, workspace};
 
 const DEFAULT_PORT: u16 = 8080;
@@ -73,10 +73,14 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let mut published = None;
     for build in 0.. {
         // Neither the page nor the next build waits for the generated content, which needs a native build of the labs.
-        let app = with_progress("building the page", "4 min at first, under a minute after a change", || {
+        let (content_start, usual_time) = match build {
+            0 => (ContentStart::WithApp, "4 to 6 min in a fresh clone"),
+            _ => (ContentStart::AfterApp, "under a minute"),
+        };
+        let app = with_progress("building the page", usual_time, || {
             // The last unit of progress is running wasm-bindgen.
             let on_built = |built: usize| status.set_progress(built.min(total), total + 1);
-            let (app, content) = site::build(mode, &options.content, &on_built);
+            let (app, content) = site::build(mode, &options.content, content_start, &on_built);
             let sender = sender.clone();
             // Sending fails only during shutdown.
             thread::spawn(move || {
@@ -88,16 +92,19 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             Ok(_) => status.show_site(),
             Err(error) => status.show_error(error)?,
         }
-        if app.is_ok() && published.is_none() {
+        if app.is_ok() {
             eprintln!(
-                "==> generating the home page, the search index, the pictures and the playground (usually 4 min at first)"
+                "==> checking the lessons, and generating the home page, essays, pictures and search (usually {})",
+                if published.is_none() { "2 to 4 min" } else { "under a minute" }
             );
         }
         while let Event::Generated { build: origin, content } = events.recv()? {
-            // Without a page, the content is of no use, and its errors would repeat those of the page.
+            // Without a page, the content is of no use.
             let Some(app) = app.as_ref().ok().filter(|_| origin == build) else { continue };
             let result = content.and_then(|content| {
-                if published.as_ref() != Some(&*content) {
+                if published.as_ref() == Some(&*content) {
+                    eprintln!("    the generated content is unchanged");
+                } else {
                     publish(app, Some(&content))?;
                     published = Some(*content);
                     eprintln!("    the generated content is ready; reload the page to see it");
@@ -111,7 +118,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
                     "    the page has your change, but its essays, pictures and search were not updated"
                 );
                 eprintln!(
-                    "    (their figures and lessons are checked against the protocols, so a changed rule can cause this)"
+                    "    if you changed a protocol, update the lesson or essay in labs/ that relied on it"
                 );
             }
         }

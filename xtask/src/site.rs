@@ -24,22 +24,32 @@ use crate::{console, single_file, staging};
 
 /// Builds the site that `cargo xtask serve` shows, without serving it.
 pub(crate) fn build_development(options: &Options) -> Result<()> {
-    let (app, content) = build(BuildMode::Development, options, &|_| ());
+    let (app, content) = build(BuildMode::Development, options, ContentStart::WithApp, &|_| ());
     let generated = content.wait();
     let (app, generated) = (app?, generated?);
     staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, Some(&generated)))
 }
 
+/// When the site generator is built and run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ContentStart {
+    /// At once, because a first build of the app has long single-threaded phases.
+    WithApp,
+    /// Only once the app is built. After an edit, the generator would delay the page, and repeat its compile errors.
+    AfterApp,
+}
+
 /// Compiles the app, and returns it with the content that is still being generated.
 ///
-/// The app's build has long single-threaded phases, so the helper programs and then the site generator are built meanwhile.
 /// `on_built` receives the number of the app's packages that are up to date.
 pub(crate) fn build(
     mode: BuildMode,
     options: &Options,
+    content_start: ContentStart,
     on_built: &dyn Fn(usize),
 ) -> (Result<CompiledApp>, PendingContent) {
     let (sender, bindgen) = channel();
+    let (report_success, success) = channel();
     let labs = options.labs.clone();
     let options = options.clone();
     let content = thread::spawn(move || {
@@ -47,6 +57,9 @@ pub(crate) fn build(
         let _ = sender.send(tools::build("faultscope-bindgen"));
         if mode == BuildMode::Release {
             tools::build("faultscope-split")?;
+        }
+        if content_start == ContentStart::AfterApp {
+            success.recv().context("the page was not built")?;
         }
         GeneratedContent::generate(&options)
     });
@@ -57,6 +70,8 @@ pub(crate) fn build(
         if mode == BuildMode::Release {
             app.split()?;
         }
+        // Sending fails only if the generator did not wait, and has finished.
+        let _ = report_success.send(());
         Ok(app)
     });
     (app, PendingContent(content))
