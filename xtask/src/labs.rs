@@ -90,7 +90,9 @@ mod tests {
     fn tree(package: &str, labs: &LabSelection) -> BTreeSet<String> {
         let [no_defaults, features] = labs.cargo_args();
         let target = if package == PAGE_PACKAGE { WASM_TARGET } else { "host-tuple" };
-        let args = ["--edges=no-dev", "--target", target, "--package", package, &no_defaults, &features];
+        // Macros and build scripts have features of their own, which could hide a difference in the other code.
+        let edges = "--edges=normal,no-proc-macro";
+        let args = [edges, "--target", target, "--package", package, &no_defaults, &features];
         workspace::tree_with_features(&args)
     }
 
