@@ -34,7 +34,7 @@ pub(crate) fn SearchPage(props: &PageProps) -> Html {
     let set_index = index.setter();
     use_effect_with((), move |()| {
         focus::set_by_id("find");
-        spawn_local(async move { set_index.set(fetch_index().await.ok_or(strings::INDEX_NOT_FETCHED)) });
+        spawn_local(async move { set_index.set(fetch_index().await.ok_or_else(explain_missing_index)) });
     });
     use_effect_with(lang, |lang| {
         gloo::utils::document().set_title(&format!("{} – Faultscope", places::SEARCH.get(*lang)));
@@ -80,6 +80,11 @@ async fn fetch_index() -> Option<Index> {
     let text = host::fetch_text(INDEX_FILE).await.ok()?.as_string()?;
     // Some servers answer a request for a missing file with the start page.
     text.starts_with(Kind::Lab.name()).then(|| Index::from(text))
+}
+
+/// Says why there is no index. `cargo xtask serve` shows the page before it has generated the index and the static pages.
+fn explain_missing_index() -> LocalizedText {
+    if has_static_pages() { strings::INDEX_NOT_FETCHED } else { strings::INDEX_NOT_GENERATED }
 }
 
 fn section(hits: &[Target<'_>], kind: Kind, title: LocalizedText, lang: Lang) -> Html {
