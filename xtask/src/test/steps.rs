@@ -54,7 +54,7 @@ pub(super) enum Step {
     Native,
     /// Run the slow tests, which `cargo test` ignores, of the shared crates and of Raft, the ring, 2PC and election
     Slow,
-    /// Run the slow tests of the other labs (tier 2)
+    /// Run the slow tests of the other labs, and the controller's sweeps over them (tier 2)
     SlowLabs,
     /// Run Clippy for WebAssembly
     LintWasm,
@@ -219,14 +219,33 @@ impl Step {
 }
 
 fn run_slow_tests(runner: &Runner, tier: CiTier) -> Result<()> {
-    let packages = slow_test_packages(tier)?;
-    runner.run_tests(cargo_test().args(packages).args(["--tests", "--no-fail-fast", "--", "--ignored"]))
+    let swept_labs = lab_ids(tier)?.join(",");
+    let run = |selection: &[String]| {
+        let mut tests = cargo_test();
+        tests.args(selection).args(["--no-fail-fast", "--", "--ignored"]);
+        runner.run_tests(tests.env("FAULTSCOPE_SWEEP_LABS", &swept_labs))
+    };
+    let mut selection = slow_test_packages(tier)?;
+    selection.push("--tests".to_owned());
+    let packages = run(&selection);
+    match tier {
+        CiTier::First => packages,
+        // The controller's sweeps over the labs are divided between the tiers too.
+        CiTier::Second => packages.and(run(&["--test=controller".to_owned()])),
+    }
+}
+
+/// Returns the ids of the labs whose slow tests a tier runs.
+fn lab_ids(tier: CiTier) -> Result<Vec<String>> {
+    let mut ids = labs::all_ids()?;
+    ids.retain(|id| MAIN_LABS.contains(&id.as_str()) == (tier == CiTier::First));
+    Ok(ids)
 }
 
 /// Returns Cargo's arguments for the packages whose slow tests a tier runs. The first tier excludes exactly what the
 /// second selects, so a new crate or lab is always in one of them.
 fn slow_test_packages(tier: CiTier) -> Result<Vec<String>> {
-    let other_labs = labs::all_ids()?.into_iter().filter(|id| !MAIN_LABS.contains(&id.as_str()));
+    let other_labs = lab_ids(CiTier::Second)?.into_iter();
     Ok(match tier {
         CiTier::First => {
             let exclusions = other_labs.map(|id| format!("--exclude=lab-{id}"));

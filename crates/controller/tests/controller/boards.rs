@@ -272,7 +272,7 @@ fn add_traffic(screen: &mut Screen, round: usize) {
 #[ignore = "slow"]
 fn boards_of_every_lab_are_legible() {
     let mut faults = Vec::new();
-    for lab in faultscope_catalogue::all_labs() {
+    for lab in faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id)) {
         let screen = &mut open(lab, None, Lang::En, SIZES[0]);
         if screen.page.session().traits().is_untested {
             continue;

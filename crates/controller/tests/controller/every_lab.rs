@@ -103,7 +103,7 @@ fn raised_default(variant: &dyn Variant, key: &str) -> u64 {
 #[test]
 #[ignore = "slow"]
 fn every_setting_is_validated_and_stored_in_the_url() {
-    for lab in LABS {
+    for lab in LABS.iter().filter(|lab| is_swept(lab.id)) {
         let mut checked = Vec::new();
         for variant in lab.variants {
             let link = format!("{}:{};r1;s7", lab.id, variant.info().id);
@@ -143,7 +143,7 @@ fn every_variant_can_be_chosen() {
 #[test]
 #[ignore = "slow"]
 fn every_variant_can_be_compared() {
-    for lab in LABS {
+    for lab in LABS.iter().filter(|lab| is_swept(lab.id)) {
         let mut page = Page::open(&link_at(lab, 150));
         for id in lab.variants[1..].iter().map(|variant| variant.info().id) {
             page.send(Intent::Compare(Some(ComparisonSpec::Variant(id.to_owned()))));
@@ -231,7 +231,7 @@ fn runs_to_each_rule_that_fires_and_back() {
 #[test]
 #[ignore = "slow"]
 fn inspector_steps_by_node_and_marks_the_changed_fields() {
-    for lab in LABS {
+    for lab in LABS.iter().filter(|lab| is_swept(lab.id)) {
         let mut page = Page::open(&link_at(lab, 150));
         let nodes: Vec<_> = page.session().world().nodes().map(|node| node.id).collect();
         let mut worlds = vec![page.session().run().state_after(0).world];

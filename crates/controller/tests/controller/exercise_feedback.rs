@@ -217,8 +217,8 @@ fn check_exercise(lesson: &Lesson, index: usize, is_core: bool) -> Vec<String> {
 
 /// Checks one of [`SHARDS`] parts of the exercises, so that the parts run in parallel.
 fn check_shard(shard: usize) {
-    let sources =
-        faultscope_catalogue::all_labs().flat_map(|lab| lab.lessons.iter().map(move |source| (lab, source)));
+    let labs = faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id));
+    let sources = labs.flat_map(|lab| lab.lessons.iter().map(move |source| (lab, source)));
     let mut problems = Vec::new();
     for (lab, source) in sources.skip(shard).step_by(SHARDS) {
         let lesson = Lesson::parse(source.text).unwrap();

@@ -412,7 +412,7 @@ fn lesson_without_offers_or_feedback_gets_buttons_and_a_reason() {
 #[test]
 #[ignore = "slow"]
 fn shown_solution_reaches_the_goal_but_does_not_solve_it() {
-    for lab in LABS {
+    for lab in LABS.iter().filter(|lab| is_swept(lab.id)) {
         let exercises = lessons_of(lab)
             .filter_map(|lesson| Some((lesson.steps.iter().position(|step| step.goal.is_some())?, lesson)));
         for (index, lesson) in exercises.take(by_tier(2, usize::MAX)) {

@@ -359,7 +359,7 @@ fn control_problems(block: &str) -> Vec<String> {
 #[ignore = "slow"]
 fn every_control_acts_and_comes_to_rest() {
     let mut problems = Vec::new();
-    for lab in all_labs() {
+    for lab in all_labs().filter(|lab| is_swept(lab.id)) {
         let (script, starts) = starts(lab);
         for start in starts {
             // *Heal* needs a fault.
@@ -375,10 +375,12 @@ fn every_control_acts_and_comes_to_rest() {
         }
     }
     // The flaw of the first leaves no leader. In the last, the waiting booking takes the freed room.
-    let expected = [
-        "lab raft|variant fixed-timeout|control crash-leader: does not act",
-        "lab saga|variant outbox|control fail-step: is not repaired",
+    let exceptions = [
+        ("raft", "lab raft|variant fixed-timeout|control crash-leader: does not act"),
+        ("saga", "lab saga|variant outbox|control fail-step: is not repaired"),
     ];
+    let expected: Vec<&str> =
+        exceptions.into_iter().filter(|(lab, _)| is_swept(lab)).map(|(_, problem)| problem).collect();
     assert!(problems == expected, "{}", problems.join("\n"));
 }
 
@@ -386,7 +388,7 @@ fn every_control_acts_and_comes_to_rest() {
 #[ignore = "slow"]
 fn every_lab_runs_side_by_side() {
     let mut problems = Vec::new();
-    for lab in all_labs() {
+    for lab in all_labs().filter(|lab| is_swept(lab.id)) {
         let (script, starts) = starts(lab);
         let [first, second] = [0, 1].map(|index| lab.variants[index].info().id);
         let ids = script.control_ids(&starts[0]).into_iter().filter(|id| id != "heal");

@@ -43,7 +43,7 @@ fn first_response_to_a_question_is_kept_until_the_end() {
 #[test]
 #[ignore = "slow"]
 fn reload_during_a_transition_returns_to_its_step() {
-    for lab in LABS {
+    for lab in LABS.iter().filter(|lab| is_swept(lab.id)) {
         // The run of the second has actions of its own.
         let with_actions = lessons_of(lab).find(|lesson| !lesson.run.actions.is_empty());
         for lesson in lessons_of(lab).take(1).chain(with_actions) {

@@ -65,7 +65,7 @@ fn lesson_animates_between_steps() {
 #[test]
 #[ignore = "slow"]
 fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
-    for lab in LABS {
+    for lab in LABS.iter().filter(|lab| is_swept(lab.id)) {
         for source in lab.lessons.iter().take(by_tier(2, usize::MAX)) {
             let mut page = Page::open_in(&link_at(lab, 10), Some(source.id), Environment::default());
             let steps = page.lesson().lesson().steps.clone();

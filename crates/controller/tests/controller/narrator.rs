@@ -189,7 +189,7 @@ fn move_is_named_at_once_and_then_its_events_and_the_situation() {
 #[ignore = "slow"]
 fn first_consequence_of_every_button_and_crash_is_told_within_three_seconds() {
     let mut late = Vec::new();
-    for lab in faultscope_catalogue::all_labs() {
+    for lab in faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id)) {
         let start = play(lab.id);
         let session = start.session();
         let controls = session.variant().controls(session.world(), session.settings());
@@ -407,7 +407,7 @@ fn violation_is_narrated_once_the_cursor_has_passed_it() {
 #[test]
 #[ignore = "slow"]
 fn only_flawed_variants_offer_their_failure() {
-    for lab in faultscope_catalogue::all_labs() {
+    for lab in faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id)) {
         for variant in lab.variants {
             let view = play(&format!("{}:{}", lab.id, variant.info().id)).controller.narrator_view();
             assert_eq!(view.failure.is_some(), variant.info().correctness != Correctness::Correct);

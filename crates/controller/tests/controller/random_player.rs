@@ -1,7 +1,7 @@
 //! A seeded random player of *Play*, which checks the page as the simulator's random runs check the protocols.
 //!
 //! A game is a list of moves in one variant, language and screen. A failure is shrunk to the moves that it needs, and its
-//! picture is saved as SVG. `FAULTSCOPE_GAMES=0..100` chooses the games, and `FAULTSCOPE_GAME_LABS=raft,ring` the labs.
+//! picture is saved as SVG. `FAULTSCOPE_GAMES=0..100` chooses the games, and `FAULTSCOPE_SWEEP_LABS=raft,ring` the labs.
 
 mod balances;
 mod game;
@@ -87,9 +87,7 @@ fn check_lab(lab: &'static Lab) -> Vec<String> {
 }
 
 fn check_shard(shard: usize) {
-    let chosen = std::env::var("FAULTSCOPE_GAME_LABS").ok();
-    let is_chosen = |lab: &&Lab| chosen.as_ref().is_none_or(|ids| ids.split(',').any(|id| id == lab.id));
-    let labs = faultscope_catalogue::all_labs().filter(is_chosen).skip(shard).step_by(SHARDS);
+    let labs = faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id)).skip(shard).step_by(SHARDS);
     let reports: Vec<String> = labs.flat_map(check_lab).collect();
     assert!(reports.is_empty(), "\n{}", reports.join("\n"));
 }
@@ -111,7 +109,7 @@ fn random_games_keep_the_invariants_second_half() {
 #[ignore = "slow"]
 fn every_start_keeps_the_invariants() {
     let mut reports = Vec::new();
-    for lab in faultscope_catalogue::all_labs() {
+    for lab in faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id)) {
         for variant in lab.variants {
             let problems =
                 (0..6).flat_map(|seed| Game::play_variant(lab, variant.info().id, seed, &[]).problems);

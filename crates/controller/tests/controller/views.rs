@@ -155,7 +155,7 @@ fn play_link_and_recap_lead_to_the_start_of_play() {
 #[test]
 #[ignore = "slow"]
 fn any_rule_can_be_disabled_and_opened_step_by_step() {
-    for lab in LABS {
+    for lab in LABS.iter().filter(|lab| is_swept(lab.id)) {
         let start = Page::open(&format!("play:{}", lab.id)).session().fork();
         for rule in start.schema().iter().flat_map(|setting| setting.kind.rules()) {
             let link = faultscope_controller::view::panels::rules::step_by_step_link(&start, rule);
