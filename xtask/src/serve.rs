@@ -118,7 +118,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
                     "    the page has your change, but its essays, pictures and search were not updated"
                 );
                 eprintln!(
-                    "    if you changed a protocol, update the lesson or essay in labs/ that relied on it"
+                    "    if you changed a protocol, undo that or update the lesson, puzzle or essay that relied on it"
                 );
             }
         }

@@ -89,7 +89,8 @@ pub(crate) fn render(lab: &'static Lab) -> Result<String> {
     let embedded = render_diagram("opening", EMBED_SIZES, &session, &playing, &[]);
     lines.extend(embedded.iter().map(|frame| frame.embed_line(None)));
     for source in lab.puzzles {
-        let puzzle = Puzzle::open(lab, source.text).with_context(|| format!("{}/{}", lab.id, source.id))?;
+        let puzzle = Puzzle::open(lab, source.text)
+            .with_context(|| format!("labs/{}/puzzles/{}.lesson", lab.id, source.id))?;
         let options =
             RenderOptions { is_step_by_step: true, class: ScreenClass::Phone, ..RenderOptions::default() };
         for frame in
@@ -105,8 +106,8 @@ pub(crate) fn render(lab: &'static Lab) -> Result<String> {
 }
 
 fn lesson_frames(lab: &'static Lab, source: &LessonSource) -> Result<String> {
-    let (mut session, lesson, transition) =
-        LessonProgress::begin(lab, source.text).with_context(|| format!("{}/{}", lab.id, source.id))?;
+    let (mut session, lesson, transition) = LessonProgress::begin(lab, source.text)
+        .with_context(|| format!("labs/{}/lessons/{}.lesson", lab.id, source.id))?;
     let render = |name: &str, session: &Session, is_paused| {
         let options = RenderOptions {
             is_paused,
