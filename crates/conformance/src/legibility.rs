@@ -5,6 +5,7 @@ use faultscope_framework::run::pacing::{CursorTransition, MIN_CUE_US};
 use faultscope_scene::{HitTarget, Scene};
 
 use crate::prelude::*;
+use crate::testing::texts_of;
 
 const FRAME_US: u64 = 50_000;
 
@@ -18,7 +19,7 @@ pub struct Sighting {
     /// The time in flight, apart from any for which the cursor stood at its departure.
     traveling_us: u64,
     visible_us: u64,
-    /// The texts that it was drawn with, in order and without repetitions.
+    /// The texts that its token had, in order and without repetitions.
     forms: Vec<String>,
 }
 
@@ -62,14 +63,13 @@ impl Viewing {
                 continue;
             }
             let marks = || picture.marks().filter(|mark| mark.hit_target == HitTarget::Message(message.id));
-            let texts = marks().filter_map(|mark| match &mark.shape {
-                Shape::Text(text) => Some(&*text.content),
-                _ => None,
-            });
-            let (name, form) = (message.body.name(), texts.collect::<Vec<&str>>().join(" "));
+            let (name, form) =
+                (message.body.name(), texts_of(marks().filter(|mark| mark.is_token())).join(" "));
             let is_traveling = message.sent_us < session.now_us() || world.is_manual();
-            // A payload alone will do, unless the step names the type.
-            let is_identified = !form.is_empty() && (!focus.watches(name) || form.contains(&style.label));
+            let is_identified = match style.label.as_str() {
+                "" => !form.is_empty(),
+                _ => texts_of(marks()).contains(&style.label),
+            };
             let seen = types.entry(name).or_default();
             *seen = (seen.0 || is_traveling, seen.1 || is_identified);
             let sighting =

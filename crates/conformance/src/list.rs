@@ -159,7 +159,8 @@ macro_rules! tests {
                 slow built_in nodes_and_partitions_stay_in_place_during_lessons,
                 slow built_in dots_never_cover_message_labels,
                 slow built_in movements_end_in_the_true_frame,
-                fast built_in message_labels_only_approach_their_true_places,
+                slow built_in tokens_stay_on_their_paths,
+                fast built_in tokens_only_approach_their_true_places,
             }
             stale_verdicts {
                 fast built_in work_that_becomes_overdue_is_not_met_before,

@@ -1,7 +1,8 @@
 //! Nothing moves without a cause, and whatever moves stays legible and comes to rest in the true frame.
 
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, SETTLING_US, render};
-use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene};
+use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene, flatten};
+use faultscope_sim::DeliveryOutcome;
 
 use super::lesson_runs::played_runs;
 use super::second_node;
@@ -129,19 +130,64 @@ pub fn dots_never_cover_message_labels(lab: &'static Lab) {
     });
 }
 
-/// Returns the bounds of each message's pill.
-fn pills(scene: &Scene) -> BTreeMap<HitTarget, Rect> {
-    let mut pills = BTreeMap::new();
-    for mark in scene.layer(Layer::Labels) {
-        if let (HitTarget::Message(_), Shape::Rect { rect, .. }) = (mark.hit_target, &mark.shape) {
-            pills.entry(mark.hit_target).or_insert(*rect);
-        }
+/// Every token is on its message's path, and none that a partition will drop is beyond the cut.
+pub fn tokens_stay_on_their_paths(lab: &'static Lab) {
+    let mut problems = BTreeMap::new();
+    for size in SIZES {
+        for_each_frame(lab, size, &mut |session, scene| {
+            for (target, token) in tokens(scene) {
+                if let Some(problem) = find_misplaced_token(session, scene, target, token) {
+                    let place =
+                        format!("{target} at {} µs of {}", session.now_us(), session.spec_at_cursor());
+                    problems.entry(format!("{problem} at {size:?}")).or_insert(place);
+                }
+            }
+        });
     }
-    pills
+    assert!(problems.is_empty(), "{problems:#?}");
 }
 
-/// A pill is drawn between its previous place and its true one, however much the speed of playback varies.
-pub fn message_labels_only_approach_their_true_places(lab: &'static Lab) {
+fn find_misplaced_token(
+    session: &Session,
+    scene: &Scene,
+    target: HitTarget,
+    token: Rect,
+) -> Option<&'static str> {
+    let mut path = scene.layer(Layer::Messages).iter().filter(|mark| mark.hit_target == target);
+    let (ahead, tail) = (path.next()?, path.next()?);
+    let is_at_edge = !scene.viewport().inset(6.0, 6.0).contains_rect(token);
+    if ahead.distance(token.center()) > 1.0 && !is_at_edge {
+        return Some("a token has left its path");
+    }
+    let message = session.world().messages_in_flight().find(|it| HitTarget::Message(it.id) == target)?;
+    let mut crosses_cut = false;
+    for cut in scene.layer(Layer::Partitions) {
+        if let Shape::Path(segments) = &cut.shape
+            && cut.style.width >= 2.0
+        {
+            flatten(segments, |from, to| {
+                let count = from.distance(to) as u32 + 1;
+                let mut points = (0..=count).map(|step| from.lerp(to, f64::from(step) / f64::from(count)));
+                crosses_cut |= points.any(|at| tail.distance(at) == 0.0 && at.distance(token.center()) > 8.0);
+            });
+        }
+    }
+    (message.outcome == DeliveryOutcome::Partitioned && crosses_cut).then_some("a token is beyond a cut")
+}
+
+/// Returns the bounds of each message's token. A dot is none.
+fn tokens(scene: &Scene) -> BTreeMap<HitTarget, Rect> {
+    let mut tokens = BTreeMap::new();
+    for mark in scene.layer(Layer::Labels) {
+        if let (HitTarget::Message(_), Shape::Rect { rect, .. }) = (mark.hit_target, &mark.shape) {
+            tokens.entry(mark.hit_target).or_insert(*rect);
+        }
+    }
+    tokens
+}
+
+/// A token is drawn between its previous place and its true one, however much the speed of playback varies.
+pub fn tokens_only_approach_their_true_places(lab: &'static Lab) {
     let Some(source) = lab.lessons.first() else { return };
     let lesson = Lesson::parse(source.text).expect("the lesson should parse");
     let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson should start");
@@ -154,8 +200,8 @@ pub fn message_labels_only_approach_their_true_places(lab: &'static Lab) {
         let now_us = time_us.max(session.now_us());
         session.advance(now_us, 100_000);
         let scene = render(&session, &RenderOptions { width, height, now_us, ..RenderOptions::default() });
-        let shown = pills(&motion.advance(&scene, session.cursor_position(), Some(16_000)));
-        for (message, place) in pills(&scene) {
+        let shown = tokens(&motion.advance(&scene, session.cursor_position(), Some(16_000)));
+        for (message, place) in tokens(&scene) {
             if let Some((before, now)) = previous.get(&message).zip(shown.get(&message)) {
                 let is_between = place.union(*before).contains(now.center());
                 assert!(is_between, "{now:.0?} after {before:.0?} for {place:.0?} at {now_us} µs");

@@ -5,7 +5,7 @@ use faultscope_framework::render::diagram;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::format_list;
-use faultscope_scene::{HitTarget, Scene, Shape};
+use faultscope_scene::{HitTarget, MarkRole, Scene, Shape};
 
 use crate::strings;
 
@@ -13,7 +13,9 @@ use crate::strings;
 pub fn describe_still(session: &Session, scene: &Scene, options: RenderOptions) -> String {
     let (lang, mut messages) = (options.lang, Vec::new());
     for mark in scene.marks() {
-        if let (HitTarget::Message(_), Shape::Text(text)) = (mark.hit_target, &mark.shape) {
+        if let (HitTarget::Message(_), Shape::Text(text)) = (mark.hit_target, &mark.shape)
+            && mark.identity.role != MarkRole::MessageSymbol
+        {
             messages.push(text.content.to_string());
         }
     }

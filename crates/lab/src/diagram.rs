@@ -72,24 +72,22 @@ const MARGIN: f64 = 12.0;
 /// The presentation of a message in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MessageStyle {
-    /// The text of the message's pill, such as `PREPARE`. If empty, the payload travels alone.
+    /// The message's name, such as `PREPARE`. A short one travels on the token, and a longer one is written once,
+    /// beside the sender. If it is empty, the payload travels alone.
     pub label: String,
-    /// What a narrow diagram shows instead of a long label, unless a lesson names the type.
-    pub short_label: Option<&'static str>,
+    /// What the token shows instead of the label or its initials, such as "?". If it is empty, the token is a plain disc
+    /// or its payload alone.
+    pub symbol: Option<&'static str>,
     /// What decides the recipient's answer, in full and in short, such as "term 2" and "T2". It is shown only
     /// [step by step](Diagram::is_step_by_step), and may be empty.
     pub details: [String; 2],
-    /// The data that the message carries, drawn as it is when stored. When space is short, the label is dropped
-    /// first. If neither fits, the message is a dot in the payload's colour.
+    /// The data that the message carries, drawn as it is when stored.
     pub payload: Option<Chip>,
     /// The part that explains the payload's label, and the label to use while that part is hidden.
     pub plain_payload: Option<(&'static str, String)>,
     /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot. A
     /// request with a payload is a larger one, so that a stream shows each request.
     pub is_background: bool,
-    /// Whether it is sent to several nodes at once, with a label and a payload. So that all look alike whatever their routes, a
-    /// wide diagram always shows both, and a narrow one only the payload.
-    pub is_broadcast: bool,
     /// The colour of the message, such as that of its term. If it is neutral, the payload's is used.
     pub tint: Tint,
 }
@@ -109,6 +107,12 @@ impl MessageStyle {
     #[must_use]
     pub fn with_payload(self, payload: Chip) -> Self {
         Self { payload: Some(payload), ..self }
+    }
+
+    /// Sets the [symbol](Self::symbol).
+    #[must_use]
+    pub fn with_symbol(self, symbol: &'static str) -> Self {
+        Self { symbol: Some(symbol), ..self }
     }
 
     /// Sets the colour.
@@ -200,7 +204,7 @@ pub struct Diagram<'a> {
     pub holds_messages_on_tap: bool,
     /// The senders and receivers of requests that get no response.
     pub unanswered: Vec<(NodeId, NodeId)>,
-    /// The areas covered by text and chips, which labels and messages avoid, with the node that owns each.
+    /// The areas covered by text and chips, which labels and captions avoid, with the node that owns each.
     pub occupied: Vec<(Rect, Option<NodeId>)>,
     /// The areas set aside for nodes' captions and data, whether or not they are in use.
     pub panels: Vec<(Rect, NodeId)>,
@@ -478,7 +482,7 @@ impl<'a> WidgetPainter<'a> {
         pen
     }
 
-    /// Keeps message labels away from `rect`.
+    /// Keeps the captions of messages away from `rect`.
     pub fn reserve(&mut self, rect: Rect) {
         self.occupied.push((rect, self.owner));
     }

@@ -3,7 +3,7 @@
 use crate::collision::{TOLERANCE, visible_text};
 use crate::{Mark, Rect, Scene, Shape, Text};
 
-/// Returns every pair of visible texts whose bounds overlap, in paint order.
+/// Returns every pair of visible texts whose bounds overlap, in paint order. [Tokens](Mark::is_token) are exempt.
 #[must_use]
 pub fn overlaps(scene: &Scene) -> Vec<(String, String)> {
     let mut texts: Vec<(usize, Rect, &Text)> = visible_texts(scene)

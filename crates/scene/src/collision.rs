@@ -5,7 +5,11 @@ use crate::{Mark, Rect, Shape, Text};
 /// The overlap in pixels that is ignored, since text bounds are already conservative.
 pub(crate) const TOLERANCE: f64 = 0.5;
 
+/// Returns the text of a mark, unless it is invisible or travels on a token.
 pub(crate) fn visible_text(mark: &Mark) -> Option<&Text> {
+    if mark.is_token() {
+        return None;
+    }
     match &mark.shape {
         Shape::Text(text) if mark.style.is_visible() && !text.content.trim().is_empty() => Some(text),
         _ => None,

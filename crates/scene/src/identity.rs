@@ -14,6 +14,8 @@ pub enum MarkRole {
     Exact,
     /// The body or payload of a message from the first node to the second. It is never interpolated.
     Message(u16, u16),
+    /// The initials or sign by which a message's token stands for its name. It is never interpolated.
+    MessageSymbol,
     /// A datum known by its label. It comes from an arriving message with that payload, or grows in place.
     Chip,
     /// A datum known by a key. It comes from wherever that datum was last drawn, or grows in place.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::{ColorToken, Icon, Identity, Point, Rect, Segment, Text, Theme, theme};
+use crate::{ColorToken, Icon, Identity, MarkRole, Point, Rect, Segment, Text, Theme, theme};
 
 /// The object that is selected by clicking a mark.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -359,6 +359,16 @@ pub struct Mark {
     pub identity: Identity,
     /// The groups to which the mark belongs, one for each bit; see [`Scene::groups`](crate::Scene::groups).
     pub groups: u32,
+}
+
+impl Mark {
+    /// Returns whether the mark is part of the token of a message in flight, which may pass over other marks. The card
+    /// of a waiting message has a name, and is no token.
+    #[must_use]
+    pub const fn is_token(&self) -> bool {
+        matches!(self.identity.role, MarkRole::Message(..) | MarkRole::MessageSymbol)
+            && self.identity.name == 0
+    }
 }
 
 #[cfg(test)]

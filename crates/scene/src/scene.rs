@@ -67,7 +67,7 @@ impl Scene {
     }
 
     /// Removes overlapping texts. Node names have the highest priority, then strips, then other labels in
-    /// insertion order, and message labels the lowest.
+    /// insertion order. [Tokens](Mark::is_token) neither lose their texts nor displace others.
     pub fn remove_overlapping_texts(&mut self) {
         let mut occupied: Vec<Rect> = Vec::new();
         let hidden = &mut self.hidden_texts;

@@ -1,12 +1,14 @@
 //! Tests of the messages, links and partitions that the renderer adds to the labs' diagrams.
 
+use std::collections::BTreeMap;
+
 use faultscope_conformance::testing::{DESKTOP, diagram_at, marks_of, render_options, session_at, texts_of};
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, outline, render};
 use faultscope_framework::run::focus::Focus;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::diagram::parts::groups_of;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, MarkRole, Rect, Scene, Shape, flatten};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, MarkRole, Point, Rect, Scene, Shape, flatten};
 
 use crate::{lab_of, reference_lab};
 
@@ -29,46 +31,65 @@ fn count_tails(scene: &Scene) -> usize {
 }
 
 #[test]
-fn parallel_messages_look_alike() {
+fn broadcast_has_like_tokens_and_one_caption_that_stands_still() {
     let transfer = "commit:2pc;r1;s7;participants=3;clients=1;transfers=0;@10000do.c1.transfer.20.n2.n3.n4";
-    for (spec, name, size, texts) in [
-        (ELECTION, "RequestVote", DESKTOP, 1),
-        (ELECTION, "RequestVote", (390.0, 400.0), 1),
-        (transfer, "Prepare", DESKTOP, 2),
-        (transfer, "Prepare", (390.0, 400.0), 1),
-    ] {
-        let (mut session, mut seen) = (session_at(lab_of(spec), spec, 0), 0);
-        for now_us in (11_000..35_000).step_by(1_000) {
-            session.advance(now_us, 1_000);
-            let scene = diagram_at(&session, size);
-            for message in session.world().messages_in_flight().filter(|it| it.body.name() == name) {
-                let marks = scene.marks().filter(|mark| mark.hit_target == HitTarget::Message(message.id));
-                assert_eq!(texts_of(marks).len(), texts, "{name} at {now_us} µs, {size:?}");
-                seen += 1;
+    for (spec, name, label) in [(ELECTION, "RequestVote", "RequestVote"), (transfer, "Prepare", "PREPARE")] {
+        for size in [DESKTOP, (390.0, 400.0)] {
+            let (mut session, mut places) = (session_at(lab_of(spec), spec, 0), Vec::new());
+            for now_us in (11_000..35_000).step_by(1_000) {
+                session.advance(now_us, 1_000);
+                let scene = diagram_at(&session, size);
+                for message in session.world().messages_in_flight().filter(|it| it.body.name() == name) {
+                    let target = HitTarget::Message(message.id);
+                    let token = scene.marks().filter(|mark| mark.hit_target == target && mark.is_token());
+                    assert_eq!(texts_of(token).len(), 1, "{name} at {now_us} µs, {size:?}");
+                    let [captioned] = labeled(&scene, label)[..] else { panic!("{name} is not named once") };
+                    let is_caption = |mark: &&Mark| mark.hit_target == captioned && !mark.is_token();
+                    places.extend(scene.layer(Layer::Labels).iter().filter(is_caption).map(Mark::bounds));
+                }
             }
+            places.dedup();
+            assert_eq!(places.len(), 1, "{name} at {size:?}: {places:?}");
         }
-        assert!(seen > 0, "no {name} was sent");
+    }
+}
+
+/// These routes are curved.
+#[test]
+fn token_covers_equal_distances_in_equal_times() {
+    let spec = "commit:2pc;r1;s7;clients=1;transfers=0;latency_us=10000-10000;@10000do.c1.transfer.20.n2.n3";
+    let mut session = session_at(lab_of(spec), spec, 0);
+    let mut places: BTreeMap<u64, Vec<Point>> = BTreeMap::new();
+    for now_us in (10_000..80_000).step_by(500) {
+        session.advance(now_us, 1_000);
+        let scene = diagram_at(&session, DESKTOP);
+        for message in session.world().messages_in_flight() {
+            let token = scene.body_of(HitTarget::Message(message.id)).unwrap();
+            places.entry(message.id).or_default().push(token.center());
+        }
+    }
+    assert!(places.len() >= 9, "{} messages", places.len());
+    for (id, places) in places {
+        let steps: Vec<f64> = places.windows(2).map(|pair| pair[0].distance(pair[1])).collect();
+        let mean = steps.iter().sum::<f64>() / steps.len() as f64;
+        assert!(mean > 0.5 && steps.iter().all(|step| (step / mean - 1.0).abs() < 0.15), "{id}: {steps:.1?}");
     }
 }
 
 #[test]
-fn phone_shows_short_labels() {
-    let scene = diagram_at(&session_at(reference_lab(), ELECTION, 13_000), (390.0, 400.0));
-    assert_eq!(labeled(&scene, "vote?").len(), 4);
-}
-
-#[test]
-fn duplicate_is_drawn_apart_from_its_original_and_shares_its_label() {
+fn duplicate_is_drawn_apart_from_its_original_and_shares_its_caption() {
     let duplicates = ["n2", "n3", "n4", "n5"].map(|to| format!(";@11000duplicate.n1-{to}.1")).concat();
     let scene = diagram_at(&session_at(reference_lab(), &format!("{ELECTION}{duplicates}"), 13_000), DESKTOP);
-    let dots = message_marks(&scene).filter(|mark| matches!(mark.shape, Shape::Circle { .. })).count();
-    assert_eq!((labeled(&scene, "RequestVote").len(), dots, scene.hidden_texts), (1, 7, 0));
+    let is_body = |mark: &&Mark| matches!(mark.shape, Shape::Rect { .. });
+    let mut tokens: Vec<Rect> = message_marks(&scene).filter(is_body).map(Mark::bounds).collect();
+    tokens.dedup();
+    assert_eq!((labeled(&scene, "RequestVote").len(), tokens.len(), scene.hidden_texts), (1, 8, 0));
 }
 
 #[test]
 fn beat_labels_only_its_type() {
     let mut session = session_at(reference_lab(), ELECTION, 13_000);
-    for (name, labels, tails) in [("RequestVote", 4, 4), ("AppendEntries", 0, 0)] {
+    for (name, labels, tails) in [("RequestVote", 5, 4), ("AppendEntries", 0, 0)] {
         session.set_focus(Focus { lit_types: vec![name.to_owned()], ..Focus::default() });
         let scene = diagram_at(&session, DESKTOP);
         assert_eq!((texts_of(message_marks(&scene)).len(), count_tails(&scene)), (labels, tails), "{name}");
@@ -184,17 +205,40 @@ fn partition_stops_messages_at_its_border() {
     assert!(distances.len() == 4 && distances.iter().all(|&distance| distance < 8.0), "{distances:?}");
 }
 
+/// The requests are cut off shortly before halfway, when some have passed the place of the cut.
 #[test]
-fn message_that_a_partition_catches_does_not_go_back() {
+fn message_that_a_partition_catches_neither_goes_back_nor_passes_it() {
     let spec = "raft:basic;r1;s1;servers=5;clients=0;latency_us=10000-10000;disk_us=0-0;@10000fire.n1.0;@14500cut.n1";
-    let scene = diagram_at(&session_at(lab_of(spec), spec, 15_500), DESKTOP);
-    let is_cross = |mark: &&Mark| matches!(mark.shape, Shape::Glyph { .. });
-    let crosses: Vec<&Mark> = scene.layer(Layer::Labels).iter().filter(is_cross).collect();
-    assert_eq!(crosses.len(), 4);
-    let center = |node| scene.body_of(HitTarget::Node(node)).unwrap().center();
-    let furthest =
-        crosses.iter().map(|cross| cross.bounds().center().distance(center(1))).fold(0.0, f64::max);
-    assert!(furthest > 0.44 * center(1).distance(center(3)), "{crosses:?}");
+    let [before, caught, lost] =
+        [14_499, 14_600, 15_500].map(|now_us| diagram_at(&session_at(lab_of(spec), spec, now_us), DESKTOP));
+    let sender = before.body_of(HitTarget::Node(1)).unwrap().center();
+    let wash = caught.layer(Layer::Links).last().unwrap();
+    for target in labeled(&caught, "?") {
+        let [old, new] = [&before, &caught].map(|scene| scene.body_of(target).unwrap().center());
+        assert!(new.distance(sender) >= old.distance(sender) && wash.distance(new) == 0.0, "{target}");
+    }
+    let crosses = |scene: &Scene| -> Vec<Point> {
+        let is_cross = |mark: &&Mark| matches!(mark.shape, Shape::Glyph { .. });
+        scene.layer(Layer::Labels).iter().filter(is_cross).map(|cross| cross.bounds().center()).collect()
+    };
+    assert_eq!(labeled(&caught, "?").len() + crosses(&caught).len(), 4);
+    let [border] = lost.layer(Layer::Partitions) else { panic!("there should be one shape") };
+    assert_eq!(crosses(&lost).into_iter().filter(|&cross| border.distance(cross) < 8.0).count(), 4);
+}
+
+#[test]
+fn any_one_server_or_two_neighbours_are_cut_off_by_a_straight_line() {
+    for side in ["n1", "n2", "n3", "n4", "n5", "n1_n2", "n2_n3", "n3_n4", "n4_n5", "n1_n5"] {
+        let spec = format!("raft:basic;r1;s1;servers=5;clients=0;@1000cut.{side}");
+        for size in [DESKTOP, (390.0, 400.0)] {
+            let scene = diagram_at(&session_at(reference_lab(), &spec, 2_000), size);
+            let [border] = scene.layer(Layer::Partitions) else { panic!("{side}: several shapes") };
+            assert!(
+                matches!(&border.shape, Shape::Path(segments) if segments.len() == 2),
+                "{side} at {size:?}"
+            );
+        }
+    }
 }
 
 #[test]

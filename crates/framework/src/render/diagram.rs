@@ -2,10 +2,12 @@
 //! and partitions, applies a lesson's focus, adds its note, the messages and the selection, and scales the result.
 
 mod board;
+mod captions;
+mod course;
+mod cut;
 mod dimming;
 mod enclosure;
 mod halos;
-mod labels;
 mod legend;
 mod links;
 mod messages;
@@ -13,12 +15,12 @@ mod motion;
 mod names;
 mod note;
 mod partitions;
-mod pills;
 mod places;
 mod route;
 #[cfg(test)]
 mod tests;
 mod text_view;
+mod tokens;
 
 pub use board::{Board, MoveButton};
 use faultscope_core::NodeId;

@@ -338,7 +338,9 @@ impl LabView for CommitModel {
         let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);
         let amount = |amount| Chip::new(signed_dollars(amount), MONEY);
         match message {
-            Message::Inquiry { .. } => MessageStyle::labeled(strings::ASKS_FOR_DECISION.get(lang)),
+            Message::Inquiry { .. } => {
+                MessageStyle::labeled(strings::ASKS_FOR_DECISION.get(lang)).with_symbol("?")
+            }
             Message::Forget { .. } => MessageStyle::background(),
             _ if !is_followed => MessageStyle::background(),
             Message::Begin { parts, .. } if query::has_money(world) => style
@@ -348,12 +350,13 @@ impl LabView for CommitModel {
             | Message::Execute { changes, .. }
                 if query::has_money(world) =>
             {
-                MessageStyle { is_broadcast: true, ..style }
-                    .with_payload(amount(changes.iter().map(|change| change.amount).sum()))
+                style.with_symbol("").with_payload(amount(changes.iter().map(|change| change.amount).sum()))
             }
+            Message::Prepare { .. } | Message::CanCommit { .. } => style.with_symbol("P"),
             Message::Yes { .. } => MessageStyle::default().with_payload(Chip::new(style.label, Tint::Ok)),
             Message::No { .. } => MessageStyle::default().with_payload(Chip::new(style.label, Tint::Danger)),
-            Message::Commit { .. } | Message::DoCommit { .. } => style.with_tint(Tint::Ok),
+            Message::Commit { .. } | Message::DoCommit { .. } => style.with_symbol("✓").with_tint(Tint::Ok),
+            Message::Abort { .. } => style.with_symbol("✗"),
             // A bank that has aborted sends this too, so its name in the protocol would contradict the bank's status.
             Message::HaveCommitted { .. } => MessageStyle::labeled("ACK"),
             Message::Phase1a { .. } => MessageStyle::labeled(strings::PROMISE_REQUEST.get(lang)),

@@ -21,10 +21,8 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
     let carrying = |style: MessageStyle, label: String| style.with_payload(Chip::new(label, Tint::Neutral));
     let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
     let style = match *message {
-        Message::RequestVote { .. } => {
-            MessageStyle { short_label: Some(strings::ASKS_VOTE.get(wording.lang)), ..named() }
-        }
-        Message::PreVote { .. } => named(),
+        Message::RequestVote { .. } => named().with_symbol("?"),
+        Message::PreVote { .. } => named().with_symbol("P?"),
         Message::RequestVoteReply { vote_granted: true, .. } => {
             let is_late = recipient.is_some_and(|server| server.role == Role::Leader);
             MessageStyle { is_background: is_late, ..localized(strings::VOTE) }
@@ -41,7 +39,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
             let is_stored = recipient.is_some_and(|server| {
                 server.leader_id == Some(from) && server.log.get(last_index) == entries.last()
             });
-            MessageStyle { is_background: is_stored, is_broadcast: true, ..named().with_payload(chip) }
+            MessageStyle { is_background: is_stored, ..named().with_symbol("").with_payload(chip) }
         }
         Message::AppendEntries { term, leader_commit, .. }
         | Message::Heartbeat { term, leader_commit, .. } => {
@@ -52,7 +50,10 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
             // Otherwise every heartbeat to a frozen or unreachable server would be news, for as long as the fault lasts.
             let will_be_read = world.node(to).is_some_and(|node| node.status == Status::Up)
                 && !world.is_partitioned(from, to);
-            MessageStyle { is_background: !(is_news && will_be_read), ..localized(strings::HEARTBEAT) }
+            MessageStyle {
+                is_background: !(is_news && will_be_read),
+                ..localized(strings::HEARTBEAT).with_symbol("")
+            }
         }
         Message::AppendEntriesReply { success: true, match_index, .. }
         | Message::InstallSnapshotReply { match_index, .. } => {

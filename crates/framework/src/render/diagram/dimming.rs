@@ -66,7 +66,7 @@ pub(super) fn conceal(diagram: &mut Diagram<'_>, focus: &Focus) {
         !is_concealed
     });
     diagram.hotspots.retain(|placed| !is_among(placed.owner, &focus.hidden_nodes));
-    // The labels of messages may use the space that has become free.
+    // The captions of messages may use the space that has become free.
     let is_content = |mark: &&Mark| mark.layer >= Layer::Strips || matches!(mark.shape, Shape::Text(_));
     let contents: Vec<Rect> = diagram.scene.marks().filter(is_content).map(Mark::bounds).collect();
     diagram.occupied.retain(|(rect, _)| contents.iter().any(|bounds| bounds.intersects(*rect)));

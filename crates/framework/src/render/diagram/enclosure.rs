@@ -1,4 +1,4 @@
-//! The area around one side of a partition.
+//! The area around one side of a partition that no straight [cut](super::cut) can separate from the other.
 //!
 //! It is the convex hull of that side's nodes and panels, without the surroundings of all others. Where the two sides are
 //! close, its border runs midway between them. The area is sampled on a grid, and its border is traced by marching squares.
@@ -54,13 +54,13 @@ impl Footprint {
     }
 
     /// Returns the largest dot product of one of its points with a unit vector.
-    fn reach(&self, normal: Point) -> f64 {
+    pub(super) fn reach(&self, normal: Point) -> f64 {
         let corner = self.core.at(f64::from(normal.x > 0.0), f64::from(normal.y > 0.0));
         dot(corner, normal) + self.radius
     }
 }
 
-fn dot(a: Point, b: Point) -> f64 {
+pub(super) fn dot(a: Point, b: Point) -> f64 {
     a.x * b.x + a.y * b.y
 }
 

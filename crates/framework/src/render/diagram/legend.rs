@@ -12,7 +12,7 @@ use faultscope_lab::{Lab, Variant};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene};
 use faultscope_sim::Status;
 
-use super::pills::Look;
+use super::tokens::Look;
 use super::{messages, partitions};
 use crate::strings;
 
@@ -174,7 +174,9 @@ fn draw_common_symbol(common: CommonSymbol) -> Scene {
             return scene;
         }
         CommonSymbol::Partition => {
-            pen.rect(area, 12.0, partitions::wash()).rect(area, 12.0, partitions::stroke());
+            let (top, bottom) = (area.at(0.6, 0.0), area.at(0.4, 1.0));
+            pen.polyline(&[area.at(0.0, 0.0), top, bottom, area.at(0.0, 1.0)], true, partitions::wash());
+            pen.line(top, bottom, partitions::stroke());
             return scene;
         }
         CommonSymbol::Down => (Status::Down, Icon::Cross, ColorToken::Danger),

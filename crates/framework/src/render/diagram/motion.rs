@@ -6,8 +6,8 @@
 //!   moves there as one piece, and shows that frame's marks on the way.
 //! - Any other mark never moves. It stays if it is unchanged, and otherwise fades out while its successor fades in.
 //!   A text replaces another at once.
-//! - Whatever changes without a step follows virtual time, and is drawn as it is, unless it is a message's pill that
-//!   jumps.
+//! - Whatever changes without a step follows virtual time, and is drawn as it is, unless it is a message's token that
+//!   jumps. A token that arrives shrinks into its recipient, unless its datum goes on to its place.
 //! - A message with a name is a card that waits on a board. It comes out of its sender, and leaves into its recipient.
 //!
 //! Causes come before effects. While a datum or vote travels to its place, the changes that came with it wait. So do
@@ -21,9 +21,9 @@ mod entrances;
 mod object;
 mod overprinting;
 mod pairing;
-mod pills;
 #[cfg(test)]
 mod tests;
+mod tokens;
 mod track;
 
 use std::borrow::Cow;
@@ -35,7 +35,7 @@ use self::entrances::{Journey, MessagePart};
 use self::object::{Approach, Object, TrackedFrame};
 use self::overprinting::Precedence;
 use self::pairing::{Fate, Pairing};
-use self::pills::PillTrack;
+use self::tokens::{Absorption, TokenTrack};
 use self::track::{Change, FADE, Track};
 use crate::run::session::CursorPosition;
 
@@ -54,7 +54,8 @@ pub struct Motion {
     /// The latest frame. Its tracks include the marks that are leaving.
     frame: TrackedFrame,
     messages: Vec<MessagePart>,
-    pills: Vec<PillTrack>,
+    tokens: Vec<TokenTrack>,
+    absorptions: Vec<Absorption>,
     dimming: Dimming,
     journeys: Vec<Journey>,
     /// The messages that wait for a vote to reach its seat, with the time until it does in durations of a movement.
@@ -84,10 +85,11 @@ impl Motion {
         });
         let mut old = std::mem::replace(&mut self.frame, TrackedFrame::of(scene, &is_exact));
         let mut arrived = std::mem::replace(&mut self.messages, MessagePart::all_of(scene));
-        let old_pills = std::mem::replace(&mut self.pills, PillTrack::all_of(scene));
+        let old_tokens = std::mem::replace(&mut self.tokens, TokenTrack::all_of(scene));
         let old_dimming = std::mem::replace(&mut self.dimming, Dimming::of(scene));
         let (Some((before, _)), Some(elapsed_us)) = (previous, elapsed_us) else {
             self.journeys.clear();
+            self.absorptions.clear();
             self.withheld_messages.clear();
             return Cow::Borrowed(scene);
         };
@@ -96,8 +98,8 @@ impl Motion {
         let elapsed = aged_us as f64 / MOVEMENT_US as f64;
         old.age(elapsed);
         self.dimming.continue_from(&old_dimming, elapsed);
-        for pill in &mut self.pills {
-            pill.continue_from(&old_pills, position.now_us - before.now_us, elapsed);
+        for token in &mut self.tokens {
+            token.continue_from(&old_tokens, position.now_us - before.now_us, elapsed);
         }
         let goes_on = |remaining: &mut f64| {
             *remaining -= elapsed;
@@ -114,14 +116,19 @@ impl Motion {
         arrived.retain(|part| !self.messages.iter().any(|other| other.message == part.message));
         arrived.retain(|part| {
             let marker = dropped_marker(part.message);
-            scene.layer(Layer::Messages).iter().all(|mark| mark.identity != marker)
+            scene.marks().all(|mark| mark.identity != marker)
         });
         let change = match steps {
             0 if position.now_us == before.now_us => Change::Redraw,
             0 => Change::Time,
             _ => Change::Step,
         };
+        let earlier_journeys = self.journeys.len();
         self.continue_from(old, &arrived, change);
+        if change == Change::Step {
+            self.absorb(&old_tokens, &arrived, earlier_journeys);
+        }
+        self.absorptions.retain_mut(|absorption| absorption.age(elapsed));
         for (message, sender) in sent {
             let vote = self.journeys.iter().rfind(|journey| journey.is_vote && journey.owner == sender);
             self.withheld_messages.extend(vote.map(|vote| (message, vote.remaining)));
@@ -134,8 +141,21 @@ impl Motion {
         !self.withheld_messages.is_empty()
             || self.frame.objects.iter().any(Object::is_displaced)
             || self.frame.tracks.iter().any(Track::is_fading)
-            || self.pills.iter().any(PillTrack::is_moving)
+            || self.tokens.iter().any(TokenTrack::is_moving)
+            || !self.absorptions.is_empty()
             || self.dimming.is_changing()
+    }
+
+    /// Starts to absorb the tokens that have `arrived`, except where a journey after the first `earlier_journeys`
+    /// continues them.
+    fn absorb(&mut self, old_tokens: &[TokenTrack], arrived: &[MessagePart], earlier_journeys: usize) {
+        for token in old_tokens {
+            let Some(part) = arrived.iter().find(|part| part.message == token.message()) else { continue };
+            let continues = |journey: &Journey| [part.recipient, HitTarget::None].contains(&journey.owner);
+            if !self.journeys[earlier_journeys..].iter().any(continues) {
+                self.absorptions.extend(token.absorb());
+            }
+        }
     }
 
     /// Connects the latest frame with the previous one.
@@ -256,12 +276,13 @@ impl Motion {
             if let Some(node) = moving_nodes.iter().find(|node| node.carries(mark)) {
                 node.displace(&mut shown, false);
             }
-            self.pills.iter().for_each(|pill| pill.displace(&mut shown, order));
+            self.tokens.iter().for_each(|token| token.displace(&mut shown, order));
             self.dimming.apply(&mut shown);
             let precedence = if shown.shape == mark.shape { Precedence::InPlace } else { Precedence::Moving };
             marks.push((shown, precedence));
         }
         marks.append(&mut raised);
+        marks.extend(self.absorptions.iter().map(|absorption| (absorption.shown(), Precedence::Leaving)));
         let mut picture = Scene::new(scene.width, scene.height, scene.label.clone());
         overprinting::paint_legibly(marks, &mut picture);
         picture
@@ -277,7 +298,7 @@ fn is_exact(mark: &Mark) -> bool {
     }
 }
 
-/// Returns the identity of an invisible mark on [`Layer::Messages`], which says that a message was dropped and not delivered.
+/// Returns the identity of a mark which says that a message was dropped and not delivered.
 pub(super) fn dropped_marker(message: HitTarget) -> Identity {
     Identity { datum: digest(message), ..Identity::EXACT }
 }

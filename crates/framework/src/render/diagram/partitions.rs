@@ -1,5 +1,6 @@
-//! Draws a network partition as a shaded area around its smaller side, with a border of red dashes. If it leaves other
-//! servers connected to both sides, each blocked link gets a bar instead.
+//! Draws a network partition as one straight cut of red dashes, and shades its smaller side. Where no straight line
+//! separates the sides, the border goes around that side. If the partition leaves other servers connected to both sides,
+//! each blocked link gets a bar instead.
 //!
 //! A partition avoids only nodes and their fixed panels, so it stays in place while the run plays.
 
@@ -12,6 +13,7 @@ use faultscope_scene::{
 };
 use faultscope_sim::{NetworkPartition, World};
 
+use super::cut::Cut;
 use super::enclosure::{Enclosure, Footprint};
 use super::route::Route;
 use crate::strings;
@@ -23,11 +25,42 @@ const MARGIN: f64 = 18.0;
 /// The distance by which the border extends beyond the outermost nodes, in pixels. Tables and headings lie further out.
 const OVERHANG: f64 = 5.0;
 
+/// The greatest distance between two places along a border at which its label is tried, in pixels.
+const LABEL_PITCH: f64 = 16.0;
+
+/// The area that one side of a partition takes.
+enum Side {
+    Cut(Cut),
+    Enclosed(Rc<Enclosure>),
+}
+
+impl Side {
+    fn contains(&self, point: Point) -> bool {
+        match self {
+            Self::Cut(cut) => cut.contains(point),
+            Self::Enclosed(enclosure) => enclosure.contains(point),
+        }
+    }
+
+    /// Returns the line between the sides.
+    fn border(&self) -> Vec<Segment> {
+        match self {
+            Self::Cut(cut) => path_through(cut.ends()),
+            Self::Enclosed(enclosure) => enclosure.border(),
+        }
+    }
+}
+
+fn path_through(points: Vec<Point>) -> Vec<Segment> {
+    let segment = |(index, point)| if index == 0 { Segment::Move(point) } else { Segment::Line(point) };
+    points.into_iter().enumerate().map(segment).collect()
+}
+
 /// A partition and the shape that represents it.
 pub(super) struct PartitionShape {
     partition: NetworkPartition,
-    /// The area around one side, or `None` if the links have bars.
-    enclosure: Option<Rc<Enclosure>>,
+    /// The smaller side, or `None` if the links have bars.
+    side: Option<Side>,
 }
 
 impl PartitionShape {
@@ -42,10 +75,13 @@ impl PartitionShape {
 
     /// Returns the fraction of a route at which it first crosses the barrier, or one half if it does not.
     pub(super) fn crossing(&self, route: &Route) -> f64 {
-        let Some(enclosure) = &self.enclosure else { return 0.5 };
-        let side = |progress: f64| enclosure.contains(route.at(progress));
-        let start = side(0.0);
-        (1..64).map(|step| f64::from(step) / 64.0).find(|&progress| side(progress) != start).unwrap_or(0.5)
+        let Some(side) = &self.side else { return 0.5 };
+        let starts_inside = side.contains(route.at(0.0));
+        let has_crossed = |&fraction: &f64| side.contains(route.at(fraction)) != starts_inside;
+        (1..=64)
+            .map(|step| f64::from(step) / 64.0)
+            .find(has_crossed)
+            .map_or(0.5, |fraction| fraction - 0.5 / 64.0)
     }
 }
 
@@ -61,17 +97,17 @@ pub(super) fn stroke() -> Style {
 /// Draws the partitions as if the `hidden` nodes did not exist.
 pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World, hidden: &[NodeId]) -> Vec<PartitionShape> {
     let shapes = Vec::from_iter(world.partitions().iter().map(|partition| PartitionShape {
-        enclosure: enclose(diagram, world, partition, hidden),
+        side: smaller_side(diagram, world, partition, hidden),
         partition: partition.clone(),
     }));
     // One label explains all partitions of its kind: those in both directions, or those in one.
     let mut is_labeled = [false; 2];
-    for shape @ PartitionShape { partition, enclosure } in &shapes {
-        let Some(enclosure) = enclosure else {
+    for shape @ PartitionShape { partition, side } in &shapes {
+        let Some(side) = side else {
             draw_bars(diagram, partition);
             continue;
         };
-        let (border, kind) = (enclosure.border(), usize::from(partition.one_way));
+        let (border, kind) = (side.border(), usize::from(partition.one_way));
         if !border.is_empty() {
             is_labeled[kind] = is_labeled[kind] || draw_label(diagram, partition, &border, &shapes);
             draw_area(diagram, shape, border);
@@ -80,13 +116,13 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World, hidden: &[NodeId]) 
     shapes
 }
 
-/// Returns the area around the side with fewer servers, unless only a few links are blocked.
-fn enclose(
+/// Returns the area of the side with fewer servers, unless only a few links are blocked.
+fn smaller_side(
     diagram: &Diagram<'_>,
     world: &World,
     NetworkPartition { from, to, .. }: &NetworkPartition,
     hidden: &[NodeId],
-) -> Option<Rc<Enclosure>> {
+) -> Option<Side> {
     let is_partial = world.servers().any(|server| !from.contains(&server.id) && !to.contains(&server.id));
     if is_partial && from.len() * to.len() <= MAX_BARS {
         return None;
@@ -111,13 +147,20 @@ fn enclose(
     }
     let used = inside.iter().chain(&outside).map(Footprint::bounds).reduce(Rect::union)?;
     let frame = used.inflated(OVERHANG).intersection(diagram.scene.viewport().inset(3.0, 3.0))?;
-    Some(Enclosure::cached(inside, outside, MARGIN, frame))
+    Some(match Cut::between(&inside, &outside, frame) {
+        Some(cut) => Side::Cut(cut),
+        None => Side::Enclosed(Enclosure::cached(inside, outside, MARGIN, frame)),
+    })
 }
 
 fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segment>) {
     let (partition, target) = (&shape.partition, HitTarget::Partition(shape.partition.id));
     // The wash is not a hit target, so that a click on it still reaches the diagram.
-    diagram.scene.pen(Layer::Links, HitTarget::None).path(border.clone(), wash());
+    let mut pen = diagram.scene.pen(Layer::Links, HitTarget::None);
+    match &shape.side {
+        Some(Side::Cut(cut)) => pen.polyline(&cut.corners(), true, wash()),
+        _ => pen.path(border.clone(), wash()),
+    };
     diagram.scene.pen(Layer::Partitions, target).path(border, stroke());
     for (from, to) in links(partition).take(if partition.one_way { 3 } else { 0 }) {
         let Some(route) = Route::between(diagram, from, to) else { continue };
@@ -133,7 +176,7 @@ fn links(partition: &NetworkPartition) -> impl Iterator<Item = (NodeId, NodeId)>
 /// Returns the point at a fraction of a route, with room for an arrow around it, and the route's direction there.
 fn place_on(diagram: &Diagram<'_>, route: &Route, progress: f64) -> (Point, Point) {
     let at = Rect::from_center(route.at(progress), 44.0, 44.0).moved_into(diagram.scene.viewport()).center();
-    (at, route.at(progress - 0.01).direction(route.at(progress + 0.01)))
+    (at, route.heading(progress))
 }
 
 fn draw_bars(diagram: &mut Diagram<'_>, partition: &NetworkPartition) {
@@ -162,7 +205,10 @@ fn draw_label(
     let font = font::BODY.bold().middle();
     let width = font.width_of(content);
     let (view, mut anchors) = (diagram.scene.viewport().inset(2.0, 2.0), Vec::new());
-    flatten(border, |from, to| anchors.push(from.lerp(to, 0.5)));
+    flatten(border, |from, to| {
+        let count = (from.distance(to) / LABEL_PITCH) as u32 + 1;
+        anchors.extend((0..count).map(|index| from.lerp(to, (f64::from(index) + 0.5) / f64::from(count))));
+    });
     // The gap keeps the label clear of the crosses of lost messages.
     let beside = width / 2.0 + 12.0;
     let offsets =
@@ -171,7 +217,7 @@ fn draw_label(
         anchors.iter().map(move |&at| Rect::from_center(at + Point::new(x, y), width, 15.0).moved_into(view))
     });
     let is_free = |bounds: &Rect| {
-        let is_crossed = |area: &Enclosure| {
+        let is_crossed = |area: &Side| {
             let mut rim =
                 (0..10_u8).map(|it| bounds.inflated(3.0).at(f64::from(it / 2) / 4.0, f64::from(it % 2)));
             rim.any(|at| area.contains(at) != area.contains(bounds.center()))
@@ -188,7 +234,7 @@ fn draw_label(
         };
         diagram.is_free(*bounds)
             && !diagram.scene.layer(Layer::Links).iter().any(is_on_outline)
-            && !shapes.iter().filter_map(|shape| shape.enclosure.as_deref()).any(is_crossed)
+            && !shapes.iter().filter_map(|shape| shape.side.as_ref()).any(is_crossed)
             && !diagram.scene.marks().any(is_on_ring)
     };
     let mut free = places.filter(is_free);

@@ -54,12 +54,6 @@ impl Route {
         Some(Self { points, is_straight, ends })
     }
 
-    /// Returns the straight route between two discs.
-    #[cfg(test)]
-    pub(super) fn straight_between(one: NodePlacement, other: NodePlacement) -> Self {
-        Self { points: straight(one, other), is_straight: true, ends: [one.bounds, other.bounds] }
-    }
-
     /// Moves the route sideways by up to `offset` pixels, so that it is apart from that in the opposite direction.
     pub(super) fn lane(self, offset: f64) -> Self {
         let limit = if self.is_straight { 0.28 * self.ends[0].width.min(self.ends[1].width) } else { 8.0 };
@@ -87,6 +81,11 @@ impl Route {
         blossom(self.points, [progress; 3])
     }
 
+    /// Returns the unit vector along the route at a fraction of it.
+    pub(super) fn heading(&self, progress: f64) -> Point {
+        self.at(progress - 0.01).direction(self.at(progress + 0.01))
+    }
+
     /// Returns the straight distance between the ends, in pixels.
     pub(super) fn span(&self) -> f64 {
         self.points[0].distance(self.points[3])
@@ -111,7 +110,7 @@ impl Route {
     /// Fills a tail that widens from the start of the route to the fraction `end`.
     pub(super) fn draw_tail(&self, pen: &mut Pen<'_>, end: f64, style: Style) {
         let edges = |parameters: [f64; 3], share: f64| {
-            let heading = self.at(share * end - 0.01).direction(self.at(share * end + 0.01));
+            let heading = self.heading(share * end);
             let (middle, half) =
                 (blossom(self.points, parameters), heading.perpendicular() * (share * TAIL_WIDTH / 2.0));
             (middle + half, middle - half)

@@ -12,7 +12,7 @@ use faultscope_sim::{InFlightMessage, Status};
 use super::Board;
 use super::space::GAP;
 use crate::render::diagram::names;
-use crate::render::diagram::pills::Look;
+use crate::render::diagram::tokens::Look;
 use crate::run::focus::Focus;
 
 /// A size of card. Lengths are pixels.

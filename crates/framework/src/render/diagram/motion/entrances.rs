@@ -19,7 +19,7 @@ const MAX_DRIFT: f64 = 12.0;
 pub(super) struct MessagePart {
     pub(super) message: HitTarget,
     pub(super) sender: HitTarget,
-    recipient: HitTarget,
+    pub(super) recipient: HitTarget,
     /// The digest of the payload, or 0 for a body.
     datum: u32,
     bounds: Rect,

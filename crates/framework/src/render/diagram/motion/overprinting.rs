@@ -22,6 +22,9 @@ pub(super) fn paint_legibly(marks: Vec<(Mark, Precedence)>, picture: &mut Scene)
     for precedence in [Precedence::InPlace, Precedence::Moving, Precedence::Leaving] {
         for (index, (mark, _)) in marks.iter().enumerate().filter(|(_, (_, own))| *own == precedence) {
             let Shape::Text(text) = &mark.shape else { continue };
+            if mark.is_token() {
+                continue;
+            }
             let bounds = text.bounds().inflated(-0.25);
             let collides = |&(other, other_bounds): &(usize, Rect)| {
                 other_bounds.intersects(bounds) && !is_one_covered(&marks, index, other)

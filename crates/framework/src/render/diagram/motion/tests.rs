@@ -5,7 +5,7 @@ use faultscope_lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteSt
 use faultscope_scene::{ColorToken, Identity, Point, Shape, Style, SvgOptions, Theme, digest, overlaps, svg};
 
 use super::*;
-use crate::render::diagram::pills::{Look, Pill};
+use crate::render::diagram::tokens::{Look, Token};
 
 const HALF_US: u64 = MOVEMENT_US / 2;
 /// Half the time that a delivered datum takes to reach its place.
@@ -63,9 +63,9 @@ fn with_message(scene: Scene, payload: &str, recipient: NodeId) -> Scene {
 }
 
 fn with_message_between(mut scene: Scene, payload: &str, sender: NodeId, recipient: NodeId) -> Scene {
-    let pill = Pill { label: "", payload: Some(&Chip::new(payload, Tint::Ok)) };
+    let payload = Chip::new(payload, Tint::Ok);
     let mut pen = scene.pen(Layer::Labels, HitTarget::Message(sender.code().into()));
-    pill.paint(
+    Token::labeled("", Some(&payload)).paint(
         &mut pen,
         cell(300.0),
         Look { tint: Tint::Ok, is_reply: false },
@@ -122,7 +122,7 @@ fn marks_that_follow_virtual_time_never_lag() {
 }
 
 #[test]
-fn pill_travels_exactly_but_glides_over_a_jump() {
+fn token_travels_exactly_but_glides_over_a_jump() {
     let mut motion = Motion::default();
     let mut place = |shift, now_us, elapsed_us| {
         let mut scene = with_message(frame(&|_| {}), "owl", HOLDER);
@@ -131,6 +131,33 @@ fn pill_travels_exactly_but_glides_over_a_jump() {
     };
     assert_eq!([place(0.0, 0, 0), place(-20.0, 1, 0), place(-100.0, 5, 0)], [320.0, 300.0, 220.0]);
     assert_eq!([0, HALF_US, HALF_US].map(|elapsed_us| place(-300.0, 5, elapsed_us)), [220.0, 120.0, 20.0]);
+}
+
+#[test]
+fn token_shrinks_into_its_recipient_unless_it_is_lost() {
+    for is_lost in [false, true] {
+        let mut motion = Motion::default();
+        for (now_us, shift) in [(0, 0.0), (1, -5.0)] {
+            let mut scene = with_message(frame(&|_| {}), "owl", HOLDER);
+            scene.marks_mut().for_each(|mark| mark.transform(1.0, Point::new(shift, 0.0)));
+            motion.advance(&scene, at(0, now_us), Some(16_000));
+        }
+        let mut after = frame(&|_| {});
+        if is_lost {
+            let mut pen = after.pen(Layer::Labels, HitTarget::None);
+            pen.identify(dropped_marker(HitTarget::Message(3))).circle(
+                Point::default(),
+                0.0,
+                Style::default(),
+            );
+        }
+        let halfway = motion.advance(&after, at(1, 2), Some(MOVEMENT_US / 6 - HASTE_PER_STEP_US));
+        let bodies: Vec<(f64, f64)> = (halfway.marks().filter(|mark| mark.style.is_visible()))
+            .map(|mark| (mark.shape.bounds().center().x.round(), mark.shape.bounds().width.round()))
+            .collect();
+        assert_eq!(bodies, if is_lost { vec![] } else { vec![(295.0, 20.0)] });
+        assert_eq!(*motion.advance(&after, at(1, 2), Some(MOVEMENT_US)), after);
+    }
 }
 
 #[test]
