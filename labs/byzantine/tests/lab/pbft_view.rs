@@ -71,3 +71,19 @@ fn votes_for_an_answered_request_have_no_label() {
     }
     assert!(has_labels);
 }
+
+#[test]
+fn replaced_primary_loses_its_title() {
+    for fault in ["crash.n1", "cut.n1", "pause.n1"] {
+        let spec = format!(
+            "byzantine:pbft;r1;s1;automatic=off;traitors=0;@1000do.c1.buy;@200000{fault};@201000do.c2.buy"
+        );
+        let page = Page::open(&LAB, &spec, 3_000_000, LAPTOP_SCREEN);
+        assert_eq!(
+            (count(&page, "Primary"), count(&page, "Replaced")),
+            (1, 1),
+            "{fault}: {:?}",
+            page.texts()
+        );
+    }
+}

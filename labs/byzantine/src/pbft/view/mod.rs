@@ -94,13 +94,18 @@ impl LabView for PbftModel {
         if node.id.is_client() { buyer_name(Some(node.id)).to_owned() } else { String::new() }
     }
 
-    fn appearance(&self, _: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
+    fn appearance(&self, world: World<'_>, node: Node<'_>, wording: Wording<'_>) -> NodeAppearance {
         let Some((replica, params)) = query::state(node).and_then(PbftNode::replica).zip(node.params())
         else {
             return NodeAppearance::default();
         };
+        let is_in_later_view = |other: Node<'_>| {
+            let other = query::state(other).and_then(PbftNode::replica);
+            other.is_some_and(|other| other.view > replica.view && !other.is_changing_view)
+        };
         let (role, outline) = match params.primary(replica.view) == node.id {
             _ if replica.is_changing_view => (strings::VIEW_CHANGING, Outline::Tentative),
+            true if world.servers().any(is_in_later_view) => (strings::VIEW_OLD_PRIMARY, Outline::Plain),
             true => (strings::VIEW_PRIMARY, Outline::Thick),
             false => (strings::VIEW_BACKUP, Outline::Plain),
         };
