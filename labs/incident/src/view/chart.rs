@@ -67,12 +67,17 @@ fn bar_style(tint: Tint) -> Style {
 }
 
 fn draw_bars(history: &IncidentHistory, diagram: &mut Diagram<'_>, axis: &Lanes) {
-    let plot = axis.plot;
+    let (plot, current) = (axis.plot, diagram.now_us() / BUCKET_US);
     let highest = history.requests.values().map(|counts| counts.iter().sum::<u32>()).max().unwrap_or(0);
     let unit = (plot.height - 4.0) / f64::from(highest.max(1).next_multiple_of(4));
     let mut widgets = diagram.widgets(None).exact();
     widgets.reserve(plot);
     for (&bucket, counts) in &history.requests {
+        // A bar that is still growing would look like an outage, so it appears early only if there is one.
+        let [_, retried, failed] = *counts;
+        if bucket == current && retried + failed == 0 {
+            continue;
+        }
         let span = axis.span(plot, bucket * BUCKET_US, (bucket + 1) * BUCKET_US);
         let Some(mut bar) = span.inset(1.5, 0.0).intersection(plot) else { continue };
         for ((_, tint), &count) in SERIES.into_iter().zip(counts).filter(|(_, count)| **count > 0) {

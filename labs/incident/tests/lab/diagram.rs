@@ -265,3 +265,14 @@ fn services_are_small_until_one_fails() {
         assert!(after >= 1.5 * before, "{fault}: {before} to {after}");
     }
 }
+
+#[test]
+fn healthy_chart_has_no_unfinished_bar() {
+    for (now_us, expected) in [(990_000, 3), (1_100_000, 4)] {
+        let scene = draw(&session_at(&LAB, "incident:whole;r1;s1", now_us), false, (860.0, 520.0), Lang::En);
+        let is_bar = |shape: &Shape| matches!(shape, Shape::Rect { corner: 1.5, .. });
+        let bars =
+            marks_of(&scene, None).filter(|it| is_bar(&it.shape) && it.style.fill == Some(ColorToken::Ok));
+        assert_eq!(bars.count(), expected, "at {now_us} µs");
+    }
+}
