@@ -33,7 +33,12 @@ pub(super) fn draw(
         return;
     };
     let operation = &request.operation;
-    let outcome = outcome(diagram, id, request, params);
+    let mut outcome = outcome(diagram, id, request, params);
+    if is_outdated(history, request) {
+        let caption = diagram.localize(strings::BEFORE_LATEST_WRITE).to_owned();
+        let short_caption = diagram.localize(strings::EARLIER).to_owned();
+        outcome = OperationResult { caption, short_caption, tint: Tint::Neutral, ..outcome };
+    }
     (style.status, style.status_tint) =
         (strings::command(&operation.command, diagram.lang().into()), Tint::Neutral);
     style.tint = if outcome.tint == Tint::Danger { Tint::Danger } else { Tint::Neutral };
@@ -163,6 +168,15 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &LatestOperation, params:
         Some(Reply::Unknown) => plain(strings::UNKNOWN, Tint::Warn),
         Some(Reply::Unavailable | Reply::WrongRole) => plain(strings::NO_QUORUM, Tint::Danger),
     }
+}
+
+/// Returns whether `request` is a read that another client's write of the same key has since overtaken.
+fn is_outdated(history: &QuorumHistory, request: &LatestOperation) -> bool {
+    let Some(Reply::Value { key, .. }) = &request.reply else { return false };
+    history.requests.values().any(|other| {
+        matches!(&other.reply, Some(Reply::Written { key: written, .. }) if written == key)
+            && other.replied_us > request.replied_us
+    })
 }
 
 /// Returns the value that a stale read should have returned.

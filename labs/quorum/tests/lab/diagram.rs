@@ -111,3 +111,12 @@ fn failed_write_is_not_joined_to_an_earlier_quorum() {
         assert_eq!(texts.iter().any(|text| text.starts_with("Write quorum")), has_outline, "{texts:?}");
     }
 }
+
+#[test]
+fn read_that_a_write_has_overtaken_is_shown_as_past() {
+    let spec =
+        "quorum:strict;r1;s1;commands=0;@20000do.c1.write.1.7;@200000do.c2.read.1;@400000do.c1.delete.1";
+    for (at_us, caption) in [(390_000, "newest wins"), (600_000, "before the latest write")] {
+        assert_shows(&session_at(&LAB, spec, at_us), NodeId::client(2), caption);
+    }
+}
