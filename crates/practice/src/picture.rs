@@ -94,14 +94,14 @@ impl Picture {
     }
 }
 
-/// Outlines `area` and, for a checked choice, puts a tick, cross or exclamation mark on its corner.
+/// Outlines `area` and, for a checked choice, puts a tick or a cross on its corner. A right choice that was missed
+/// has a dashed outline.
 pub fn draw_choice_state(scene: &mut Scene, area: Rect, state: ChoiceState) {
     let color = match state {
         ChoiceState::Unselected => return,
         ChoiceState::Selected => ColorToken::Ink,
-        ChoiceState::Right => ColorToken::Ok,
+        ChoiceState::Right | ChoiceState::Missed => ColorToken::Ok,
         ChoiceState::Wrong => ColorToken::Danger,
-        ChoiceState::Missed => ColorToken::Warn,
     };
     let outline = Style::stroke(color, 3.0);
     let mut pen = scene.pen(Layer::Selection, HitTarget::None);
@@ -115,11 +115,9 @@ pub fn draw_choice_state(scene: &mut Scene, area: Rect, state: ChoiceState) {
     }
     let (corner, ink) = (Point::new(area.right(), area.y), Style::stroke(ColorToken::Sheet, 2.0).rounded());
     pen.circle(corner, 9.0, Style::fill(color).with_stroke(ColorToken::Sheet, 1.0));
-    let at = |y| corner + Point::new(0.0, y);
     match state {
-        ChoiceState::Right => pen.glyph(Icon::Tick, corner, 12.0, ink),
         ChoiceState::Wrong => pen.glyph(Icon::Cross, corner, 11.0, ink),
-        _ => pen.line(at(-4.5), at(0.5), ink).circle(at(4.3), 1.3, Style::fill(ColorToken::Sheet)),
+        _ => pen.glyph(Icon::Tick, corner, 12.0, ink),
     };
 }
 

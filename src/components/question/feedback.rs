@@ -57,7 +57,7 @@ pub(crate) fn state_badge(state: ChoiceState) -> Html {
         ChoiceState::Selected => ("selected", Html::default()),
         ChoiceState::Right => ("right", icon(Icon::Check)),
         ChoiceState::Wrong => ("wrong", icon(Icon::Cross)),
-        ChoiceState::Missed => ("missed", "!".into()),
+        ChoiceState::Missed => ("missed", icon(Icon::Check)),
     };
     html! { <i class="state-badge" data-state={name} aria-hidden="true">{ symbol }</i> }
 }
