@@ -146,8 +146,8 @@ pub fn render_with_hotspots(
     let mut barriers = Vec::new();
     if !options.is_dashboard {
         diagram.add_missing_names();
-        links::draw(&mut diagram, world);
         barriers = partitions::draw(&mut diagram, world, &focus.hidden_nodes);
+        links::draw(&mut diagram, world, &barriers);
     }
     dimming::conceal(&mut diagram, focus);
     if options.is_text_view {

@@ -8,6 +8,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::units::format_duration;
 use faultscope_protocol::detector::monitor::{self, MonitoringNode, SampleStatus};
 use faultscope_protocol::detector::{Member, Message, PeerStatus};
+use faultscope_scene::{HitTarget, Layer, Shape};
 use faultscope_sim::StepKind;
 use lab_detector::LAB;
 
@@ -117,4 +118,23 @@ fn later_timers_are_not_counted_as_queued_at_the_last_step() {
     assert!(session.step_forward());
     session.seek_step(step);
     assert_eq!(node_labels(&session, NodeId::server(1)), labels);
+}
+
+#[test]
+fn probe_ends_at_a_partition() {
+    let (mut session, mut probes) = (session_at(&LAB, "detector:swim;r1;s1;@1000cut.n1", 0), 0);
+    for now_us in (50_000..3_000_000).step_by(50_000) {
+        session.advance(now_us, 10_000);
+        let scene = diagram_at(&session, (870.0, 588.0));
+        let border = &scene.layer(Layer::Partitions)[0];
+        for mark in scene.marks() {
+            if let (HitTarget::Link(1, _) | HitTarget::Link(_, 1), Shape::Line { to, .. }) =
+                (mark.hit_target, &mark.shape)
+            {
+                assert!(border.distance(*to) < 5.0, "{mark:?} at {now_us} µs");
+                probes += 1;
+            }
+        }
+    }
+    assert!(probes > 0);
 }

@@ -1,16 +1,18 @@
-//! Draws the links that mean something: those that a lab has chosen, and those that an action has altered.
+//! Draws the links that mean something: those that a lab has chosen, and those that an action has altered. A solid
+//! line ends at a partition that blocks it.
 
 use faultscope_core::NodeId;
 use faultscope_lab::diagram::Diagram;
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, MarkRole, Style};
 use faultscope_sim::{Node, World};
 
+use super::partitions::PartitionShape;
 use super::route::Route;
 
 /// The stroke width from which a link is a stream, whose colour has a meaning of its own, in pixels.
 const MIN_STREAM_WIDTH: f32 = 3.0;
 
-pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World) {
+pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World, barriers: &[PartitionShape]) {
     let altered = Style::stroke(ColorToken::Warn, 1.0).dashed(2.0, 4.0);
     let mut links = std::mem::take(&mut diagram.links);
     for node in world.nodes() {
@@ -27,11 +29,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World) {
         let mut pen = diagram.scene.pen(Layer::Links, HitTarget::Link(from.code(), to.code()));
         // A node's only line, and its only stream, swing over when their other end changes.
         let identity = Identity { role: MarkRole::Line, ..Identity::named((from, is_line)) };
-        route.draw(
-            pen.identify(identity),
-            0.0..1.0,
-            if is_line && is_altered(world, from, to) { altered } else { style },
-        );
+        let style = if is_line && is_altered(world, from, to) { altered } else { style };
+        let barrier = barriers.iter().find(|barrier| barrier.blocks(from, to) && style.dash.is_none());
+        route.draw(pen.identify(identity), 0.0..barrier.map_or(1.0, |it| it.crossing(&route)), style);
     }
     diagram.scene.groups = 0;
 }
