@@ -757,3 +757,33 @@ fn request_after_a_fault_keeps_the_fault_in_the_sentence() {
     assert!(page.said().starts_with("You froze Client c1, and a request follows."), "{}", page.said());
     assert_ne!(page.controller.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
 }
+
+fn act(page: &mut Page, action: &str) {
+    page.send(Intent::ActAndPlay(vec![Action::parse(action).unwrap()]));
+}
+
+#[test]
+fn booking_has_not_rolled_back_before_its_refund() {
+    let mut page = play("saga");
+    act(&mut page, "do.n4.places.0");
+    page.listen(20);
+    act(&mut page, "do.c1.book");
+    let (payment, hotel) = (NodeId::server(2), NodeId::server(4));
+    page.wait_until(|page| page.session().world().messages_in_flight().any(|it| it.to == hotel));
+    page.send(Intent::ActAndPlay(vec![Action::crash(payment)]));
+    page.listen(30);
+    assert!(!page.met()[0], "{}", page.said());
+    act(&mut page, "restart.n2");
+    page.listen(30);
+    assert!(page.met()[0], "{}", page.said());
+}
+
+#[test]
+fn two_no_votes_are_not_one() {
+    let mut page = play("commit");
+    act(&mut page, "do.n2.refuse");
+    page.listen(5);
+    page.send(Intent::Press(VOTE_NO));
+    page.listen(30);
+    assert!(page.said().contains("ABORT") && !page.met()[0], "{}", page.said());
+}

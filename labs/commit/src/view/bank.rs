@@ -1,7 +1,6 @@
 //! A bank: its money, its locks and pending change, its latest log record, and its vote or decision.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::commit::Commit;
 
 use super::MONEY;
 use super::history::Transfer;
@@ -41,7 +40,7 @@ pub(super) fn draw(
     diagram.part("logs", |diagram| draw_record(diagram, row, progress));
     let is_pending = status.is_some() && status != Some(TransactionStatus::Committed) && !is_aborted;
     let is_pending = is_pending && transfer.is_some_and(|transfer| holds_changes(node, transfer));
-    let locks = node.machine().and_then(Commit::as_participant).map_or(0, |bank| bank.locks.len());
+    let locks = progress.lock_count();
     let is_locked = locks > 0;
     let lock_color = if is_blocked { ColorToken::Warn } else { ColorToken::InkSoft };
     let mut widgets = diagram.widgets(node.id);

@@ -1,10 +1,10 @@
 //! What banks and services have in common: their names, and their progress in the transfer that is shown.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::commit::{Commit, Decision};
+use faultscope_protocol::commit::{Commit, Decision, Rule};
 
 use super::history::{Transfer, TransferHistory};
-use crate::query::{self, LogEntry, TransactionStatus};
+use crate::query::{self, EntryKind, LogEntry, TransactionStatus};
 use crate::strings::{self, bank_letter};
 use crate::{Node, World};
 
@@ -66,6 +66,18 @@ impl<'a> Progress<'a> {
     pub(super) fn record(self) -> Option<LogEntry> {
         let id = self.transfer?.id;
         query::entries(self.node).into_iter().rfind(|entry| entry.transaction == id)
+    }
+
+    /// Returns the number of accounts that are shown as locked. A participant releases them as it starts to write its
+    /// decision, but the picture shows the decision only once that is on disk.
+    pub(super) fn lock_count(self) -> usize {
+        let Some(participant) = self.node.machine().and_then(Commit::as_participant) else { return 0 };
+        let is_writing_decision = self.record().is_some_and(|entry| {
+            matches!(entry.kind, EntryKind::Committed | EntryKind::Aborted) && !entry.is_visible
+        });
+        let had_locks = self.transfer.is_some_and(|transfer| transfer.yes_votes.contains_key(&self.node.id))
+            && self.node.params().is_some_and(|params| params.is_enabled(Rule::KeepLocks));
+        participant.locks.len() + usize::from(is_writing_decision && had_locks)
     }
 
     /// Returns the node's style, with the outline and colours of its status.

@@ -2,7 +2,7 @@
 
 use faultscope_lab::i18n::status_label;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::commit::{ACCEPTOR, Commit, PARTICIPANT};
+use faultscope_protocol::commit::{ACCEPTOR, PARTICIPANT};
 
 use super::history::{Transfer, TransferHistory};
 use super::participant::Progress;
@@ -87,7 +87,7 @@ fn draw_service(diagram: &mut Diagram<'_>, mut rect: Rect, progress: Progress<'_
     let (node, lang) = (progress.node, diagram.lang());
     let mut style = progress.style(diagram, NodeShape::Card);
     let (state, tint) = state(progress);
-    let is_locked = node.machine().and_then(Commit::as_participant).is_some_and(|it| !it.locks.is_empty());
+    let is_locked = progress.lock_count() > 0;
     let labels: [LocalizedText; 2] = match progress.labels() {
         (long, _) if long == strings::PREPARED_VOTED_YES && is_locked => {
             (style.tint, style.status_tint) = (Tint::Warn, Tint::Warn);

@@ -56,7 +56,13 @@ fn diagram_matches_the_banks_under_faults() {
                 let bank = node.machine::<Commit>().and_then(Commit::as_participant);
                 let locks = bank.map_or(0, |bank| bank.locks.len());
                 let is_locked = locks > 0;
-                assert_eq!(shown.contains(&format!("{locks} locked")), is_locked, "{context}: {shown:?}");
+                // A released lock stays in the picture until the decision is on disk.
+                let is_releasing = node.pending_writes().any(|write| write.force)
+                    && shown.contains(&format!("{} locked", locks + 1));
+                assert!(
+                    shown.contains(&format!("{locks} locked")) == is_locked || is_releasing,
+                    "{context}: {shown:?}"
+                );
                 let is_blocked = is_blocked(session.world().into(), node.id, id == "3pc");
                 assert_eq!(any_contains(&shown, "blocked"), is_blocked, "{context}: {shown:?}");
                 locked += usize::from(is_locked);
@@ -325,4 +331,19 @@ fn last_phase_follows_the_coordinator_when_a_backup_aborts() {
     let session = session_at(&LAB, spec, 1_500_000);
     assert_shows(&session, NodeId::server(1), "COMMIT");
     assert_shows(&session, NodeId::server(4), "backup: aborted");
+}
+
+#[test]
+fn pending_amount_stays_locked_while_the_decision_is_written() {
+    let spec = "commit:2pc;r1;s7;participants=3;clients=1;transfers=0;@10000do.c1.transfer.20.n2.n3.n4";
+    let (mut session, mut pending) = (session_at(&LAB, spec, 0), 0);
+    for now_us in (10_000..150_000).step_by(500) {
+        session.advance(now_us, 1_000);
+        let labels = node_labels(&session, NodeId::server(2));
+        if any_contains(&labels, "pending") {
+            assert!(any_contains(&labels, "locked"), "{labels:?} at {now_us} µs");
+            pending += 1;
+        }
+    }
+    assert!(pending > 0);
 }
