@@ -350,7 +350,11 @@ fn no_part_of_a_name_stands_in_for_a_position() {
 #[test]
 fn servers_look_alike_and_keep_their_names_and_roles() {
     let names = ["us-east", "eu-west", "ap-south"];
-    let session = open_named("raft:basic;servers=3;clients=0;t3", &names);
+    let mut session = open_named("raft:basic;servers=3;clients=0;t3", &names);
+    session.set_focus(faultscope_framework::run::focus::Focus {
+        lit_parts: vec!["roles".to_owned()],
+        ..Default::default()
+    });
     for size in [(700.0, 380.0), (358.0, 340.0)] {
         let scene = diagram::render(&session, &options(&session, size, Lang::En));
         let lines = [1, 2, 3].map(|node| {

@@ -129,7 +129,7 @@ fn dimmed_node_keeps_its_texts_and_its_fault() {
     session.set_focus(Focus { lit_nodes: vec![lit], ..Focus::default() });
     let scene = diagram_at(&session, DESKTOP);
     assert!(texts_of(marks_of(&scene, lit)).contains(&"term 1".to_owned()));
-    assert_eq!(texts_of(marks_of(&scene, dimmed)), ["n2", "term 0", "Follower"]);
+    assert_eq!(texts_of(marks_of(&scene, dimmed)), ["n2", "term 0"]);
     let is_badge = |mark: &Mark| mark.layer == Layer::Labels && !mark.style.is_dimmed();
     assert!(marks_of(&scene, crashed).any(is_badge));
 }

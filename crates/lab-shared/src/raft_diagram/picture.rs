@@ -210,7 +210,13 @@ impl<'a> Picture<'a> {
             Some((_, tally)) if tally.is_supported_by(id) => {
                 Some((diagram.localize(strings::VOTE_COUNTED), self.title_font(0.24), style.tint.text()))
             }
-            _ => server.role.and_then(|role| self.title(diagram, role, style.tint)),
+            _ if server.role == Some(Role::Follower) && !diagram.is_lit("roles") => {
+                // Most servers are followers, so the word is drawn only for a lesson that points to the roles.
+                let text = diagram.localize(strings::FOLLOWER);
+                diagram.part("roles", |diagram| diagram.describe(id, || text.to_owned()));
+                None
+            }
+            _ => server.role.map(|role| self.title(diagram, role, style.tint)),
         };
         // Partitions pass around the seats and the crown.
         diagram.panel(id, Seats::extent(center, radius, self.cluster.max_seats).inflated(1.5));
@@ -275,13 +281,8 @@ impl<'a> Picture<'a> {
         TextStyle::sans(((fraction * self.layout.radius) as f32).round().max(font::TITLE.size))
     }
 
-    /// Returns a server's role or fault. While a lesson points to something else, followers have no title.
-    fn title(
-        &self,
-        diagram: &Diagram<'_>,
-        role: Role,
-        tint: Tint,
-    ) -> Option<(&'static str, TextStyle, ColorToken)> {
+    /// Returns a server's role or fault, with its font and colour.
+    fn title(&self, diagram: &Diagram<'_>, role: Role, tint: Tint) -> (&'static str, TextStyle, ColorToken) {
         let (plain, bold) = (self.title_font(0.26), self.title_font(0.28).bold());
         let (font, color) = match role {
             Role::Frozen => (plain.bold(), ColorToken::Warn),
@@ -290,7 +291,7 @@ impl<'a> Picture<'a> {
             Role::Candidate | Role::PreCandidate => (bold, tint.text()),
             Role::Follower => (plain, ColorToken::InkSoft),
         };
-        Some((diagram.localize(role.title()), font, color))
+        (diagram.localize(role.title()), font, color)
     }
 
     /// Returns a server's custom name if the discs are too small for names, and it fits `width` pixels.

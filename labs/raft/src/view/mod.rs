@@ -3,7 +3,7 @@
 //! A lesson can name these parts:
 //!
 //! - `timers`, and on them the `refills` by a leader's messages, which are drawn only while they are lit.
-//! - `roles`, `logs` and the leader's `crown`.
+//! - `roles`, `logs` and the leader's `crown`. Followers are titled only while the roles are lit.
 //! - `terms`, the numbers in the servers and entries, which can be hidden but not lit.
 //! - `seats`, among which are the `votes` that are taken and the `deciding` one while only it is missing.
 //! - The outline of a `majority`, which is also `reached` once it is filled. Lighting `majority` holds that moment.
