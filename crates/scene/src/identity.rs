@@ -18,7 +18,7 @@ pub enum MarkRole {
     MessageSymbol,
     /// A datum known by its label. It comes from an arriving message with that payload, or grows in place.
     Chip,
-    /// A datum known by a key. It comes from wherever that datum was last drawn, or grows in place.
+    /// A datum known by a key. It comes from an arriving message or another place of its owner, or grows in place.
     Datum,
     /// An entry of a log. It comes from an arriving message with a payload, or slides in from the right.
     Cell,

@@ -61,7 +61,7 @@ impl Chip {
     }
 
     /// Identifies the datum by `key` instead of by its label. During playback, a chip that appears with a key
-    /// travels from the message that delivered that key, or else from where it was drawn before. Give no key to a
+    /// travels from the message that delivered that key, or else from where its owner had it before. Give no key to a
     /// placeholder for a datum that has not arrived.
     #[must_use]
     pub fn with_datum(self, key: impl Hash) -> Self {

@@ -425,8 +425,7 @@ fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
         // A secondary replica keeps the colour of its owner.
         let is_owner = [key.before, key.after].contains(&server);
         let owner = if is_owner { server } else { cluster.serving(key.before, key.after) };
-        let chip = Chip::new(cluster.params.key_name(key.key), tint(owner)).with_state(state);
-        Some(if cluster.stores(server, key.key) { chip.with_datum(key.key) } else { chip })
+        Some(Chip::new(cluster.params.key_name(key.key), tint(owner)).with_state(state))
     };
     cluster.table.keys.iter().filter_map(chip).collect()
 }

@@ -2,7 +2,7 @@
 
 use std::mem::discriminant;
 
-use faultscope_scene::{HitTarget, MarkRole, Point, Rect, Scene, Shape};
+use faultscope_scene::{HitTarget, Mark, MarkRole, Point, Rect, Scene, Shape};
 
 use super::object::{Approach, Object, TrackedFrame};
 use super::pairing::{Fate, Pairing};
@@ -61,7 +61,7 @@ fn start_scaled(object: &mut Object, from: Point, scale: f64, approach: Approach
     object.start_from(origin.shape, scale, approach, delay);
 }
 
-/// Makes new data travel from the messages that have `arrived`, or from their previous holders. Returns the
+/// Makes new data travel from the messages that have `arrived`, or from their previous places at the same owner. Returns the
 /// journeys that have started.
 pub(super) fn start_journeys(
     new: &mut TrackedFrame,
@@ -99,7 +99,7 @@ pub(super) fn start_journeys(
                     Some((part.bounds, Approach::Delivery))
                 }
                 None if role == MarkRole::Datum && is_sharing => {
-                    take_from_holder(old, pairing, datum).map(|from| (from, Approach::Transfer))
+                    take_from_old_place(old, pairing, datum, owner).map(|from| (from, Approach::Transfer))
                 }
                 None => None,
             };
@@ -116,20 +116,26 @@ pub(super) fn start_journeys(
     journeys
 }
 
-/// Returns where a datum was drawn, preferring a holder that no longer has it. That holder's chip does not fade out.
-fn take_from_holder(old: &TrackedFrame, pairing: &mut Pairing, datum: u32) -> Option<Rect> {
-    let is_holder = |&index: &usize| {
-        let identity = old.objects[index].body.identity;
-        (identity.role, identity.datum) == (MarkRole::Datum, datum)
+/// Returns the place that `owner` no longer has a datum in. The chip there does not fade out. A datum never comes from
+/// another owner, because that would look like a message.
+fn take_from_old_place(
+    old: &TrackedFrame,
+    pairing: &mut Pairing,
+    datum: u32,
+    owner: HitTarget,
+) -> Option<Rect> {
+    let is_given_up = |&index: &usize| {
+        let Mark { identity, hit_target, .. } = old.objects[index].body;
+        (identity.role, identity.datum, hit_target) == (MarkRole::Datum, datum, owner)
+            && !pairing.is_kept[index]
     };
-    let holders: Vec<usize> = (0..old.objects.len()).filter(is_holder).collect();
-    let given_up = holders.iter().copied().find(|&index| !pairing.is_kept[index]);
+    let given_up = (0..old.objects.len()).find(is_given_up)?;
     for (track, fate) in old.tracks.iter().zip(&mut pairing.fates) {
-        if given_up.is_some() && track.object == given_up && *fate == Fate::Fades {
+        if track.object == Some(given_up) && *fate == Fate::Fades {
             *fate = Fate::Vanishes;
         }
     }
-    given_up.or(holders.first().copied()).map(|index| old.objects[index].shown_body().bounds())
+    Some(old.objects[given_up].shown_body().bounds())
 }
 
 /// Starts the entrance of everything that is still unexplained. `wait_of` returns the time for which the changes of

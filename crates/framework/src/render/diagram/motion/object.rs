@@ -34,7 +34,7 @@ pub(super) enum Approach {
     Slide,
     /// At speed, because it was already moving.
     Redirect,
-    /// From another holder of its datum.
+    /// From another place at which its owner held its datum.
     Transfer,
     /// From the message that delivered it, and sooner, because its effects wait for it.
     Delivery,
@@ -218,7 +218,7 @@ impl Object {
         self.movement.as_ref().is_some_and(|movement| movement.is_raised)
     }
 
-    /// Returns whether the object is on its way from a message or from another holder.
+    /// Returns whether the object is on its way from a message or from another of its owner's places.
     pub(super) fn is_arriving(&self) -> bool {
         let approach = self.movement.as_ref().map(|movement| movement.approach);
         matches!(approach, Some(Approach::Transfer | Approach::Delivery))

@@ -278,12 +278,13 @@ fn vote_keeps_its_shape_when_it_changes_seats() {
 }
 
 #[test]
-fn copy_of_a_datum_travels_from_the_original() {
-    let copies = |places: &[f64]| {
+fn datum_moves_between_the_lists_of_its_owner_but_a_copy_makes_no_flight() {
+    let lists = |places: &[u8]| {
         let chip = Chip::new("owl", Tint::Ok).with_datum(3);
-        frame(&|widgets| places.iter().for_each(|&x| widgets.chip(cell(x), &chip)))
+        frame(&|widgets| places.iter().for_each(|&x| widgets.nested(x).chip(cell(x.into()), &chip)))
     };
-    assert_eq!(places(&picture(&copies(&[200.0]), &copies(&[0.0, 200.0]), HALF_US), "owl"), [220.0, 120.0]);
+    assert_eq!(places(&picture(&lists(&[200]), &lists(&[0]), HALF_US), "owl"), [120.0]);
+    assert_eq!(places(&picture(&lists(&[200]), &lists(&[0, 200]), HALF_US), "owl"), [20.0, 220.0]);
 }
 
 #[test]
