@@ -126,6 +126,7 @@ fn describe(subject: Subject) -> String {
     match subject {
         Subject::Message(name) => name.to_owned(),
         Subject::Change(name) => format!("[{name}]"),
+        Subject::Decision(_) => "[deciding event]".to_owned(),
         Subject::Repetition(name) => format!("repeated {name}"),
         Subject::LeadIn | Subject::Reading | Subject::Hold | Subject::Idle => "idle".to_owned(),
     }

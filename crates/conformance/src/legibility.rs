@@ -3,6 +3,7 @@
 use faultscope_framework::render::diagram::{Motion, render};
 use faultscope_framework::run::pacing::{CursorTransition, MIN_CUE_US};
 use faultscope_scene::{HitTarget, Scene};
+use faultscope_sim::{DeliveryOutcome, NetworkPartition};
 
 use crate::prelude::*;
 use crate::testing::texts_of;
@@ -36,6 +37,7 @@ impl Viewing {
         let (mut viewing, mut motion, mut elapsed_us) = (Self::default(), Motion::default(), 0);
         let (mut scene, mut rendered) = (Scene::default(), None);
         while !transition.seek(session, elapsed_us) {
+            motion.emphasize(transition.emphasis(session, elapsed_us));
             elapsed_us += FRAME_US;
             if session.world().messages_in_flight().next().is_none() {
                 motion = Motion::default();
@@ -63,8 +65,19 @@ impl Viewing {
                 continue;
             }
             let marks = || picture.marks().filter(|mark| mark.hit_target == HitTarget::Message(message.id));
-            let (name, form) =
-                (message.body.name(), texts_of(marks().filter(|mark| mark.is_token())).join(" "));
+            // A partition that begins behind a message ends its flight at once, in a cross.
+            let has_overtaken =
+                |it: &NetworkPartition| it.blocks(message.from, message.to) && it.since_us > message.sent_us;
+            if message.outcome == DeliveryOutcome::Partitioned
+                && world.partitions().iter().any(has_overtaken)
+                && marks().next().is_none()
+            {
+                continue;
+            }
+            let mut texts = texts_of(marks().filter(|mark| mark.is_token()));
+            // A duplicate has the id of its original.
+            texts.dedup();
+            let (name, form) = (message.body.name(), texts.join(" "));
             let is_traveling = message.sent_us < session.now_us() || world.is_manual();
             let is_identified = match style.label.as_str() {
                 "" => !form.is_empty(),

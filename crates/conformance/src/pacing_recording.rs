@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::Lang;
-use faultscope_sim::{InFlightMessage, Node, World};
+use faultscope_sim::{InFlightMessage, Node, StepKind, World};
 
 /// The time for which a foreground message or state change must be visible, in microseconds.
 const MIN_VISIBLE_US: u64 = 700_000;
@@ -113,7 +113,8 @@ impl Recording {
         events
     }
 
-    /// Returns the changes of a node's status, role, outline or epoch.
+    /// Returns the changes of a node's status, role, outline or epoch. A state that lasts only until a disk write is durable
+    /// is routine, and counts only if it is shown.
     fn role_changes(&self, session: &Session) -> Vec<Event> {
         let look = |world: &World, node: &Node| {
             let look = session.variant().appearance(world, node, Lang::En.into());
@@ -137,7 +138,10 @@ impl Recording {
                 if latest.get(&node.id).is_none_or(|(before, _)| *before != now)
                     && let Some((before, Some(since))) = latest.insert(node.id, (now, Some(step.number)))
                 {
-                    events.push(event(&before, since, step.number));
+                    let event = event(&before, since, step.number);
+                    if step.kind != StepKind::Durable || event.is_shown() {
+                        events.push(event);
+                    }
                 }
             }
         });

@@ -198,6 +198,7 @@ fn play(session: &mut Session, target: PlaybackTarget, max_us: u64, viewers: &mu
         let state = Some((session.cursor_position(), session.focus().clone()));
         // Rendering is slow, and the picture stands still while a sentence is read.
         for viewer in viewers.iter_mut().filter(|viewer| state != painted || viewer.motion.is_moving()) {
+            viewer.motion.emphasize(playback.emphasis(session));
             viewer.paint(session, place);
         }
         painted = state;

@@ -39,6 +39,7 @@ pub fn film_strip(session: &mut Session, player: &Player, options: &RenderOption
     let (mut motion, mut pictures, mut captioned) = (Motion::default(), Vec::<Picture>::new(), None);
     for frame in 0.. {
         let scene = lesson_still(session, player, options);
+        motion.emphasize(playback.emphasis(session));
         let picture = motion.advance(&scene, session.cursor_position(), Some(FRAME_US));
         let is_last = !playback.is_moving() && !motion.is_moving();
         let is_due = is_last || frame % FRAMES_PER_PICTURE == 0;

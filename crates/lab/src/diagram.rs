@@ -18,6 +18,8 @@
 mod chart;
 mod chip;
 mod cluster;
+mod coins;
+mod countdown;
 mod gauge;
 mod hotspot;
 mod lanes;
@@ -44,6 +46,8 @@ use faultscope_sim::{
 
 pub use self::chart::{Chart, Series, TimeAxis};
 pub use self::chip::{Chip, ChipState, StripWindow};
+pub use self::coins::{CoinStack, CoinState};
+pub use self::countdown::Countdown;
 pub use self::gauge::{HashRingArc, Vote, VoteState};
 pub use self::lanes::Lanes;
 pub use self::node::{NodeShape, NodeStyle};
@@ -202,6 +206,8 @@ pub struct Diagram<'a> {
     pub hotspots: Vec<PlacedHotspot>,
     /// Whether tapping a message holds or releases it.
     pub holds_messages_on_tap: bool,
+    /// Whether a partition is drawn around its smaller side, because a cut would seem to divide the shared data too.
+    pub encloses_partitions: bool,
     /// The senders and receivers of requests that get no response.
     pub unanswered: Vec<(NodeId, NodeId)>,
     /// The areas covered by text and chips, which labels and captions avoid, with the node that owns each.
@@ -225,6 +231,7 @@ impl<'a> Diagram<'a> {
             message_paths: Vec::new(),
             hotspots: Vec::new(),
             holds_messages_on_tap: false,
+            encloses_partitions: false,
             unanswered: Vec::new(),
             occupied: Vec::new(),
             panels: Vec::new(),
@@ -459,6 +466,13 @@ impl<'a> WidgetPainter<'a> {
         self.part(digest(name), 0, MarkRole::Plain)
     }
 
+    /// Returns a painter for the result of a deciding event: one shape with any text on it, which lands on its place from a
+    /// larger size. `name` is as for [`nested`](Self::nested).
+    #[must_use]
+    pub fn landing(&mut self, name: impl Hash) -> WidgetPainter<'_> {
+        self.part(digest(name), 0, MarkRole::Stamp)
+    }
+
     /// Draws marks that are never interpolated: those that move with virtual time, and crowds of dots.
     #[must_use]
     pub fn exact(self) -> Self {
@@ -497,6 +511,16 @@ impl<'a> WidgetPainter<'a> {
     /// Draws an icon in a circle of radius 9, such as a cross on a lost record.
     pub fn badge(&mut self, at: Point, icon: Icon, color: ColorToken) {
         draw_badge(&mut self.pen(), at, icon, color);
+    }
+
+    /// Draws a decision that is final, as light text on a solid plate. During playback it lands like a stamp.
+    pub fn stamp(&mut self, rect: Rect, text: &str, font: TextStyle, tint: Tint) {
+        let baseline = rect.center() + Point::new(0.0, 0.325 * f64::from(font.size));
+        self.reserve(rect);
+        let mut stamp = self.landing(text);
+        let mut pen = stamp.pen();
+        pen.rect(rect, 3.0, solid(tint));
+        pen.text(baseline, text.to_owned(), font.middle(), Style::fill(ColorToken::Sheet));
     }
 
     /// Draws a straight arrow.

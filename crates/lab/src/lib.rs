@@ -764,6 +764,9 @@ pub trait Variant: Sync {
     /// See [`LabView::message_style`].
     fn message_style(&self, world: &World, message: &InFlightMessage, wording: Wording<'_>) -> MessageStyle;
 
+    /// Returns the [`LabView::deciding_node`] of any note of `step`, which has led to `world`.
+    fn deciding_node(&self, world: &World, step: &Step) -> Option<NodeId>;
+
     /// See [`LabView::controls`].
     fn controls(&self, world: &World, settings: &Settings) -> Vec<Control>;
 

@@ -232,6 +232,11 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         InFlight::new(message).map_or_else(MessageStyle::background, style)
     }
 
+    fn deciding_node(&self, world: &World, step: &faultscope_sim::Step) -> Option<NodeId> {
+        let node = world.node(step.node?)?;
+        step.notes.iter().find_map(|note| self.model.deciding_node(world.into(), node.into(), note.get()?))
+    }
+
     fn controls(&self, world: &World, settings: &Settings) -> Vec<Control> {
         self.model.controls(world.into(), settings)
     }

@@ -147,6 +147,18 @@ pub trait LabView: LabModel {
         MessageStyle::labeled((Self::FORMATTERS.message)(sent.body, false, wording))
     }
 
+    /// Returns the node to look at, if the `note` that `node` has just emitted is the protocol's deciding event, such as a
+    /// won election. Playback stops there for a second, and dims the other nodes and all messages.
+    fn deciding_node(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        node: TypedNode<'_, Self::Machine>,
+        note: &<Self::Machine as Protocol>::Note,
+    ) -> Option<NodeId> {
+        let _ = (world, node, note);
+        None
+    }
+
     /// Returns the two to four direct controls, not counting a final *Heal*. Their number and kinds must not change
     /// during a run.
     fn controls(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Vec<Control> {

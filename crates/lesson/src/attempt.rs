@@ -34,8 +34,9 @@ use crate::progress::LessonProgress;
 
 /// The real time from the last visible effect to the stop, in microseconds.
 const TAIL_US: u64 = 750_000;
-/// The real time above which a move's effects are played without routine traffic, in microseconds.
-const LONG_US: u64 = 8_000_000;
+/// The real time above which a move's effects are played without routine traffic, in microseconds. It leaves room
+/// for an election with its stop at the winning vote.
+const LONG_US: u64 = 9_500_000;
 /// The real time in which [`MAX_STEPS_PER_FRAME`] steps are simulated ahead, in microseconds.
 const FRAME_US: u64 = 16_000;
 /// The longest frame for which simulating ahead makes up, in microseconds.

@@ -24,8 +24,11 @@ pub enum MarkRole {
     Cell,
     /// A vote. It comes from any arriving message, or grows in place.
     Vote,
-    /// A coin, which drops in from above and leaves upwards.
+    /// A coin. One with a datum crosses from its previous place, whoever owned that. Any other drops in from above and
+    /// leaves upwards.
     Coin,
+    /// A decision, which lands on its place from a larger size.
+    Stamp,
     /// A bar or arc, which extends from one end.
     Extent,
 }

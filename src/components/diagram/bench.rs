@@ -6,6 +6,7 @@ use faultscope_core::collections::sort_by;
 use faultscope_framework::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
 use faultscope_framework::render::diagram::Frame;
 use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::pacing::Emphasis;
 use faultscope_framework::run::session::CursorPosition;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::schema::Settings;
@@ -63,6 +64,7 @@ fn paint_options(props: &PageProps) -> PaintOptions {
         is_playing: true,
         reduce_motion: false,
         motion_time_us: None,
+        emphasis: Emphasis::default(),
         masked_parts: Vec::new(),
         picture_selection: Vec::new(),
         exercise_verbs: None,

@@ -5,6 +5,7 @@ use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::view::diagram::geometry::center_of;
 use faultscope_controller::view::diagram::surface::Surface;
 use faultscope_framework::render::diagram::{Board, Frame, Motion};
+use faultscope_framework::run::pacing::Emphasis;
 use faultscope_framework::run::session::CursorPosition;
 use faultscope_lab::appearance::{FigurePhase, RenderOptions, ScreenClass};
 use faultscope_lab::interaction::Hotspot;
@@ -48,6 +49,8 @@ pub(crate) struct PaintOptions {
     pub(crate) reduce_motion: bool,
     /// The real time that drives movements, in microseconds, or `None` to paint the exact frame.
     pub(crate) motion_time_us: Option<u64>,
+    /// What playback dims or withholds.
+    pub(crate) emphasis: Emphasis,
     /// The parts that would reveal the answer to a lesson's question.
     pub(crate) masked_parts: Vec<String>,
     /// The verbs that the open exercise, if any, has a budget for.
@@ -160,7 +163,8 @@ impl DiagramCanvas {
         let before_us = self.motion_time_us.replace(options.motion_time_us);
         let elapsed_us =
             options.motion_time_us.map(|now_us| now_us.saturating_sub(before_us.unwrap_or(now_us)));
-        let mut picture = self.motion.borrow_mut().advance(scene, position, elapsed_us);
+        let mut picture =
+            self.motion.borrow_mut().emphasize(options.emphasis.clone()).advance(scene, position, elapsed_us);
         if let Some(overlay) = &self.overlay {
             overlay(picture.to_mut());
         }

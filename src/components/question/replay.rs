@@ -132,6 +132,7 @@ impl ReplayView {
             is_playing: player.status() == ReplayStatus::Playing,
             reduce_motion: false,
             motion_time_us: player.motion_time_us(),
+            emphasis: player.emphasis(),
             masked_parts: Vec::new(),
             picture_selection: Vec::new(),
             exercise_verbs: None,

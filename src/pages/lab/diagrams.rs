@@ -6,6 +6,7 @@ use faultscope_controller::view::diagram::geometry::selection_of;
 use faultscope_controller::view::diagram::surface::SurfaceEvent;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Controller, Input};
+use faultscope_framework::run::pacing::Emphasis;
 use faultscope_lab::interaction::Hotspot;
 use faultscope_lesson::progress::LessonProgress;
 use faultscope_scene::HitTarget;
@@ -112,6 +113,7 @@ impl Diagrams {
             figure: controller.figure_phase(),
             reduce_motion: controller.environment.prefers_reduced_motion,
             motion_time_us: controller.motion_time_us(),
+            emphasis: controller.playback().emphasis(&session),
             masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
             exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
             masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
@@ -128,7 +130,10 @@ impl Diagrams {
         };
         self.main.canvas.paint(&session, &options);
         if let Some((diagram, comparison)) = self.comparison.as_ref().zip(controller.comparison()) {
-            diagram.canvas.paint(&comparison.handle.read(), &options);
+            // Time stops for both runs, but the deciding event is the first one's.
+            let other = comparison.handle.read();
+            let emphasis = Emphasis { lit_node: None, ..controller.playback().emphasis(&other) };
+            diagram.canvas.paint(&other, &PaintOptions { emphasis, ..options });
         }
     }
 }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use faultscope_catalogue::places::Place;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
-use faultscope_framework::run::pacing::{CursorTransition, FastForward};
+use faultscope_framework::run::pacing::{FastForward, TimeLimits};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
@@ -28,6 +28,8 @@ const LATER_STOP_US: (u64, u64) = (1_500_000, 4_000_000);
 const RESULT_DUE_US: u64 = 6_000_000;
 /// The least share of one stop, which is the time to read a label, in microseconds.
 const MIN_SHARE_US: u64 = 750_000;
+/// The share that remains for a stop if earlier ones need more, in microseconds.
+const MIN_BORROWED_SHARE_US: u64 = 600_000;
 /// The number of stops that are expected after the last move of a press, before its story is known.
 const EXPECTED_STOPS: usize = 2;
 
@@ -57,6 +59,8 @@ pub(super) struct UserMoves {
     pub(super) played_us: u64,
     /// The part of that time before the press made its fault, and the sentence named it.
     waited_us: u64,
+    /// The value of `played_us` when the label in the picture last changed.
+    labeled_us: u64,
 }
 
 /// What becomes of the history entry of a run that is not the user's own.
@@ -265,7 +269,18 @@ impl Controller {
     }
 
     /// Puts the label of the narrator's latest event into the picture. A figure tells its events in sentences instead.
-    pub(super) fn update_label(&self) {
+    pub(super) fn update_label(&mut self) {
+        // Events follow each other closely while messages are in flight, and their labels must not flicker.
+        let shown_us = self.moves.played_us.checked_sub(self.moves.labeled_us);
+        let is_unread = self.run.read().focus().note.as_ref().is_some_and(|it| it.is_label)
+            && shown_us.is_some_and(|shown_us| shown_us < MIN_SHARE_US);
+        if is_unread
+            && self.moves.played_us > 0
+            && self.player.is_continuous()
+            && !self.player.playback.is_at_decision()
+        {
+            return;
+        }
         let story = self
             .narrator()
             .and_then(Narrator::story)
@@ -276,11 +291,15 @@ impl Controller {
             let focus = Focus { note: label.cloned(), ..session.focus().clone() };
             drop(session);
             self.run.handle.write(|session| session.set_focus(focus));
+            self.moves.labeled_us = self.moves.played_us;
         }
     }
 
     /// Makes playback reach the narrator's next sentence soon. A user who has chosen a speed gets exactly that.
     pub(super) fn plan_next_stop(&mut self) {
+        if self.player.playback.is_at_decision() {
+            return;
+        }
         let session = self.run.read();
         // The story ignores the later actions of a link.
         let is_current = session.state().actions_applied() == session.run().actions().len();
@@ -299,31 +318,40 @@ impl Controller {
         };
         if self.player.playback.passage_end(&session) != Some(stop) {
             let limits_us = if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
-            let (min_us, max_us) = self.shared_limits_us(limits_us, story.stops_to_result(&session));
-            self.player
-                .playback
-                .set_passage(CursorTransition::towards(&session, stop, min_us, max_us), &session);
+            let limits = self.shared_limits(limits_us, story.stops_to_result(&session));
+            self.player.playback.head_for(&session, stop, &limits);
         }
     }
 
     /// Narrows the least and the most real time to the next stop in *Play*, so that a result that is `story_stops` stops away
     /// comes soon, but not before the move has been read.
-    fn shared_limits_us(&self, (min_us, max_us): (u64, u64), story_stops: usize) -> (u64, u64) {
+    fn shared_limits(&self, (min_us, max_us): (u64, u64), story_stops: usize) -> TimeLimits {
         let UserMoves { plan, played_us, waited_us, .. } = &self.moves;
         let (stops, replaces_sentence) = match plan.first() {
             Some(next) => (plan.len() + EXPECTED_STOPS, next.is_chosen),
             None => (story_stops, story_stops == 1),
         };
-        if self.figure.is_some() || stops == 0 {
-            return (min_us, max_us);
+        if self.figure.is_some() {
+            // Each stop has a sentence, which must be read.
+            return TimeLimits::required(min_us..=max_us);
+        }
+        if stops == 0 {
+            return TimeLimits { usual_us: min_us..=max_us, hurried_us: max_us, required_us: 0..=max_us };
         }
         let view = self.narrator_view();
         let replaced = view.sentence.as_ref().filter(|_| replaces_sentence);
         let unread_us =
             replaced.map_or(0, |it| (waited_us + reading_us(&it.text())).saturating_sub(*played_us));
         let share_us = RESULT_DUE_US.saturating_sub(*played_us) / stops as u64;
-        let max_us = max_us.min(share_us.max(MIN_SHARE_US).max(unread_us));
-        (min_us.max(unread_us).min(max_us), max_us)
+        let usual_max_us = max_us.min(share_us.max(MIN_SHARE_US).max(unread_us));
+        // A passage may borrow from the later ones rather than hurry its messages.
+        let reserved_us = (stops as u64 - 1) * MIN_BORROWED_SHARE_US;
+        let available_us = RESULT_DUE_US.saturating_sub(played_us + reserved_us);
+        TimeLimits {
+            usual_us: min_us.max(unread_us).min(usual_max_us)..=usual_max_us,
+            hurried_us: available_us.clamp(usual_max_us, max_us),
+            required_us: unread_us.min(max_us)..=max_us,
+        }
     }
 
     /// Returns whether playback waits because the menu of a message is open in *Play*.
@@ -409,15 +437,15 @@ impl Controller {
         self.moves.refusal.take()
     }
 
-    /// Makes the next move of the latest press once the cursor has reached it. One undo takes back the whole press.
+    /// Makes the moves of the latest press that the cursor has reached. One undo takes back the whole press.
     pub(super) fn continue_press(&mut self) {
-        let now = self.run.read().cursor_position();
-        // Playback may run out of events just before the move's time.
-        let has_run_out = self.player.is_idle && !self.player.is_held;
-        let is_due = |next: &PlannedMove| {
-            now.step >= next.position.step && (now.now_us >= next.position.now_us || has_run_out)
-        };
-        if self.moves.plan.first().is_some_and(is_due) {
+        while let Some(due) = self.moves.plan.first().map(|next| next.position) {
+            let now = self.run.read().cursor_position();
+            // Playback may run out of events just before the move's time.
+            let has_run_out = self.player.is_idle && !self.player.is_held;
+            if now.step < due.step || (now.now_us < due.now_us && !has_run_out) {
+                return;
+            }
             self.make_next_move();
         }
     }

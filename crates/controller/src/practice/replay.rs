@@ -1,6 +1,6 @@
 //! Plays the part of a run that decides a question, paced like a lesson step.
 
-use faultscope_framework::run::pacing::{CursorTransition, FastForward, Pace};
+use faultscope_framework::run::pacing::{CursorTransition, Emphasis, FastForward, Pace};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
@@ -92,6 +92,11 @@ impl ReplayPlayer {
     /// Returns the real time for the diagram's movements, in microseconds, or `None` for the exact frame.
     pub fn motion_time_us(&self) -> Option<u64> {
         self.motion.is_settling().then(|| self.motion.now_us())
+    }
+
+    /// Returns what playback dims or withholds in the current frame.
+    pub fn emphasis(&self) -> Emphasis {
+        self.transition.emphasis(&self.session, self.elapsed_us)
     }
 
     /// Returns the passage that is being accelerated, if any.

@@ -47,7 +47,7 @@ fn line_adds_or_removes_its_part() {
         ("lab isolation|control scenario", "show notation", "v1", false),
         ("lab crdt|variant union|control disconnect", "hide stored", "version", true),
         ("lab byzantine|variant pbft|control buy-tickets", "hide views", "View 0", true),
-        ("lab queue|control send", "show all", "Total", false),
+        ("lab ring|control add-server", "show all", "each server", false),
         ("lab queue|control send", "hide Controller", "Controller", true),
     ] {
         let pictures = [drawn(&open(block)), drawn(&open(&format!("{block}|{line}")))];

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use faultscope_framework::render::diagram;
 use faultscope_framework::render::diagram::Motion;
 use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::run::pacing::{CursorTransition, FastForward, Pace};
+use faultscope_framework::run::pacing::{CursorTransition, Emphasis, FastForward, Pace};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::appearance::RenderOptions;
@@ -206,14 +206,16 @@ impl Timeline {
     fn render(&mut self, shot: Shot) -> Scene {
         let count = self.sections.len();
         let Section { session, transition, beats, is_dashboard, run } = &mut self.sections[shot.section];
-        let mut passage = None;
+        let (mut passage, mut emphasis) = (None, Emphasis::default());
         if let Moment::Elapsed(elapsed_us) = shot.moment {
             transition.seek(session, elapsed_us);
             passage = transition.fast_forward(session, elapsed_us);
+            emphasis = transition.emphasis(session, elapsed_us);
         } else {
             let beat = &beats[shot.beat].0;
             beat.show(session, beat.end);
         }
+        self.motion.emphasize(emphasis);
         let options =
             RenderOptions { now_us: session.now_us(), is_dashboard: *is_dashboard, ..self.options.clone() };
         let mut scene = diagram::render(session, &options);

@@ -1,17 +1,20 @@
 //! Pacing: decides how much real time each part of a run gets, from what happens in it.
 //!
-//! Planning has three stages:
+//! Planning has four stages:
 //!
 //! 1. Replaying the run yields *cues*: the flights of foreground messages and the visible changes of nodes.
 //! 2. Cues that only repeat earlier ones are marked as accelerated.
 //! 3. Every other cue gets at least [`MIN_CUE_US`]. Cues that overlap in virtual time share it, and the time
 //!    between cues is compressed. If that takes more than [`MAX_TRANSITION_US`], less detail is shown.
+//!    A routine change, such as a disk write, gets less, and never holds up a message.
+//! 4. While a message is in flight, changes of speed are made gradual.
 //!
 //! The result is a [`CursorTransition`], which [`Playback`](super::playback::Playback) plays.
 //!
 //! Lessons, exercises, previews and exported animations all play such transitions. A lesson step's `Focus` overrides
 //! the lab's choice of foreground messages, for the planner and the diagram alike. If there is time to spare, a
-//! transition pauses while a deciding vote moves to its place.
+//! transition stops at each [deciding event](faultscope_lab::view::LabView::deciding_node). Its [`Emphasis`] says what
+//! to dim meanwhile, so that no message stands still while it is lit.
 //!
 //! # Beats
 //!
@@ -30,6 +33,7 @@
 
 mod cues;
 mod dashboard;
+mod easing;
 mod lookahead;
 mod repetition;
 mod schedule;
@@ -40,7 +44,7 @@ mod transition;
 pub use lookahead::last_effect;
 pub(super) use lookahead::next_passage;
 pub use schedule::Subject;
-pub use transition::{BeatPlan, BeatTiming, CursorTransition, FastForward};
+pub use transition::{BeatPlan, BeatTiming, CursorTransition, Emphasis, FastForward, TimeLimits};
 
 /// The least real time for which a foreground message is in flight or a visible change stays, in microseconds.
 pub const MIN_CUE_US: u64 = 700_000;
@@ -52,6 +56,9 @@ pub const MAX_TRANSITION_US: u64 = 20_000_000;
 pub const MAX_STEPS_PER_FRAME: u64 = 4_000;
 /// The real time planned for a cue, in microseconds. The margin covers rounding to whole frames.
 const CUE_US: u64 = MIN_CUE_US + 50_000;
+
+/// The least real time planned for a routine change while no message is in flight, in microseconds.
+const ROUTINE_CUE_US: u64 = 300_000;
 
 /// An adjustment of a transition's duration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

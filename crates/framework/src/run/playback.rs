@@ -5,16 +5,18 @@
 
 use faultscope_lab::i18n::Lang;
 
-use crate::run::pacing::{self, FastForward, Subject};
+use crate::run::pacing::{self, Emphasis, FastForward, Subject, TimeLimits};
 pub use crate::run::pacing::{CursorTransition, MAX_STEPS_PER_FRAME, Pace};
 use crate::run::session::{CursorPosition, ForwardSearch, Session};
 
 /// The number of frames without a step after which playback checks whether the run has ended.
 const MAX_IDLE_FRAMES: u32 = 20;
 const SECOND_US: u64 = 1_000_000;
+/// The number of frames over which the end of a passage is aligned with a frame.
+const ALIGNING_FRAMES: u64 = 12;
 
 /// The destination of playback.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub enum PlaybackTarget {
     /// The cursor does not move.
     #[default]
@@ -58,6 +60,8 @@ pub struct Playback {
     passage: Option<(CursorTransition, CursorPosition)>,
     /// The real time for which the transition or passage has played, in microseconds.
     elapsed_us: u64,
+    /// The ratio of virtual to real time at the latest frame of a passage, if a message was in flight.
+    message_speed: Option<f64>,
     /// The sub-microsecond remainder of virtual time, in millionths of a microsecond.
     carry: u64,
     idle_frames: u32,
@@ -84,11 +88,25 @@ impl Playback {
 
     /// Returns the passage that is playing faster than messages can be followed, if any.
     pub fn fast_forward(&self, session: &Session) -> Option<FastForward> {
-        let transition = match &self.target {
-            PlaybackTarget::Transition(transition) if !self.is_suspended => transition,
-            _ => &self.passage.as_ref()?.0,
-        };
-        transition.fast_forward(session, self.elapsed_us)
+        self.playing()?.fast_forward(session, self.elapsed_us)
+    }
+
+    /// Returns what is dimmed or withheld in the current frame of `session`, or of another run that shares its clock.
+    pub fn emphasis(&self, session: &Session) -> Emphasis {
+        self.playing().map(|transition| transition.emphasis(session, self.elapsed_us)).unwrap_or_default()
+    }
+
+    /// Returns whether time stands still at a deciding event.
+    pub fn is_at_decision(&self) -> bool {
+        matches!(self.playing().and_then(|it| it.subject_at(self.elapsed_us)), Some(Subject::Decision(_)))
+    }
+
+    /// Returns the transition or passage that is playing.
+    fn playing(&self) -> Option<&CursorTransition> {
+        match &self.target {
+            PlaybackTarget::Transition(transition) if !self.is_suspended => Some(transition),
+            _ => self.passage.as_ref().map(|(passage, _)| passage),
+        }
     }
 
     /// Selects whether continuous playback is [paced](pacing) by what happens. Otherwise it has a constant
@@ -98,9 +116,19 @@ impl Playback {
         self.passage.take_if(|_| !is_paced);
     }
 
-    /// Makes paced continuous playback follow `passage`, which starts at the session's cursor, instead of planning its own.
-    pub fn set_passage(&mut self, passage: CursorTransition, session: &Session) {
-        (self.passage, self.elapsed_us) = (Some((passage, session.cursor_position())), 0);
+    /// Makes paced continuous playback go from the session's cursor to `to` within `limits`, instead of planning its own
+    /// passage.
+    pub fn head_for(&mut self, session: &Session, to: CursorPosition, limits: &TimeLimits) {
+        let passage = CursorTransition::towards(session, to, limits, self.message_speed);
+        self.passage = Some((passage, session.cursor_position()));
+        self.elapsed_us = 0;
+    }
+
+    /// Goes to the end of the planned passage if it takes no real time. Returns whether that moved the cursor.
+    pub fn skip_empty_passage(&mut self, session: &mut Session) -> bool {
+        let from = session.cursor_position();
+        let empty = self.passage.take_if(|(passage, left_at)| *left_at == from && passage.real_us() == 0);
+        empty.is_some_and(|(passage, _)| passage.seek(session, 0) && session.cursor_position() != from)
     }
 
     /// Returns where the passage that is playing at the session's cursor ends, if there is one.
@@ -245,11 +273,13 @@ impl Playback {
     /// Advances through the current passage, or plans the next. Returns `false` if there is none.
     fn play_passage(&mut self, session: &mut Session, real_us: u64) -> bool {
         let current = self.passage.take().filter(|(_, left_at)| *left_at == session.cursor_position());
-        self.elapsed_us = if current.is_some() { self.elapsed_us.saturating_add(real_us) } else { real_us };
-        let Some(passage) = current.map(|(passage, _)| passage).or_else(|| pacing::next_passage(session))
-        else {
-            return false;
-        };
+        if current.is_none() {
+            self.elapsed_us = 0;
+        }
+        let next = || pacing::next_passage(session, self.message_speed);
+        let Some(passage) = current.map(|(passage, _)| passage).or_else(next) else { return false };
+        self.elapsed_us += aligned_frame_us(real_us, passage.real_us().saturating_sub(self.elapsed_us));
+        self.message_speed = passage.message_speed_at(self.elapsed_us);
         if !passage.seek(session, self.elapsed_us) {
             self.passage = Some((passage, session.cursor_position()));
         }
@@ -266,6 +296,15 @@ impl Playback {
         let is_over = session.is_over();
         self.pending_at_len = (!is_over).then_some(len);
         is_over
+    }
+}
+
+/// Returns the real time by which a frame of `frame_us` advances a passage that has `remaining_us` left. The last frames are
+/// stretched or shrunk alike, because a shorter last one would make every message falter.
+fn aligned_frame_us(frame_us: u64, remaining_us: u64) -> u64 {
+    match remaining_us.saturating_add(frame_us / 2).checked_div(frame_us) {
+        Some(frames @ 1..=ALIGNING_FRAMES) => remaining_us.div_ceil(frames),
+        _ => frame_us,
     }
 }
 

@@ -1,4 +1,4 @@
-//! Widgets for quantities: clock faces, tallies of votes, bars, stacks of coins and hash rings.
+//! Widgets for quantities: clock faces, tallies of votes, bars and hash rings.
 
 use faultscope_scene::{ColorToken, Icon, Identity, MarkRole, Point, Rect, Segment, Style, digest};
 
@@ -141,48 +141,6 @@ impl WidgetPainter<'_> {
                 let mut part = self.part(name, 0, MarkRole::Extent);
                 part.pen().rect(rect.take_left(width * fraction), corner, style);
             }
-        }
-    }
-
-    /// Draws `amount` as a stack of coins, where `full` fits the height. A positive `pending` amount is
-    /// outlined above the stack; a negative one is lifted off it. Amounts are rounded to whole coins.
-    pub fn coins(&mut self, rect: Rect, amount: u64, pending: i64, full: u64) {
-        const MAX_COINS: f64 = 15.0;
-        const MIN_THICKNESS: f64 = 2.5;
-        const MAX_THICKNESS: f64 = 5.0;
-        const LIFT: f64 = 6.0;
-        let depth = (rect.width / 6.0).min(7.0);
-        // A lower stack has thinner coins rather than fewer, so that resizing does not look like a payment.
-        let height = rect.height - 2.0 * depth - LIFT;
-        let thickness = (height / MAX_COINS).clamp(MIN_THICKNESS, MAX_THICKNESS);
-        let capacity = (height / thickness + 1e-6).floor();
-        if capacity < 1.0 || rect.width < 8.0 {
-            return;
-        }
-        // With a round value per coin, as many coins leave one stack as reach the others.
-        let smallest = full.div_ceil(capacity.min(MAX_COINS) as u64).max(1);
-        let power = 10_u64.pow(smallest.ilog10());
-        let round = [1, 2, 5].into_iter().find(|factor| factor * power >= smallest).unwrap_or(10) * power;
-        // A low stack needs all its coins to tell amounts apart.
-        let value = if capacity >= 8.0 { round } else { smallest };
-        let to_coins = |amount: u64| {
-            let coins = (amount as f64 / value as f64).round();
-            if amount == 0 { 0 } else { coins.max(1.0).min(capacity) as usize }
-        };
-        let (stored, moving) = (to_coins(amount), to_coins(pending.unsigned_abs()));
-        let solid = if pending < 0 { stored.saturating_sub(moving) } else { stored };
-        let gold = Tint::MONEY;
-        for index in 0..(solid + moving).min(capacity as usize) {
-            let is_moving = index >= solid;
-            let fill = if is_moving && pending > 0 { ColorToken::Sheet } else { gold.fill() };
-            let style = Style::fill(fill).with_stroke(gold.stroke(), 1.0);
-            let style = if is_moving { style.dashed(3.0, 2.0) } else { style };
-            let lift = if is_moving && pending < 0 { LIFT } else { 0.0 };
-            let top = rect.bottom() - 2.0 * depth - (index + 1) as f64 * thickness - lift;
-            let coin = Rect { y: top, height: 2.0 * depth + thickness, ..rect };
-            // An outline is not yet a coin, so the coin that replaces it drops in.
-            let role = if is_moving && pending > 0 { MarkRole::Plain } else { MarkRole::Coin };
-            self.part(index as u32, 0, role).pen().path(cylinder(coin, depth), style);
         }
     }
 

@@ -8,7 +8,7 @@ use faultscope_scene::{
 use faultscope_sim::{Node, Status};
 
 use super::gauge::cylinder;
-use super::{Diagram, NodePlacement, Tint, WidgetPainter, font};
+use super::{Countdown, Diagram, NodePlacement, Tint, WidgetPainter, font};
 use crate::appearance::Outline;
 use crate::i18n::status_label;
 
@@ -357,14 +357,13 @@ impl<'a> Diagram<'a> {
         let reserves_timer_arc = style.reserves_timer_arc && outer >= 20.0;
         let radius =
             outer - if reserves_timer_arc { (outer / 4.5).min(10.0) } else { 1.5_f64.min(outer / 4.0) };
-        let timer = node.timers().find(|timer| Some(node.timer_name(timer)) == style.timer_arc);
-        let (now_us, is_timer_lit) = (self.now_us(), self.is_lit("timers"));
+        let countdown =
+            style.timer_arc.filter(|_| reserves_timer_arc).and_then(|it| self.countdown(node.id, it));
+        let is_timer_lit = self.is_lit("timers");
         let name = style.label.clone().or_else(|| self.unique_name(node.id)).filter(|_| style.icon.is_none());
         let mut widgets = self.name_widgets(node.id);
         draw_disc(&mut widgets.pen(), center, radius, node.status, style);
-        if let Some(timer) = timer.filter(|_| reserves_timer_arc) {
-            let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
-            let remaining = timer.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64;
+        if let Some(Countdown { remaining, .. }) = countdown {
             widgets.in_standard_part("timers", |widgets| {
                 let mut pen = widgets.pen();
                 draw_timer_arc(

@@ -21,6 +21,8 @@ pub struct Seats {
     /// The radius of an arc, or `None` for a row.
     orbit: Option<f64>,
     radius: f64,
+    /// The distance between the centres of two seats, in pixels.
+    pitch: f64,
     count: usize,
 }
 
@@ -31,7 +33,22 @@ impl Seats {
         // The angle from the first seat to the last, in turns. Around a large disc, it suffices for nine names.
         let max_sweep = if disc_radius < 34.0 { 0.42 } else { 0.5 };
         let fitting = max_sweep * std::f64::consts::TAU * orbit / (PITCH * (count.max(2) - 1) as f64);
-        Self { origin: center, orbit: Some(orbit), radius: radius.min(fitting), count }
+        let radius = radius.min(fitting);
+        Self { origin: center, orbit: Some(orbit), radius, pitch: PITCH * radius, count }
+    }
+
+    /// Places `count` seats on the points of the [crown](WidgetPainter::crown) of the disc with this centre and radius.
+    pub fn on_crown(center: Point, disc_radius: f64, count: usize) -> Self {
+        let (orbit, largest) = arc_dimensions(disc_radius);
+        let radius = (0.25 * disc_radius).max(largest.min(MIN_NAMED_RADIUS));
+        let pitch = (1.16 * disc_radius / (count.max(2) - 1) as f64).max(2.05 * radius);
+        Self {
+            origin: center,
+            orbit: Some(orbit + OUTLINE_RADIUS * largest - radius - 1.0),
+            radius,
+            pitch,
+            count,
+        }
     }
 
     /// Returns the area that up to `count` seats and their outline, or a crown, may cover above a disc.
@@ -49,12 +66,12 @@ impl Seats {
         let length = PITCH * count.saturating_sub(1) as f64 + 2.0 * OUTLINE_RADIUS;
         let radius = (rect.width / length).min(rect.height / (2.0 * OUTLINE_RADIUS));
         let origin = rect.inset(length * radius / 2.0, 0.0).at(alignment, 0.5);
-        Self { origin, orbit: None, radius, count }
+        Self { origin, orbit: None, radius, pitch: PITCH * radius, count }
     }
 
     /// Returns the distance of a position, counted in seats from the first, from the middle of the seats.
     fn offset(&self, position: f64) -> f64 {
-        (position - self.count.saturating_sub(1) as f64 / 2.0) * PITCH * self.radius
+        (position - self.count.saturating_sub(1) as f64 / 2.0) * self.pitch
     }
 
     /// Returns the direction that points outwards at a position, in turns.

@@ -2,10 +2,11 @@
 
 mod view;
 
+use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use faultscope_framework::run::move_log::MoveKind;
-use faultscope_framework::run::pacing::CursorTransition;
+use faultscope_framework::run::pacing::{CursorTransition, TimeLimits};
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::{buttons, link};
 use faultscope_lab::i18n::{Lang, fill};
@@ -25,7 +26,7 @@ use crate::strings;
 use crate::worker::request::{Request, Response};
 
 /// The least and the most real time for which the clock runs after a win against availability, in microseconds.
-const RESUMED_CLOCK_US: (u64, u64) = (1_000_000, 6_000_000);
+const RESUMED_CLOCK_US: RangeInclusive<u64> = 1_000_000..=6_000_000;
 
 /// How much of a hint is shown at the current position.
 #[derive(Default, PartialEq, Eq)]
@@ -343,7 +344,7 @@ impl Game {
             session.advance(from.now_us + clock_us, MAX_SEEK_STEPS);
             let to = session.cursor_position();
             session.go_to(from, 0);
-            CursorTransition::towards(session, to, RESUMED_CLOCK_US.0, RESUMED_CLOCK_US.1)
+            CursorTransition::towards(session, to, &TimeLimits::required(RESUMED_CLOCK_US), None)
         });
         page.play_animation(transition);
     }

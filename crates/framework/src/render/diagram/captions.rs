@@ -7,6 +7,7 @@ use faultscope_lab::diagram::{Diagram, font};
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Style, TextStyle};
 use faultscope_sim::InFlightMessage;
 
+use super::halos::touches;
 use super::places;
 
 const FONT: TextStyle = font::BODY.bold().middle();
@@ -17,6 +18,8 @@ const MAX_CAPTIONS: usize = 8;
 const MAX_CLEAR_DISTANCE: u16 = 24;
 /// The distance from its sender beyond which a caption is left out, in pixels.
 const MAX_DISTANCE: u16 = 200;
+/// The distance that a caption keeps from the paths of messages if it can, in pixels.
+const PATH_CLEARANCE_PX: f64 = 8.0;
 
 /// A request for the caption of one message.
 pub(super) struct Caption<'a> {
@@ -60,6 +63,14 @@ fn find_place(diagram: &Diagram<'_>, sender: Rect, size: (f64, f64)) -> Option<R
     // Messages fly between the nodes, so the outside is tried first.
     let outwards = diagram.middle_of_nodes().turn_to(sender.center());
     let within = |distance| places::around(sender, size, diagram.scene.viewport(), outwards, 4..distance);
-    let clear = within(MAX_CLEAR_DISTANCE).find(|place| diagram.is_free(*place));
+    // The lines to all nodes stand for the paths, because those that are in use change while the caption is shown.
+    let is_off_paths = |place: &Rect| {
+        let mut others = diagram.placements.iter().filter(|other| other.bounds != sender);
+        !others
+            .any(|other| touches(sender.center(), other.bounds.center(), place.inflated(PATH_CLEARANCE_PX)))
+    };
+    let mut free = within(MAX_CLEAR_DISTANCE).filter(|place| diagram.is_free(*place));
+    let nearest = free.next();
+    let clear = nearest.into_iter().chain(free).find(is_off_paths).or(nearest);
     clear.or_else(|| within(MAX_DISTANCE).find(|place| diagram.is_uncovered(*place)))
 }

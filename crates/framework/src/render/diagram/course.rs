@@ -11,10 +11,14 @@ use super::route::Route;
 
 /// The number of straight pieces by which a curved route is measured.
 const PIECES: usize = 16;
+/// The number of times that a piece is halved to find a point on it.
+const BISECTIONS: u8 = 10;
 /// The largest share of its way that a token gives up in order to stay clear of the nodes, or of tokens in its queue.
 const MAX_TRIMMED_SHARE: f64 = 0.5;
 /// The space between the tokens of a queue, in pixels.
 const QUEUE_GAP_PX: f64 = 4.0;
+/// The shortest way on which a token is seen to move towards a cut, in pixels.
+const MIN_WAY_PX: f64 = 12.0;
 /// The fraction of its flight after which the simulator drops a message.
 const DROP_PROGRESS: f64 = 0.5;
 
@@ -31,8 +35,8 @@ pub(super) struct QueuePosition {
 struct Barrier {
     /// The fraction of the route at which it meets the cut.
     crossing: f64,
-    /// The fraction of the flight that had passed when the partition began.
-    progress_at_cut: f64,
+    /// The fraction of the flight that had passed when the partition began, unless it began earlier.
+    progress_at_cut: Option<f64>,
 }
 
 /// The way of one token. Distances are in pixels along the route, from its start.
@@ -72,10 +76,11 @@ impl Course {
             match partitions.iter().find(|partition| partition.blocks(message.from, message.to)) {
                 Some(partition) => Barrier {
                     crossing: partition.crossing(&route),
-                    progress_at_cut: progress_at(message, partition.since_us()),
+                    progress_at_cut: (partition.since_us() >= message.sent_us)
+                        .then(|| progress_at(message, partition.since_us())),
                 },
                 // The cross of a lost message may outlast its partition.
-                None => Barrier { crossing: 0.5, progress_at_cut: 0.0 },
+                None => Barrier { crossing: 0.5, progress_at_cut: None },
             }
         });
         Self { route, distances, size, queue, barrier }
@@ -87,7 +92,7 @@ impl Course {
     }
 
     /// Returns the fraction of the route at which the token is after this fraction of its flight. Returns `None` if
-    /// it had passed the cut when a partition began that drops it, because it would seem to get through.
+    /// a partition drops it that began when it had no room left before the cut. Beyond the cut, it would seem to get through.
     pub(super) fn fraction(&self, progress: f64) -> Option<f64> {
         let (start, end) = self.ends_before(1.0);
         let unhindered = |progress: f64| start + (end - start) * progress;
@@ -95,9 +100,17 @@ impl Course {
             return Some(self.fraction_at(unhindered(progress)));
         };
         let (short_start, stop) = self.ends_before(crossing);
-        // A token that was already on its way continues from where it was.
-        let from = if progress_at_cut > 0.0 { unhindered(progress_at_cut) } else { short_start };
-        if from >= stop || progress_at_cut >= DROP_PROGRESS {
+        let at_cut = self.distance_at(crossing);
+        // A token that was already on its way continues from where it was. One of the same instant does if it has room.
+        let (from, progress_at_cut) = match progress_at_cut {
+            Some(progress) if progress > 0.0 || start + MIN_WAY_PX <= at_cut => {
+                (unhindered(progress), progress)
+            }
+            // Close to the cut, it starts within its sender.
+            _ => (short_start.min(stop - MIN_WAY_PX), 0.0),
+        };
+        let stop = stop.max(from.midpoint(at_cut)).max(from + MIN_WAY_PX);
+        if stop > at_cut || progress_at_cut >= DROP_PROGRESS {
             return None;
         }
         let share = ((progress - progress_at_cut) / (DROP_PROGRESS - progress_at_cut)).clamp(0.0, 1.0);
@@ -139,6 +152,21 @@ impl Course {
     fn fraction_at(&self, distance: f64) -> f64 {
         let piece = self.distances[1..PIECES].partition_point(|&end| end < distance);
         let length = (self.distances[piece + 1] - self.distances[piece]).max(1e-9);
-        (piece as f64 + (distance - self.distances[piece]) / length) / PIECES as f64
+        let share = (distance - self.distances[piece]) / length;
+        if self.route.is_straight || share < 0.0 {
+            return (piece as f64 + share) / PIECES as f64;
+        }
+        // A curve's points are not evenly spaced, least of all near an end that has its control point close by.
+        let (mut before, mut after) = (piece as f64 / PIECES as f64, (piece + 1) as f64 / PIECES as f64);
+        let start = self.route.at(before);
+        for _ in 0..BISECTIONS {
+            let middle = before.midpoint(after);
+            if self.route.at(middle).distance(start) < share * length {
+                before = middle;
+            } else {
+                after = middle;
+            }
+        }
+        before.midpoint(after)
     }
 }

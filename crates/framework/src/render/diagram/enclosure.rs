@@ -1,4 +1,4 @@
-//! The area around one side of a partition that no straight [cut](super::cut) can separate from the other.
+//! The area around one side of a partition that no [cut](super::cut) can separate from the other.
 //!
 //! It is the convex hull of that side's nodes and panels, without the surroundings of all others. Where the two sides are
 //! close, its border runs midway between them. The area is sampled on a grid, and its border is traced by marching squares.

@@ -5,7 +5,7 @@
 //! A token never leaves its [course](super::course), so it may pass over other things.
 //!
 //! In a beat, all this applies only to the lit types. Other messages are faint dots, which are not drawn before they
-//! have left their senders.
+//! have left their senders. When the step has ended and the picture rests, no dot covers a text.
 
 use std::borrow::Cow;
 
@@ -37,12 +37,16 @@ const UNLIT_CROSS_OPACITY: f32 = 0.4;
 const MAX_FULL_TAILS: f32 = 6.0;
 /// The number of foreground messages above which they have no tails.
 const MAX_TAILS: usize = 24;
+/// The in-flight count above which the messages that a lesson has not lit remain dots after its step.
+const MAX_RESTING_TOKENS: usize = 16;
 /// The in-flight count above which messages are plain dots, batched by style.
 const MAX_STYLED_MESSAGES: usize = 200;
 /// The radius of such a dot.
 const BATCHED_RADIUS_PX: f64 = 2.0;
 /// The fraction of its flight at which a held message stops.
 const HELD_PROGRESS: f64 = 0.5;
+/// The length of the shortest route on which a token is seen to move, in pixels.
+const MIN_ROUTE_PX: f64 = 56.0;
 
 /// A message, and how it is drawn.
 struct StyledMessage<'a> {
@@ -131,9 +135,12 @@ pub(super) fn draw(
     let style_of = |message: &InFlightMessage| {
         names::in_message(focus.message_style(variant, world, message, wording), fit_names)
     };
+    let is_resting_crowd = focus.is_at_rest && world.messages_in_flight().nth(MAX_RESTING_TOKENS).is_some();
     let styled = |message| {
         let style = style_of(message);
-        let is_faint = is_unlit(focus, message) || (focus.dims() && style.is_background);
+        let is_faint = is_unlit(focus, message)
+            || (focus.dims() && style.is_background)
+            || (is_resting_crowd && !focus.lights(message.body.name()));
         StyledMessage { message, style, is_faint }
     };
     let is_hidden = |message: &InFlightMessage| {
@@ -169,7 +176,12 @@ pub(super) fn draw(
     } else {
         sort_by_key(&mut in_flight, |message| message.id);
         let messages: Vec<StyledMessage<'_>> = in_flight.iter().map(|message| styled(message)).collect();
-        let travelers = place(diagram, &messages, barriers);
+        let mut travelers = place(diagram, &messages, barriers);
+        if focus.is_at_rest {
+            let view = diagram.scene.viewport();
+            travelers
+                .retain(|traveler| traveler.token.is_some() || diagram.is_uncovered(traveler.bounds(view)));
+        }
         draw_travelers(diagram, variant, &travelers);
     }
     // These labels come last, so that pointing and pausing move no caption.
@@ -210,6 +222,12 @@ fn shown_progress(message: &InFlightMessage, now_us: u64) -> f64 {
     if message.held { progress.min(HELD_PROGRESS) } else { progress }
 }
 
+/// Returns a route on which a token with this width and height has room to move, and stays in view.
+fn route_of(diagram: &Diagram<'_>, message: &InFlightMessage, size: (f64, f64)) -> Option<Route> {
+    let route = Route::of_message(diagram, message)?.at_least(MIN_ROUTE_PX);
+    Some(route.within(places::centers(size, diagram.scene.viewport())))
+}
+
 /// Returns whether two messages would hide each other for as long as both are in flight.
 fn coincide(world: &World, one: &InFlightMessage, other: &InFlightMessage) -> bool {
     let are_simultaneous = (one.sent_us, one.arrives_us) == (other.sent_us, other.arrives_us);
@@ -227,13 +245,14 @@ fn place<'a>(
     let mut travelers = Vec::new();
     for (index, styled) in messages.iter().enumerate() {
         let message = styled.message;
-        let Some(route) = Route::of_message(diagram, message) else { continue };
         let count = |others: &[StyledMessage<'_>]| {
             others.iter().filter(|other| coincide(world, message, other.message)).count()
         };
         let queue = QueuePosition { ahead: count(&messages[..index]), behind: count(&messages[index + 1..]) };
         let token = styled.token();
-        let course = Course::new(message, route, styled.size(token.as_ref()), queue, barriers);
+        let size = styled.size(token.as_ref());
+        let Some(route) = route_of(diagram, message, size) else { continue };
+        let course = Course::new(message, route, size, queue, barriers);
         if let Some(fraction) = course.fraction(shown_progress(message, diagram.now_us())) {
             travelers.push(Traveler { styled, token, course, fraction });
         } else if let Some(crossing) = course.crossing() {
@@ -285,7 +304,7 @@ fn draw_path(diagram: &mut Diagram<'_>, traveler: &Traveler<'_>, opacity: f32) {
     let dotted = Style::stroke(color, 1.4).dashed(0.5, 5.5).rounded().faded(opacity);
     let mut pen = diagram.scene.pen(Layer::Messages, HitTarget::Message(styled.message.id));
     course.route.draw(&mut pen, *fraction..course.crossing().unwrap_or(1.0), dotted);
-    course.route.draw_tail(&mut pen, *fraction, styled.look().tail().faded(opacity));
+    course.route.draw_tail(&mut pen, fraction.max(0.0), styled.look().tail().faded(opacity));
 }
 
 fn add_hold_hotspot(
@@ -398,8 +417,8 @@ fn draw_lost(
     is_lit: bool,
     barriers: &[PartitionShape],
 ) -> Option<Point> {
-    let route = Route::of_message(diagram, &lost.message)?;
     let size = styled.size(styled.token().as_ref());
+    let route = route_of(diagram, &lost.message, size)?;
     let course = Course::new(&lost.message, route, size, QueuePosition::default(), barriers);
     let fraction =
         course.crossing().or_else(|| course.fraction(f64::from(lost.progress_permille) / 1000.0))?;

@@ -13,14 +13,18 @@
 //! Causes come before effects. While a datum or vote travels to its place, the changes that came with it wait. So do
 //! the messages that a vote has caused, but only while the cursor stands still, so that no part of a flight is hidden.
 //!
+//! Playback may also [dim](Motion::emphasize) messages that stop, and the nodes around a deciding event.
+//!
 //! The caller passes the elapsed real time, or none to get the true frame. The controller passes none after a pause
 //! or a seek, and under reduced motion. Hit testing always uses the true frame.
 
 mod dimming;
+mod emphasis;
 mod entrances;
 mod object;
 mod overprinting;
 mod pairing;
+mod sweep;
 #[cfg(test)]
 mod tests;
 mod tokens;
@@ -28,15 +32,18 @@ mod track;
 
 use std::borrow::Cow;
 
-use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Rect, Scene, digest};
+use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Rect, Scene, Shape, digest};
 
 use self::dimming::Dimming;
+use self::emphasis::ShownEmphasis;
 use self::entrances::{Journey, MessagePart};
 use self::object::{Approach, Object, TrackedFrame};
 use self::overprinting::Precedence;
 use self::pairing::{Fate, Pairing};
+use self::sweep::Sweep;
 use self::tokens::{Absorption, TokenTrack};
 use self::track::{Change, FADE, Track};
+use crate::run::pacing::Emphasis;
 use crate::run::session::CursorPosition;
 
 /// The duration of a movement, in microseconds of real time.
@@ -57,6 +64,7 @@ pub struct Motion {
     tokens: Vec<TokenTrack>,
     absorptions: Vec<Absorption>,
     dimming: Dimming,
+    emphasis: ShownEmphasis,
     journeys: Vec<Journey>,
     /// The messages that wait for a vote to reach its seat, with the time until it does in durations of a movement.
     withheld_messages: Vec<(HitTarget, f64)>,
@@ -65,6 +73,12 @@ pub struct Motion {
 }
 
 impl Motion {
+    /// Sets what the following pictures dim and withhold.
+    pub fn emphasize(&mut self, emphasis: Emphasis) -> &mut Self {
+        self.emphasis.wanted = emphasis;
+        self
+    }
+
     /// Takes the true frame at `position`, and returns the picture to paint.
     ///
     /// `elapsed_us` is the real time since the previous frame. If it is `None`, as after a pause or a seek and under
@@ -91,6 +105,7 @@ impl Motion {
             self.journeys.clear();
             self.absorptions.clear();
             self.withheld_messages.clear();
+            self.emphasis = ShownEmphasis::default();
             return Cow::Borrowed(scene);
         };
         let steps = position.step - before.step;
@@ -98,6 +113,7 @@ impl Motion {
         let elapsed = aged_us as f64 / MOVEMENT_US as f64;
         old.age(elapsed);
         self.dimming.continue_from(&old_dimming, elapsed);
+        self.emphasis.age(elapsed);
         for token in &mut self.tokens {
             token.continue_from(&old_tokens, position.now_us - before.now_us, elapsed);
         }
@@ -144,6 +160,7 @@ impl Motion {
             || self.tokens.iter().any(TokenTrack::is_moving)
             || !self.absorptions.is_empty()
             || self.dimming.is_changing()
+            || self.emphasis.is_active()
     }
 
     /// Starts to absorb the tokens that have `arrived`, except where a journey after the first `earlier_journeys`
@@ -165,14 +182,17 @@ impl Motion {
         let earlier_journeys = self.journeys.len();
         if change == Change::Step {
             self.journeys.extend(entrances::start_journeys(new, &old, &mut pairing, arrived));
+            entrances::start_crossings(new, &old, &mut pairing);
         }
         let arriving = new.objects.iter().filter(|object| object.is_arriving());
         let destinations: Vec<Rect> = arriving.map(|object| object.body.bounds()).collect();
         pairing.add_indistinguishable(&old, new);
         // A node's changes wait for all that is on its way to it. Shared marks wait for what set out in the same frame.
-        let wait_of = |target: HitTarget| {
+        let sweeps = Sweep::all_of(new, &pairing);
+        let wait_of = |mark: &Mark| {
+            let target = mark.hit_target;
             let is_shared = !matches!(target, HitTarget::Node(_));
-            let mut wait = 0.0_f64;
+            let mut wait = sweeps.iter().map(|sweep| sweep.time_to_reach(mark)).fold(0.0, f64::max);
             for (index, journey) in self.journeys.iter().enumerate().filter(|_| change == Change::Step) {
                 if journey.owner == target || is_shared && index >= earlier_journeys {
                     wait = wait.max(journey.remaining);
@@ -208,7 +228,7 @@ impl Motion {
                             (object.shown_body().bounds(), object.is_named && !pairing.is_kept[index]);
                     }
                     let Mark { hit_target, identity, .. } = track.mark;
-
+                    let wait = wait_of(&track.mark);
                     let is_at_destination = destinations.iter().any(|body| body.intersects(place));
                     let (wait, duration) = match identity.role {
                         MarkRole::Message(_, to) => {
@@ -218,15 +238,17 @@ impl Motion {
                             }
                             (0.0, if is_whole_object { Approach::Delivery.duration() } else { 0.0 })
                         }
-                        MarkRole::Extent | MarkRole::Coin if fate == Fate::Fades => {
-                            (wait_of(hit_target), 1.0)
+                        // An arc stays until its successor has swept over it.
+                        MarkRole::Extent if matches!(track.mark.shape, Shape::Arc { .. }) => {
+                            (Approach::Sweep.duration() - FADE / 2.0, FADE)
                         }
+                        MarkRole::Extent | MarkRole::Coin if fate == Fate::Fades => (wait, 1.0),
                         // What scrolls out of a list is gone before the next item reaches its place.
                         _ if is_whole_object && new.time_to_clear(hit_target) > 0.0 => (0.0, FADE / 2.0),
-                        _ if fate == Fate::GivesWay => (wait_of(hit_target), 0.0),
+                        _ if fate == Fate::GivesWay => (wait, 0.0),
                         // A placeholder stays until what replaces it has arrived.
                         role if is_at_destination && role != MarkRole::Plain => (0.0, 1.0),
-                        _ => (wait_of(hit_target), FADE),
+                        _ => (wait, FADE),
                     };
                     track.leave(wait, duration)
                 }
@@ -268,7 +290,9 @@ impl Motion {
                 }
             }
             let Some(mark) = mark.filter(|mark| is_exact(mark)) else { continue };
-            if self.withheld_messages.iter().any(|(message, _)| *message == mark.hit_target) {
+            if self.emphasis.withholds(mark)
+                || self.withheld_messages.iter().any(|(message, _)| *message == mark.hit_target)
+            {
                 continue;
             }
             let mut shown = mark.clone();
@@ -282,6 +306,7 @@ impl Motion {
             marks.push((shown, precedence));
         }
         marks.append(&mut raised);
+        marks.iter_mut().for_each(|(mark, _)| self.emphasis.apply(mark));
         marks.extend(self.absorptions.iter().map(|absorption| (absorption.shown(), Precedence::Leaving)));
         let mut picture = Scene::new(scene.width, scene.height, scene.label.clone());
         overprinting::paint_legibly(marks, &mut picture);

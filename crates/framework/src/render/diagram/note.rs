@@ -1,6 +1,6 @@
 //! Draws a beat's note or an event's label: a few teal words in a free place, with a thin line to their subject.
 //!
-//! The note is placed before the messages are drawn, so that it stands still while they pass under it.
+//! The note is placed before the messages are drawn, so that it stands still while they pass.
 
 use std::ops::Range;
 
@@ -39,7 +39,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
     let Some((bounds, lines)) = place(diagram, &subject, &wide, &narrow, note.is_label) else { return };
     let (anchor, start, end) = line_from(bounds, &subject);
     diagram.occupied.push((bounds, None));
-    let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::None);
+    // A passing event's label matters less than the messages, which pass over it.
+    let layer = if note.is_label { Layer::Labels } else { Layer::Selection };
+    let mut pen = diagram.scene.pen(layer, HitTarget::None);
     // Beside its subject, the line leaves the text horizontally.
     let bend = if anchor == Anchor::Middle { start } else { Point::new(start.lerp(end, 0.6).x, start.y) };
     let line = vec![Segment::Move(start), Segment::Cubic(bend, bend.lerp(end, 0.5), end)];

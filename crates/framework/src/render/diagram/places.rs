@@ -16,6 +16,11 @@ pub(super) fn at(center: Point, (width, height): (f64, f64), view: Rect) -> Rect
     Rect::from_center(center, width, height).moved_into(view.inset(MARGIN, MARGIN))
 }
 
+/// Returns the centres that [`at`] does not move.
+pub(super) fn centers((width, height): (f64, f64), view: Rect) -> Rect {
+    view.inset(MARGIN + width / 2.0, MARGIN + height / 2.0)
+}
+
 /// Returns rectangles of `size` in `view` that are roughly `distances` pixels from `subject`: the nearest first, and
 /// among those the ones closest to the direction `turn`. Near a corner or an edge, they may touch the subject.
 pub(super) fn around(

@@ -54,6 +54,26 @@ impl Route {
         Some(Self { points, is_straight, ends })
     }
 
+    /// Extends a route between close neighbours into both of them, so that it is `length` pixels long.
+    pub(super) fn at_least(self, length: f64) -> Self {
+        let [start, first, second, end] = self.points;
+        if start.distance(first) + first.distance(second) + second.distance(end) >= length {
+            return self;
+        }
+        let [from, to] = if self.span() > 1.0 { [start, end] } else { self.ends.map(Rect::center) };
+        let (middle, half) = (self.at(0.5), from.direction(to) * (length / 2.0));
+        Self { points: line(middle - half, middle + half), is_straight: true, ..self }
+    }
+
+    /// Moves the control points into `area` if the route leaves it. Moving only the points outside would make a corner.
+    pub(super) fn within(self, area: Rect) -> Self {
+        if (1..8).all(|eighths| area.contains(self.at(f64::from(eighths) / 8.0))) {
+            return self;
+        }
+        let moved = |point| Rect::from_center(point, 0.0, 0.0).moved_into(area).center();
+        Self { points: self.points.map(moved), is_straight: false, ..self }
+    }
+
     /// Moves the route sideways by up to `offset` pixels, so that it is apart from that in the opposite direction.
     pub(super) fn lane(self, offset: f64) -> Self {
         let limit = if self.is_straight { 0.28 * self.ends[0].width.min(self.ends[1].width) } else { 8.0 };

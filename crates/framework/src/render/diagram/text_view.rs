@@ -72,7 +72,7 @@ fn share_a_line(one: &Mark, other: &Mark) -> bool {
     let both = |test: &dyn Fn(&Mark) -> bool| test(one) && test(other);
     let is_level = (one.bounds().center().y - other.bounds().center().y).abs() < other.bounds().height / 2.0;
     (is_level && both(&|mark| mark.style.is_visible()))
-        || both(&|mark| matches!(mark.identity.role, MarkRole::Chip | MarkRole::Datum))
+        || both(&|mark| matches!(mark.identity.role, MarkRole::Chip | MarkRole::Datum | MarkRole::Stamp))
         || both(&|mark| mark.groups & parts::group_of(&parts::STANDARD, "headline") != 0)
 }
 

@@ -13,10 +13,10 @@ const HEIGHT_PX: f64 = 22.0;
 /// The diameter of a token without text or payload.
 const PLAIN_DIAMETER_PX: f64 = 14.0;
 const FONT: TextStyle = font::BODY.bold().middle();
-/// The width of the longest label that a token carries, such as "Accepted".
-const MAX_WORD_PX: f64 = 58.0;
-/// The width of the longest label that a token carries beside a payload, such as "Get".
-const MAX_WORD_WITH_PAYLOAD_PX: f64 = 26.0;
+/// The width of the longest label that a token carries, such as "committed".
+const MAX_WORD_PX: f64 = 73.0;
+/// The width of the longest label that a token carries beside a payload, such as "write".
+const MAX_WORD_WITH_PAYLOAD_PX: f64 = 35.0;
 /// The space between a token's ends and its contents.
 const PADDING_PX: f64 = 6.0;
 /// The space between a token's text and its payload.
@@ -140,7 +140,7 @@ mod tests {
     fn token_carries_a_short_label_or_a_datum_and_else_initials() {
         for (label, has_payload, text, needs_caption) in [
             ("YES", false, "YES", false),
-            ("Accept", false, "Accept", false),
+            ("committed", false, "committed", false),
             ("Accept", true, "A", true),
             ("Get", true, "Get", false),
             ("RequestVote", false, "RV", true),

@@ -30,8 +30,11 @@ const MAX_CONSEQUENCE_HOPS: u8 = 12;
 const BACKGROUND_CUE_US: u64 = 350_000;
 /// The largest ratio of real to virtual time for a background message, so that short flights do not stall a run.
 const MAX_BACKGROUND_SLOWDOWN: u64 = 50;
-/// The real time of a [`CueKind::Pause`], in microseconds. The diagram takes this long to seat a vote.
-const PAUSE_US: u64 = 300_000;
+/// The real time of the stop at a lab's deciding event, in microseconds.
+const DECISION_US: u64 = 1_000_000;
+/// The real time of the stop between a response and the broadcast that it causes, in microseconds. The diagram takes this
+/// long to seat a vote.
+const SEATING_US: u64 = 300_000;
 
 /// A part of a run that needs real time.
 #[derive(Clone, Copy, Debug)]
@@ -50,7 +53,7 @@ pub(super) struct Cue {
     pub(super) real_us: u64,
     /// Whether a chain of foreground messages leads from an action to the cue.
     pub(super) is_consequence: bool,
-    /// Whether this is an arrival, or a change of a log or remark, which is seen even while playback moves on.
+    /// Whether this is routine: an arrival, a change of a log or remark, or a state that lasts only for a disk write.
     pub(super) is_minor: bool,
     pub(super) is_accelerated: bool,
 }
@@ -63,8 +66,8 @@ pub(super) enum CueKind {
     Change,
     /// The state after a fault or repair, which makes earlier kinds of event worth seeing again.
     Fault,
-    /// The moment between a response and the broadcast that it causes, in which a deciding vote takes its seat.
-    Pause,
+    /// A stop between an event and the messages that it causes. Holds the node that alone stays lit, if any.
+    Decision(Option<NodeId>),
 }
 
 /// A run, and how it is presented.
@@ -188,6 +191,7 @@ impl Scanner<'_> {
         let signature = stable_hash(&(step.kind, input, name));
         let change = Cue { is_consequence: hops > 0, ..self.source.change(name, signature, at) };
 
+        let mut causes_broadcast = false;
         if let Some((index, cause)) = flight {
             self.end_cue(index, at);
             let message = self.cues[index];
@@ -195,10 +199,7 @@ impl Scanner<'_> {
                 // A diagram may show an arrival in ways that no appearance reflects, such as a tally.
                 let signature = stable_hash(&(message.signature, step.kind));
                 self.cues.push(Cue { name: message.name, signature, is_minor: true, ..change });
-                if step.sent.len() > 1 && step.body.as_ref().is_some_and(Payload::is_reply) {
-                    let (kind, signature) = (CueKind::Pause, !change.signature);
-                    self.cues.push(Cue { kind, signature, end: at, real_us: PAUSE_US, ..change });
-                }
+                causes_broadcast = step.sent.len() > 1 && step.body.as_ref().is_some_and(Payload::is_reply);
             }
         }
         if let Some(action) = &step.action {
@@ -209,6 +210,16 @@ impl Scanner<'_> {
             cause > Cause::Ignored && step.node.is_none_or(|id| self.source.focus.follows_node(id));
         if entry.is_some_and(|entry| entry.has_violation() || (entry.has_decision() && is_followed)) {
             self.cues.push(change);
+        }
+        let deciding_node = self.source.variant.deciding_node(world, step).filter(|_| is_followed);
+        if deciding_node.is_some() || causes_broadcast {
+            self.cues.push(Cue {
+                kind: CueKind::Decision(deciding_node),
+                signature: !change.signature,
+                end: at,
+                real_us: if deciding_node.is_some() { DECISION_US } else { SEATING_US },
+                ..change
+            });
         }
         // A lab may derive a node's appearance from the state of others, such as a coordinator's.
         let is_notable = cause > Cause::Background || !step.notes.is_empty();
@@ -351,6 +362,8 @@ impl Scanner<'_> {
             if let Some(index) =
                 earlier[facet].filter(|&index| facet == ROLE || self.cues[index].signature != signature)
             {
+                self.cues[index].is_minor |=
+                    step.kind == StepKind::Durable && self.cues[index].end >= change.start;
                 self.end_cue(index, change.start);
             }
         }

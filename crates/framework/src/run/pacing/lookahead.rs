@@ -48,7 +48,13 @@ pub fn last_effect(session: &Session, limit_us: u64) -> CursorPosition {
 
 /// Plans the next few seconds of continuous playback: the effects of the action just taken or of starting an
 /// untested protocol, if any, and otherwise whatever comes next. Returns `None` if the run has ended or is scheduled manually.
-pub(in crate::run) fn next_passage(session: &Session) -> Option<CursorTransition> {
+///
+/// See [`CursorTransition::towards`] for `entry_speed`.
+pub(in crate::run) fn next_passage(session: &Session, entry_speed: Option<f64>) -> Option<CursorTransition> {
+    Some(plan_passage(session)?.into_passage(entry_speed))
+}
+
+fn plan_passage(session: &Session) -> Option<CursorTransition> {
     let (world, from) = (session.world(), session.cursor_position());
     if world.is_manual() {
         return None;

@@ -16,7 +16,7 @@ pub(super) struct Detail {
     shows_minor: bool,
     /// Whether counting starts again after a fault.
     restarts: bool,
-    /// Whether playback [pauses](CueKind::Pause) between a response and the broadcast that it causes.
+    /// Whether playback [stops](CueKind::Decision) at deciding events.
     pauses: bool,
 }
 
@@ -87,7 +87,7 @@ pub(super) fn accelerate(cues: &mut [Cue], waypoints: &[CursorPosition], detail:
             let is_repeat = is_long && round > detail.shown_rounds && cue.kind != CueKind::Fault;
             let is_omitted = is_repeat || (cue.is_minor && !detail.shows_minor);
             cue.is_accelerated = (is_omitted && !waypoints.iter().any(is_awaited))
-                || (cue.kind == CueKind::Pause && !detail.pauses);
+                || (matches!(cue.kind, CueKind::Decision(_)) && !detail.pauses);
         }
     }
 }

@@ -1,13 +1,17 @@
 //! A planned cursor movement: a mapping from real time to cursor positions.
 
 mod beats;
+mod emphasis;
+mod passage;
 
 use std::borrow::Cow;
 
 use beats::Beats;
 pub use beats::{BeatPlan, BeatTiming};
+pub use emphasis::Emphasis;
 use faultscope_lab::i18n::Lang;
 use faultscope_sim::{IndexEntry, Run, RunStats, StepKind};
+pub use passage::TimeLimits;
 
 use super::cues::{Cue, CueKind, Source};
 use super::repetition::{self, Detail};
@@ -38,7 +42,7 @@ const FAST_FORWARD_FACTOR: u64 = 3;
 const MIN_FAST_FORWARD_US: u64 = 300_000;
 
 /// An animated cursor movement that spends its time on foreground messages and visible changes.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct CursorTransition {
     segments: Vec<Segment>,
     end: CursorPosition,
@@ -47,6 +51,8 @@ pub struct CursorTransition {
     start_stats: Box<RunStats>,
     overrun_us: u64,
     beats: Option<Box<Beats>>,
+    /// Whether it is a part of continuous playback, which never stands still for a text to be read.
+    is_passage: bool,
 }
 
 /// A passage that plays faster than messages can be followed.
@@ -70,7 +76,7 @@ impl CursorTransition {
     /// Plans a transition that starts at `from` and ends at the last waypoint. What happens at a waypoint is
     /// never accelerated. Steps that the session has not simulated yet are simulated on a copy.
     pub fn new(session: &Session, from: CursorPosition, waypoints: &[CursorPosition], pace: Pace) -> Self {
-        Self::through(session, from, waypoints, pace, find_cues_with_action)
+        Self::through(session, from, waypoints, pace, find_cues_with_action).eased(pace)
     }
 
     /// Like [`CursorTransition::new`], but spends no time on an action at `from`, which has already been shown.
@@ -80,7 +86,7 @@ impl CursorTransition {
         waypoints: &[CursorPosition],
         pace: Pace,
     ) -> Self {
-        Self::through(session, from, waypoints, pace, find_cues)
+        Self::through(session, from, waypoints, pace, find_cues).eased(pace)
     }
 
     fn through(
@@ -114,7 +120,7 @@ impl CursorTransition {
         for cue in &cues {
             end = end.max(if cue.kind == CueKind::Message { cue.end.min(limit) } else { cue.start });
         }
-        Self::from_cues(source, cues, from, &[end], end, Pace::Normal)
+        Self::from_cues(source, cues, from, &[end], end, Pace::Normal).eased(Pace::Normal)
     }
 
     /// Plans a transition for a viewer who sees only the on-call dashboard.
@@ -128,7 +134,7 @@ impl CursorTransition {
         Self::fitted(&run, dashboard::cues(source, from, end), from, &[end], end, IDLE_US_PER_LATENCY, pace)
     }
 
-    /// Plans a transition to `end`, which may lie beyond the last waypoint.
+    /// Plans a transition to `end`, which may lie beyond the last waypoint. It has yet to be eased.
     pub(super) fn plan(
         source: Source<'_>,
         from: CursorPosition,
@@ -190,7 +196,15 @@ impl CursorTransition {
     ) -> Self {
         let has_repetition = segments.iter().any(|segment| matches!(segment.subject, Subject::Repetition(_)));
         let start_stats = if has_repetition { run.state_after(from.step).stats } else { RunStats::default() };
-        Self { segments, end, latency_us, start_stats: Box::new(start_stats), overrun_us: 0, beats: None }
+        Self {
+            segments,
+            end,
+            latency_us,
+            start_stats: Box::new(start_stats),
+            overrun_us: 0,
+            beats: None,
+            is_passage: false,
+        }
     }
 
     /// Compresses the time between cues as far as needed, and then scales everything to suit the pace.
@@ -218,6 +232,18 @@ impl CursorTransition {
         self
     }
 
+    /// Makes the speed change gradually, within the time limit of `pace`.
+    fn eased(mut self, pace: Pace) -> Self {
+        let max_us = match pace {
+            Pace::Unlimited => u64::MAX,
+            Pace::Normal | Pace::Slow => MAX_PLAYING_US,
+            Pace::Quick | Pace::Instant => QUICK_US,
+        };
+        schedule::ease(&mut self.segments, None);
+        schedule::limit(&mut self.segments, max_us);
+        self
+    }
+
     /// Delays the movement, if there is any, so that the reader can start on the accompanying text. Beats each
     /// get the time to read their sentence, in English unless [another language](Self::set_lang) is set.
     #[must_use]
@@ -228,20 +254,6 @@ impl CursorTransition {
             self.segments.insert(0, Segment::hold(from, LEAD_IN_US, Subject::LeadIn));
         }
         self
-    }
-
-    /// Plans the movement from the cursor to the next step that the narrator tells. It ends on reaching `to`, after at least
-    /// `min_us` and at most `max_us` of real time.
-    pub fn towards(session: &Session, to: CursorPosition, min_us: u64, max_us: u64) -> Self {
-        let from = session.cursor_position();
-        let mut transition = Self::continuing(session, from, &[to], Pace::Unlimited);
-        transition.segments.retain(|segment| segment.from < to);
-        let planned_us = transition.real_us();
-        for segment in &mut transition.segments {
-            segment.real_us = scale(segment.real_us, planned_us.min(max_us), planned_us);
-        }
-        transition.segments.insert(0, Segment::hold(from, min_us.saturating_sub(planned_us), Subject::Hold));
-        transition
     }
 
     /// Replaces the pause at the end by a movement on to `to` that takes `real_us` of real time.
@@ -267,7 +279,7 @@ impl CursorTransition {
 
     /// Returns the total duration, in microseconds of real time.
     pub fn real_us(&self) -> u64 {
-        self.segments.iter().map(|segment| segment.real_us).sum()
+        schedule::total_us(&self.segments)
     }
 
     /// Returns by how many microseconds of real time the transition was shortened to fit
@@ -290,8 +302,7 @@ impl CursorTransition {
         };
         let Segment { from, to, real_us, .. } = *segment;
         if to.now_us > from.now_us {
-            session
-                .advance(from.now_us + scale(segment.virtual_us(), elapsed_us, real_us), MAX_STEPS_PER_FRAME);
+            session.advance(from.now_us + segment.virtual_us_at(elapsed_us), MAX_STEPS_PER_FRAME);
         } else {
             let step = from.step + scale(to.step - from.step, elapsed_us, real_us);
             session.go_to(CursorPosition { step, ..from }, MAX_STEPS_PER_FRAME);
@@ -308,7 +319,7 @@ impl CursorTransition {
                 && !matches!(segment.subject, Subject::LeadIn | Subject::Reading | Subject::Hold);
             if position < segment.to || (position == segment.to && !is_untold) {
                 let virtual_us = position.now_us.saturating_sub(segment.from.now_us);
-                return start_us + scale(segment.real_us, virtual_us, segment.virtual_us());
+                return start_us + segment.elapsed_us_at(virtual_us);
             }
             start_us += segment.real_us;
         }

@@ -2,7 +2,7 @@
 
 use std::mem::discriminant;
 
-use faultscope_scene::{HitTarget, Mark, MarkRole, Point, Rect, Scene, Shape};
+use faultscope_scene::{HitTarget, Identity, Mark, MarkRole, Point, Rect, Scene, Shape};
 
 use super::object::{Approach, Object, TrackedFrame};
 use super::pairing::{Fate, Pairing};
@@ -14,6 +14,12 @@ const INITIAL_SCALE: f64 = 0.5;
 const MAX_SLIDE: f64 = 48.0;
 /// The greatest distance that a mark which follows virtual time is expected to cover in one frame, in pixels.
 const MAX_DRIFT: f64 = 12.0;
+/// The size at which a stamp appears, as a multiple of its own.
+const STAMP_SCALE: f64 = 1.35;
+/// The time between the departures of two coins, in durations of a movement.
+const COIN_INTERVAL: f64 = 0.12;
+/// The longest wait of a coin or an arc, which must still be at rest in time.
+const MAX_LONG_DELAY: f64 = 2.0 - Approach::Sweep.duration();
 
 /// The body or payload of a message in flight.
 pub(super) struct MessagePart {
@@ -83,7 +89,7 @@ pub(super) fn start_journeys(
         for (index, object) in new.objects.iter_mut().enumerate() {
             let (datum, role, owner) =
                 (object.body.identity.datum, object.body.identity.role, object.body.hit_target);
-            if datum == 0 || !pairing.is_new[index] {
+            if datum == 0 || role == MarkRole::Coin || !pairing.is_new[index] {
                 continue;
             }
             let has_delivered = |part: &&MessagePart| match role {
@@ -116,6 +122,28 @@ pub(super) fn start_journeys(
     journeys
 }
 
+/// Makes each new coin with a serial cross from where that coin last was.
+pub(super) fn start_crossings(new: &mut TrackedFrame, old: &TrackedFrame, pairing: &mut Pairing) {
+    let mut delay = 0.0;
+    // The top coin of a stack leaves first.
+    for (index, coin) in old.objects.iter().enumerate().rev() {
+        let Identity { role, datum, .. } = coin.body.identity;
+        if role != MarkRole::Coin || datum == 0 || pairing.is_kept[index] {
+            continue;
+        }
+        let is_same = |&other: &usize| {
+            let identity = new.objects[other].body.identity;
+            pairing.is_new[other] && (identity.role, identity.datum) == (role, datum)
+        };
+        let Some(successor) = (0..new.objects.len()).find(is_same) else { continue };
+        let wait = if coin.is_displaced() { 0.0 } else { delay };
+        new.objects[successor].start_from(coin.shown_body(), 1.0, Approach::Crossing, wait);
+        delay = (delay + COIN_INTERVAL).min(MAX_LONG_DELAY);
+        pairing.explain(new, successor);
+        pairing.remove_at_once(old, index);
+    }
+}
+
 /// Returns the place that `owner` no longer has a datum in. The chip there does not fade out. A datum never comes from
 /// another owner, because that would look like a message.
 fn take_from_old_place(
@@ -130,21 +158,17 @@ fn take_from_old_place(
             && !pairing.is_kept[index]
     };
     let given_up = (0..old.objects.len()).find(is_given_up)?;
-    for (track, fate) in old.tracks.iter().zip(&mut pairing.fates) {
-        if track.object == Some(given_up) && *fate == Fate::Fades {
-            *fate = Fate::Vanishes;
-        }
-    }
+    pairing.remove_at_once(old, given_up);
     Some(old.objects[given_up].shown_body().bounds())
 }
 
 /// Starts the entrance of everything that is still unexplained. `wait_of` returns the time for which the changes of
-/// an owner wait, in durations of a movement.
+/// a mark wait, in durations of a movement.
 pub(super) fn start_in_place(
     new: &mut TrackedFrame,
     old: &TrackedFrame,
     pairing: &mut Pairing,
-    wait_of: &dyn Fn(HitTarget) -> f64,
+    wait_of: &dyn Fn(&Mark) -> f64,
 ) {
     for (index, track) in new.tracks.iter_mut().enumerate() {
         if pairing.is_explained[index] {
@@ -156,15 +180,17 @@ pub(super) fn start_in_place(
         }
         track.follows_time = replaces_drifting_mark(track, old, pairing);
         let is_sudden = track.follows_time || replaces_text(track, old, pairing);
-        let delay = if track.follows_time { 0.0 } else { wait_of(track.mark.hit_target) };
+        let delay = if track.follows_time { 0.0 } else { wait_of(&track.mark) };
         track.fade_in = FadeIn { delay, remaining: if is_sudden { 0.0 } else { FADE } };
-        if let Some(object) = track.object.filter(|_| is_sudden) {
+        if let Some(object) =
+            track.object.filter(|_| is_sudden && track.mark.identity.role != MarkRole::Stamp)
+        {
             pairing.is_new[object] = false;
         }
     }
     for index in (0..new.objects.len()).filter(|&index| pairing.is_new[index]) {
         let Object { body, is_named, .. } = &new.objects[index];
-        let mut delay = wait_of(body.hit_target);
+        let mut delay = wait_of(body);
         // A list scrolls first, so that its new item covers nothing. A log's entry comes in with the others.
         if *is_named
             && matches!(
@@ -179,19 +205,27 @@ pub(super) fn start_in_place(
         {
             start_scaled(&mut new.objects[index], sender, INITIAL_SCALE, Approach::Entrance, delay);
         }
-        let is_extending = enter(&mut new.objects[index], delay);
+        let is_opaque = enter(&mut new.objects[index], delay);
         for track in new.tracks.iter_mut().filter(|track| track.object == Some(index)) {
-            track.fade_in = FadeIn { delay, remaining: if is_extending { 0.0 } else { FADE } };
+            track.fade_in = FadeIn { delay, remaining: if is_opaque { 0.0 } else { FADE } };
         }
     }
 }
 
-/// Starts the entrance that suits an object's role. Returns whether it extends from nothing, and so need not fade in.
+/// Starts the entrance that suits an object's role. Returns whether it appears without fading in.
 fn enter(object: &mut Object, delay: f64) -> bool {
     let bounds = object.body.shape.bounds();
     let (offset, scale) = match object.body.identity.role {
         MarkRole::Extent if object.is_named => {
-            object.start_from(collapsed(&object.body.shape), 1.0, Approach::Entrance, delay);
+            let (approach, delay) = match object.body.shape {
+                Shape::Arc { .. } => (Approach::Sweep, delay.min(MAX_LONG_DELAY)),
+                _ => (Approach::Entrance, delay),
+            };
+            object.start_from(collapsed(&object.body.shape), 1.0, approach, delay);
+            return true;
+        }
+        MarkRole::Stamp => {
+            start_scaled(object, bounds.center(), STAMP_SCALE, Approach::Entrance, delay);
             return true;
         }
         // An empty slot fades in where it is, because a slide would start outside its node.

@@ -38,12 +38,20 @@ pub(super) enum Approach {
     Transfer,
     /// From the message that delivered it, and sooner, because its effects wait for it.
     Delivery,
+    /// From another stack or tray, by way of the lower of the two levels. That keeps a coin away from the paths of messages.
+    Crossing,
+    /// Along its own arc, over the arc that it replaces.
+    Sweep,
 }
 
 impl Approach {
     /// Returns the time that it takes.
     pub(super) const fn duration(self) -> f64 {
-        if matches!(self, Self::Delivery) { 2.0 / 3.0 } else { 1.0 }
+        match self {
+            Self::Delivery => 2.0 / 3.0,
+            Self::Crossing | Self::Sweep => 1.6,
+            Self::Entrance | Self::Slide | Self::Redirect | Self::Transfer => 1.0,
+        }
     }
 }
 
@@ -246,7 +254,7 @@ impl Object {
     /// Starts to move the object after `delay`, from where its body is `origin` and its other marks have `scale`
     /// times their size.
     pub(super) fn start_from(&mut self, origin: Shape, scale: f64, approach: Approach, delay: f64) {
-        let is_raised = matches!(approach, Approach::Transfer | Approach::Delivery);
+        let is_raised = matches!(approach, Approach::Transfer | Approach::Delivery | Approach::Crossing);
         self.movement = Some(Movement { origin, scale, approach, progress: -delay, is_raised });
     }
 
@@ -276,7 +284,16 @@ impl Object {
     pub(super) fn shown_body(&self) -> Shape {
         let mut shape = self.body.shape.clone();
         if let Some(movement) = &self.movement {
-            shape.move_towards(&movement.origin, movement.ahead());
+            let ahead = movement.ahead();
+            shape.move_towards(&movement.origin, ahead);
+            if movement.approach == Approach::Crossing {
+                let rise = movement.origin.bounds().y - self.body.shape.bounds().y;
+                let behind = 1.0 - ahead;
+                let rise_ahead = if rise > 0.0 { 1.0 - behind.powi(6) } else { ahead.powi(6) };
+                let mut mark = Mark { shape, ..self.body.clone() };
+                mark.transform(1.0, Point::new(0.0, rise * (rise_ahead - ahead)));
+                return mark.shape;
+            }
         }
         shape
     }

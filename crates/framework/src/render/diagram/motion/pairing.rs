@@ -95,6 +95,23 @@ impl Pairing {
         self.add_unchanged(old, new, false);
     }
 
+    /// Records that the new object at `index` has started its movement, and so needs no entrance.
+    pub(super) fn explain(&mut self, new: &TrackedFrame, index: usize) {
+        self.is_new[index] = false;
+        for (track, is_explained) in new.tracks.iter().zip(&mut self.is_explained) {
+            *is_explained |= track.object == Some(index);
+        }
+    }
+
+    /// Keeps the old object at `index` from fading out, because a new one continues it.
+    pub(super) fn remove_at_once(&mut self, old: &TrackedFrame, index: usize) {
+        for (track, fate) in old.tracks.iter().zip(&mut self.fates) {
+            if track.object == Some(index) && *fate == Fate::Fades {
+                *fate = Fate::Vanishes;
+            }
+        }
+    }
+
     /// Returns whether the old track at `index` was in the previous true frame, and is about to leave.
     pub(super) fn is_left_over(&self, old: &TrackedFrame, index: usize) -> bool {
         matches!(self.fates[index], Fate::Fades | Fate::GivesWay) && !old.tracks[index].is_leaving()

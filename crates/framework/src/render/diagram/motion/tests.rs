@@ -1,7 +1,9 @@
 //! Tests of the interpolation between frames that are drawn with the toolkit's widgets.
 
 use faultscope_core::NodeId;
-use faultscope_lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
+use faultscope_lab::diagram::{
+    Chip, CoinStack, CoinState, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font,
+};
 use faultscope_scene::{ColorToken, Identity, Point, Shape, Style, SvgOptions, Theme, digest, overlaps, svg};
 
 use super::*;
@@ -10,6 +12,8 @@ use crate::render::diagram::tokens::{Look, Token};
 const HALF_US: u64 = MOVEMENT_US / 2;
 /// Half the time that a delivered datum takes to reach its place.
 const HALF_DELIVERY_US: u64 = MOVEMENT_US / 3;
+/// Half the time that an arc takes to sweep, or a coin to cross.
+const HALF_LONG_US: u64 = 4 * MOVEMENT_US / 5;
 const HOLDER: NodeId = NodeId::server(1);
 
 fn frame(draw: &dyn Fn(&mut WidgetPainter<'_>)) -> Scene {
@@ -325,13 +329,71 @@ fn new_color_extends_over_an_arc_from_its_end() {
         let arc = HashRingArc { start: 0.0, sweep: 1.0, tint, is_pending: false };
         frame(&|widgets| widgets.hash_ring(Point::new(100.0, 100.0), 80.0, 8.0, &[arc]))
     };
-    let picture = picture(&ring(Tint::Ok), &ring(Tint::Warn), HALF_US);
+    let picture = picture(&ring(Tint::Ok), &ring(Tint::Warn), HALF_LONG_US);
     let extent = |mark: &Mark| match mark.shape {
         Shape::Arc { start, sweep, .. } => Some((mark.style.stroke?, start, sweep)),
         _ => None,
     };
     let arcs: Vec<_> = picture.marks().filter_map(extent).collect();
     assert_eq!(arcs, [(ColorToken::Ok, 0.0, 1.0), (ColorToken::Warn, 0.5, 0.5)]);
+}
+
+#[test]
+fn keys_change_color_as_the_sweep_reaches_them() {
+    let center = Point::new(100.0, 100.0);
+    let ring = |tint| {
+        let (mut scene, mut occupied) = (Scene::new(400.0, 200.0, ""), Vec::new());
+        let mut widgets = WidgetPainter::new(&mut scene, &mut occupied, None);
+        widgets.hash_ring(
+            center,
+            60.0,
+            8.0,
+            &[HashRingArc { start: 0.0, sweep: 0.5, tint, is_pending: false }],
+        );
+        for (name, turn) in [("owl", 0.05), ("fox", 0.45)] {
+            widgets
+                .nested(())
+                .chip(Rect::from_center(center.polar(85.0, turn), 40.0, 20.0), &Chip::new(name, tint));
+        }
+        scene
+    };
+    let picture = picture(&ring(Tint::Ok), &ring(Tint::Warn), HALF_LONG_US);
+    let chips = picture.marks().filter(|mark| matches!(mark.shape, Shape::Rect { .. }));
+    let fills: Vec<_> = chips.filter_map(|mark| mark.style.fill).collect();
+    assert_eq!(fills, [Tint::Ok.fill(), Tint::Warn.fill()]);
+}
+
+#[test]
+fn coin_with_a_serial_crosses_to_another_owner_at_the_lower_level() {
+    let coin = |owner, x, y| {
+        let (mut scene, mut occupied) = (Scene::new(400.0, 200.0, ""), Vec::new());
+        let stack = CoinStack::new(Rect::new(x, y, 40.0, 60.0), 100).unwrap();
+        WidgetPainter::new(&mut scene, &mut occupied, Some(owner)).coin(&stack, 0, CoinState::Present, 7);
+        scene
+    };
+    let (tray, stack) = (coin(HOLDER, 0.0, 100.0), coin(NodeId::server(2), 200.0, 0.0));
+    let halfway: Vec<Rect> = picture(&tray, &stack, HALF_LONG_US).marks().map(Mark::bounds).collect();
+    let start = tray.marks().next().unwrap().bounds();
+    assert!(
+        matches!(halfway[..], [coin] if (coin.x - start.x - 100.0).abs() < 1.0 && start.y - coin.y < 5.0),
+        "{halfway:?}"
+    );
+    assert_eq!(picture(&tray, &stack, SETTLING_US), stack);
+}
+
+#[test]
+fn stop_dims_other_nodes_and_messages_but_a_pause_shows_the_true_frame() {
+    let scene = with_message(with_message_between(chip_at(0.0), "ant", HOLDER, HOLDER), "fox", HOLDER);
+    let emphasis = Emphasis {
+        dimmed_messages: vec![(3, 1.0)],
+        withheld_messages: vec![HOLDER.code().into()],
+        lit_node: Some(NodeId::server(2)),
+    };
+    let mut motion = start(&scene, &scene);
+    let picture = motion.emphasize(emphasis).advance(&scene, at(1, 0), Some(MOVEMENT_US));
+    assert_eq!(shown(&picture, &["owl", "ant", "fox"]), ["owl", "fox"]);
+    assert!(picture.marks().all(|mark| mark.style.dimming == 1.0));
+    assert_eq!(*motion.advance(&scene, at(1, 0), None), scene);
 }
 
 #[test]

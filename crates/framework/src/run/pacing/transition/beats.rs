@@ -245,7 +245,7 @@ fn event(source: Source<'_>, plan: &BeatPlan<'_>, is_dashboard: bool) -> Vec<Seg
     add_awaited_cues(source, &mut cues, start, waypoints);
     let max_gap_us = if cues.is_empty() { MAX_IDLE_US } else { MAX_GAP_US };
     let (mut segments, mut cues_us) = (Vec::new(), 0);
-    for detail in [Detail::FULL].into_iter().chain(Detail::REDUCED) {
+    for detail in [Detail::AMPLE, Detail::FULL].into_iter().chain(Detail::REDUCED) {
         repetition::accelerate(&mut cues, waypoints, detail);
         segments = schedule::segments(&cues, start, end, latency_us, max_gap_us);
         // The beat's hold shows the last frame.
@@ -268,5 +268,7 @@ fn event(source: Source<'_>, plan: &BeatPlan<'_>, is_dashboard: bool) -> Vec<Seg
     }
     // An event that takes no virtual time is seen as the marks move to their new places.
     segments.push(Segment::hold(end, missing_us, Subject::Change("until")));
+    schedule::ease(&mut segments, None);
+    schedule::limit(&mut segments, if total_us <= MAX_EVENT_US { MAX_EVENT_US } else { MAX_PLAYING_US });
     segments
 }

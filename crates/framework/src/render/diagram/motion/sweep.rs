@@ -1,0 +1,49 @@
+//! Arcs that sweep over a ring. Whatever changes along such an arc waits until the sweep reaches it.
+
+use faultscope_scene::{HitTarget, Mark, MarkRole, Point, Shape};
+
+use super::object::{Approach, TrackedFrame};
+use super::pairing::Pairing;
+use super::track::FADE;
+
+/// The shortest arc whose sweep is waited for, in turns. A ring of virtual nodes has hundreds of shorter ones.
+const MIN_SWEEP: f64 = 0.02;
+/// The distances inside and outside an arc within which a mark lies along it, in pixels.
+const REACH_PX: (f64, f64) = (10.0, 100.0);
+
+/// An arc that has just begun to extend from its clockwise end. Angles are in turns.
+pub(super) struct Sweep {
+    center: Point,
+    radius: f64,
+    end: f64,
+    extent: f64,
+}
+
+impl Sweep {
+    /// Returns the sweeps of the solid arcs that are new in a frame. A dashed arc only announces a change.
+    pub(super) fn all_of(frame: &TrackedFrame, pairing: &Pairing) -> Vec<Self> {
+        let mut sweeps = Vec::new();
+        for (object, &is_new) in frame.objects.iter().zip(&pairing.is_new) {
+            if let Shape::Arc { center, radius, start, sweep } = object.body.shape
+                && is_new
+                && object.body.identity.role == MarkRole::Extent
+                && object.body.style.dash.is_none()
+                && sweep >= MIN_SWEEP
+            {
+                sweeps.push(Self { center, radius, end: start + sweep, extent: sweep });
+            }
+        }
+        sweeps
+    }
+
+    /// Returns the time until the sweep reaches a shared mark, in durations of a movement, or 0 if it never does.
+    pub(super) fn time_to_reach(&self, mark: &Mark) -> f64 {
+        if mark.hit_target != HitTarget::None || matches!(mark.shape, Shape::Arc { .. }) {
+            return 0.0;
+        }
+        let at = mark.shape.bounds().center();
+        let share = (self.end - self.center.turn_to(at)).rem_euclid(1.0) / self.extent;
+        let is_along = (-REACH_PX.0..REACH_PX.1).contains(&(at.distance(self.center) - self.radius));
+        if is_along && share <= 1.0 { share * (Approach::Sweep.duration() - FADE / 2.0) } else { 0.0 }
+    }
+}
