@@ -226,18 +226,37 @@ fn message_that_a_partition_catches_neither_goes_back_nor_passes_it() {
     assert_eq!(crosses(&lost).into_iter().filter(|&cross| border.distance(cross) < 8.0).count(), 4);
 }
 
+/// The panel of n1 lies above n2, so some sides with n1 have to be enclosed.
 #[test]
-fn any_one_server_or_two_neighbours_are_cut_off_by_a_straight_line() {
+fn partition_is_a_line_with_at_most_two_bends_where_there_is_room() {
+    let mut enclosed = Vec::new();
     for side in ["n1", "n2", "n3", "n4", "n5", "n1_n2", "n2_n3", "n3_n4", "n4_n5", "n1_n5"] {
         let spec = format!("raft:basic;r1;s1;servers=5;clients=0;@1000cut.{side}");
         for size in [DESKTOP, (390.0, 400.0)] {
             let scene = diagram_at(&session_at(reference_lab(), &spec, 2_000), size);
             let [border] = scene.layer(Layer::Partitions) else { panic!("{side}: several shapes") };
-            assert!(
-                matches!(&border.shape, Shape::Path(segments) if segments.len() == 2),
-                "{side} at {size:?}"
-            );
+            if !matches!(&border.shape, Shape::Path(segments) if segments.len() <= 4) {
+                enclosed.push((side, size.0));
+            }
         }
+    }
+    assert_eq!(enclosed, [("n1", 390.0), ("n1_n5", DESKTOP.0), ("n1_n5", 390.0)]);
+}
+
+#[test]
+fn cut_around_the_leader_crosses_no_text() {
+    let spec = "raft:basic;r1;s1;clients=0;@10000fire.n1.0;@60000cut.n1;@70000do.n1.write.x.1";
+    for size in [DESKTOP, (870.0, 511.0), (390.0, 400.0)] {
+        let scene = diagram_at(&session_at(reference_lab(), spec, 90_000), size);
+        let border = &scene.layer(Layer::Partitions)[0];
+        let Shape::Path(segments) = &border.shape else { panic!("the border should be a path") };
+        let texts: Vec<&Mark> =
+            marks_of(&scene, NodeId::server(1)).filter(|mark| matches!(mark.shape, Shape::Text(_))).collect();
+        flatten(segments, |from, to| {
+            for at in (0..100).map(|step| from.lerp(to, f64::from(step) / 100.0)) {
+                assert_eq!(texts.iter().find(|text| text.shape.bounds().contains(at)), None, "{size:?}");
+            }
+        });
     }
 }
 
@@ -325,4 +344,27 @@ fn partitions_look_alike_and_cross_no_log_tally_or_crown() {
             }
         }
     }
+}
+
+#[test]
+fn crowd_of_messages_covers_no_text_after_a_step_of_a_lesson() {
+    let spec = "ring:mod-n;r1;s2;leave_after_us=0;join_after_us=0;replication_factor=1;reads=none;\
+                @20000join.n8;@20000do.n8.join";
+    let covered_texts = |is_at_rest| {
+        let mut session = session_at(lab_of(spec), spec, 80_000);
+        if is_at_rest {
+            session.set_focus(Focus { lit_nodes: vec![NodeId::client(1)], is_at_rest, ..Focus::default() });
+        }
+        let scene = diagram_at(&session, DESKTOP);
+        let is_text = |mark: &&Mark| {
+            matches!(mark.shape, Shape::Text(_)) && !matches!(mark.hit_target, HitTarget::Message(_))
+        };
+        let is_covered = |text: &&Mark| {
+            message_marks(&scene)
+                .any(|mark| mark.layer == Layer::Labels && mark.shape.bounds().intersects(text.bounds()))
+        };
+        scene.marks().filter(is_text).filter(is_covered).count()
+    };
+    assert!(covered_texts(false) > 0);
+    assert_eq!(covered_texts(true), 0);
 }

@@ -66,7 +66,10 @@ impl LabView for GeneralsModel {
         let Some(situation) = Situation::new(world) else { return diagram.peers() };
         let has_room = diagram.options.width >= 690.0 && diagram.options.height >= 400.0;
         match situation.sole_traitor().filter(|_| has_room && situation.params.generals <= 4) {
-            Some(traitor) => triangle::draw(diagram, situation, attempts, traitor),
+            Some(traitor) => {
+                diagram.encloses_partitions = true;
+                triangle::draw(diagram, situation, attempts, traitor);
+            }
             None => rows::draw(diagram, situation, attempts),
         }
     }

@@ -114,6 +114,7 @@ impl LabView for IncidentModel {
         if diagram.options.is_dashboard {
             return dashboard::draw(world, params, history, diagram);
         }
+        diagram.encloses_partitions = true;
         if let Some(incident) = postmortem::shown(&history.timeline, diagram) {
             return postmortem::draw(world, incident, history.timeline.previous, diagram);
         }

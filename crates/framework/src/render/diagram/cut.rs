@@ -1,90 +1,244 @@
-//! A straight line between the two sides of a partition.
+//! A line between the two sides of a partition, which is straight or has as few bends as possible: at most two.
 
-use faultscope_scene::{Point, Rect, unit_vector};
+use faultscope_scene::{Point, Rect, Segment, flatten, unit_vector};
 
 use super::enclosure::{Footprint, dot};
 
 /// The number of directions that are tried. A multiple of four includes the horizontal and the vertical.
-const DIRECTIONS: u8 = 72;
+const DIRECTIONS: usize = 48;
+/// The sharpest bend, as a number of steps between directions. It is a right angle.
+const MAX_BEND: usize = DIRECTIONS / 4;
+/// The number of outside footprints above which no bend is tried, which bounds the frame time.
+const MAX_FOOTPRINTS_FOR_BEND: usize = 48;
 /// The narrowest gap between the sides through which a cut can pass, in pixels.
 const MIN_GAP_PX: f64 = 5.0;
+/// The length of the shortest cut, in pixels.
+const MIN_LENGTH_PX: f64 = 80.0;
 /// The factor by which a slanting cut must be roomier than a level or upright one to be preferred.
 const SLANT_PENALTY: f64 = 1.5;
+/// The gap below which a straight cut gives way to a bent one with twice the room, in pixels.
+const ROOMY_GAP_PX: f64 = 16.0;
 
-/// The points within `frame` whose dot product with `normal` is less than `offset`.
-pub(super) struct Cut {
+/// The points whose dot product with `normal` is less than `offset`.
+#[derive(Clone, Copy)]
+struct HalfPlane {
     /// The unit vector from the inside to the outside.
     normal: Point,
     offset: f64,
-    frame: Rect,
+}
+
+impl HalfPlane {
+    fn depth(self, point: Point) -> f64 {
+        self.offset - dot(point, self.normal)
+    }
+
+    /// Returns the part of a convex polygon that lies inside.
+    fn clip(self, corners: &[Point]) -> Vec<Point> {
+        let mut clipped = Vec::new();
+        for (index, &from) in corners.iter().enumerate() {
+            let to = corners[(index + 1) % corners.len()];
+            let (from_depth, to_depth) = (self.depth(from), self.depth(to));
+            if from_depth > 0.0 {
+                clipped.push(from);
+            }
+            if (from_depth > 0.0) != (to_depth > 0.0) {
+                clipped.push(from.lerp(to, from_depth / (from_depth - to_depth)));
+            }
+        }
+        clipped
+    }
+}
+
+/// One direction in which the outside may lie.
+struct Direction {
+    /// The half-plane that just contains the inside.
+    tangent: HalfPlane,
+    /// The distance from it to each outside footprint, in pixels. It is negative if they overlap.
+    gaps: Vec<f64>,
+    is_slanting: bool,
+}
+
+impl Direction {
+    fn narrowest_gap(&self) -> f64 {
+        self.gaps.iter().copied().fold(f64::INFINITY, f64::min)
+    }
+
+    /// Returns the narrowest gap to the footprints that this direction separates no worse than any of `others` does.
+    fn narrowest_gap_beside(&self, others: &[&Self]) -> f64 {
+        let is_own = |(index, gap): &(usize, f64)| others.iter().all(|other| *gap >= other.gaps[*index]);
+        self.gaps.iter().copied().enumerate().filter(is_own).map(|(_, gap)| gap).fold(f64::INFINITY, f64::min)
+    }
+
+    /// Returns how good a line through a gap of this width is.
+    fn score(&self, gap: f64) -> f64 {
+        if self.is_slanting { gap / SLANT_PENALTY } else { gap }
+    }
+
+    fn midway(&self, gap: f64) -> HalfPlane {
+        HalfPlane { offset: self.tangent.offset + gap / 2.0, ..self.tangent }
+    }
+}
+
+/// The part of a frame that lies within one to three half-planes.
+pub(super) struct Cut {
+    half_planes: Vec<HalfPlane>,
+    corners: Vec<Point>,
 }
 
 impl Cut {
     /// Returns the line through the middle of the widest gap between `inside` and `outside`, if there is one.
     pub(super) fn between(inside: &[Footprint], outside: &[Footprint], frame: Rect) -> Option<Self> {
-        let reach = |side: &[Footprint], normal| side.iter().map(|it| it.reach(normal)).reduce(f64::max);
-        let mut best: Option<(f64, Self)> = None;
-        for direction in 0..DIRECTIONS {
-            let normal = unit_vector(f64::from(direction) / f64::from(DIRECTIONS));
-            let near = reach(inside, normal)?;
-            let far = -reach(outside, normal * -1.0)?;
-            let is_slanting = !direction.is_multiple_of(DIRECTIONS / 4);
-            let score = if is_slanting { (far - near) / SLANT_PENALTY } else { far - near };
-            if far - near >= MIN_GAP_PX && best.as_ref().is_none_or(|(best_score, _)| score > *best_score) {
-                best = Some((score, Self { normal, offset: near.midpoint(far), frame }));
-            }
+        if inside.is_empty() || outside.is_empty() {
+            return None;
         }
-        best.map(|(_, cut)| cut).filter(|cut| cut.ends().len() == 2)
+        let direction = |index: usize| {
+            let normal = unit_vector(index as f64 / DIRECTIONS as f64);
+            let offset = inside.iter().map(|it| it.reach(normal)).fold(f64::NEG_INFINITY, f64::max);
+            let gaps = outside.iter().map(|it| -it.reach(normal * -1.0) - offset).collect();
+            Direction {
+                tangent: HalfPlane { normal, offset },
+                gaps,
+                is_slanting: !index.is_multiple_of(DIRECTIONS / 4),
+            }
+        };
+        let directions: Vec<Direction> = (0..DIRECTIONS).map(direction).collect();
+        let straight = find_straight(&directions, frame);
+        let straight_gap = straight.as_ref().map_or(0.0, |(gap, _)| *gap);
+        let straight = straight.map(|(_, cut)| cut);
+        if straight_gap >= ROOMY_GAP_PX || outside.len() > MAX_FOOTPRINTS_FOR_BEND {
+            return straight;
+        }
+        find_bent(with_one_bend(&directions), MIN_GAP_PX.max(2.0 * straight_gap), frame)
+            .or(straight)
+            .or_else(|| find_bent(with_two_bends(&directions), MIN_GAP_PX, frame))
+    }
+
+    /// Returns the part of `frame` within the half-planes, unless its border would not look like a cut. A row of nodes,
+    /// for example, leaves room only for stubs.
+    fn within(half_planes: Vec<HalfPlane>, frame: Rect) -> Option<Self> {
+        let corners = half_planes.iter().fold(frame.corners().to_vec(), |corners, it| it.clip(&corners));
+        let cut = Self { half_planes, corners };
+        let border = cut.border();
+        let mut length = 0.0;
+        flatten(&border, |from, to| length += from.distance(to));
+        let pieces = border.iter().filter(|segment| matches!(segment, Segment::Move(_))).count();
+        (pieces == 1 && length >= MIN_LENGTH_PX).then_some(cut)
     }
 
     pub(super) fn contains(&self, point: Point) -> bool {
-        self.depth(point) > 0.0
-    }
-
-    /// Returns the points at which the line meets the frame.
-    pub(super) fn ends(&self) -> Vec<Point> {
-        self.edges().filter_map(|(from, to)| self.crossing(from, to)).collect()
+        self.half_planes.iter().all(|half_plane| half_plane.depth(point) > 0.0)
     }
 
     /// Returns the corners of the inside.
-    pub(super) fn corners(&self) -> Vec<Point> {
-        let mut corners = Vec::new();
-        for (from, to) in self.edges() {
-            if self.contains(from) {
-                corners.push(from);
+    pub(super) fn corners(&self) -> &[Point] {
+        &self.corners
+    }
+
+    /// Returns the line, from one edge of the frame to another.
+    pub(super) fn border(&self) -> Vec<Segment> {
+        let count = self.corners.len();
+        let edge = |index: usize| [self.corners[index % count], self.corners[(index + 1) % count]];
+        let is_border = |index: usize| {
+            self.half_planes.iter().any(|it| edge(index).iter().all(|&end| it.depth(end).abs() < 1e-6))
+        };
+        let Some(first) = (0..count).find(|&index| !is_border(index)) else { return Vec::new() };
+        let mut border = Vec::new();
+        for index in (first + 1..first + count).filter(|&index| is_border(index)) {
+            let [from, to] = edge(index);
+            if !is_border(index - 1) {
+                border.push(Segment::Move(from));
             }
-            corners.extend(self.crossing(from, to));
+            border.push(Segment::Line(to));
         }
-        corners
+        border
     }
+}
 
-    fn depth(&self, point: Point) -> f64 {
-        self.offset - dot(point, self.normal)
+/// Returns the best straight line, after the width of its gap in pixels.
+fn find_straight(directions: &[Direction], frame: Rect) -> Option<(f64, Cut)> {
+    let (mut best, mut best_score) = (None, 0.0);
+    for direction in directions {
+        let gap = direction.narrowest_gap();
+        let score = direction.score(gap);
+        if gap >= MIN_GAP_PX
+            && score > best_score
+            && let Some(cut) = Cut::within(vec![direction.midway(gap)], frame)
+        {
+            best = Some((gap, cut));
+            best_score = score;
+        }
     }
+    best
+}
 
-    fn edges(&self) -> impl Iterator<Item = (Point, Point)> {
-        let corners = self.frame.corners();
-        (0..4).map(move |side| (corners[side], corners[(side + 1) % 4]))
-    }
+/// Returns the directions of the lines with one bend, gentlest first.
+fn with_one_bend(directions: &[Direction]) -> impl Iterator<Item = [&Direction; 2]> {
+    (1..=MAX_BEND).flat_map(move |bend| {
+        (0..DIRECTIONS).map(move |first| [first, first + bend].map(|index| &directions[index % DIRECTIONS]))
+    })
+}
 
-    fn crossing(&self, from: Point, to: Point) -> Option<Point> {
-        (self.contains(from) != self.contains(to))
-            .then(|| from.lerp(to, self.depth(from) / (self.depth(from) - self.depth(to))))
+/// Returns the directions of the lines with two equal bends, gentlest first.
+fn with_two_bends(directions: &[Direction]) -> impl Iterator<Item = [&Direction; 3]> {
+    (1..=MAX_BEND).flat_map(move |bend| {
+        (0..DIRECTIONS).map(move |first| {
+            [first, first + bend, first + 2 * bend].map(|index| &directions[index % DIRECTIONS])
+        })
+    })
+}
+
+/// Returns the best of the bent `lines` whose gaps are wider than `min_gap` pixels. Of equally good ones, it is the first.
+fn find_bent<'a, const PIECES: usize>(
+    lines: impl Iterator<Item = [&'a Direction; PIECES]>,
+    min_gap: f64,
+    frame: Rect,
+) -> Option<Cut> {
+    let (mut best, mut best_score) = (None, 0.0);
+    for pieces in lines {
+        let gaps = pieces.map(|piece| piece.narrowest_gap_beside(&pieces));
+        let narrowest = gaps.into_iter().fold(f64::INFINITY, f64::min);
+        let score = pieces.iter().map(|piece| piece.score(narrowest)).sum();
+        if narrowest <= min_gap || gaps.contains(&f64::INFINITY) || score <= best_score {
+            continue;
+        }
+        let half_planes = pieces.iter().zip(gaps).map(|(piece, gap)| piece.midway(gap)).collect();
+        if let Some(cut) = Cut::within(half_planes, frame) {
+            best = Some(cut);
+            best_score = score;
+        }
     }
+    best
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    const FRAME: Rect = Rect::new(0.0, 0.0, 400.0, 300.0);
+
+    fn disc(x: f64, y: f64) -> Footprint {
+        Footprint::new(Rect::from_center(Point::new(x, y), 40.0, 40.0), true)
+    }
+
     #[test]
     fn cut_runs_midway_unless_the_sides_are_interleaved() {
-        let disc = |x| Footprint::new(Rect::from_center(Point::new(x, 100.0), 40.0, 40.0), true);
-        let frame = Rect::new(0.0, 0.0, 400.0, 200.0);
-        let cut = Cut::between(&[disc(100.0)], &[disc(200.0), disc(300.0)], frame).unwrap();
-        assert!(cut.ends().iter().all(|end| (end.x - 150.0).abs() < 1e-6), "{:?}", cut.ends());
+        let [left, middle, right] = [100.0, 200.0, 300.0].map(|x| disc(x, 100.0));
+        let cut = Cut::between(&[left], &[middle, right], FRAME).unwrap();
+        let is_midway = |end: Point| (end.x - 150.0).abs() < 1e-6;
+        assert!(
+            matches!(cut.border()[..], [Segment::Move(from), Segment::Line(to)] if is_midway(from) && is_midway(to))
+        );
         assert!(cut.contains(Point::new(100.0, 100.0)));
-        assert!(Cut::between(&[disc(200.0)], &[disc(100.0), disc(300.0)], frame).is_none());
-        assert!(Cut::between(&[], &[disc(100.0)], frame).is_none());
+        assert!(Cut::between(&[disc(150.0, 100.0)], &[left, middle], FRAME).is_none());
+        assert!(Cut::between(&[], &[left], FRAME).is_none());
+    }
+
+    #[test]
+    fn cut_bends_once_where_no_straight_line_passes() {
+        let cut =
+            Cut::between(&[disc(100.0, 200.0)], &[disc(40.0, 100.0), disc(220.0, 260.0)], FRAME).unwrap();
+        assert!(matches!(cut.border()[..], [Segment::Move(_), Segment::Line(_), Segment::Line(_)]));
+        let places = [(100.0, 200.0), (40.0, 100.0), (220.0, 260.0)];
+        assert_eq!(places.map(|(x, y)| cut.contains(Point::new(x, y))), [true, false, false]);
     }
 }

@@ -1,4 +1,4 @@
-//! Draws a network partition as one straight cut of red dashes, and shades its smaller side. Where no straight line
+//! Draws a network partition as one [cut](super::cut) of red dashes, and shades its smaller side. Where no cut
 //! separates the sides, the border goes around that side. If the partition leaves other servers connected to both sides,
 //! each blocked link gets a bar instead.
 //!
@@ -25,6 +25,9 @@ const MARGIN: f64 = 18.0;
 /// The distance by which the border extends beyond the outermost nodes, in pixels. Tables and headings lie further out.
 const OVERHANG: f64 = 5.0;
 
+/// The depth of the margin of a disc's panel that a cut may use, in pixels.
+const PANEL_PADDING_PX: f64 = 2.5;
+
 /// The greatest distance between two places along a border at which its label is tried, in pixels.
 const LABEL_PITCH: f64 = 16.0;
 
@@ -45,15 +48,10 @@ impl Side {
     /// Returns the line between the sides.
     fn border(&self) -> Vec<Segment> {
         match self {
-            Self::Cut(cut) => path_through(cut.ends()),
+            Self::Cut(cut) => cut.border(),
             Self::Enclosed(enclosure) => enclosure.border(),
         }
     }
-}
-
-fn path_through(points: Vec<Point>) -> Vec<Segment> {
-    let segment = |(index, point)| if index == 0 { Segment::Move(point) } else { Segment::Line(point) };
-    points.into_iter().enumerate().map(segment).collect()
 }
 
 /// A partition and the shape that represents it.
@@ -129,6 +127,29 @@ fn smaller_side(
     }
     let servers = |side: &[NodeId]| side.iter().filter(|id| !id.is_client()).count();
     let side = if servers(from) <= servers(to) { from } else { to };
+    let (inside, outside) = footprints(diagram, side, hidden, false);
+    let used = inside.iter().chain(&outside).map(Footprint::bounds).reduce(Rect::union)?;
+    let frame = used.inflated(OVERHANG).intersection(diagram.scene.viewport().inset(3.0, 3.0))?;
+    let cut = if diagram.encloses_partitions {
+        None
+    } else {
+        let (inside, outside) = footprints(diagram, side, hidden, true);
+        Cut::between(&inside, &outside, frame)
+    };
+    Some(match cut {
+        Some(cut) => Side::Cut(cut),
+        None => Side::Enclosed(Enclosure::cached(inside, outside, MARGIN, frame)),
+    })
+}
+
+/// Returns the space that the nodes of a `side` take with their panels, and that of the others. If it `is_tight`, the
+/// empty margins and corners of a disc's panels do not count.
+fn footprints(
+    diagram: &Diagram<'_>,
+    side: &[NodeId],
+    hidden: &[NodeId],
+    is_tight: bool,
+) -> (Vec<Footprint>, Vec<Footprint>) {
     let (mut inside, mut outside) = (Vec::new(), Vec::new());
     let mut add = |id: NodeId, bounds: Rect, is_round: bool| {
         let footprints = if side.contains(&id) { &mut inside } else { &mut outside };
@@ -141,16 +162,20 @@ fn smaller_side(
     }
     for &(panel, id) in &diagram.panels {
         let covers = |other: &NodePlacement| other.id != id && panel.contains(other.bounds.center());
-        if !diagram.placements.iter().any(covers) {
-            add(id, panel, false);
+        if diagram.placements.iter().any(covers) {
+            continue;
+        }
+        match diagram.placement(id).filter(|body| body.is_round && is_tight) {
+            Some(disc) => {
+                // What is centred above a disc follows its curve.
+                let offset = panel.center() - disc.bounds.center();
+                let is_arch = offset.x.abs() < 1.0 && offset.y < 0.0;
+                add(id, panel.inset(PANEL_PADDING_PX, PANEL_PADDING_PX), is_arch);
+            }
+            None => add(id, panel, false),
         }
     }
-    let used = inside.iter().chain(&outside).map(Footprint::bounds).reduce(Rect::union)?;
-    let frame = used.inflated(OVERHANG).intersection(diagram.scene.viewport().inset(3.0, 3.0))?;
-    Some(match Cut::between(&inside, &outside, frame) {
-        Some(cut) => Side::Cut(cut),
-        None => Side::Enclosed(Enclosure::cached(inside, outside, MARGIN, frame)),
-    })
+    (inside, outside)
 }
 
 fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segment>) {
@@ -158,7 +183,7 @@ fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segm
     // The wash is not a hit target, so that a click on it still reaches the diagram.
     let mut pen = diagram.scene.pen(Layer::Links, HitTarget::None);
     match &shape.side {
-        Some(Side::Cut(cut)) => pen.polyline(&cut.corners(), true, wash()),
+        Some(Side::Cut(cut)) => pen.polyline(cut.corners(), true, wash()),
         _ => pen.path(border.clone(), wash()),
     };
     diagram.scene.pen(Layer::Partitions, target).path(border, stroke());
@@ -232,7 +257,12 @@ fn draw_label(
             Rect::from_center(center, 0.0, 0.0).moved_into(reach).center().distance(center) < radius
                 && reach.corners().iter().any(|corner| corner.distance(center) > radius)
         };
+        let is_on_node = |mark: &Mark| match (mark.hit_target, &mark.shape) {
+            (HitTarget::Node(_), Shape::Rect { rect, .. }) => rect.intersects(*bounds),
+            _ => false,
+        };
         diagram.is_free(*bounds)
+            && !diagram.scene.marks().any(is_on_node)
             && !diagram.scene.layer(Layer::Links).iter().any(is_on_outline)
             && !shapes.iter().filter_map(|shape| shape.side.as_ref()).any(is_crossed)
             && !diagram.scene.marks().any(is_on_ring)

@@ -42,6 +42,7 @@ impl LabView for RangeModel {
     }
 
     fn draw(&self, world: World<'_>, history: &RangeHistory, diagram: &mut Diagram<'_>) {
+        diagram.encloses_partitions = true;
         match Picture::new(world, history) {
             Some(picture) => picture.draw(diagram),
             None => diagram.peers(),
