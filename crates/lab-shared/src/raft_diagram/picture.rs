@@ -1,6 +1,6 @@
 //! Draws one frame: the disc on which the servers stand, each server with its panel, and the clients.
 
-use faultscope_lab::diagram::Seats;
+use faultscope_lab::diagram::{Countdown, Seats};
 use faultscope_lab::prelude::*;
 
 use super::layout::{BARE_CLIENT, Layout, OVERHANG};
@@ -47,9 +47,8 @@ pub fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) -> Vec<(Rect, Anch
     picture.caption_bare_clients(diagram, &mut unplaced);
     picture.draw_unplaced(diagram, &unplaced);
     // A partition or the border of a zone runs through the middle of the disc, and the seats show the same count.
-    // A small disc needs its middle for the winner's heartbeats, unless a lesson dims them.
     if let Some((_, tally)) = victory
-        && (diagram.is_wide() || diagram.has_focus())
+        && (diagram.is_lit("majority") || !diagram.has_focus())
         && diagram.source.world.partitions().is_empty()
         && picture.sectors().is_empty()
         && let Some(electorate) = tally.sole_electorate()
@@ -196,7 +195,7 @@ impl<'a> Picture<'a> {
         }
         style.timer_arc = style.timer_arc.filter(|_| server.timer.is_some());
         // A lesson holds an election at the winning vote, and crowns the winner in its next beat.
-        let held = victory.filter(|(_, tally)| diagram.has_focus() && tally.is_vote);
+        let held = victory.filter(|(_, tally)| diagram.is_lit("majority") && tally.is_vote);
         let is_held = held.is_some_and(|(winner, _)| winner == id);
         if is_held {
             style.outline = Outline::Tentative;
@@ -205,6 +204,7 @@ impl<'a> Picture<'a> {
         if server.timer.is_some() || is_held {
             self.draw_timer(diagram, id, center, server.timer.unwrap_or_default(), style.tint);
         }
+        let is_urgent = server.timer.is_some_and(|timer| timer.urgency > 0.0);
         let title = match held {
             _ if is_held => None,
             Some((_, tally)) if tally.is_supported_by(id) => {
@@ -214,7 +214,8 @@ impl<'a> Picture<'a> {
                 // Most servers are followers, so the word is drawn only for a lesson that points to the roles.
                 let text = diagram.localize(strings::FOLLOWER);
                 diagram.part("roles", |diagram| diagram.describe(id, || text.to_owned()));
-                None
+                is_urgent
+                    .then(|| (diagram.localize(strings::ABOUT_TO_TIME_OUT), font::TITLE, ColorToken::Warn))
             }
             _ => server.role.map(|role| self.title(diagram, role, style.tint)),
         };
@@ -222,7 +223,13 @@ impl<'a> Picture<'a> {
         diagram.panel(id, Seats::extent(center, radius, self.cluster.max_seats).inflated(1.5));
         let leftover = self.draw_panel(diagram, position, title);
         let keeps_crown = diagram.is_step_by_step() && style.outline == Outline::Thick;
-        if let Some(tally) = leftover.tally.filter(|_| !keeps_crown) {
+        let winning = leftover.tally.filter(|tally| tally.is_victory && tally.is_vote && !is_held);
+        if let Some(tally) =
+            winning.filter(|it| it.double_voters.is_empty() && it.sole_electorate().is_some())
+        {
+            diagram.part("crown", |diagram| self.draw_crown(diagram, id, center, style.tint));
+            tally.draw_on_crown(diagram, id, (center, radius), self.cluster.servers);
+        } else if let Some(tally) = leftover.tally.filter(|_| !keeps_crown) {
             let seats = Seats::above(center, radius, tally.seat_count());
             tally.draw(diagram, id, &seats, self.cluster.servers);
             if let Some(electorate) = tally.sole_electorate().filter(|_| tally.is_victory) {
@@ -253,7 +260,7 @@ impl<'a> Picture<'a> {
     /// Draws the ring around a server, on which an arc shows the part of its timeout that is left.
     fn draw_timer(&self, diagram: &mut Diagram<'_>, id: NodeId, center: Point, timer: Timer, tint: Tint) {
         let (radius, width) = (0.96 * self.layout.radius, (0.07 * self.layout.radius as f32).max(2.0));
-        let Timer { remaining, refilled_from } = timer;
+        let Timer { remaining, refilled_from, urgency } = timer;
         let lit = Style::stroke(ColorToken::Accent, 1.7 * width).rounded();
         let style = match diagram.is_lit("timers") {
             true => lit,
@@ -266,6 +273,11 @@ impl<'a> Picture<'a> {
                 Style::stroke(ColorToken::Sunk, width),
             );
             diagram.widgets(id).exact().pen().arc(center, radius, 0.0, remaining, style);
+            diagram.widgets(id).urgent_arc(
+                center,
+                radius,
+                Countdown { remaining, urgency, ..Countdown::default() },
+            );
             let refilled = refilled_from.filter(|&from| from < remaining && diagram.is_lit("refills"));
             let Some(from) = refilled else { return };
             diagram.part("refills", |diagram| {

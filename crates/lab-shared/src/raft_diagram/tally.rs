@@ -20,9 +20,38 @@ impl Tally {
         self.electorates.iter().any(|electorate| electorate.supporters.contains(&id))
     }
 
+    /// Draws the votes that won an election on the crown of the server `id`, whose disc has this centre and radius.
+    pub(super) fn draw_on_crown(
+        &self,
+        diagram: &mut Diagram<'_>,
+        id: NodeId,
+        (center, radius): (Point, f64),
+        servers: &[Server],
+    ) {
+        let Some(Electorate { size, supporters }) = self.sole_electorate() else { return };
+        let winning = &supporters[..supporters.len().min(size / 2 + 1)];
+        let (seats, lang) = (Seats::on_crown(center, radius, winning.len()), diagram.lang());
+        let votes: Vec<Vote> = winning.iter().map(|voter| self.vote_of(diagram, *voter, servers)).collect();
+        diagram.part("seats", |diagram| {
+            diagram.part("votes", |diagram| {
+                diagram.describe(id, || fill!(strings::VOTES, lang, n = supporters.len(), m = size));
+                for (index, vote) in votes.iter().enumerate() {
+                    // Under the name that they have in their seats, the votes move from there.
+                    diagram.widgets(id).named((self.is_vote, 0_usize)).seat(&seats, index, vote, true);
+                }
+            });
+        });
+    }
+
+    fn vote_of(&self, diagram: &Diagram<'_>, voter: NodeId, servers: &[Server]) -> Vote {
+        let state = if self.double_voters.contains(&voter) { VoteState::No } else { VoteState::Yes };
+        let server = servers.iter().find(|server| server.id == voter);
+        let label = server.map_or_else(|| diagram.wording().value(&voter), |server| server.name.clone());
+        Vote { label, state, tint: Tint::Epoch(self.term) }
+    }
+
     /// Draws the seats of the server `id`, and the outline of a majority of each electorate.
     pub(super) fn draw(&self, diagram: &mut Diagram<'_>, id: NodeId, seats: &Seats, servers: &[Server]) {
-        let wording = diagram.wording();
         let (tint, is_reached) = (Tint::Epoch(self.term), self.succeeded_us.is_some());
         let is_filled = is_reached && !diagram.is_masked("majority") && !diagram.is_hidden("majority");
         let mut first = 0;
@@ -49,17 +78,7 @@ impl Tally {
                 });
                 for index in 0..*size {
                     let (vote, part) = match supporters.get(index) {
-                        Some(voter) => {
-                            let state = if self.double_voters.contains(voter) {
-                                VoteState::No
-                            } else {
-                                VoteState::Yes
-                            };
-                            let server = servers.iter().find(|server| server.id == *voter);
-                            let label =
-                                server.map_or_else(|| wording.value(voter), |server| server.name.clone());
-                            (Vote { label, state, tint }, "votes")
-                        }
+                        Some(voter) => (self.vote_of(diagram, *voter, servers), "votes"),
                         None if index == supporters.len() && index + 1 == needed => {
                             (Vote::default(), "deciding")
                         }

@@ -132,6 +132,8 @@ pub struct Timer {
     pub remaining: f64,
     /// What was left of the previous timeout, if a leader's message reset it.
     pub refilled_from: Option<f64>,
+    /// How much the timer is emphasised because it is the next to fire, from 0 to 1.
+    pub urgency: f32,
 }
 
 /// The extent of a server's log. Indexes start at 1, and 0 means none.

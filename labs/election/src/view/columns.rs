@@ -53,6 +53,8 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         let mut slot = Rect { x: row.x + index as f64 * spacing, width, ..row };
         let rect = slot.take_bottom(shortest + fraction * (row.height - shortest));
         draw_column(world, history, diagram, node, rect);
+        // A partition leaves room below the column, so that the messages that it drops are seen to set out.
+        diagram.panel(node.id, Rect { y: rect.bottom(), height: 0.25 * lanes.height, ..rect });
         let from = rect.at(0.5, 1.0);
         for (skipped, other) in nodes[index + 1..].iter().enumerate() {
             let to = from + Point::new((skipped + 1) as f64 * spacing, 0.0);
@@ -90,7 +92,10 @@ fn draw_column(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, n
     let (role, bold) = (text_row(inside.take_top(16.0)), font::CAPTION.bold());
     let role_font = if bold.width_of(&style.name) <= role.width { bold } else { font::CAPTION };
     // Measured widths are upper bounds, so the longest role stays within a phone's column.
-    widgets.text(role.inflated(4.0), &style.name, role_font.middle(), ColorToken::Ink);
+    // The line below already says whom a follower follows.
+    if style.name != strings::FOLLOWER.get(lang) {
+        widgets.text(role.inflated(4.0), &style.name, role_font.middle(), ColorToken::Ink);
+    }
     let brief = match (view.leader, number.zip(history.compared.get(&node.id))) {
         (Some(leader), _) if leader != node.id => format!("→ {}", wording.value(&leader)),
         (_, Some((own, other))) if view.is_leader => format!("{own} ≥ {other}"),

@@ -1,7 +1,6 @@
 //! Drawing helpers shared by all algorithms: colours, the leader's crown and timeout bars.
 
 use faultscope_lab::prelude::*;
-use faultscope_lab_shared::coordination::view::time_left;
 
 use crate::query::{leader_view, participants};
 use crate::{Node, World};
@@ -44,15 +43,22 @@ pub(super) fn draw_crown(widgets: &mut WidgetPainter<'_>, rect: Rect, style: &No
     if style.outline == Outline::Thick && rect.height >= 6.0 {
         let bounds = rect.centered(1.4 * rect.height, rect.width / 1.4);
         let paint = Style::fill(style.tint.stroke()).with_stroke(ColorToken::Ink, 1.25).rounded();
-        widgets.pen().polyline(&OUTLINE.map(|(x, y)| bounds.at(x, y)), true, paint);
+        widgets.landing("crown").pen().polyline(&OUTLINE.map(|(x, y)| bounds.at(x, y)), true, paint);
     }
 }
 
-/// Draws the time left on the node's timeout, if it is running.
+/// Draws the time left on the node's timeout, if it is running. The next to expire glows.
 pub(super) fn draw_timeout(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect, style: &NodeStyle) {
-    let Some(timer) = node.timers().find(|timer| Some(node.timer_name(timer)) == style.timer_arc) else {
-        return;
-    };
-    let (_, fraction) = time_left(timer, diagram.now_us());
-    diagram.widgets(node.id).bar(rect, fraction, 0.0, style.tint);
+    let Some(countdown) = style.timer_arc.and_then(|name| diagram.countdown(node.id, name)) else { return };
+    let is_urgent = countdown.urgency > 0.0;
+    if is_urgent {
+        let glow = Style::fill(ColorToken::Warn).faded(0.3 * countdown.urgency);
+        diagram.widgets(node.id).exact().pen().rect(rect.inflated(3.0), 5.0, glow);
+    }
+    diagram.widgets(node.id).bar(
+        rect,
+        countdown.remaining,
+        0.0,
+        if is_urgent { Tint::Warn } else { style.tint },
+    );
 }

@@ -13,7 +13,7 @@ mod znodes;
 
 use faultscope_lab::prelude::*;
 use faultscope_lab_shared::coordination::view::{message_style, server_appearance};
-use faultscope_protocol::election::{Election, Message, PARTICIPANT, Variant as Algorithm};
+use faultscope_protocol::election::{Election, Message, Note, PARTICIPANT, Variant as Algorithm};
 
 use self::appearance::{base_appearance, bully_appearance, candidate_appearance};
 use self::common::own_tint;
@@ -143,16 +143,23 @@ impl LabView for ElectionModel {
                 let tint = owner.map_or(Tint::Neutral, |owner| own_tint(world, owner.id));
                 named.with_payload(Chip::new(strings::short_ring_id(id).to_string(), tint))
             }
-            Message::Election { .. }
-            | Message::Ok { .. }
-            | Message::Hello { .. }
-            | Message::Coordinator { .. } => named,
+            Message::Election { .. } => named.with_symbol("E"),
+            Message::Ok { .. } | Message::Hello { .. } | Message::Coordinator { .. } => named,
             Message::Elected { leader, .. } => named.with_payload(owned(wording.value(&leader), leader)),
             Message::Heartbeat { leader, .. } => {
                 MessageStyle::background().with_payload(owned(String::new(), leader))
             }
             Message::Service(ref message) => message_style(message, wording.lang),
         }
+    }
+
+    fn deciding_node(&self, _: World<'_>, node: Node<'_>, note: &Note) -> Option<NodeId> {
+        let has_won = match *note {
+            Note::Highest { .. } | Note::CameAround { .. } | Note::Leads { .. } => true,
+            Note::Compared { leader, .. } => leader == node.id,
+            _ => false,
+        };
+        has_won.then_some(node.id)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

@@ -28,6 +28,12 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         };
         let style = NodeStyle { subtitle, ..common::style(world, diagram, node, NodeShape::Disc) };
         diagram.node(node.id, disc, &style);
+        if let Some(countdown) = style.timer_arc.and_then(|name| diagram.countdown(node.id, name)) {
+            let radius = diameter / 2.0 - 2.5;
+            diagram.part("timers", |diagram| {
+                diagram.widgets(node.id).urgent_arc(disc.center(), radius, countdown);
+            });
+        }
         if let Some(next) = nodes.get((index + 1) % nodes.len()).filter(|next| next.id != node.id) {
             diagram.styled_link(node.id, next.id, Style::stroke(ColorToken::Control, 2.0));
             let tip = position(index + 1).towards(disc.center(), diameter / 2.0 + 1.0);

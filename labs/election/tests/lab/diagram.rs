@@ -94,11 +94,12 @@ fn pairwise_leader_shows_its_last_comparison() {
 
 #[test]
 fn messages_between_neighboring_columns_are_labeled() {
-    // The two messages of n3 look alike, and the only one of n4 goes to its neighbour.
-    for (candidate, labels) in [("n3", 2), ("n4", 1)] {
+    // The two messages of n3 look alike and are named once. The only one of n4 goes to its neighbour.
+    for (candidate, tokens) in [("n3", 2), ("n4", 1)] {
         let spec = format!("election:bully;r1;s1;start=settled;@120000crash.n5;@120000do.{candidate}.elect");
         let texts = texts_at(&session_at(&LAB, &spec, 124_000), DESKTOP);
-        assert_eq!(texts.iter().filter(|text| *text == "ELECTION").count(), labels, "{texts:?}");
+        let count = |wanted: &str| texts.iter().filter(|text| *text == wanted).count();
+        assert_eq!((count("ELECTION"), count("E")), (1, tokens), "{texts:?}");
     }
 }
 

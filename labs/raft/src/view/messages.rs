@@ -23,10 +23,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
     let style = match *message {
         Message::RequestVote { .. } => named().with_symbol("?"),
         Message::PreVote { .. } => named().with_symbol("P?"),
-        Message::RequestVoteReply { vote_granted: true, .. } => {
-            let is_late = recipient.is_some_and(|server| server.role == Role::Leader);
-            MessageStyle { is_background: is_late, ..localized(strings::VOTE) }
-        }
+        Message::RequestVoteReply { vote_granted: true, .. } => localized(strings::VOTE),
         Message::PreVoteReply { vote_granted: true, .. } => localized(strings::PRE_VOTE),
         Message::RequestVoteReply { .. } | Message::PreVoteReply { .. } => localized(VOTE_REFUSED),
         Message::AppendEntries { ref entries, prev_log_index, .. } if !entries.is_empty() => {

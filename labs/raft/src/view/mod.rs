@@ -21,7 +21,7 @@ mod tally;
 
 use faultscope_lab::prelude::*;
 use faultscope_lab_shared::raft_diagram;
-use faultscope_protocol::raft::{Message, Raft, Role};
+use faultscope_protocol::raft::{Message, Note, Raft, Role};
 
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
 use self::fields::{state, state_with};
@@ -135,6 +135,10 @@ impl LabView for RaftModel {
         wording: Wording<'_>,
     ) -> MessageStyle {
         messages::style(world, sent, wording)
+    }
+
+    fn deciding_node(&self, _: World<'_>, node: Node<'_>, note: &Note) -> Option<NodeId> {
+        matches!(note, Note::BecameLeader { .. }).then_some(node.id)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

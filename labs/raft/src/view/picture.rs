@@ -9,6 +9,7 @@ use super::history::{CommittedEntry, ElectionTimer, RaftHistory, Subject};
 use super::log::{cell, log_of, lost_commits, unstored_state};
 use super::remark::{remark, rival};
 use super::tally::Tally;
+use crate::strings::timer_name;
 use crate::{Node, World, strings};
 
 pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
@@ -84,6 +85,7 @@ fn server(
         timer: ElectionTimer::of(node).map(|timer| Timer {
             remaining: if diagram.is_step_by_step() { 1.0 } else { timer.remaining(diagram.now_us()) },
             refilled_from: history.refilled_from(node.id),
+            urgency: diagram.countdown(node.id, timer_name::ELECTION_TIMEOUT).map_or(0.0, |it| it.urgency),
         }),
         log: log.unwrap_or(Log { last_index, ..Log::default() }),
         tally: server.and_then(|server| shown_tally(diagram, world, history, node, server)),
@@ -108,9 +110,9 @@ fn shown_tally(
     let is_recent = |duration_us: u64| {
         arrivals.succeeded_us.is_some_and(|at_us| diagram.now_us().saturating_sub(at_us) < duration_us)
     };
-    let is_victory = match diagram.has_focus() {
+    let is_victory = match diagram.is_lit("majority") {
         _ if diagram.is_step_by_step() => false,
-        true => diagram.is_lit("majority") && arrivals.succeeded_us.is_some(),
+        true => arrivals.succeeded_us.is_some(),
         // The moment ends before the first heartbeat arrives.
         false => is_vote && is_recent(world.network().latency.range_us.start),
     };

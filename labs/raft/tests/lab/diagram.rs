@@ -139,7 +139,13 @@ fn victory_lasts_for_a_moment_or_while_the_majority_is_lit() {
             is_victory,
             "{part:?} at {at_ms} ms"
         );
-        assert_eq!(marks_in(&session, &scene, N1, "crown").is_empty(), is_victory, "{part:?} at {at_ms} ms");
+        // The votes become the crown, unless a lesson holds them in their seats.
+        let has = |name| !marks_in(&session, &scene, N1, name).is_empty();
+        assert_eq!(
+            (has("crown"), has("votes")),
+            (part != Some("majority"), at_ms != 45),
+            "{part:?} at {at_ms} ms"
+        );
     }
 }
 
@@ -408,5 +414,28 @@ fn entries_show_their_index_and_term() {
         for row in ["index 1 2", "n1 1 x=1 9 x=2", "n5 1 x=1 9 x=2"] {
             assert!(texts.contains(row), "{row} at {size:?} in {texts}");
         }
+    }
+}
+
+#[test]
+fn only_the_timer_that_fires_first_is_emphasized() {
+    for seed in 1..=6 {
+        let spec = format!("raft:basic;r1;s{seed};clients=0;@10000fire.n1.0;@600000crash.n1");
+        let (mut session, mut emphasized) = (session_at(&LAB, &spec, 0), Vec::new());
+        let is_up_for_election = |session: &Session, id| state_of(session, id)["role"] == "candidate";
+        session.advance(500_000, u64::MAX);
+        let servers = || (2..=5).map(NodeId::server);
+        let candidate = (500_000..).step_by(2_000).find_map(|at_us| {
+            session.advance(at_us, u64::MAX);
+            let is_emphasized =
+                |&id: &NodeId| node_labels(&session, id).iter().any(|it| it == "will ask for votes");
+            emphasized.extend(servers().filter(is_emphasized).map(|id| (id, at_us)));
+            servers().find(|&id| is_up_for_election(&session, id))
+        });
+        assert!(emphasized.len() > 20, "{spec}");
+        assert!(
+            emphasized.iter().all(|&(id, at_us)| Some(id) == candidate && at_us > 600_000),
+            "{spec}: {emphasized:?}"
+        );
     }
 }
