@@ -449,8 +449,11 @@ pub(super) fn appearance(status: Status) -> (LocalizedText, ColorToken) {
     }
 }
 
-/// Writes a message's name as the lessons do: `PREPARE`, but `PreCommit` and `Phase2a`.
+/// Writes a message's name as the lessons do: `PREPARE`, but `PreCommit` and `Phase 2a`.
 pub(super) fn message_label(name: &str) -> String {
+    if let Some(number) = name.strip_prefix("Phase") {
+        return format!("Phase {number}");
+    }
     let is_one_word = name.chars().skip(1).all(|ch| ch.is_ascii_lowercase());
     if is_one_word { name.to_ascii_uppercase() } else { name.to_owned() }
 }

@@ -1,19 +1,21 @@
 //! A bank: its money, its locks and pending change, its latest log record, and its vote or decision.
 
+use faultscope_lab::diagram::CoinStack;
 use faultscope_lab::prelude::*;
 
-use super::MONEY;
-use super::history::Transfer;
 use super::money::Money;
-use super::participant::Progress;
-use crate::Node;
+use super::participant::{Progress, Stage};
+use super::{MONEY, coins};
+use crate::World;
 use crate::query::{EntryKind, TransactionStatus};
 use crate::strings::{self, bank_letter, dollars, signed_dollars};
 
 /// Draws a bank whose accounts hold `balance` dollars together. Returns the bounds of its coins, if it has room for them.
+/// Its tray goes below `rect`, if there is room for a row of them.
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
-    rect: Rect,
+    world: World<'_>,
+    (rect, has_tray): (Rect, bool),
     progress: Progress<'_>,
     balance: i64,
     money: &Money,
@@ -21,7 +23,7 @@ pub(super) fn draw(
     let lang = diagram.lang();
     let Progress { node, transfer, status } = progress;
     let amount = transfer.and_then(|transfer| transfer.part(node.id)).map_or(0, |part| part.amount);
-    let (is_aborted, is_wrong) = (progress.is_aborted(), progress.is_wrong());
+    let (is_pending, is_wrong) = (progress.stage() == Stage::Pending, progress.is_wrong());
     let is_blocked = status == Some(TransactionStatus::Blocked);
 
     let mut style = progress.style(diagram, NodeShape::Bank);
@@ -38,18 +40,22 @@ pub(super) fn draw(
     let has_record = !has_several_accounts && inside.height >= min_height && inside.width >= min_width;
     let row = has_record.then(|| inside.take_bottom(22.0).inset(0.0, 2.0));
     diagram.part("logs", |diagram| draw_record(diagram, row, progress));
-    let is_pending = status.is_some() && status != Some(TransactionStatus::Committed) && !is_aborted;
-    let is_pending = is_pending && transfer.is_some_and(|transfer| holds_changes(node, transfer));
     let locks = progress.lock_count();
     let is_locked = locks > 0;
     let lock_color = if is_blocked { ColorToken::Warn } else { ColorToken::InkSoft };
-    let mut widgets = diagram.widgets(node.id);
     let has_coins = inside.width >= 66.0 && inside.height >= 28.0;
     let column = has_coins.then(|| inside.take_left((0.36 * inside.width).min(70.0)));
     let stack =
         column.map(|column| column.centered(column.height.min(56.0), (column.height - 4.0).max(36.0)));
+    if let Some((bounds, coins)) = stack.and_then(|it| Some((it, CoinStack::new(it, money.full_stack())?))) {
+        let tray = coins::tray(rect, bounds);
+        if has_tray {
+            diagram.panel(node.id, tray);
+        }
+        coins::draw(diagram, world, progress, (coins, has_tray.then_some(tray)), balance.unsigned_abs());
+    }
+    let mut widgets = diagram.widgets(node.id);
     if let Some(stack) = stack {
-        widgets.coins(stack, balance.unsigned_abs(), if is_pending { amount } else { 0 }, money.full_stack());
         if is_locked {
             let radius = (0.25 * stack.width).clamp(9.0, 14.0);
             let at = stack.at(1.0, 1.0) - Point::new(0.9 * radius, radius + 5.0);
@@ -142,10 +148,4 @@ fn draw_record(diagram: &mut Diagram<'_>, row: Option<Rect>, progress: Progress<
         rect.take_left(3.0);
     }
     widgets.chip(rect, &Chip::new(label, tint).pending_if(!entry.is_durable));
-}
-
-/// Returns whether the bank has accepted the transfer's changes, rather than rejecting them outright.
-fn holds_changes(node: Node<'_>, transfer: &Transfer) -> bool {
-    let txn = node.machine().and_then(|machine| machine.as_participant()?.transactions.get(&transfer.id));
-    transfer.yes_votes.contains_key(&node.id) || txn.is_none_or(|txn| !txn.changes.is_empty())
 }

@@ -5,7 +5,6 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, State, TransactionId, Variant, Vote,
 };
-use faultscope_scene::{Identity, MarkRole, digest};
 
 use super::history::Transfer;
 use super::participant;
@@ -183,6 +182,11 @@ pub(super) fn status_line(
     }
 }
 
+/// Returns whether the node has a decision that no crash can undo.
+pub(super) fn is_final(node: Node<'_>, transfer: Option<&Transfer>) -> bool {
+    decision(node, transfer, Lang::En).0.state == ChipState::Emphasized
+}
+
 /// Returns whether the coordinator or a bank is still working on a transfer other than `shown`.
 fn has_other_transfer(node: Node<'_>, banks: &[Node<'_>], shown: TransactionId) -> bool {
     let is_collecting = node.machine().is_some_and(|machine| {
@@ -231,13 +235,7 @@ fn draw_decision(diagram: &mut Diagram<'_>, owner: NodeId, rect: Rect, decision:
         if decision.state != ChipState::Emphasized || !has_room {
             return widgets.chip(rect, decision);
         }
-        let (solid, baseline) = (decision.tint.text(), Point::new(0.0, 0.325 * f64::from(font.size)));
-        widgets.reserve(rect);
-        let mut pen = widgets.pen();
-        // A chip keeps its label while its node is dimmed.
-        pen.identify(Identity { name: 0, datum: digest(&decision.label), role: MarkRole::Chip });
-        pen.rect(rect, 3.0, Style::fill(solid).with_stroke(solid, 1.5));
-        pen.text(rect.center() + baseline, decision.label.clone(), font, Style::fill(ColorToken::Sheet));
+        widgets.stamp(rect, &decision.label, font, decision.tint);
     });
 }
 

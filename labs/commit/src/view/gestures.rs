@@ -5,12 +5,11 @@
 use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::Commit;
 
+use super::coins::{TRAY_HEIGHT, tray};
 use super::{MONEY, participant};
 use crate::strings::{self, command_name, dollars, setting};
 use crate::{Node, World, query};
 
-/// The height of the row of switches below the banks, in pixels.
-pub(super) const SWITCH_HEIGHT: f64 = 24.0;
 /// The amount that one drag transfers, in dollars.
 const AMOUNT: i64 = 20;
 /// The most payees in a bank's menu, which must leave room for its vote.
@@ -132,11 +131,15 @@ pub(super) fn refusal_switch(diagram: &Diagram<'_>, node: Node<'_>) -> (Hotspot,
 
 /// Draws the switch that makes a bank refuse its next transfer.
 fn draw_switch(diagram: &mut Diagram<'_>, bank: &DrawnBank<'_>) {
-    const TRACK_WIDTH: f64 = 26.0;
-    let DrawnBank { node, bounds, .. } = *bank;
+    const TRACK_WIDTH: f64 = 24.0;
+    let DrawnBank { node, bounds, coins, .. } = *bank;
     let (hotspot, caption, is_on) = refusal_switch(diagram, node);
-    let row = Rect { y: bounds.bottom() + 3.0, height: SWITCH_HEIGHT - 3.0, ..bounds };
-    let full_width = TRACK_WIDTH + 6.0 + font::BODY.width_of(caption);
+    let mut row = Rect { y: bounds.bottom() + 3.0, height: TRAY_HEIGHT - 3.0, ..bounds };
+    // The switch shares its row with the tray, which is below the coins.
+    row.take_left(coins.map_or(0.0, |coins| tray(bounds, coins).right() + 3.0 - row.x));
+    let width_in = |font: TextStyle| TRACK_WIDTH + 5.0 + font.width_of(caption);
+    let font = if width_in(font::BODY) <= row.width { font::BODY } else { font::CAPTION };
+    let full_width = width_in(font);
     let mut rect = row.centered(if full_width <= row.width { full_width } else { TRACK_WIDTH }, row.height);
     diagram.panel(node.id, rect);
     diagram.gesture(node.id, rect, hotspot);
@@ -153,6 +156,6 @@ fn draw_switch(diagram: &mut Diagram<'_>, bank: &DrawnBank<'_>) {
     let thumb = track.inset(7.0, 0.0).at(if is_on { 1.0 } else { 0.0 }, 0.5);
     widgets.nested("thumb").pen().circle(thumb, 5.0, Style::fill(ColorToken::Sheet));
     widgets.reserve(track);
-    rect.take_left(5.0);
-    widgets.first_fitting(rect, &[caption], font::BODY, ink);
+    rect.take_left(4.0);
+    widgets.first_fitting(rect, &[caption], font, ink);
 }

@@ -2,6 +2,7 @@
 //! row of banks above their total. Paxos Commit adds acceptors beside the coordinator. Services have a plainer diagram.
 
 mod bank;
+mod coins;
 mod coordinator;
 mod fields;
 mod gestures;
@@ -11,13 +12,14 @@ mod participant;
 mod peers;
 mod services;
 mod summary;
+mod timers;
 
 use faultscope_lab::appearance::LegendSymbol;
 use faultscope_lab::prelude::*;
 use faultscope_lab::units::format_time;
 use faultscope_protocol::commit::{
-    ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
-    TransactionId, Variant, Vote,
+    ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, DecisionReason, Message, Note, PARTICIPANT, Phase,
+    Reply, State, TransactionId, Variant, Vote,
 };
 
 use self::gestures::DrawnBank;
@@ -45,6 +47,8 @@ struct Layout {
     /// The space that messages cross on their way to the banks.
     between: Rect,
     banks: Rect,
+    /// Whether there is a row for trays below the banks.
+    has_trays: bool,
     footer: Rect,
 }
 
@@ -57,7 +61,8 @@ impl Layout {
         // Step by step, the reports that a bank has heard replace its switch, and waiting messages need room.
         let is_stepping = diagram.is_step_by_step();
         let has_switches = diagram.accepts_gestures() && !diagram.is_omitted("switches");
-        let switches = if has_switches || is_stepping { gestures::SWITCH_HEIGHT } else { 0.0 };
+        let has_row_below = has_switches || is_stepping || !is_short;
+        let row_below = if has_row_below { coins::TRAY_HEIGHT } else { 0.0 };
         let (header_height, gap) = match is_short {
             _ if is_stepping && !is_wide => (0.0, 0.0),
             true => (24.0, 8.0),
@@ -68,10 +73,10 @@ impl Layout {
         // Acceptors that stand above each other need room for their messages.
         let least = if acceptors > 0 && !is_wide { (0.35 * area.height).clamp(92.0, 112.0) } else { 86.0 };
         let mut top = area.take_top((0.29 * area.height).max(least).min(116.0));
-        // The banks and the messages each give up half of the switches' room.
-        let height = (0.66 * area.height).min(area.height - 48.0).min(200.0) - switches / 2.0;
+        // The banks and the messages each give up half of that row's height.
+        let height = (0.66 * area.height).min(area.height - 48.0).min(200.0) - row_below / 2.0;
         let height = if is_stepping { height.min((0.4 * area.height).max(96.0)) } else { height };
-        area.take_bottom(switches);
+        area.take_bottom(row_below);
         let row = area.take_bottom(height).inset(if is_wide && banks <= 3 { 16.0 } else { 0.0 }, 0.0);
         let width = top.width;
         let omits_clients = diagram.options.figure.is_some()
@@ -98,6 +103,7 @@ impl Layout {
             side,
             between: area,
             banks: row.centered(if is_stepping { 370.0 } else { 270.0 } * banks as f64 - 50.0, row.height),
+            has_trays: has_row_below && !is_stepping,
             footer,
         }
     }
@@ -216,7 +222,8 @@ impl LabView for CommitModel {
         let focus = history.focus(world);
         if !query::has_money(world) {
             let clients = services::draw(diagram, world, history, coordinator);
-            return draw_clients(diagram, clients, world, focus);
+            draw_clients(diagram, clients, world, focus);
+            return timers::draw(diagram, world);
         }
         let with_role = |role| world.servers().filter(|node| node.role() == role).collect::<Vec<_>>();
         let (banks, acceptors) = (with_role(PARTICIPANT), with_role(ACCEPTOR));
@@ -261,7 +268,7 @@ impl LabView for CommitModel {
                 rect = if index == 0 { rect.take_left(width) } else { rect.take_right(width) };
             }
             diagram.part("banks", |diagram| {
-                let coins = bank::draw(diagram, rect, progress, balance, &money);
+                let coins = bank::draw(diagram, world, (rect, layout.has_trays), progress, balance, &money);
                 drawn.push(DrawnBank {
                     node,
                     name: participant::name(diagram, node.id),
@@ -280,6 +287,7 @@ impl LabView for CommitModel {
         if diagram.is_lit("commit-point") && focus.is_some_and(is_committed) {
             diagram.part("commit-point", |diagram| draw_commit_point(diagram, layout.between));
         }
+        timers::draw(diagram, world);
 
         if diagram.accepts_gestures() && !diagram.selection().is_empty() {
             return gestures::draw_prompt(diagram, layout.footer);
@@ -338,12 +346,11 @@ impl LabView for CommitModel {
         let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);
         let amount = |amount| Chip::new(signed_dollars(amount), MONEY);
         match message {
-            Message::Inquiry { .. } => {
-                MessageStyle::labeled(strings::ASKS_FOR_DECISION.get(lang)).with_symbol("?")
-            }
+            Message::Inquiry { .. } => MessageStyle::labeled(strings::ASKS_FOR_DECISION.get(lang)),
             Message::Forget { .. } => MessageStyle::background(),
             _ if !is_followed => MessageStyle::background(),
             Message::Begin { parts, .. } if query::has_money(world) => style
+                .with_symbol("")
                 .with_payload(Chip::new(dollars(parts.iter().map(|part| part.amount.max(0)).sum()), MONEY)),
             Message::Prepare { changes, .. }
             | Message::CanCommit { changes, .. }
@@ -380,6 +387,15 @@ impl LabView for CommitModel {
             }
             _ => style,
         }
+    }
+
+    /// The decision that counts is a coordinator's. A bank only learns it, unless it has taken over or given up.
+    fn deciding_node(&self, world: World<'_>, node: Node<'_>, note: &Note) -> Option<NodeId> {
+        let Note::Decided { transaction, cause, .. } = note else { return None };
+        let is_own =
+            node.role() != PARTICIPANT || matches!(cause, DecisionReason::Backup | DecisionReason::Heuristic);
+        let is_followed = followed_client(world).is_none_or(|client| client == transaction.client);
+        (is_own && is_followed).then_some(node.id)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -487,6 +503,8 @@ fn draw_phases(
     }
     let names = names.each_ref().map(String::as_str);
     diagram.widgets(None).phases_skipping(rect, &names, current, skipped);
+    // A caption among the bars would seem to name a phase.
+    diagram.widgets(None).reserve(rect);
     if let Some(name) = current.and_then(|index| names.get(index)) {
         diagram
             .part("phases", |diagram| diagram.describe(None, || fill!(strings::CURRENT_PHASE, lang, name)));

@@ -28,7 +28,24 @@ pub(super) struct Progress<'a> {
     pub(super) status: Option<TransactionStatus>,
 }
 
+/// What a transfer has done to a participant's data.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Stage {
+    /// The participant has not accepted the change, or has rolled it back.
+    Unchanged,
+    /// It holds the change, and waits for the decision.
+    Pending,
+    Committed,
+    /// The transfer is committed without it.
+    Missed,
+}
+
 impl<'a> Progress<'a> {
+    /// Returns the progress in a transfer in which the node takes part. It does not say whether the node is blocked.
+    pub(super) fn in_transfer(node: Node<'a>, transfer: &'a Transfer) -> Self {
+        Self { node, transfer: Some(transfer), status: transfer_status(node, transfer) }
+    }
+
     /// Returns the progress in the transfer on which the node is stuck, or else in `focus`.
     pub(super) fn new(
         world: World<'_>,
@@ -60,6 +77,23 @@ impl<'a> Progress<'a> {
                 && (self.is_aborted()
                     || transfer.lacks_vote() && !transfer.yes_votes.contains_key(&self.node.id))
         })
+    }
+
+    pub(super) fn stage(self) -> Stage {
+        match self.status {
+            _ if self.is_wrong() => Stage::Missed,
+            Some(TransactionStatus::Committed) => Stage::Committed,
+            Some(_) if !self.is_aborted() && self.holds_changes() => Stage::Pending,
+            _ => Stage::Unchanged,
+        }
+    }
+
+    /// Returns whether the participant has accepted the transfer's changes, rather than rejecting them outright.
+    fn holds_changes(self) -> bool {
+        let Some(transfer) = self.transfer else { return false };
+        let txn =
+            self.node.machine().and_then(|machine| machine.as_participant()?.transactions.get(&transfer.id));
+        transfer.yes_votes.contains_key(&self.node.id) || txn.is_none_or(|txn| !txn.changes.is_empty())
     }
 
     /// Returns the participant's latest log record for the transfer.

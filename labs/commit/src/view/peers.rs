@@ -3,7 +3,8 @@
 use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{Commit, State};
 
-use super::gestures::{DrawnBank, SWITCH_HEIGHT};
+use super::coins::TRAY_HEIGHT;
+use super::gestures::DrawnBank;
 use super::participant;
 use crate::strings;
 
@@ -26,7 +27,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, banks: &[DrawnBank<'_>], headroom:
 /// Draws the report that matters most to an undecided bank: that of a pre-committed node, or else of the lowest id.
 fn draw_report(diagram: &mut Diagram<'_>, bank: &DrawnBank<'_>) {
     // The row is kept free even while it is empty, so that a report displaces nothing.
-    let row = Rect { y: bank.bounds.bottom(), height: SWITCH_HEIGHT, ..bank.bounds };
+    let row = Rect { y: bank.bounds.bottom(), height: TRAY_HEIGHT, ..bank.bounds };
     diagram.panel(bank.node.id, row);
     diagram.widgets(bank.node.id).reserve(row);
     let Some(machine) = bank.node.machine().and_then(Commit::as_participant) else { return };

@@ -80,7 +80,15 @@ fn draw_coordinator(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, f
     let ([long, short], tint) = coordinator::status_line(diagram, node, focus);
     let is_idle = long == diagram.localize(strings::IDLE);
     let texts: &[&str] = if is_idle && node.status != Status::Up { &[] } else { &[&long, &short] };
-    diagram.part("decision", |diagram| draw_status(diagram, rect, node, texts, tint));
+    let plate = rect.centered(font::TITLE.width_of(&long) + 16.0, Chip::HEIGHT);
+    let is_stamped = node.status == Status::Up
+        && coordinator::is_final(node, focus)
+        && rect.inset(3.0, 1.0).contains_rect(plate)
+        && !diagram.options.is_text_view;
+    diagram.part("decision", |diagram| match is_stamped {
+        true => diagram.widgets(node.id).stamp(plate, &long, font::TITLE, tint),
+        false => draw_status(diagram, rect, node, texts, tint),
+    });
 }
 
 fn draw_service(diagram: &mut Diagram<'_>, mut rect: Rect, progress: Progress<'_>) {

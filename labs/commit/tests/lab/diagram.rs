@@ -8,7 +8,7 @@ use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
 use faultscope_protocol::commit::{Commit, PARTICIPANT, ParticipantTransaction, Record as _, Stable};
-use faultscope_scene::{Scene, Shape};
+use faultscope_scene::{ColorToken, HitTarget, MarkRole, Scene, Shape};
 use faultscope_sim::{Status, TypedWorld};
 use lab_commit::LAB;
 
@@ -346,4 +346,66 @@ fn pending_amount_stays_locked_while_the_decision_is_written() {
         }
     }
     assert!(pending > 0);
+}
+
+/// Returns the numbers of coins on each bank's stack and in its tray, and the number of red ones.
+fn coin_places(variant: &str, actions: &str, at_us: u64) -> (Vec<[usize; 2]>, usize) {
+    let spec = format!(
+        "commit:{variant};r1;s1;participants=2;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;\
+         @10000do.c1.transfer.20.n2.n3;{actions}"
+    );
+    let scene = diagram_at(&session_at(&LAB, spec.trim_end_matches(';'), at_us), (870.0, 511.0));
+    let coins = |bank| marks_of(&scene, bank).filter(|mark| mark.identity.role == MarkRole::Coin);
+    let places = |bank: NodeId| {
+        let floor = scene.body_of(HitTarget::Node(bank.code())).expect("the bank should be drawn").bottom();
+        [false, true].map(|is_below| coins(bank).filter(|coin| (coin.bounds().y > floor) == is_below).count())
+    };
+    let banks = [2, 3].map(NodeId::server);
+    let red = banks.into_iter().flat_map(coins).filter(|coin| coin.style.stroke == Some(ColorToken::Danger));
+    (banks.map(places).to_vec(), red.count())
+}
+
+/// A coin is $10, and A pays $20 to B. Both have voted after 35 ms, and COMMIT leaves at 42 ms.
+#[test]
+fn coins_are_where_the_two_decisions_put_them() {
+    for (variant, actions, at_us, places, red) in [
+        ("2pc", "", 25_000, [[10, 0], [10, 0]], 0),
+        ("2pc", "", 45_000, [[8, 2], [10, 0]], 0),
+        ("2pc", "", 100_000, [[8, 0], [12, 0]], 0),
+        ("2pc", "@35000crash.n1", 900_000, [[8, 2], [10, 0]], 0),
+        ("2pc", "@11000do.n3.refuse", 35_000, [[8, 2], [10, 0]], 0),
+        ("2pc", "@11000do.n3.refuse", 100_000, [[10, 0], [10, 0]], 0),
+        ("2pc", "@43000cut.n3", 100_000, [[8, 0], [10, 2]], 0),
+        ("2pc", "@43000cut.n2", 100_000, [[8, 0], [12, 0]], 0),
+        ("impatient", "@43000cut.n3", 900_000, [[8, 0], [10, 2]], 2),
+        ("impatient", "@43000cut.n2", 900_000, [[10, 0], [12, 0]], 2),
+    ] {
+        assert_eq!(
+            coin_places(variant, actions, at_us),
+            (places.to_vec(), red),
+            "{variant} {actions} at {at_us} µs"
+        );
+    }
+}
+
+#[test]
+fn overdue_timer_says_what_it_will_do() {
+    for (variant, actions, at_us, node, text) in [
+        ("2pc", "@35000crash.n1", 50_000, 2, None),
+        ("2pc", "@35000crash.n1", 100_000, 2, Some("will ask")),
+        ("2pc", "@35000crash.n1", 900_000, 2, Some("will ask again")),
+        ("impatient", "@35000crash.n1", 100_000, 2, Some("will abort")),
+        ("2pc", "@15000crash.n3", 70_000, 1, Some("will abort")),
+        ("silence-is-consent", "@15000crash.n3", 70_000, 1, Some("will commit anyway")),
+    ] {
+        for look in ["banks", "services"] {
+            let spec = format!(
+                "commit:{variant};r1;s1;look={look};participants=2;clients=1;transfers=0;latency_us=10000-10000;\
+                 disk_us=1000-1000;inquiry_us=400000;@10000do.c1.transfer.20.n2.n3;{actions}"
+            );
+            let labels = node_labels(&session_at(&LAB, &spec, at_us), NodeId::server(node));
+            let shown = labels.iter().map(String::as_str).find(|label| label.starts_with("will "));
+            assert_eq!(shown, text, "{spec} at {at_us} µs");
+        }
+    }
 }

@@ -86,7 +86,7 @@ impl Case<'_> {
 
     fn commits_without(&self, victim: char, bank: char) -> bool {
         let refusers = self.banks(|peer| !self.votes_yes(peer));
-        let is_unanimous = refusers.is_empty() && (self.did("sending YES") || self.did("sending Phase2a"));
+        let is_unanimous = refusers.is_empty() && (self.did("sending YES") || self.did("sending Phase 2a"));
         let gets_turn =
             bank < victim || self.did(if bank == victim { "logging “commit”" } else { "sending ACK" });
         match self.variant {
