@@ -3,8 +3,9 @@
 use std::f64::consts::TAU;
 
 use faultscope_lab::diagram::HashRingArc;
+use faultscope_lab::diagram::parts::group_of;
 use faultscope_lab::prelude::*;
-use faultscope_scene::{Layer, Mark, Shape};
+use faultscope_scene::{HitTarget, Layer, Mark, Shape};
 
 use super::appearance::status_remark;
 use super::cluster::{Cluster, KeyLookup, tint};
@@ -619,6 +620,7 @@ pub(super) fn draw(
 ) {
     let has_names = actual.has_few_keys() && bounds.width.min(bounds.height) >= MIN_NAMED_SIZE;
     let geometry = RingGeometry::new(bounds, has_names);
+    diagram.encloses_partitions = true;
     let on_ring = NodePositions::on_ring(actual, diagram, bounds, geometry.radius);
     let is_on_ring = on_ring.is_some();
     let mut places =
@@ -646,6 +648,9 @@ pub(super) fn draw(
         geometry.draw_positions(cluster, diagram, &places);
     });
     diagram.part("keys", |diagram| draw_keys(cluster, diagram, geometry, has_names));
+    if !cluster.is_switched() && !cluster.is_preview && !diagram.has_focus() && !diagram.is_step_by_step() {
+        dim_keys_that_stay(diagram);
+    }
     for disc in &places.discs {
         diagram
             .part("servers", |diagram| draw_status(cluster, diagram, geometry, disc.server, drag.as_ref()));
@@ -681,6 +686,20 @@ pub(super) fn draw(
         && drag.is_none()
     {
         gestures.offer_positions(diagram, geometry.center, geometry.radius);
+    }
+}
+
+/// Dims the keys on the ring that keep their owner, unless one is being looked up. Their names stay legible.
+fn dim_keys_that_stay(diagram: &mut Diagram<'_>) {
+    let [keys, moving, traced] = ["keys", "moving", "hash"].map(|name| group_of(diagram.source.parts, name));
+    let stays = |mark: &&mut Mark| {
+        mark.hit_target == HitTarget::None && mark.groups & (keys | moving | traced) == keys
+    };
+    for mark in diagram.scene.marks_mut().filter(stays) {
+        match mark.shape {
+            Shape::Text(_) => mark.style.fill = Some(ColorToken::Quiet),
+            _ => mark.style = mark.style.dimmed(),
+        }
     }
 }
 

@@ -17,7 +17,7 @@ mod summary;
 
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::ring::{Client, Command, Message, Phase, Ring};
+use faultscope_protocol::ring::{Client, Command, Message, Note, Phase, Ring};
 
 pub(super) use self::appearance::describe_keys;
 use self::appearance::{client_appearance, describe_server, item_count, server_appearance};
@@ -120,8 +120,8 @@ impl LabView for RingModel {
         Cluster::new(world, history).map(|cluster| summary::figures(&cluster, settings)).unwrap_or_default()
     }
 
-    /// Styles a message, with its key in the colour of the server involved. Membership messages and
-    /// acknowledgements are background traffic.
+    /// Styles a message, with its key in the colour of the server involved. Acknowledgements are background traffic, and
+    /// so are views, except for the one that switches reads.
     fn message_style(
         &self,
         world: World<'_>,
@@ -172,13 +172,29 @@ impl LabView for RingModel {
                     None => MessageStyle::background(),
                 }
             }
+            Message::RingView { ring }
+                if ring.change().is_some_and(|change| change.phase == Phase::Switch)
+                    && world.node(to).is_some_and(|node| node.status == Status::Up)
+                    && !world.is_manual() =>
+            {
+                MessageStyle::labeled(strings::PHASE_SWITCH.get(wording.lang)).with_symbol("")
+            }
             Message::WrongOwner { .. } => MessageStyle::labeled(strings::OWNERS_CHANGED.get(wording.lang)),
-            Message::Missing { .. } | Message::JoinRequest | Message::LeaveRequest => {
-                MessageStyle::labeled(strings::message(message, true, wording))
+            Message::Missing { .. } => MessageStyle::labeled(strings::message(message, true, wording)),
+            Message::JoinRequest | Message::LeaveRequest => {
+                MessageStyle::labeled(strings::message(message, false, wording))
             }
             _ => MessageStyle::background(),
         };
         MessageStyle { details: message_details(message, wording.lang), ..style }
+    }
+
+    /// Keys change owner when reads switch, which the naive variants do as soon as a change starts.
+    fn deciding_node(&self, _: World<'_>, _: Node<'_>, note: &Note) -> Option<NodeId> {
+        match *note {
+            Note::ReadsSwitched { node } | Note::ChangeStarted { node, at_once: true, .. } => Some(node),
+            _ => None,
+        }
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {

@@ -293,7 +293,7 @@ fn phone_shows_what_lessons_describe() {
 }
 
 #[test]
-fn dots_travel_from_their_old_bucket_to_their_new_one() {
+fn dots_appear_in_their_new_bucket_without_a_second_flight() {
     let spec = "ring:mod-n;r1;s2;leave_after_us=0;join_after_us=0;replication_factor=1;reads=none;\
                 @20000join.n8;@20000do.n8.join";
     let dots_of_n8 = |scene: &Scene| -> Vec<Point> {
@@ -313,7 +313,7 @@ fn dots_travel_from_their_old_bucket_to_their_new_one() {
         settled = dots_of_n8(&frame);
         assert!(settled.iter().all(|dot| dot.x > bucket.x));
     }
-    assert!(most_outside > 0 && settled.len() >= most_outside, "{most_outside} of {}", settled.len());
+    assert!(most_outside == 0 && !settled.is_empty(), "{most_outside} of {}", settled.len());
 }
 
 #[test]
