@@ -1,4 +1,4 @@
-//! The brokers, each with its replica of every partition.
+//! The brokers, each with its replica of every partition. A partition has the same column in all of them.
 
 use faultscope_lab::prelude::*;
 
@@ -15,6 +15,35 @@ const CUSTOM_NAME_WIDTH: f64 = 86.0;
 /// The write-back delay below which the count of unflushed records would only flicker, in microseconds.
 const MIN_SHOWN_FLUSH_US: u64 = 100_000;
 
+/// The width of the status beside the logs of a low box, in pixels.
+const STATUS_WIDTH: f64 = 52.0;
+/// The width of the star before a log that its broker leads, if there are several partitions, in pixels.
+const STAR_WIDTH: f64 = 14.0;
+
+/// Returns whether a box has no room below its header, so that its logs go between the name and the status.
+fn is_low(rect: Rect) -> bool {
+    rect.height < BOX_INSETS + 16.0
+}
+
+fn name_width(diagram: &Diagram<'_>) -> f64 {
+    if diagram.source.custom_names.is_empty() { NAME_WIDTH } else { CUSTOM_NAME_WIDTH }
+}
+
+/// Returns the bounds of a log in the broker that fills `rect`, by its zero-based index among `count` partitions.
+pub(super) fn strip(diagram: &Diagram<'_>, rect: Rect, index: usize, count: usize) -> Rect {
+    let mut inside = rect.inset(10.0, 2.0);
+    if is_low(rect) {
+        inside.take_left(name_width(diagram));
+        inside.take_right(STATUS_WIDTH);
+    } else {
+        inside.take_top(28.0);
+        inside.take_bottom(4.0);
+    }
+    let mut column = inside.centered(inside.width, 30.0).column(index, count, 4.0);
+    column.take_left(if count > 1 { STAR_WIDTH } else { 0.0 });
+    column
+}
+
 pub(super) fn draw(
     world: World<'_>,
     views: &[PartitionView<'_>],
@@ -28,35 +57,30 @@ pub(super) fn draw(
     let mut style = NodeStyle { icon: Some(Icon::Server), ..diagram.node_style(id, NodeShape::Box) };
     let would_flicker =
         style.status_tint == Tint::Neutral && diagram.settings().read(setting::FLUSH_US) < MIN_SHOWN_FLUSH_US;
-    if style.status.is_empty() || would_flicker {
+    let lacks_room = is_low(rect) && font::BODY.width_of(&style.status) > STATUS_WIDTH;
+    if style.status.is_empty() || would_flicker || lacks_room {
         let role = if views.iter().any(leads) { strings::LEADER } else { strings::FOLLOWER };
         let is_alone = world.params().is_some_and(|params| params.brokers == 1);
         let role = if is_alone { "" } else { diagram.localize(role) };
         role.clone_into(&mut style.status);
     }
-    // A low box has no room below its header, so its logs go between the name and the status.
-    let is_low = rect.height < BOX_INSETS + 16.0 * views.len() as f64;
-    let name_width = if diagram.source.custom_names.is_empty() { NAME_WIDTH } else { CUSTOM_NAME_WIDTH };
-    if is_low {
+    if is_low(rect) {
         style.icon = None;
-        style.label =
-            diagram.custom_name(id).map(|name| diagram.with_custom_names(name, font::TITLE, name_width));
+        let width = name_width(diagram);
+        style.label = diagram.custom_name(id).map(|name| diagram.with_custom_names(name, font::TITLE, width));
     }
-    let mut inside = diagram.node(id, rect, &style);
-    if is_low {
-        inside = rect.inset(10.0, 2.0);
-        inside.take_left(name_width);
-        inside.take_right(font::BODY.width_of(&style.status).max(50.0) + 2.0);
-    }
-    let inside = inside.centered(inside.width, 26.0 * views.len() as f64);
+    diagram.node(id, rect, &style);
     let (lang, has_several) = (diagram.lang(), views.len() > 1);
     for (index, view) in views.iter().enumerate() {
         let Some((log, _)) = query::stored_log(world, id, view.partition) else { continue };
-        let mut row = inside.row(index, views.len(), 1.0);
-        let mark = row.take_left(if has_several { 14.0 } else { 0.0 });
+        let row = strip(diagram, rect, index, views.len());
         if has_several && leads(view) {
             let color = super::partition_tint(view.partition).stroke();
-            diagram.widgets(id).icon(mark, Icon::Star, color);
+            diagram.widgets(id).icon(
+                Rect { x: row.x - STAR_WIDTH, width: STAR_WIDTH, ..row },
+                Icon::Star,
+                color,
+            );
             diagram.describe(id, || fill!(strings::LEADS, lang, partition = view.partition));
         }
         view.draw_replica(&mut diagram.widgets(id).named(index), row, log, leads(view));

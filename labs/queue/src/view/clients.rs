@@ -131,8 +131,9 @@ pub(super) fn draw_consumer(
             partition_tint(batch.partition),
         );
     }
-    let total = query::app_state(node).map_or(0, |app_state| app_state.sum);
-    let total = fill!(strings::TOTAL, lang, sum = total);
+    let sum = query::app_state(node).map_or(0, |app_state| app_state.sum);
+    // Before the first record, nothing explains a total.
+    let total = if sum == 0 { String::new() } else { fill!(strings::TOTAL, lang, sum) };
     let total_width = font::TITLE.width_of(&total) + 4.0;
     // The newest record takes precedence over the total.
     let total_rect = match inside.height < 40.0 {

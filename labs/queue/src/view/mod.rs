@@ -1,7 +1,6 @@
-//! The view, whose diagram shows each partition as a belt from the producers to the consumers, above the brokers
-//! that store it.
+//! The view, whose diagram shows the brokers between the producers and the consumers. Each partition is a column of replicas.
 //!
-//! Colour identifies the partition. Records flow from right to left, or from top to bottom on a narrow screen.
+//! Colour identifies the partition. Records flow from left to right, or from top to bottom on a narrow screen.
 
 mod appearance;
 mod brokers;
@@ -19,8 +18,7 @@ use faultscope_sim::ArmedTimer;
 
 use self::appearance::{broker_appearance, controller_appearance, log_appearance};
 use self::history::QueueHistory;
-use self::partition::PartitionView;
-pub(crate) use self::partition::draw_rollers;
+use self::partition::{FOOTER_HEIGHT, HEADER_HEIGHT, PartitionView};
 use super::model::QueueModel;
 use super::strings::{self, command, command_name, setting};
 use super::{MAX_VALUE, Node, World, query};
@@ -30,7 +28,6 @@ pub(super) const MIN_FLOW_WIDTH: f64 = 490.0;
 
 /// The rectangles of the nodes, with clients and brokers in id order.
 struct NodeRegions {
-    belts: Rect,
     controller: Rect,
     producers: Vec<Rect>,
     brokers: Vec<Rect>,
@@ -44,7 +41,8 @@ impl LabView for QueueModel {
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Queue> = fields::state;
     const FIELDS: &'static [FieldGroup] = strings::FIELDS;
-    const PARTS: &'static [&'static str] = &["watermark", "position", "assignments", "belt", "total", "acks"];
+    const PARTS: &'static [&'static str] =
+        &["watermark", "position", "assignments", "offsets", "total", "acks"];
     const EXTRAS: &'static [Extra] = &[("total", &[])];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("E{epoch}");
 
@@ -127,14 +125,16 @@ impl LabView for QueueModel {
         draw_controller(world, params, diagram, regions.controller);
         let views: Vec<_> =
             params.all_partitions().map(|it| PartitionView::new(world, history, diagram, it)).collect();
-        diagram.part("belt", |diagram| {
-            for (index, view) in views.iter().enumerate() {
-                let belt = view.draw_belt(world, params, diagram, regions.belts.row(index, views.len(), 2.0));
-                draw_flow(diagram, &regions, belt, is_wide);
-            }
-        });
         for (id, &rect) in params.brokers().zip(&regions.brokers) {
             brokers::draw(world, &views, diagram, id, rect);
+        }
+        draw_partitions(world, params, diagram, &views, &regions.brokers);
+        // The links show which way records flow.
+        let leaders = views.iter().filter_map(|view| query::leader_replica(world, view.partition)?.leader);
+        for leader in leaders.filter(|_| is_wide && views.len() == 1) {
+            for &client in producers.iter().chain(&consumers) {
+                diagram.link(client, leader);
+            }
         }
         for (&id, &rect) in producers.iter().zip(&regions.producers) {
             clients::draw_producer(world, params, history, diagram, id, rect);
@@ -150,7 +150,7 @@ impl LabView for QueueModel {
         let labeled = MessageStyle::labeled;
         match sent.body {
             Message::Produce { partition, record, .. } => {
-                labeled("Produce").with_payload(record_chip(*partition, record))
+                labeled("Produce").with_symbol("").with_payload(record_chip(*partition, record))
             }
             Message::ProduceResponse { result: ProduceResult::Stored(_), .. } => {
                 labeled(strings::ACK.get(lang))
@@ -159,6 +159,7 @@ impl LabView for QueueModel {
                 labeled(strings::REJECTED.get(lang))
             }
             Message::FetchResponse { partition, records, .. } if !records.is_empty() => labeled("Records")
+                .with_symbol("")
                 .with_payload(Chip::new(strings::format_batch(records), partition_tint(*partition))),
             Message::OffsetCommit { partition, offset, .. } => {
                 let label = fill!(strings::OFFSET_NUMBER, lang, offset);
@@ -228,27 +229,22 @@ pub(super) fn draw_headline(
     area
 }
 
-/// Draws arrows from the producers to a belt, and from there to the consumers.
-fn draw_flow(diagram: &mut Diagram<'_>, regions: &NodeRegions, belt: Rect, is_wide: bool) {
-    let (y, color) = (belt.center().y, ColorToken::Control);
-    let mut widgets = diagram.widgets(None).behind();
-    let mut draw = |points: [Point; 3]| {
-        widgets.pen().line(points[0], points[1], Style::stroke(color, 1.5));
-        widgets.arrow(points[1], points[2], color);
-    };
-    let [outlet, inlet] = [belt.x - 2.0, belt.right() + 2.0].map(|x| Point::new(x, y));
-    if let Some(producer) = if is_wide { regions.producers.first() } else { regions.producers.last() } {
-        let start =
-            if is_wide { Point::new(producer.x, y.min(producer.bottom())) } else { producer.at(0.92, 1.0) };
-        draw([start, Point::new(start.x, y), inlet]);
-    }
-    if let Some(consumer) = regions.consumers.first() {
-        let end = if is_wide {
-            Point::new(consumer.right() + 5.0, y)
-        } else {
-            Point::new(outlet.x - 6.0, consumer.y)
-        };
-        draw([outlet, if is_wide { outlet } else { Point::new(end.x, y) }, end]);
+/// Draws what the replicas of each partition share, above the first of the `brokers` and below the last.
+fn draw_partitions(
+    world: World<'_>,
+    params: &Params,
+    diagram: &mut Diagram<'_>,
+    views: &[PartitionView<'_>],
+    brokers: &[Rect],
+) {
+    let Some((&first, &last)) = brokers.first().zip(brokers.last()) else { return };
+    let header = Rect { y: first.y - HEADER_HEIGHT, height: HEADER_HEIGHT, ..first };
+    let footer = Rect { y: last.bottom() + 2.0, height: FOOTER_HEIGHT - 2.0, ..last };
+    for (index, view) in views.iter().enumerate() {
+        let strips: Vec<Rect> =
+            brokers.iter().map(|&rect| brokers::strip(diagram, rect, index, views.len())).collect();
+        view.draw_header(world, params, diagram, header.column(index, views.len(), 4.0), &strips);
+        view.draw_position(world, params, diagram, footer.column(index, views.len(), 4.0), strips[0]);
     }
 }
 
@@ -274,14 +270,13 @@ fn route_messages(world: World<'_>, diagram: &mut Diagram<'_>, brokers: &[Rect],
                     node.id,
                     [start, Point::new(start.x, end.y), Point::new(end.x, start.y), end],
                 );
-            } else if node.role() == CONSUMER && !id.is_client() && other.x > broker.x {
+            } else if node.role() == CONSUMER && !id.is_client() && other.x < broker.x {
                 // The controller's path runs below the brokers.
-                let corner = Point::new(rect.right(), other.bottom());
-                diagram.route(id, node.id, [other.at(0.0, 0.95), corner, corner, rect.at(1.0, 0.95)]);
+                let corner = Point::new(rect.x, other.bottom());
+                diagram.route(id, node.id, [other.at(1.0, 0.95), corner, corner, rect.at(0.0, 0.95)]);
             } else if node.id.is_client() && brokers.contains(&other) {
-                // The path stays clear of the belt.
                 let side = if rect.x < other.x { 0.0 } else { 1.0 };
-                let (start, end) = (other.at(side, 0.5), rect.at(1.0 - side, 0.85));
+                let (start, end) = (other.at(side, 0.5), rect.at(1.0 - side, 0.5));
                 let x = start.x.midpoint(end.x);
                 diagram.route(id, node.id, [start, Point::new(x, start.y), Point::new(x, end.y), end]);
             }
@@ -299,10 +294,10 @@ fn wide_regions(
 ) -> NodeRegions {
     area.take_top(0.03 * area.height);
     let (side, gap) = ((0.16 * area.width).clamp(109.0, 140.0), (0.1 * area.width - 36.0).clamp(16.0, 50.0));
-    let mut right = area.take_right(side);
-    area.take_right(gap);
-    let mut group = area.take_left(if consumers > 0 { side + 8.0 } else { 0.0 });
+    let mut left = area.take_left(side);
     area.take_left(gap);
+    let mut group = area.take_right(if consumers > 0 { side + 8.0 } else { 0.0 });
+    area.take_right(gap);
     let mut group = group.take_top(156.0 * consumers as f64);
     if consumers > 1 {
         let title = diagram.localize(strings::CONSUMER_GROUP);
@@ -312,21 +307,15 @@ fn wide_regions(
     }
     let partitions = f64::from(params.partitions);
     let rows = partitions + if params.transactions { 1.0 } else { 0.0 };
-    let controller = right.take_bottom((54.0 + 22.0 * rows).min(0.42 * right.height));
-    right.take_bottom(14.0);
-    let belts = area.take_top(((0.28 + 0.08 * partitions) * area.height).min(140.0 * partitions));
-    let spacing = (0.14 * area.height - 22.0).clamp(6.0, 34.0);
-    area.take_top(spacing);
+    let controller = left.take_bottom((54.0 + 22.0 * rows).min(0.42 * left.height));
+    left.take_bottom(14.0);
+    area.take_top(HEADER_HEIGHT);
+    area.take_bottom(FOOTER_HEIGHT + 8.0);
+    let spacing = (area.height / f64::from(params.brokers) - 60.0).clamp(6.0, 48.0);
     NodeRegions {
-        belts,
         controller,
-        producers: layout::lanes(right.take_top(156.0 * producers as f64), producers, 136.0, 12.0),
-        brokers: layout::lanes(
-            area.inset(gap / 2.0, 0.0),
-            usize::from(params.brokers),
-            40.0 + 26.0 * partitions,
-            spacing,
-        ),
+        producers: layout::lanes(left.take_top(156.0 * producers as f64), producers, 136.0, 12.0),
+        brokers: layout::lanes(area.inset(gap / 2.0, 0.0), usize::from(params.brokers), 76.0, spacing),
         consumers: layout::lanes(group.inset(4.0, 4.0), consumers, 136.0, 14.0),
     }
 }
@@ -338,15 +327,9 @@ fn narrow_regions(mut area: Rect, params: &Params, producers: usize, consumers: 
     let bottom = area.take_bottom(if consumers > 0 { height.min(58.0) } else { 0.0 });
     area.take_bottom(if consumers > 0 { gap } else { 0.0 });
     area.take_right(0.3 * area.width - 68.0);
-    area.take_left(14.0);
-    let belts = area.take_top(if params.partitions == 1 {
-        (0.36 * area.height).clamp(84.0, 120.0)
-    } else {
-        0.48 * area.height
-    });
-    area.take_top(gap - 3.0);
+    area.take_top(HEADER_HEIGHT - 3.0);
+    area.take_bottom(if consumers > 0 { FOOTER_HEIGHT - 3.0 } else { 0.0 });
     NodeRegions {
-        belts,
         controller: top.column(0, producers + 1, 12.0),
         producers: (1..=producers).map(|index| top.column(index, producers + 1, 12.0)).collect(),
         brokers: layout::lanes(area, usize::from(params.brokers), 90.0, gap - 2.0),

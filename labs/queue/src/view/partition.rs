@@ -1,5 +1,5 @@
-//! A partition as a belt, which carries its leader's log from the producers on the right to the consumers on the left.
-//! Offsets therefore rise to the right, as in Kafka's documentation.
+//! A partition as a column of replicas, with their offsets and the high watermark above and the consumer group's position
+//! below. Offsets rise to the right, as in Kafka's documentation.
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::queue::{Log, Params, TopicPartition};
@@ -12,6 +12,10 @@ use crate::{World, query};
 
 /// The height of a row of labels, in pixels.
 const LABEL_HEIGHT: f64 = 14.0;
+/// The height of a partition's name, high watermark and offsets, in pixels.
+pub(super) const HEADER_HEIGHT: f64 = 3.0 * LABEL_HEIGHT + 2.0;
+/// The height of the bookmark with its label, in pixels.
+pub(super) const FOOTER_HEIGHT: f64 = LABEL_HEIGHT + 12.0;
 
 /// For each invariant: the evidence keys of the partition and of the offending record, and a description.
 const VIOLATIONS: [(EvidenceKey, EvidenceKey, LocalizedText); 7] = [
@@ -51,12 +55,16 @@ fn find_violation(
     })
 }
 
-/// The state of a partition that its belt and all its replicas share.
+/// The state of a partition that all its replicas share.
 pub(super) struct PartitionView<'a> {
     pub(super) partition: TopicPartition,
     history: &'a QueueHistory,
     /// Each replica's log and high watermark.
     logs: Vec<(&'a Log, u64)>,
+    /// The leader's high watermark or, while there is no leader, the highest.
+    high_watermark: Option<u64>,
+    /// The consumer that owns the partition, if any, and the offset that the group reads next.
+    position: Option<(Option<NodeId>, u64)>,
     violation: Option<ViolatingRecord>,
 }
 
@@ -68,10 +76,20 @@ impl<'a> PartitionView<'a> {
         partition: TopicPartition,
     ) -> Self {
         let violation = find_violation(diagram, history, partition);
-        Self { partition, history, logs: replica_logs(world, partition), violation }
+        let logs = replica_logs(world, partition);
+        let leader = query::leader_replica(world, partition).map(|replica| replica.high_watermark);
+        let high_watermark = leader.or_else(|| logs.iter().map(|&(_, offset)| offset).max());
+        Self {
+            partition,
+            history,
+            logs,
+            high_watermark,
+            position: query::group_position(world, partition),
+            violation,
+        }
     }
 
-    /// Draws one broker's log.
+    /// Draws one broker's log. The leader's records turn grey once the consumer group has read them.
     pub(super) fn draw_replica(
         &self,
         widgets: &mut WidgetPainter<'_>,
@@ -79,78 +97,71 @@ impl<'a> PartitionView<'a> {
         log: &Log,
         is_leader: bool,
     ) {
-        let window = self.window(rect.width, (rect.width / 9.0).max(22.0));
-        widgets.strip(rect, window, &|offset| {
-            let chip = self.cell(log, offset, is_leader)?;
+        widgets.strip(rect, self.window(rect.width), &|offset| {
+            let mut chip = self.cell(log, offset, is_leader)?;
+            if is_leader && self.position.is_some_and(|(_, next)| offset < next) {
+                chip.tint = Tint::Neutral;
+            }
             // A leader must not seem to hold the record that it lacks.
             Some(if log.get(offset).is_some() { chip } else { chip.with_state(ChipState::Absent) })
         });
     }
 
-    /// Draws the belt, and returns the rectangle of its records. Labels are dropped as height runs short.
-    pub(super) fn draw_belt(
+    /// Draws the partition's name and offsets in `header`, and its high watermark there and in each of the `strips`.
+    pub(super) fn draw_header(
         &self,
         world: World<'_>,
         params: &Params,
         diagram: &mut Diagram<'_>,
-        mut rect: Rect,
-    ) -> Rect {
-        let wording = diagram.wording();
-        let (lang, height, partition) = (diagram.lang(), rect.height, self.partition);
-        let height_from = |least: f64| if height >= least { LABEL_HEIGHT } else { 0.0 };
-        let [title, watermark, offsets] = [24.0, 82.0, 68.0].map(|least| rect.take_top(height_from(least)));
-        let bookmark = rect.take_bottom(height_from(44.0));
-        let rollers = rect.take_bottom((0.2 * rect.height).min(16.0));
-        let leader = query::leader_replica(world, partition).map(|it| (&it.log, it.high_watermark));
-        let mut widgets = self.widgets(diagram, "belt");
-        self.draw_title(&mut widgets, params, title, leader.is_some(), lang);
-        draw_rollers(&mut widgets, rollers, partition_tint(partition));
-        // While there is no leader, the belt keeps the most complete replica.
-        let best = || self.logs.iter().copied().max_by_key(|(log, committed)| (*committed, log.end()));
-        let Some((log, high_watermark)) = leader.or_else(best) else { return rect };
-        let position = query::group_position(world, partition);
-        let mut strip = rect.inset(4.0, 0.5);
-        let caption = Rect { width: 38.0, ..offsets };
-        if widgets.text(caption, strings::OFFSET.get(lang), font::CAPTION, ColorToken::Quiet) > 0.0 {
-            strip.take_left(30.0);
-        }
-        let window = self.window(strip.width, (strip.width / 8.0 - 4.0).max(26.0));
-        let cells = || window.indices().filter_map(|offset| Some((offset, window.cell(strip, offset)?)));
-        // Row by row, which is how the text view reads them.
-        for (offset, cell) in cells().filter(|(offset, _)| *offset <= self.end()) {
-            let label = Rect { x: cell.x, width: cell.width, ..offsets };
-            widgets.nested(("offset", offset)).first_fitting(
-                label,
-                &[&offset.to_string()],
-                font::CAPTION.middle(),
-                ColorToken::Quiet,
-            );
-        }
-        for (offset, cell) in cells() {
-            let Some(mut chip) = self.cell(log, offset, true) else { continue };
-            if position.is_some_and(|(_, next)| offset < next) {
-                chip.tint = Tint::Neutral;
+        mut header: Rect,
+        strips: &[Rect],
+    ) {
+        let (Some(&strip), lang) = (strips.first(), diagram.lang()) else { return };
+        let [title, watermark, offsets] = [LABEL_HEIGHT; 3].map(|height| header.take_top(height));
+        let (window, has_leader) =
+            (self.window(strip.width), query::leader_replica(world, self.partition).is_some());
+        diagram.part("offsets", |diagram| {
+            let mut widgets = self.widgets(diagram, "offsets");
+            self.draw_title(&mut widgets, params, title, has_leader, lang);
+            for offset in window.indices().filter(|&offset| offset <= self.end()) {
+                let Some(cell) = window.cell(strip, offset) else { continue };
+                let label = Rect { x: cell.x, width: cell.width, ..offsets };
+                let number = offset.to_string();
+                let named = format!("{} {number}", strings::OFFSET.get(lang));
+                let choices: &[&str] = if offset == window.first { &[&named, &number] } else { &[&number] };
+                widgets.nested(offset).first_fitting(
+                    label,
+                    choices,
+                    font::CAPTION.middle(),
+                    ColorToken::Quiet,
+                );
             }
-            match cell.height >= 24.0 {
-                true => widgets.nested(offset).large_chip(cell, &chip),
-                false => widgets.nested(offset).chip(cell, &chip),
-            }
-        }
-        diagram.part("watermark", |diagram| {
-            let x = window.edge_x(strip, high_watermark);
-            let mut widgets = self.widgets(diagram, "watermark");
-            let [from, to] = [watermark.y + 2.0, strip.bottom()].map(|y| Point::new(x, y));
-            widgets.pen().line(from, to, Style::stroke(ColorToken::Ink, 2.0));
-            label_beside(
-                &mut widgets,
-                watermark,
-                x,
-                &[&fill!(strings::HIGH_WATERMARK, lang, offset = high_watermark)],
-                ColorToken::InkSoft,
-            );
-            diagram.describe(None, || fill!(strings::WATERMARK_AT, lang, offset = high_watermark));
         });
-        let Some((reader, offset)) = position.filter(|_| bookmark.height > 0.0) else { return rect };
+        let Some(offset) = self.high_watermark else { return };
+        diagram.part("watermark", |diagram| {
+            let x = window.edge_x(strip, offset);
+            let mut widgets = self.widgets(diagram, "watermark");
+            for (index, row) in [offsets].iter().chain(strips).enumerate() {
+                let [from, to] = [row.y - 1.0, row.bottom() + 1.0].map(|y| Point::new(x, y));
+                widgets.nested(index).pen().line(from, to, Style::stroke(ColorToken::Ink, 2.0));
+            }
+            let label = fill!(strings::HIGH_WATERMARK, lang, offset);
+            label_at(&mut widgets, watermark, x, &[&label], ColorToken::InkSoft);
+            diagram.describe(None, || fill!(strings::WATERMARK_AT, lang, offset));
+        });
+    }
+
+    /// Draws a bookmark in `footer` at the offset that the consumer group reads next. `strip` is any replica's.
+    pub(super) fn draw_position(
+        &self,
+        world: World<'_>,
+        params: &Params,
+        diagram: &mut Diagram<'_>,
+        mut footer: Rect,
+        strip: Rect,
+    ) {
+        let Some(((reader, offset), high_watermark)) = self.position.zip(self.high_watermark) else { return };
+        let (wording, lang, window) = (diagram.wording(), diagram.lang(), self.window(strip.width));
         // The diagram shows no id for a consumer that is the only one.
         let reader = reader.filter(|_| world.clients().len() > usize::from(params.producers) + 1);
         let reader = reader.map_or_else(|| strings::NEXT.get(lang).to_owned(), |id| wording.value(&id));
@@ -161,17 +172,17 @@ impl<'a> PartitionView<'a> {
             fill!(strings::OFFSET_LAG, lang, offset, lag),
         ];
         diagram.part("position", |diagram| {
-            let ribbon = Rect { x: x - 6.0, width: 12.0, ..rollers.union(bookmark) };
-            let outline = [(0.5, -0.1), (1.0, 0.2), (1.0, 1.0), (0.5, 0.78), (0.0, 1.0), (0.0, 0.2)];
+            let label = footer.take_bottom(LABEL_HEIGHT);
+            let ribbon = Rect { x: x - 6.0, width: 12.0, ..footer };
+            let outline = [(0.5, -0.2), (1.0, 0.3), (1.0, 1.0), (0.5, 0.7), (0.0, 1.0), (0.0, 0.3)];
             let mut widgets = self.widgets(diagram, "position");
             widgets.pen().polyline(
                 &outline.map(|(x, y)| ribbon.at(x, y)),
                 true,
                 Style::fill(ColorToken::Accent),
             );
-            label_beside(&mut widgets, bookmark, x, &[&labels[0], &labels[1]], ColorToken::Ink);
+            label_at(&mut widgets, label, x, &[&labels[0], &labels[1]], ColorToken::Ink);
         });
-        rect
     }
 
     fn widgets<'d>(&self, diagram: &'d mut Diagram<'_>, name: &str) -> WidgetPainter<'d> {
@@ -193,18 +204,26 @@ impl<'a> PartitionView<'a> {
         } else {
             partition.to_string()
         };
-        let used = widgets.text(row, &name, font::BODY.bold(), partition_tint(partition).text());
-        row.take_left(used + 4.0);
-        let (text, color) = match (&self.violation, self.history.duplicate) {
-            (Some(violation), _) => (violation.description.clone(), ColorToken::Danger),
-            _ if !has_leader => (strings::LEADERLESS.get(lang).to_owned(), ColorToken::Warn),
+        let problem = match (&self.violation, self.history.duplicate) {
+            (Some(violation), _) => Some((violation.description.clone(), ColorToken::Danger)),
+            _ if !has_leader => Some((strings::LEADERLESS.get(lang).to_owned(), ColorToken::Warn)),
             (_, Some((other, producer, value))) if other == partition => {
                 let record = strings::value_label(producer, value);
-                (fill!(strings::DUPLICATE_IGNORED, lang, record), ColorToken::Warn)
+                Some((fill!(strings::DUPLICATE_IGNORED, lang, record), ColorToken::Warn))
             }
-            _ => return,
+            _ => None,
         };
-        widgets.nested("problem").text(row, &text, font::BODY.end(), color);
+        // The problem takes precedence, because the colour of the records also says which partition this is.
+        if let Some((text, color)) = problem {
+            let used = widgets.nested("problem").text(row, &text, font::BODY.end(), color);
+            row.take_right(used + 4.0);
+        }
+        widgets.nested("name").first_fitting(
+            row,
+            &[&name],
+            font::BODY.bold(),
+            partition_tint(partition).text(),
+        );
     }
 
     /// Returns the first offset that no replica has.
@@ -213,7 +232,8 @@ impl<'a> PartitionView<'a> {
     }
 
     /// Returns the window over the newest records and the place of the next.
-    fn window(&self, width: f64, cell_width: f64) -> StripWindow {
+    fn window(&self, width: f64) -> StripWindow {
+        let cell_width = (width / 8.0 - 4.0).max(22.0);
         StripWindow::newest(0..self.end() + 1, width, cell_width, &|offset| self.label_width(offset))
     }
 
@@ -248,18 +268,10 @@ impl<'a> PartitionView<'a> {
     }
 }
 
-/// Draws the belt below a row of records.
-pub(crate) fn draw_rollers(widgets: &mut WidgetPainter<'_>, rect: Rect, tint: Tint) {
-    let radius = rect.height / 2.0;
-    widgets.pen().rect(rect, radius, Style::fill(tint.stroke()));
-    for index in 0..=14 {
-        let center = rect.inset(radius, 0.0).at(f64::from(index) / 14.0, 0.5);
-        widgets.pen().circle(center, 0.6 * radius, Style::fill(ColorToken::Sheet));
-    }
-}
-
-/// Draws the first of `choices` that fits on the wider side of `x`.
-fn label_beside(widgets: &mut WidgetPainter<'_>, row: Rect, x: f64, choices: &[&str], color: ColorToken) {
-    let side = layout::largest_part_outside(row, Rect { x: x - 9.0, width: 18.0, ..row });
-    widgets.first_fitting(side, choices, if side.x < x { font::CAPTION.end() } else { font::CAPTION }, color);
+/// Draws the first of `choices` that fits in `row`, with its middle as close to `x` as possible.
+fn label_at(widgets: &mut WidgetPainter<'_>, row: Rect, x: f64, choices: &[&str], color: ColorToken) {
+    let width_of = |text: &str| font::CAPTION.width_of(text) + 1.0;
+    let Some(text) = choices.iter().find(|text| width_of(text) <= row.width) else { return };
+    let rect = Rect::from_center(Point::new(x, row.center().y), width_of(text), row.height).moved_into(row);
+    widgets.nested("label").text(rect, text, font::CAPTION.middle(), color);
 }

@@ -19,11 +19,10 @@ fn logs_totals_and_lag_match_the_nodes() {
     let mut lags = 0;
     visit_forwards_and_backwards(&LAB, spec, 1_500_000, |session| {
         let consumer = state_of(session, NodeId::client(2));
-        assert_shows(
-            session,
-            NodeId::client(2),
-            &format!("Total ${}", consumer["sum"].as_u64().unwrap_or(0)),
-        );
+        match consumer["sum"].as_u64().unwrap_or(0) {
+            0 => assert!(!any_contains(&node_labels(session, NodeId::client(2)), "Total")),
+            sum => assert_shows(session, NodeId::client(2), &format!("Total ${sum}")),
+        }
         for id in (2..=4).map(NodeId::server) {
             let broker = state_of(session, id);
             if broker["role"] != "leader" {

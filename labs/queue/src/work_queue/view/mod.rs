@@ -16,7 +16,7 @@ use super::query::queued_messages;
 use super::strings::{self, command};
 use super::{MAX_VALUE, Node, World};
 use crate::strings::{ACK, timer_name};
-use crate::view::{MIN_FLOW_WIDTH, draw_headline, draw_rollers, work_progress};
+use crate::view::{MIN_FLOW_WIDTH, draw_headline, work_progress};
 
 impl LabView for WorkQueueModel {
     type History = WorkQueueHistory;
@@ -304,4 +304,14 @@ fn draw_counts(
         widgets.nested("disk").chips(row, &stored);
     }
     widgets.paragraph(rect, &counts, font::BODY, ColorToken::InkSoft);
+}
+
+/// Draws the belt below a row of messages.
+fn draw_rollers(widgets: &mut WidgetPainter<'_>, rect: Rect, tint: Tint) {
+    let radius = rect.height / 2.0;
+    widgets.pen().rect(rect, radius, Style::fill(tint.stroke()));
+    for index in 0..=14 {
+        let center = rect.inset(radius, 0.0).at(f64::from(index) / 14.0, 0.5);
+        widgets.pen().circle(center, 0.6 * radius, Style::fill(ColorToken::Sheet));
+    }
 }
