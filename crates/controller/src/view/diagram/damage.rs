@@ -2,7 +2,9 @@
 //!
 //! Most of a frame's script time would otherwise go into calls that paint the same texts and boxes in the same places.
 
-use faultscope_scene::{Mark, Rect, Scene, Shape};
+use std::f64::consts::TAU;
+
+use faultscope_scene::{ArcSweep, Mark, Rect, Scene, Shape, arc_sweep, unit_vector};
 
 /// The number of tiles along each side of the canvas.
 const TILES: usize = u32::BITS as usize;
@@ -59,7 +61,13 @@ impl Damage {
                 self.marks.extend(old.next());
             } else {
                 let tiles = self.tiles_of(mark);
-                self.add(tiles);
+                match old.as_slice().first().and_then(|(before, _)| moved_ends(before, mark)) {
+                    Some(ends) => {
+                        old.next();
+                        ends.into_iter().flatten().for_each(|end| self.add(self.tiles_around(end)));
+                    }
+                    None => self.add(tiles),
+                }
                 self.marks.push((mark.clone(), tiles));
             }
         }
@@ -90,7 +98,11 @@ impl Damage {
     fn tiles_of(&self, mark: &Mark) -> Tiles {
         // The bounds of an icon are those of a typical one.
         let overhang = if let Shape::Glyph { size, .. } = mark.shape { size / 4.0 } else { 0.0 };
-        let (bounds, (width, height)) = (mark.bounds().inflated(MARGIN + overhang), self.tile_size());
+        self.tiles_around(mark.bounds().inflated(overhang))
+    }
+
+    fn tiles_around(&self, bounds: Rect) -> Tiles {
+        let (bounds, (width, height)) = (bounds.inflated(MARGIN), self.tile_size());
         let index = |at: f64, side: f64| ((at / side) as usize).min(TILES - 1);
         let first_row = index(bounds.y, height);
         let up_to_right = u32::MAX >> (TILES - 1 - index(bounds.right(), width));
@@ -120,6 +132,29 @@ impl Damage {
         }
         rectangles
     }
+}
+
+/// Returns the bounds of the stretch by which each end of a solid arc has moved, if nothing else has changed.
+///
+/// A timer's arc surrounds a node and changes in every frame. Its whole bounds would include the node's texts.
+fn moved_ends(before: &Mark, after: &Mark) -> Option<[Option<Rect>; 2]> {
+    let Shape::Arc { center, radius, start, sweep } = after.shape else { return None };
+    let Shape::Arc { center: old_center, radius: old_radius, start: old_start, sweep: old_sweep } =
+        before.shape
+    else {
+        return None;
+    };
+    let is_partial = |sweep: f64| arc_sweep(sweep) == ArcSweep::Part(sweep);
+    let is_alike = center == old_center && radius == old_radius && before.style == after.style;
+    if !is_alike || after.style.dash.is_some() || !is_partial(sweep) || !is_partial(old_sweep) {
+        return None;
+    }
+    let stretch = |from: f64, to: f64| {
+        // No point of the stretch is further from its middle than half its length.
+        let side = (to - from).abs() * TAU * radius + 2.0 * f64::from(after.style.width);
+        (from != to).then(|| Rect::from_center(center + unit_vector(from.midpoint(to)) * radius, side, side))
+    };
+    Some([stretch(old_start, start), stretch(old_start + old_sweep, start + sweep)])
 }
 
 #[cfg(test)]
@@ -160,6 +195,20 @@ mod tests {
         );
         assert_eq!([0, 1, 2, 3].map(|index| damage.touches(index)), [false, true, true, false]);
         assert_eq!(damage.update(&discs(&[10.0, 210.0, 111.0]), 1.0), Some(vec![tile(620.0)]));
+    }
+
+    #[test]
+    fn only_the_moving_end_of_an_arc_is_painted() {
+        let timer = |sweep| {
+            let mut scene = discs(&[110.0]);
+            let style = Style::stroke(ColorToken::Ink, 2.0);
+            scene.pen(Layer::Nodes, HitTarget::None).arc(Point::new(110.0, 55.0), 40.0, 0.0, sweep, style);
+            scene
+        };
+        let mut damage = after(&[]);
+        damage.update(&timer(0.252), 1.0);
+        assert_eq!(damage.update(&timer(0.248), 1.0), Some(vec![Rect::new(140.0, 40.0, 20.0, 30.0)]));
+        assert_eq!([0, 1].map(|index| damage.touches(index)), [false, true]);
     }
 
     #[test]
