@@ -13,7 +13,7 @@ pub(crate) const SPEED_STEP: i32 = 25;
 const MAX_FRAME_MS: f64 = 50.0;
 /// The minimum time between panel refreshes during playback.
 const REFRESH_INTERVAL_MS: f64 = 100.0;
-/// The same for an embed that shows no panels. It is the longest that HTML allows between `timeupdate` events.
+/// The same for a page on which no panel follows the cursor. It is the longest that HTML allows between `timeupdate` events.
 const BARE_REFRESH_INTERVAL_MS: f64 = 250.0;
 /// The minimum number of frames between panel refreshes, so that slow devices spend most of their time on the
 /// run.
@@ -71,7 +71,7 @@ impl FrameClock {
     }
 
     /// Counts a frame and returns whether the panels should refresh. A page that `is_bare` has only its text view,
-    /// status line and script API to refresh.
+    /// status line, controls and script API to refresh.
     pub(crate) fn should_refresh_panels(&mut self, now_ms: f64, is_bare: bool) -> bool {
         let interval_ms = if is_bare { BARE_REFRESH_INTERVAL_MS } else { REFRESH_INTERVAL_MS };
         // The browser may reset the page's clock, so an earlier timestamp also counts as due.

@@ -210,6 +210,13 @@ impl Controller {
             return Cause::Frame { is_refresh_due: !self.is_planning() };
         }
         self.plan_next_stop();
+        // A frame for each of several stops in one instant would make the messages in flight falter.
+        while !self.waits_for_menu()
+            && self.run.handle.write(|session| self.player.playback.skip_empty_passage(session))
+        {
+            self.continue_press();
+            self.plan_next_stop();
+        }
         self.player.slowed_us = self.player.slowed_us.saturating_sub(real_us);
         let is_slowed = self.player.slowed_us > 0 && self.player.is_continuous();
         let real_us = if is_slowed { real_us / SLOWDOWN } else { real_us };
@@ -223,10 +230,7 @@ impl Controller {
             TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
             // The steps that a search simulates may be discarded, so do not show them.
             TickOutcome::Advanced if self.player.is_searching() => return Cause::Invisible,
-            TickOutcome::Advanced => {
-                let is_bare = self.environment.is_embedded && self.lesson.state.active().is_none();
-                self.player.clock.should_refresh_panels(now_ms, is_bare)
-            }
+            TickOutcome::Advanced => self.player.clock.should_refresh_panels(now_ms, self.is_bare()),
             TickOutcome::Idle => return Cause::IdleFrame,
         };
         // Playback that the user did not start must not talk over a screen reader, nor may any over a beat or the narrator.
@@ -240,6 +244,12 @@ impl Controller {
             );
         }
         Cause::Frame { is_refresh_due }
+    }
+
+    /// Returns whether no panel follows the cursor. A new sentence refreshes the page by itself.
+    fn is_bare(&self) -> bool {
+        let is_bare_embed = self.environment.is_embedded && self.lesson.state.active().is_none();
+        is_bare_embed || (self.shows_play_panel() && !self.is_inspecting())
     }
 
     /// Advances playback by `real_us` of wall-clock time and reports the outcome to the user.

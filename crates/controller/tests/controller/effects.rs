@@ -7,6 +7,8 @@ use faultscope_framework::run::session::Breakpoint;
 use faultscope_lab::Correctness;
 use faultscope_sim::{MonitorStatus, PropertyKind};
 
+use faultscope_controller::view_mode::ViewMode;
+
 use crate::prelude::*;
 
 fn open() -> Page {
@@ -56,21 +58,24 @@ fn url_records_open_sheet() {
 }
 
 #[test]
-fn playback_paints_every_frame_but_renders_ten_times_a_second() {
-    let mut page = open();
-    page.send(Intent::TogglePlay);
-    let effects: Vec<_> =
-        (0..50).flat_map(|frame| page.controller.handle(Input::Frame(f64::from(frame) * 20.0))).collect();
-    assert_eq!(effects.iter().filter(|effect| matches!(effect, Effect::Paint)).count(), 50);
-    let renders = effects.iter().filter(|effect| matches!(effect, Effect::Render)).count();
-    assert!((8..=10).contains(&renders), "{renders} renders");
+fn playback_paints_every_frame_but_renders_only_a_few_times_a_second() {
+    for (mode, expected) in [(ViewMode::Inspect, 8..=10), (ViewMode::Play, 3..=4)] {
+        let mut page = open();
+        page.send(Intent::SetViewMode(mode));
+        page.send(Intent::Play);
+        let effects: Vec<_> =
+            (0..50).flat_map(|frame| page.controller.handle(Input::Frame(f64::from(frame) * 20.0))).collect();
+        assert_eq!(effects.iter().filter(|effect| matches!(effect, Effect::Paint)).count(), 50);
+        let renders = effects.iter().filter(|effect| matches!(effect, Effect::Render)).count();
+        assert!(expected.contains(&renders), "{renders} renders in {mode:?}");
+    }
 }
 
 #[test]
 fn scrubbing_paints_at_once_and_delays_the_panels() {
     let mut page = open();
     // The narrator does not wait, because its sentence must hold in every frame.
-    page.send(Intent::SetViewMode(faultscope_controller::view_mode::ViewMode::Learn));
+    page.send(Intent::SetViewMode(ViewMode::Learn));
     let effects = page.controller.handle(Input::Intent(Intent::SeekTime(100_000)));
     assert!(matches!(effects[..], [Effect::ScheduleUrlUpdate, Effect::Paint, Effect::ScheduleRefresh]));
 }
