@@ -31,6 +31,7 @@ mod random_player;
 mod ring_gestures;
 mod screen;
 mod setup;
+mod smoothness;
 mod state_search;
 mod undo;
 mod user_lessons;
