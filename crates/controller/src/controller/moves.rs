@@ -270,24 +270,21 @@ impl Controller {
 
     /// Puts the label of the narrator's latest event into the picture. A figure tells its events in sentences instead.
     pub(super) fn update_label(&mut self) {
-        // Events follow each other closely while messages are in flight, and their labels must not flicker.
-        let shown_us = self.moves.played_us.checked_sub(self.moves.labeled_us);
-        let is_unread = self.run.read().focus().note.as_ref().is_some_and(|it| it.is_label)
-            && shown_us.is_some_and(|shown_us| shown_us < MIN_SHARE_US);
-        if is_unread
-            && self.moves.played_us > 0
-            && self.player.is_continuous()
-            && !self.player.playback.is_at_decision()
-        {
-            return;
-        }
         let story = self
             .narrator()
             .and_then(Narrator::story)
             .filter(|_| self.figure.is_none() && self.moves.plan.is_empty());
         let session = self.run.read();
         let label = story.and_then(|it| it.label(&session));
-        if label != session.focus().note.as_ref().filter(|it| it.is_label) {
+        let shown = session.focus().note.as_ref().filter(|it| it.is_label);
+        // Events follow each other closely while messages are in flight, and their labels must not flicker.
+        let shown_us = self.moves.played_us.checked_sub(self.moves.labeled_us);
+        let is_unread = shown.is_some() && shown_us.is_some_and(|shown_us| shown_us < MIN_SHARE_US);
+        let is_under_way = self.moves.played_us > 0
+            && self.player.is_continuous()
+            && !self.player.playback.is_at_decision()
+            && story.is_some_and(|it| it.next_stop(&session).is_some());
+        if label != shown && !(is_unread && is_under_way) {
             let focus = Focus { note: label.cloned(), ..session.focus().clone() };
             drop(session);
             self.run.handle.write(|session| session.set_focus(focus));
