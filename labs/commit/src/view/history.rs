@@ -51,6 +51,8 @@ pub(super) struct Transfer {
     pub(super) backups: VecSet<NodeId>,
     /// The time at which the first participant became blocked, in microseconds.
     pub(super) blocked_us: Option<u64>,
+    /// The virtual time at which the outcome was [decided](Self::is_decided), in microseconds.
+    pub(super) decided_us: Option<u64>,
     /// The result that the client reported.
     pub(super) reply: Option<Reply>,
     /// Whether the transfer is committed without votes.
@@ -84,6 +86,7 @@ impl Transfer {
             reversed_by: None,
             backups: VecSet::new(),
             blocked_us: None,
+            decided_us: None,
             reply: None,
             is_one_phase: world.servers().next().is_some_and(query::is_one_phase),
             is_committing: false,
@@ -370,7 +373,14 @@ impl TransferHistory {
             Note::Blocked { transaction, .. } => {
                 self.update(transaction, |transfer| _ = transfer.blocked_us.get_or_insert(at_us));
             }
-            Note::Decided { transaction, decision, .. } => self.decide(world, node.id, transaction, decision),
+            Note::Decided { transaction, decision, .. } => {
+                self.decide(world, node.id, transaction, decision);
+                self.update(transaction, |transfer| {
+                    if transfer.is_decided() {
+                        transfer.decided_us.get_or_insert(at_us);
+                    }
+                });
+            }
             // An inquiry from a bank that has already decided is stale, so the response does not count as a
             // decision.
             Note::PresumedAbort { transaction, asker }

@@ -482,7 +482,17 @@ fn draw_phases(
     let skips_prepare =
         variant == Variant::PaxosCommit && focus.is_some_and(|it| it.is_stale && !it.has_begun);
     let begun = focus.filter(|transfer| transfer.has_begun || skips_prepare);
-    let current = begun.map(|transfer| current_phase(transfer, coordinator, variant));
+    // Playback stops at the moment of the decision, so the last phase begins only when time goes on.
+    let is_deciding = |transfer: &Transfer| {
+        transfer.decided_us == Some(diagram.now_us())
+            && !world.is_manual()
+            && variant != Variant::OnePhase
+            && has_run_middle_phase(world, transfer, variant)
+    };
+    let current = begun.map(|transfer| match is_deciding(transfer) {
+        true => 1,
+        false => current_phase(transfer, coordinator, variant),
+    });
     let skips_middle = variant == Variant::OnePhase
         || current > Some(1) && begun.is_some_and(|it| !has_run_middle_phase(world, it, variant));
     let skipped = if skips_prepare { Some(0) } else { skips_middle.then_some(1) };

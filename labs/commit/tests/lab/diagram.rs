@@ -365,7 +365,7 @@ fn coin_places(variant: &str, actions: &str, at_us: u64) -> (Vec<[usize; 2]>, us
     (banks.map(places).to_vec(), red.count())
 }
 
-/// A coin is $10, and A pays $20 to B. Both have voted after 35 ms, and COMMIT leaves at 42 ms.
+/// A coin is $10, and A pays $20 to B. Both have voted after 35 ms, and COMMIT leaves at 46 ms.
 #[test]
 fn coins_are_where_the_two_decisions_put_them() {
     for (variant, actions, at_us, places, red) in [
@@ -407,5 +407,16 @@ fn overdue_timer_says_what_it_will_do() {
             let shown = labels.iter().map(String::as_str).find(|label| label.starts_with("will "));
             assert_eq!(shown, text, "{spec} at {at_us} µs");
         }
+    }
+}
+
+#[test]
+fn last_phase_begins_after_the_moment_of_the_decision() {
+    let spec = "commit:2pc;r1;s1;participants=2;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;\
+                @10000do.c1.transfer.20.n2.n3";
+    for (at_us, expected) in [(46_000, "Decide"), (46_001, "Phase 2: commit")] {
+        let scene = diagram_at(&session_at(&LAB, spec, at_us), (870.0, 511.0));
+        let current = texts_of(scene.marks().filter(|mark| mark.style.fill == Some(ColorToken::Accent)));
+        assert_eq!(current, [expected], "at {at_us} µs");
     }
 }
