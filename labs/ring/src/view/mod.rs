@@ -29,7 +29,7 @@ use self::gestures::Gestures;
 use self::ownership::{MAX_NAMED_KEYS, RingHistory};
 pub(super) use self::panel::draw_phase_bar;
 use super::model::RingModel;
-use super::query::{has_ring, key_name_in, newest_view};
+use super::query::{has_ring, key_name_in, newest_view, view_of};
 use super::strings::{self, command, setting};
 use super::{Node, World};
 
@@ -39,6 +39,15 @@ const NAMED_RING_HEIGHT: f64 = 300.0;
 const DOTTED_RING_HEIGHT: f64 = 250.0;
 /// The smallest width of the panel beside the ring, in pixels.
 const MIN_PANEL_WIDTH: f64 = 176.0;
+
+/// Returns whether a server is a source of keys in the view with this `version`, and still holds that view.
+fn is_source_of_keys(world: World<'_>, server: NodeId, version: u64) -> bool {
+    world.node(server).and_then(view_of).is_some_and(|view| {
+        view.version() == version
+            && view.is_copying()
+            && view.all_transfers().iter().any(|transfer| transfer.from == server)
+    })
+}
 
 impl LabView for RingModel {
     type History = RingHistory;
@@ -178,6 +187,12 @@ impl LabView for RingModel {
                     && !world.is_manual() =>
             {
                 MessageStyle::labeled(strings::PHASE_SWITCH.get(wording.lang)).with_symbol("")
+            }
+            // This report is what makes the coordinator switch reads.
+            Message::RingViewAck { view, copied: true }
+                if is_source_of_keys(world, sent.from, *view) && !world.is_manual() =>
+            {
+                MessageStyle::labeled(strings::KEYS_COPIED.get(wording.lang))
             }
             Message::WrongOwner { .. } => MessageStyle::labeled(strings::OWNERS_CHANGED.get(wording.lang)),
             Message::Missing { .. } => MessageStyle::labeled(strings::message(message, true, wording)),

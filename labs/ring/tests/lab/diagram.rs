@@ -1,6 +1,8 @@
 //! Tests that the figures in the diagram agree with the nodes' state, and that it stays legible.
 
-use faultscope_conformance::testing::{observe, play, render_options, session_at, texts_at, texts_of};
+use faultscope_conformance::testing::{
+    diagram_at, observe, play, render_options, session_at, texts_at, texts_of,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
 use faultscope_framework::run::focus::Focus;
@@ -604,4 +606,19 @@ fn disc_that_is_too_small_for_its_position_has_a_name() {
         session_at(&LAB, &format!("ring:ring;r1;s1;size=10000;positions={positions};{names}"), 10_000);
     let texts = texts_at(&session, (288.0, 400.0));
     assert!(!texts.contains(&"…".to_owned()), "{texts:?}");
+}
+
+#[test]
+fn report_that_keys_are_copied_is_named_before_reads_switch() {
+    let spec =
+        "ring:ring;r1;s1;replication_factor=1;join_after_us=0;leave_after_us=0;reads=none;@20000do.n3.leave";
+    let (mut session, mut names) = (session_at(&LAB, spec, 0), Vec::new());
+    for now_us in (20_000..1_000_000).step_by(2_000) {
+        session.advance(now_us, 10_000);
+        let scene = diagram_at(&session, (870.0, 511.0));
+        let texts = texts_of(scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_))));
+        names.extend(texts.into_iter().filter(|text| text == "copied" || text == "Switch reads"));
+    }
+    names.dedup();
+    assert_eq!(names[..2], ["copied", "Switch reads"]);
 }
