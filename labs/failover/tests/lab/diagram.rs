@@ -175,6 +175,15 @@ fn frozen_site_is_not_said_to_take_orders() {
 }
 
 #[test]
+fn suspicion_is_not_called_an_outage() {
+    let spec = "failover:witness;r1;s1;operations=0;@300000processor.n1.900000-900000";
+    let frames = (3..30).map(|tenths| texts_at(&session_at(&LAB, spec, tenths * 100_000), (870.0, 588.0)));
+    let mut changed = frames.filter(|texts| !any_contains(texts, "data centres"));
+    let texts = changed.next().unwrap();
+    assert!(any_contains(&texts, "No heartbeat for"), "{texts:?}");
+}
+
+#[test]
 fn headline_follows_an_order_from_risk_to_loss() {
     let lossy = counterexample(&LAB, "active-passive-async");
     for (spec, at_us, headline) in [

@@ -3,9 +3,10 @@
 use faultscope_lab::prelude::*;
 
 use super::RETRY;
+use super::fields::silent_customers;
 use super::history::{BUCKET_US, IncidentHistory};
 use super::timeline::Incident;
-use crate::strings;
+use crate::{World, strings};
 
 /// The shortest and the longest time that the chart spans, in microseconds.
 const SPAN_US: (u64, u64) = (2_500_000, 5_000_000);
@@ -13,14 +14,14 @@ const SPAN_US: (u64, u64) = (2_500_000, 5_000_000);
 const SERIES: [(LocalizedText, Tint); 3] =
     [(strings::SUCCEEDED, Tint::Ok), (strings::RETRIED, RETRY), (strings::FAILED, Tint::Danger)];
 
-pub(super) fn draw(history: &IncidentHistory, diagram: &mut Diagram<'_>, mut rect: Rect) {
+pub(super) fn draw(world: World<'_>, history: &IncidentHistory, diagram: &mut Diagram<'_>, mut rect: Rect) {
     let headline = rect.take_top((0.2 * rect.height).clamp(22.0, 40.0));
     let legend = rect.take_top(16.0);
     let stages = rect.take_bottom((0.22 * rect.height).clamp(22.0, 40.0));
     let until_us = (diagram.now_us() + BUCKET_US).max(SPAN_US.0);
     let axis = Lanes::rows(rect, 1).showing(until_us.saturating_sub(SPAN_US.1), until_us);
     diagram.part("purchases", |diagram| {
-        draw_headline(history, diagram, headline);
+        draw_headline(world, history, diagram, headline);
         diagram.part("charts", |diagram| {
             draw_legend(history, diagram, legend);
             draw_bars(history, diagram, &axis);
@@ -32,11 +33,14 @@ pub(super) fn draw(history: &IncidentHistory, diagram: &mut Diagram<'_>, mut rec
 }
 
 /// States the share of failures among the purchases of the chart's last two bars, unless they have since recovered.
-fn draw_headline(history: &IncidentHistory, diagram: &mut Diagram<'_>, rect: Rect) {
+fn draw_headline(world: World<'_>, history: &IncidentHistory, diagram: &mut Diagram<'_>, rect: Rect) {
     let lang = diagram.lang();
     let (ok, failed) = history.recent_purchases(diagram.now_us());
     let (text, tint) = match (ok, failed) {
         (0, 0) => (strings::HEADLINE_IDLE.get(lang).to_owned(), Tint::Neutral),
+        (_, 0) if silent_customers(world).next().is_some() => {
+            (strings::HEADLINE_PARTIAL.get(lang).to_owned(), Tint::Warn)
+        }
         (_, 0) if history.totals[2] > 0 => (strings::HEADLINE_RECOVERED.get(lang).to_owned(), Tint::Neutral),
         (_, 0) => (strings::HEADLINE_HEALTHY.get(lang).to_owned(), Tint::Neutral),
         _ => (

@@ -63,6 +63,16 @@ pub(super) fn summary(world: World<'_>, history: &IncidentHistory) -> Map<String
     ])
 }
 
+fn is_silent(world: World<'_>, node: Node<'_>, to: NodeId) -> bool {
+    node.status != Status::Up || !world.is_connected(node.id, to)
+}
+
+/// Returns the customers that are not running, or cannot reach the balancer.
+pub(super) fn silent_customers(world: World<'_>) -> impl Iterator<Item = NodeId> {
+    let customers = world.clients().filter(|node| node.role() != CONSOLE);
+    customers.filter(move |node| is_silent(world, *node, BALANCER_ID)).map(|node| node.id)
+}
+
 /// Returns the replicas through which a purchase can succeed, and the hosts and customers that cannot take part.
 fn reachability(world: World<'_>) -> Value {
     let usable = |service, callers: &[NodeId]| -> Vec<NodeId> {
@@ -76,9 +86,7 @@ fn reachability(world: World<'_>) -> Value {
     };
     let shops = usable(Service::Shop, &[BALANCER_ID]);
     let stocks = usable(Service::Stock, &shops);
-    let is_silent = |node: &Node<'_>, to| node.status != Status::Up || !world.is_connected(node.id, to);
-    let hosts = world.servers().filter(|node| node.role() == HOST && is_silent(node, MONITOR_ID));
-    let customers = world.clients().filter(|node| node.role() != CONSOLE && is_silent(node, BALANCER_ID));
+    let hosts = world.servers().filter(|node| node.role() == HOST && is_silent(world, *node, MONITOR_ID));
     let hosts: Vec<NodeId> = hosts.map(|node| node.id).collect();
     let suspect = monitor(world).and_then(|it| it.incident.host);
     json!({
@@ -86,7 +94,7 @@ fn reachability(world: World<'_>) -> Value {
         "shops": shops,
         "stocks": stocks,
         "silent_hosts": hosts,
-        "silent_customers": customers.map(|node| node.id).collect::<Vec<_>>(),
+        "silent_customers": silent_customers(world).collect::<Vec<_>>(),
     })
 }
 

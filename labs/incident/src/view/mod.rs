@@ -122,7 +122,7 @@ impl LabView for IncidentModel {
         if hosts::is_uneventful(world, history) {
             layout.shrink_hosts();
         }
-        chart::draw(history, diagram, layout.chart);
+        chart::draw(world, history, diagram, layout.chart);
         panels::draw_customers(world, diagram, &layout);
         if let Some(console) = params.console {
             diagram.node(console, layout.console, &diagram.node_style(console, NodeShape::Box));

@@ -255,6 +255,14 @@ fn chart_marks_recovery_only_once_purchases_succeed() {
 }
 
 #[test]
+fn headline_mentions_a_customer_who_cannot_buy() {
+    let session =
+        session_at(&LAB, "incident:no-redundancy;r1;s1;clients=3;@1000000crash.n3;@4000000crash.c2", 6_000_000);
+    let texts = texts_of(draw(&session, false, (860.0, 520.0), Lang::En).marks());
+    assert!(texts.contains(&"Not every customer can buy".into()), "{texts:?}");
+}
+
+#[test]
 fn services_are_small_until_one_fails() {
     for (fault, size) in [("crash.n3", (860.0, 520.0)), ("do.n3.hang", (636.0, 424.0))] {
         let [before, after] = [400_000, 510_000].map(|at_us| {
