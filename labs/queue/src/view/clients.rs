@@ -163,7 +163,9 @@ pub(super) fn draw_consumer(
                 None => Chip::new("–", partition_tint(partition)).with_state(ChipState::Absent),
             })
             .collect();
-        let caption = (strings::COMMITTED_OFFSET.get(lang), ColorToken::InkSoft);
+        let full = strings::COMMITTED_OFFSET.get(lang);
+        let fits = font::CAPTION.width_of(full) <= inside.width;
+        let caption = (if fits { full } else { strings::OFFSET_CAPTION.get(lang) }, ColorToken::InkSoft);
         draw_newest(&mut widgets, inside.take_top(CAPTIONED_ROW_HEIGHT + 2.0), caption, &chips);
     }
     let processed = history.processed.get(&id).map_or(&[][..], Vec::as_slice);
