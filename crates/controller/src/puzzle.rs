@@ -57,6 +57,8 @@ pub struct PuzzleView {
     pub position: usize,
     /// The number of those that are the user's own moves, or repeat them. The page has made any others, after a win.
     pub own_moves: usize,
+    /// Whether there is a move, or a new start, to undo.
+    pub can_undo: bool,
     /// The one-based number of the line at which a replay parts from the user's run.
     pub parting_line: Option<usize>,
     /// The number of the user's moves in words, with the best that is known.

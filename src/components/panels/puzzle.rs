@@ -307,7 +307,7 @@ fn bar(PuzzleProps { panel, view, index, .. }: &PuzzleProps, on_copy: Callback<M
     });
     html! {
         <div class="bar">
-            if !is_over { { button("btn undo", strings::UNDO, has_moved.then(|| send(Intent::Undo))) } }
+            if !is_over { { button("btn undo", strings::UNDO, view.can_undo.then(|| send(Intent::Undo))) } }
             { button("btn restart", strings::RESTART_EMBED, has_moved.then(|| send(Intent::Restart))) }
             if is_over || !view.is_puzzle {
                 { button("btn puzzle-copy", strings::COPY, (has_moved && !view.is_replay).then_some(on_copy)) }

@@ -361,3 +361,19 @@ fn embed_refuses_options_that_its_puzzle_or_lesson_would_ignore() {
         );
     }
 }
+
+#[test]
+fn start_again_can_be_undone_until_the_next_move() {
+    let mut page = won("raft", "two-leaders");
+    let solution = page.controller.puzzle_solution().cloned();
+    page.send(Intent::Restart);
+    assert!(view(&page).lines.is_empty() && view(&page).can_undo);
+    page.send(Intent::Undo);
+    assert!(view(&page).is_won);
+    assert_eq!(page.controller.puzzle_solution().cloned(), solution);
+
+    page.send(Intent::Restart);
+    page.send(view(&page).moves[0].intent.clone());
+    page.send(Intent::Undo);
+    assert!(!view(&page).is_won && !view(&page).can_undo);
+}

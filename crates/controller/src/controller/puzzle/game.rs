@@ -60,6 +60,8 @@ pub(super) struct Game {
     legal: Vec<Move>,
     /// The user's run, while the page shows a playout or the resumed clock.
     own_run: Option<Session>,
+    /// The user's run before they started again, which an undo restores until they make a move.
+    abandoned_run: Option<Session>,
     /// What the displayed run adds to a win.
     playout: Option<Playout>,
     /// The toggle that changes the next tap on a message, if one is pressed.
@@ -217,9 +219,16 @@ impl Game {
                 let own_moves = self.standing.as_ref().map_or(0, |standing| standing.move_count);
                 self.go_to(page, own_moves.saturating_sub(1));
             }
+            Intent::Undo if self.abandoned_run.is_some() => {
+                self.own_run = self.abandoned_run.take();
+                self.show_own_run(page);
+            }
             Intent::Undo | Intent::StepBack => self.go_to(page, self.position.saturating_sub(1)),
             Intent::Redo | Intent::StepForward => self.go_to(page, self.position + 1),
             Intent::Restart | Intent::StartOver => {
+                if self.puzzle.is_some() && self.position > 0 {
+                    self.abandoned_run = Some(self.own_run.as_ref().unwrap_or(&page.run.read()).fork());
+                }
                 self.go_to(page, 0);
                 self.own_run = self.puzzle.as_ref().map(Puzzle::start);
                 self.show_own_run(page);
@@ -334,6 +343,7 @@ impl Game {
             _ => refusal.message(page.environment.lang),
         });
         if result.is_ok() {
+            self.abandoned_run = None;
             (self.hint, self.toggle, page.notice, page.stepping.has_moved) =
                 (HintState::Hidden, None, None, true);
             page.selection.select(Selection::Nothing, false);

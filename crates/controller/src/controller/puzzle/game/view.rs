@@ -35,6 +35,7 @@ pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Bo
         lines: game.made[..listed_moves].iter().map(|(_, line)| line.clone()).collect(),
         position: game.position,
         own_moves,
+        can_undo: game.position > 0 || game.abandoned_run.is_some(),
         parting_line: game.playout.as_ref().and_then(Playout::parting_position),
         count: match own_moves {
             1 => presenter.text(strings::GAME_ONE_MOVE),
@@ -100,6 +101,9 @@ pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Bo
                 .messages_in_flight()
                 .filter(|it| stepping::is_ignored(session.world(), it.message_id()));
             board.ignored_messages = ignored.map(|message| message.id).collect();
+            if !board.ignored_messages.is_empty() && game.toggle.is_none() {
+                view.instruction = presenter.text(strings::GAME_IGNORED_MESSAGES);
+            }
         }
     }
     (view, board)
