@@ -325,6 +325,7 @@ fn environment(ctx: &Context<LabPage>, screen_class: ScreenClass) -> Environment
         is_phone: screen_class == ScreenClass::Phone,
         is_hidden: listeners::is_hidden(),
         prefers_reduced_motion: listeners::prefers_reduced_motion(),
+        input_time_ms: host::now_ms(),
         completed_lessons: progress::completed_lessons(),
         met_challenges: progress::met_challenges(),
     }

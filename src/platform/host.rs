@@ -72,3 +72,8 @@ pub(crate) fn is_embedded() -> bool {
 pub(super) fn root() -> Option<Element> {
     web_sys::window()?.document()?.document_element()
 }
+
+/// Returns the time since the page began to load, in milliseconds.
+pub(crate) fn now_ms() -> f64 {
+    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |clock| clock.now())
+}

@@ -153,9 +153,15 @@ impl Page {
         let was_requested = std::mem::take(&mut self.is_frame_requested);
         if was_requested {
             self.now_ms += self.frame_ms;
+            self.controller.environment.input_time_ms += self.frame_ms;
             self.input(Input::Frame(self.now_ms));
         }
         was_requested
+    }
+
+    /// Lets the user hesitate for this many milliseconds before the next input, without any frame.
+    pub fn hesitate(&mut self, duration_ms: f64) {
+        self.controller.environment.input_time_ms += duration_ms;
     }
 
     /// Lets a scheduled update of the URL happen, and returns the current history entry.

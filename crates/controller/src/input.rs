@@ -42,7 +42,7 @@ pub enum Input {
     HintFound(Response),
     /// The user closed the notice.
     DismissNotice,
-    /// An animation frame, with its timestamp in milliseconds. This is the controller's only source of time.
+    /// An animation frame, with its timestamp in milliseconds. Only frames advance playback.
     Frame(f64),
     /// [`Environment::is_hidden`] has changed.
     VisibilityChanged,
@@ -76,6 +76,8 @@ pub struct Environment {
     pub is_hidden: bool,
     /// Whether transitions jump to their end.
     pub prefers_reduced_motion: bool,
+    /// The time of the input, in milliseconds from an arbitrary start. Frames do not update it.
+    pub input_time_ms: f64,
     /// The lessons that the user has completed on this device.
     pub completed_lessons: CompletedLessons,
     /// The challenges that the user has met on this device.

@@ -76,6 +76,8 @@ pub enum Advice {
 pub(crate) enum Refusal {
     /// A press of the lab's control with this index. Its reason is shown for as long as the control cannot act.
     Press(usize),
+    /// Such a press just after another move. Its reason stands below that move's result, which has yet to be read.
+    EarlyPress(usize),
     /// A gesture, with its reason.
     Gesture(String),
     /// Earlier moves that another variant or setting has left out, with the sentence that says so.
@@ -154,9 +156,11 @@ impl Narrator {
             self.ignored_suggestions = 0;
         }
         let is_met = |id: &str| self.met.contains(lab, id);
-        let is_omission = matches!(refusal, Some(Refusal::Omission(_)));
+        let is_aside = matches!(refusal, Some(Refusal::Omission(_) | Refusal::EarlyPress(_)));
         let refusal = refusal.and_then(|refusal| match refusal {
-            Refusal::Press(index) => Some(script.refusal(session, *index, lang)?.text()),
+            Refusal::Press(index) | Refusal::EarlyPress(index) => {
+                Some(script.refusal(session, *index, lang)?.text())
+            }
             Refusal::Gesture(reason) | Refusal::Omission(reason) => Some(reason.clone()),
         });
         let is_finished = !has_next_move && story.next_stop(session).is_none();
@@ -175,7 +179,7 @@ impl Narrator {
         let remarks = story.remarks(script, session, lang);
         let view = NarratorView {
             sentence: match &refusal {
-                Some(reason) if !is_omission => Some(Remark::refusal(reason)),
+                Some(reason) if !is_aside => Some(Remark::refusal(reason)),
                 _ if has_next_move => {
                     story.brief_move(script, session, lang).or_else(|| remarks.first().cloned())
                 }

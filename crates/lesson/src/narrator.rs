@@ -33,7 +33,7 @@ use faultscope_framework::run::focus::FocusNote;
 use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText};
+use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_sim::{Action, SimState};
 
 use self::condition::{Context, Line, Role};
@@ -177,10 +177,8 @@ struct Acknowledgement {
     own: LocalizedString,
     /// For the time in which the move plays.
     brief: LocalizedString,
-    /// What a repair, a setting or a burst of moves has changed, which its result may not mention.
-    change: Option<LocalizedString>,
-    /// The words that stand for `change` before a long result.
-    brief_change: LocalizedText,
+    /// For the place before the result, which may not mention the move.
+    cause: LocalizedString,
     /// The line of the script that has `own`, if any.
     line: Option<usize>,
     /// Whether `own` says more than the move's general name.
@@ -194,7 +192,11 @@ struct Acknowledgement {
     /// Whether it switched the variant.
     is_switch: bool,
     /// Whether it crashed or froze one node.
-    is_fault: bool,
+    stops_node: bool,
+    /// Whether it, or a move of its burst, gives a node a command.
+    has_request: bool,
+    /// Whether it, or a move of its burst, is a fault.
+    has_fault: bool,
     /// Whether it ends a burst.
     is_burst: bool,
 }
@@ -208,6 +210,8 @@ pub struct Story {
     button: Option<String>,
     /// The events to tell, in order.
     events: Vec<Event>,
+    /// The outcome of another move of the same burst, which is told with the result.
+    second_outcome: Option<Event>,
     /// The position from which the result is known. It is not after `rest`.
     result: CursorPosition,
     /// The position from which the run rests, or only repeats itself.
@@ -262,8 +266,9 @@ impl Story {
             judge(&forecast, &mut open);
         }
         let changed = forecast.changed_requests(script.start_actions(session));
-        let mut events = event::choose(script, &forecast, session, changed.last());
-        let told_step = events.iter().map(Event::last_step).fold(forecast.move_step(), u64::max);
+        let (mut events, mut second_outcome) = event::choose(script, &forecast, session, changed.last());
+        let told_step =
+            events.iter().chain(&second_outcome).map(Event::last_step).fold(forecast.move_step(), u64::max);
         let is_own_setup = linked.is_some().then_some(log.is_own_setup);
         let acknowledgement = fault_words.or_else(|| {
             Some(acknowledge(
@@ -302,8 +307,10 @@ impl Story {
         let is_situation_new = (is_decisive && is_replayed)
             || own.first().and_then(|made| earlier_situation(script, &forecast, made)) != at_rest;
         if is_situation_new && is_decisive {
-            for event in &mut events {
-                event.is_second_outcome = event.is_outcome && general::is_burst_with_request(&forecast);
+            for event in events.iter_mut().filter(|event| event.is_outcome) {
+                if general::is_burst_with_request(&forecast) {
+                    second_outcome = Some(event.clone());
+                }
                 event.is_outcome = false;
             }
         }
@@ -316,6 +323,7 @@ impl Story {
             acknowledgement,
             button,
             events,
+            second_outcome,
             result,
             rest,
             rest_line,
@@ -384,9 +392,8 @@ impl Story {
         }
         remarks.extend(self.events.iter().filter(|event| event.step() <= session.step()).map(|event| {
             let clause = event.clause(session.step(), session, lang);
-            let is_superseded = event.superseded_step.is_some_and(|step| step <= session.step());
             Remark {
-                is_superseded,
+                is_superseded: event.is_superseded_at(session.step()),
                 ..Remark::new(RemarkKind::Event(event.step()), event.line, &clause, voice)
             }
         }));
@@ -572,30 +579,31 @@ fn acknowledge(
     };
     let name = LocalizedString::from_fn(&|lang| general::describe_kind(script, forecast, &made.kind, lang));
     let (is_outcome, is_linked) = (line.is_some_and(|it| it.is_outcome), is_own_setup.is_some());
+    let short = if is_brief(&own) { &own } else { &name };
+    let brief = if is_outcome || is_linked || has_command { &own } else { short };
+    let cause = match made.kind {
+        MoveKind::Change(..) => name.clone(),
+        _ => general::describe_repair(forecast, made).unwrap_or_else(|| short.clone()),
+    };
+    let burst_actions = || forecast.burst().into_iter().flat_map(Move::actions);
     let mut acknowledgement = Acknowledgement {
         full: general::mention_replay(own.clone(), script, session, made, changed_requests),
-        change: match made.kind {
-            MoveKind::Change(..) => Some(name.clone()),
-            _ => general::describe_repair(forecast, made),
-        },
-        brief_change: match made.kind {
-            MoveKind::Change(..) => strings::NARRATOR_AFTER_CHANGE,
-            _ => strings::NARRATOR_AFTER_REPAIR,
-        },
+        cause,
         has_reason: own != name,
-        brief: if is_brief(&own) || is_outcome || is_linked || has_command { own.clone() } else { name },
+        brief: brief.clone(),
         own,
         line: line.map(|it| it.number),
         is_outcome,
         is_linked,
-        is_fault: matches!(made.actions(), [only] if matches!(only.action, Action::Crash { .. } | Action::Pause(_))),
+        stops_node: matches!(made.actions(), [only] if matches!(only.action, Action::Crash { .. } | Action::Pause(_))),
+        has_request: burst_actions().any(general::is_command),
+        has_fault: burst_actions().any(|it| forecast::is_fault(&it.action)),
         is_burst: forecast.burst().len() > 1,
         is_replayed: matches!(made.kind, MoveKind::Change(..)),
         is_switch: matches!(made.kind, MoveKind::Change(VARIANT_KEY, _)),
     };
     if let Some(burst) = general::describe_burst(forecast) {
-        acknowledgement.brief_change = strings::NARRATOR_AFTER_MOVES;
-        acknowledgement.change = Some(burst.clone());
+        acknowledgement.cause = burst.clone();
         // The words about one move would hide what the faults before it have caused.
         if !is_outcome || !forecast.burst().iter().all(|it| general::has_command(it.actions())) {
             acknowledgement.own = burst;

@@ -242,7 +242,7 @@ impl SpacetimeCanvas {
 
     /// Collects and paints the visible window, and updates the caption.
     fn paint(&self) {
-        let started_ms = now_ms();
+        let started_ms = host::now_ms();
         let mut state = self.state.borrow_mut();
         let Some((handle, window)) = state.handle.clone().zip(state.window) else { return };
         if state.size.0 <= 0.0 {
@@ -283,7 +283,7 @@ impl SpacetimeCanvas {
         drop(state);
         self.set_caption(&self.caption, caption);
         self.update_cursor(&session);
-        self.paint_ms.set(now_ms() - started_ms);
+        self.paint_ms.set(host::now_ms() - started_ms);
     }
 
     fn paint_scene(&self, scene: &Scene, theme: Theme, scale: f64) -> Result<(), JsValue> {
@@ -895,8 +895,4 @@ pub(super) fn set_style(element: &HtmlElement, name: &str, value: &str) {
     if element.style().set_property(name, value).is_err() {
         web_sys::console::warn_2(&"failed to set style property".into(), &name.into());
     }
-}
-
-fn now_ms() -> f64 {
-    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |clock| clock.now())
 }

@@ -30,6 +30,9 @@ const RESULT_DUE_US: u64 = 5_700_000;
 const MIN_SHARE_US: u64 = 750_000;
 /// The share that remains for a stop if earlier ones need more, in microseconds.
 const MIN_BORROWED_SHARE_US: u64 = 600_000;
+/// The time after a move within which another joins its burst even if the run rests, in milliseconds. The first result
+/// cannot have been read by then.
+const BURST_GAP_MS: f64 = 1_200.0;
 /// The number of stops that are expected after the last move of a press, before its story is known.
 const EXPECTED_STOPS: usize = 2;
 
@@ -55,6 +58,8 @@ pub(super) struct UserMoves {
     pub(super) pending_start: Option<PendingStart>,
     /// The step, and whether playback ran, when the narrator last spoke. Nothing else changes its words within a frame.
     narrated: Option<(u64, bool)>,
+    /// The time of the input that made the latest move, in milliseconds.
+    moved_ms: Option<f64>,
     /// The real time for which the latest move or press has played, in microseconds.
     pub(super) played_us: u64,
     /// The part of that time before the press made its fault, and the sentence named it.
@@ -260,6 +265,9 @@ impl Controller {
             Refusal::Press(index) => {
                 has_come_to_rest || narrator.script.refusal(&session, *index, self.environment.lang).is_none()
             }
+            Refusal::EarlyPress(index) => {
+                narrator.script.refusal(&session, *index, self.environment.lang).is_none()
+            }
             Refusal::Gesture(reason) => {
                 has_come_to_rest || (self.figure.is_none() && shown_us > 2 * reading_us(reason))
             }
@@ -399,7 +407,9 @@ impl Controller {
         (self.moves.played_us, self.moves.waited_us) = (0, 0);
         self.moves.plan.clear();
         // The moves of a figure's button follow each other closely by its author's design.
-        let is_early = kind.is_some() && self.figure.is_none() && !self.narrator_view().is_finished;
+        let is_unread = !self.narrator_view().is_finished || self.has_just_moved();
+        let is_early = kind.is_some() && self.figure.is_none() && is_unread;
+        self.moves.moved_ms = kind.is_some().then_some(self.environment.input_time_ms);
         self.moves.log.record(kind, &self.run.read());
         if is_early {
             self.moves.log.mark_early();
@@ -408,12 +418,19 @@ impl Controller {
         self.forget_story();
     }
 
+    /// Returns whether the input being handled follows the latest move too closely for its result to have been read.
+    fn has_just_moved(&self) -> bool {
+        self.moves.moved_ms.is_some_and(|moved_ms| self.environment.input_time_ms - moved_ms < BURST_GAP_MS)
+    }
+
     /// Presses the button at `index` among the lab's controls. If it cannot act yet but soon can, the cursor skips to that
     /// moment. In *Play*, a fault also makes the requests that it needs.
     pub(super) fn press(&mut self, index: usize) {
         let is_repeated = self.has_pending_fault() && self.moves.pressed == index;
         self.hasten_fault(&[]);
         if is_repeated {
+            // The passage that has been skipped counts as played, so that the rest comes sooner.
+            self.moves.played_us = self.moves.played_us.max(FIRST_STOP_US.1);
             return self.play();
         }
         let omission = self.start_missing_traffic(index);
@@ -426,7 +443,11 @@ impl Controller {
         if plan.is_empty() {
             let reason = script.refusal(&session, index, self.environment.lang);
             drop(session);
+            let has_unread_result = self.narrator_view().is_finished && self.has_just_moved();
             return match self.script() {
+                Some(_) if has_unread_result && self.figure.is_none() => {
+                    self.moves.refusal = Some(Refusal::EarlyPress(index));
+                }
                 Some(_) => self.moves.refusal = Some(Refusal::Press(index)),
                 None => self.notice = reason.map(|reason| reason.text().into()),
             };

@@ -71,6 +71,7 @@ impl NarratedPage for Page {
                 |it: &Remark| matches!(it.kind, RemarkKind::Event(step) if step > self.session().step());
             assert!(!self.remarks().iter().any(is_early), "{}", self.said());
         }
+        self.hesitate((end_ms - self.now_ms).max(0.0));
     }
 
     fn wait_for_message(&mut self, name: &str, to: NodeId) -> (u64, Action) {
@@ -649,6 +650,7 @@ fn large_sentences(page: &mut Page, intent: Intent) -> Vec<String> {
             since_ms = page.now_ms;
         }
     }
+    page.hesitate(RESPONSE_MS);
     texts
 }
 
@@ -750,9 +752,7 @@ fn result_of_a_long_story_comes_within_seven_seconds() {
 #[test]
 fn request_after_a_fault_keeps_the_fault_in_the_sentence() {
     let mut page = play("lock");
-    let script = Script::parse(&crate::driver::narrator_text("lock")).unwrap();
-    let index = script.control_ids(&page.session()).iter().position(|id| id == "freeze-holder").unwrap();
-    page.send(Intent::Press(index));
+    page.send(Intent::Press(index_of("lock", "freeze-holder")));
     page.listen(7);
     assert!(page.said().starts_with("You froze the lock holder, Client c1."), "{}", page.said());
     assert_ne!(page.controller.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
@@ -796,6 +796,7 @@ fn result_of(page: &mut Page, moves: &[Intent]) -> String {
         while page.now_ms < next_ms && page.frame() {}
     }
     page.wait_until(|page| page.controller.narrator_view().is_finished);
+    page.hesitate(RESPONSE_MS);
     large_sentence(page)
 }
 
@@ -938,7 +939,7 @@ fn long_result_of_a_burst_still_names_its_faults() {
     let result = result_of(&mut play("election"), &[fault("crash.n5"), fault("cut.n1_n2")]);
     assert_says(&result, &["You crashed n5", "n1 and n2", "believes that it leads"]);
     let result = result_of(&mut play("replication"), &[Intent::Press(0), fault("crash.n1")]);
-    assert_says(&result, &["then crashed n1", "n2 acknowledges"]);
+    assert_says(&result, &["With n1 down, n2 takes over", "n2 acknowledges"]);
 }
 
 #[test]
@@ -947,4 +948,74 @@ fn repair_of_a_crash_and_a_partition_names_both() {
     result_of(&mut page, &[fault("crash.n5")]);
     result_of(&mut page, &[fault("cut.n4")]);
     assert_says(&result_of(&mut page, &[Intent::Press(HEAL)]), &["The partition is healed, and n5 is back."]);
+}
+
+#[test]
+fn quick_move_after_one_that_rests_at_once_is_in_its_burst() {
+    let mut page = play("isolation");
+    let result = result_of(&mut page, &[fault("crash.n1"), fault("crash.c2")]);
+    assert_says(&result, &["You crashed the database, then crashed Bob."]);
+    assert!(!result_of(&mut page, &[fault("crash.c1")]).contains("then"));
+}
+
+#[test]
+fn result_of_a_fault_follows_its_name() {
+    assert_says(&result_of(&mut play("raft"), &[fault("cut.n3")]), &["You cut off n3. n1 "]);
+    let result = result_of(&mut play("cache"), &[Intent::Press(index_of("cache", "crash-writer"))]);
+    assert_says(&result, &["You crashed the writer before its delete", "The cache is stale"]);
+}
+
+#[test]
+fn result_that_names_its_move_stands_alone() {
+    assert!(result_of(&mut play("commit"), &[fault("crash.n3")]).starts_with("Bank B is down"));
+    assert!(result_of(&mut play("ring"), &[Intent::Press(ADD_SERVER)]).starts_with("cache-4 has joined"));
+}
+
+fn index_of(lab: &str, id: &str) -> usize {
+    let script = Script::parse(&crate::driver::narrator_text(lab)).unwrap();
+    script.control_ids(&play(lab).session()).iter().position(|own| own == id).unwrap()
+}
+
+#[test]
+fn two_joins_and_a_leave_name_the_server_that_stays() {
+    let moves = [ADD_SERVER, ADD_SERVER, REMOVE_SERVER].map(Intent::Press);
+    let result = result_of(&mut play("ring"), &moves);
+    assert_says(&result, &["cache-5 has joined", "Next: cache-5 has left", "cache-4 stays"]);
+}
+
+#[test]
+fn burst_counts_the_presses_of_each_button() {
+    let result = result_of(&mut play("commit"), &[TRANSFER, VOTE_NO].map(Intent::Press));
+    assert_says(&result, &["You chose “Transfer”, then “Make a bank vote NO”.", "commits. Next: The one NO"]);
+    let write = Intent::Press(index_of("raft", "write"));
+    let result = result_of(&mut play("raft"), &[write.clone(), write, fault("crash.n5")]);
+    assert_says(&result, &["You chose “Send a write” twice, then crashed n5."]);
+}
+
+#[test]
+fn refusal_does_not_hide_an_unread_result() {
+    let mut page = play("raft");
+    result_of(&mut page, &[Intent::Press(PARTITION)]);
+    let result = result_of(&mut page, &[fault("crash.n2"), Intent::Press(PARTITION)]);
+    assert_says(&result, &["You crashed n2."]);
+    assert_says(page.controller.narrator_view().aside().unwrap(), &["already partitioned"]);
+}
+
+#[test]
+fn heal_that_deposes_a_leader_names_the_new_one() {
+    let mut page = play("raft");
+    result_of(&mut page, &[Intent::Press(PARTITION)]);
+    let result = result_of(&mut page, &[Intent::Press(HEAL)]);
+    assert_says(
+        &result,
+        &["The partition is healed.", "steps down", "n5 has won term 2, and is the only leader"],
+    );
+}
+
+#[test]
+fn increment_beside_a_crashed_client_names_the_other() {
+    let mut page = play("lock");
+    result_of(&mut page, &[fault("crash.c1")]);
+    let result = result_of(&mut page, &[Intent::Press(index_of("lock", "increment"))]);
+    assert_says(&result, &["Client c2 took the lock and raised the counter to 2"]);
 }

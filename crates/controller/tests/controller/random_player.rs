@@ -136,8 +136,8 @@ fn shrinking_keeps_only_what_a_failure_needs() {
 }
 
 /// These games once drew a typed key on another server's arc or a message in two places, ignored a drag, said an identifier,
-/// used straight quotation marks, clipped a request, left no key to tap, skipped ahead at the start of a drag, or queued an
-/// overdue message too early.
+/// used straight quotation marks, clipped a request, left no key to tap, skipped ahead at the start of a drag, queued an
+/// overdue message too early, or answered a repeated press late.
 #[test]
 fn reported_games_keep_the_invariants() {
     for (lab, seed) in [
@@ -162,6 +162,7 @@ fn reported_games_keep_the_invariants() {
         ("broadcast", 103),
         ("broadcast", 786),
         ("replication", 248),
+        ("lock", 53),
     ] {
         let outcome =
             Game::play(faultscope_catalogue::lab(lab).unwrap(), seed, &draw_moves(seed, MOVES_PER_GAME));

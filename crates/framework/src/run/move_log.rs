@@ -172,7 +172,7 @@ pub struct Move {
     pub at_us: u64,
     /// The actions that had been applied when it was complete.
     pub history: Vec<ScheduledAction>,
-    /// Whether the effects of the move before it were still playing.
+    /// Whether the move before it was still playing, or its result had only just appeared.
     pub is_early: bool,
 }
 
@@ -257,7 +257,7 @@ impl MoveLog {
         self.moves.drain(..self.moves.len().saturating_sub(MAX_MOVES));
     }
 
-    /// Notes that the latest move was made before the run had come to rest.
+    /// Notes that the latest move [is early](Move::is_early).
     pub fn mark_early(&mut self) {
         if let Some(latest) = self.moves.last_mut() {
             latest.is_early = true;

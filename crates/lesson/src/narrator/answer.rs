@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText};
 
@@ -12,8 +13,8 @@ use crate::strings;
 
 /// The length of a sentence that fits a figure's bar, or three lines on a phone, in Latin characters.
 const MAX_COLUMNS: usize = 130;
-/// That of the answer to a burst of moves, which is set in smaller type.
-const MAX_BURST_COLUMNS: usize = 220;
+/// The length of a move and its results together, which are set in smaller type and have five lines on a phone.
+const MAX_ANSWER_COLUMNS: usize = 220;
 
 impl Remark {
     /// Returns whether the sentence has at most 130 characters. A Chinese one counts twice.
@@ -26,10 +27,20 @@ impl Remark {
         text.chars().count() + text.matches(is_chinese).count()
     }
 
+    fn nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.text.0.iter().filter_map(|(role, _)| match role {
+            Role::Node(node) => Some(*node),
+            _ => None,
+        })
+    }
+
+    fn names(&self, node: NodeId) -> bool {
+        self.nodes().any(|own| own == node)
+    }
+
     /// Returns whether the sentence names every node that `other` does, or `None` if that names none.
     fn names_nodes_of(&self, other: &Self) -> Option<bool> {
-        let nodes = other.text.0.iter().filter(|(role, _)| matches!(role, Role::Node(_)));
-        nodes.map(|(role, _)| self.text.0.iter().any(|(own, _)| own == role)).min()
+        other.nodes().map(|node| self.names(node)).min()
     }
 
     /// Puts a few words before this sentence, whatever its length.
@@ -42,6 +53,11 @@ impl Remark {
     /// Puts `first` before this sentence, if both fit.
     fn after(&self, first: &Self, lang: Lang) -> Option<Self> {
         Some(self.joined_after(first, lang)).filter(Self::fits)
+    }
+
+    /// Puts `second` after this sentence, whatever their length.
+    fn followed_by(&self, second: &Self, lang: Lang) -> Self {
+        Self { text: second.joined_after(self, lang).text, ..*self }
     }
 
     /// Puts `first` before this sentence, whatever their length.
@@ -59,6 +75,20 @@ impl Remark {
 }
 
 impl Acknowledgement {
+    /// Returns whether `result` already says what the move's `words` do. "n2 is down" implies "You crashed n2", and "c1 reads 2"
+    /// implies "You asked c1 to read".
+    fn is_implied_by(&self, result: &Remark, words: &Remark) -> bool {
+        if self.is_burst {
+            return false;
+        }
+        if self.has_request && !self.has_fault {
+            return matches!(result.kind, RemarkKind::Event(_)) && result.names_nodes_of(words) == Some(true);
+        }
+        let subject = result.text.0.iter().find(|(_, span)| !span.is_empty()).map(|(role, _)| role);
+        let is_about_node = matches!(subject, Some(Role::Node(node)) if words.nodes().eq([*node]));
+        self.stops_node && !self.has_reason && is_about_node
+    }
+
     pub(super) fn remark(&self, clause: &LocalizedString, voice: Voice<'_>) -> Remark {
         Remark::new(RemarkKind::Move, self.line, clause.get(voice.lang), voice)
     }
@@ -75,12 +105,14 @@ fn situation_among(remarks: &[Remark]) -> Option<&Remark> {
     remarks.last().filter(|it| it.kind == RemarkKind::Situation && it.line.is_some())
 }
 
-/// Returns an event as a result, once it is among the `remarks`.
-fn as_result(event: &Event, remarks: &[Remark], voice: Voice<'_>) -> Option<Remark> {
-    let remark =
-        remarks.iter().find(|it| (it.kind, it.line) == (RemarkKind::Event(event.step()), event.line))?;
-    let clause = event.as_result().clause(voice.session.step(), voice.session, voice.lang);
-    Some(Remark { text: Remark::new(remark.kind, remark.line, &clause, voice).text, ..*remark })
+/// Returns an event as a result.
+fn as_result(event: &Event, voice: Voice<'_>) -> Remark {
+    let step = voice.session.step();
+    let clause = event.as_result().clause(step, voice.session, voice.lang);
+    Remark {
+        is_superseded: event.is_superseded_at(step),
+        ..Remark::new(RemarkKind::Event(event.step()), event.line, &clause, voice)
+    }
 }
 
 impl Story {
@@ -90,7 +122,7 @@ impl Story {
     }
 
     /// Returns the large sentence of *Play*, given the [remarks](Self::remarks) at the session's cursor: the opening, the move
-    /// while it plays, and then its result. `docs/reference/narrator.md` has the order of preference.
+    /// while it plays, and then the move with its result. `docs/reference/narrator.md` has the order of preference.
     pub fn answer(
         &self,
         remarks: &[Remark],
@@ -99,23 +131,57 @@ impl Story {
         lang: Lang,
     ) -> Option<Remark> {
         let voice = Voice { script, session, lang };
-        let change = self.acknowledgement.as_ref().and_then(|it| Some(it.remark(it.change.as_ref()?, voice)));
-        self.two_results(remarks, voice).or_else(|| self.answer_after(change.as_ref(), remarks, voice))
+        let cause = self.acknowledgement.as_ref().map(|made| made.remark(&made.cause, voice));
+        let two_results = cause.as_ref().and_then(|cause| self.two_results(cause, remarks, voice));
+        two_results.or_else(|| self.answer_after(cause.as_ref(), remarks, voice))
     }
 
-    /// Returns the answer to a burst whose moves have had different results, once the run rests and if both fit.
-    fn two_results(&self, remarks: &[Remark], voice: Voice<'_>) -> Option<Remark> {
-        let event = self.events.iter().find(|it| it.is_second_outcome)?;
+    /// Returns the [answer](Self::answer) without the move that is put before it.
+    pub(super) fn bare_answer(
+        &self,
+        remarks: &[Remark],
+        script: &Script,
+        session: &Session,
+        lang: Lang,
+    ) -> Option<Remark> {
+        self.answer_after(None, remarks, Voice { script, session, lang })
+    }
+
+    /// Returns the answer to moves that have had two different results, once the run rests and if both fit.
+    fn two_results(&self, cause: &Remark, remarks: &[Remark], voice: Voice<'_>) -> Option<Remark> {
+        let made = self.acknowledgement.as_ref().filter(|made| !made.is_linked)?;
         if self.next_stop(voice.session).is_some() || self.has_moved_on(remarks, voice) {
             return None;
         }
-        let (main, second) = (self.answer_after(None, remarks, voice)?, as_result(event, remarks, voice)?);
-        let both = match main.kind {
-            _ if main.line == second.line => return None,
-            RemarkKind::Event(step) if event.step() < step => main.joined_after(&second, voice.lang),
-            _ => Remark { text: second.joined_after(&main, voice.lang).text, ..main },
+        let (situation, lang) = (situation_among(remarks), voice.lang);
+        let main = match result_event(&self.events) {
+            Some(event) => as_result(event, voice),
+            None => situation?.clone(),
         };
-        (both.columns() <= MAX_BURST_COLUMNS).then_some(both)
+        let both = match (&self.second_outcome, main.kind) {
+            (Some(event), _) if event.line == main.line => return None,
+            (Some(event), RemarkKind::Event(step)) if step <= event.step() => {
+                main.followed_by(&as_result(event, voice).with_prefix(strings::NARRATOR_NEXT, lang), lang)
+            }
+            (Some(event), RemarkKind::Event(_)) => {
+                main.with_prefix(strings::NARRATOR_NEXT, lang).joined_after(&as_result(event, voice), lang)
+            }
+            (Some(event), _) => main.joined_after(&as_result(event, voice), lang),
+            // The outcome of a request says nothing of a fault beside it, and a fault may reach further than its outcome says.
+            (None, RemarkKind::Event(_)) if made.has_fault && self.is_situation_new => {
+                let is_told = |node| main.names(node) || (cause.names(node) && !made.has_request);
+                let situation = situation.filter(|it| !it.nodes().all(is_told))?;
+                main.followed_by(situation, lang)
+            }
+            (None, _) => return None,
+        };
+        let with_cause = both.joined_after(cause, lang);
+        if with_cause.columns() <= MAX_ANSWER_COLUMNS {
+            return Some(with_cause);
+        }
+        // The outcome of a request says what was requested, so only the faulty nodes must still be named.
+        let names_cause = !made.has_fault || both.names_nodes_of(cause) == Some(true);
+        (names_cause && both.columns() <= MAX_ANSWER_COLUMNS).then_some(both)
     }
 
     /// Returns whether the run has come to another situation since its result.
@@ -124,21 +190,25 @@ impl Story {
             .is_some_and(|it| it.line != self.rest_line || self.is_outdated(voice.script, voice.session))
     }
 
-    /// Returns the answer. `change` comes before a result that does not mention it, in short unless both fit.
-    fn answer_after(&self, change: Option<&Remark>, remarks: &[Remark], voice: Voice<'_>) -> Option<Remark> {
+    /// Returns the answer, in which `cause` comes before the result.
+    fn answer_after(&self, cause: Option<&Remark>, remarks: &[Remark], voice: Voice<'_>) -> Option<Remark> {
         let Voice { script, session, lang } = voice;
         let Some(made) = &self.acknowledgement else {
             return remarks.last().filter(|it| it.fits()).or_else(|| remarks.first()).cloned();
         };
-        let introduce = |result: &Remark| match change.filter(|it| result.names_nodes_of(it) != Some(true)) {
-            Some(change) => {
-                let both = result.joined_after(change, lang);
-                let max_columns = if made.is_burst { MAX_BURST_COLUMNS } else { MAX_COLUMNS };
-                if both.columns() <= max_columns { both } else { result.with_prefix(made.brief_change, lang) }
+        let introduce = |result: &Remark| {
+            let Some(cause) = cause.filter(|cause| !made.is_linked && !made.is_implied_by(result, cause))
+            else {
+                return result.clone();
+            };
+            let both = result.joined_after(cause, lang);
+            if both.columns() <= MAX_ANSWER_COLUMNS {
+                both
+            } else {
+                result.with_prefix(strings::NARRATOR_AFTER_MOVES, lang)
             }
-            None => result.clone(),
         };
-        let told = |event: &Event| as_result(event, remarks, voice);
+        let told = |event: &Event| (event.step() <= session.step()).then(|| as_result(event, voice));
         let result = result_event(&self.events);
         if self.next_stop(session).is_some() {
             let early = match result {
@@ -156,9 +226,8 @@ impl Story {
             return told(event).as_ref().map(introduce);
         }
         let mut action = made.remark(&made.own, voice);
-        if let Some(change) = change.filter(|it| !made.has_reason && action.names_nodes_of(it) == Some(false))
-        {
-            action.clone_from(change);
+        if let Some(cause) = cause.filter(|it| !made.has_reason && action.names_nodes_of(it) == Some(false)) {
+            action.clone_from(cause);
         }
         if made.is_switch && !action.fits() {
             // An opening without conditions gives the variant's idea in fewer words.
@@ -172,16 +241,25 @@ impl Story {
             _ if made.is_outcome => action,
             (Some(situation), _) if self.is_situation_new => {
                 // "n2 is down" already tells the move.
-                let is_implied =
-                    change.is_none() && !made.has_reason && situation.names_nodes_of(&action) == Some(true);
-                let is_move_unread =
-                    self.events.is_empty() && !made.is_linked && !(made.is_fault && is_implied);
+                let is_implied = match cause {
+                    Some(cause) => made.is_implied_by(situation, cause),
+                    None => {
+                        made.stops_node && !made.has_reason && situation.names_nodes_of(&action) == Some(true)
+                    }
+                };
+                let is_move_unread = self.events.is_empty() && !made.is_linked && !is_implied;
                 situation
                     .after(&action, lang)
                     .filter(|_| is_move_unread)
                     .unwrap_or_else(|| introduce(situation))
             }
-            (_, Some(event)) => introduce(&event),
+            (None, Some(event)) => introduce(&event),
+            // An event that is no outcome does not say how things stand.
+            (Some(situation), Some(event)) => {
+                let alone = introduce(&event);
+                let both = alone.followed_by(situation, lang);
+                if cause.is_some() && both.columns() <= MAX_ANSWER_COLUMNS { both } else { alone }
+            }
             (Some(situation), None) => {
                 // A replay may have changed what the situation does not mention.
                 let old = if made.is_replayed {
@@ -192,11 +270,17 @@ impl Story {
                         ..situation.with_prefix(strings::NARRATOR_AS_BEFORE, lang)
                     }
                 };
-                match old.after(&action, lang) {
-                    both if !made.has_reason => both.unwrap_or(old),
-                    // A few words seldom say why nothing has changed.
-                    Some(both) if is_brief(&made.own) => Remark { text: both.text, ..action },
-                    _ => action,
+                let both = old.joined_after(&action, lang);
+                // A figure has less room, and there a reason of more than a few words is enough.
+                let has_room = match cause {
+                    Some(_) => both.columns() <= MAX_ANSWER_COLUMNS,
+                    None => both.fits() && (!made.has_reason || is_brief(&made.own)),
+                };
+                match (has_room, made.has_reason) {
+                    (true, true) => Remark { text: both.text, ..action },
+                    (true, false) => both,
+                    (false, true) => action,
+                    (false, false) => introduce(&old),
                 }
             }
             (None, None) => remarks.last()?.after(&action, lang).unwrap_or(action),
@@ -209,7 +293,7 @@ impl Story {
         let remark = if self.next_stop(session).is_some() {
             self.latest_remark(&remarks, |_| true).cloned()
         } else {
-            self.answer_after(None, &remarks, Voice { script, session, lang })
+            self.bare_answer(&remarks, script, session, lang)
         };
         remark.as_ref().map(Remark::text).unwrap_or_default()
     }

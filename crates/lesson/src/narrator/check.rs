@@ -45,6 +45,8 @@ pub struct Report {
     pub remarks: Vec<Remark>,
     /// The large sentence.
     pub answer: Option<Remark>,
+    /// Whether the result in it, without the move before that, does not [fit](Remark::fits).
+    is_long: bool,
     /// The numbers in it that can be checked neither from a phone's picture nor with one tap.
     pub unverifiable_numbers: Vec<String>,
     /// The ids of the challenges that the move meets.
@@ -57,9 +59,9 @@ impl Report {
         self.answer.as_ref().is_some_and(|it| it.kind == RemarkKind::Unchanged)
     }
 
-    /// Returns whether the large sentence does not [fit](Remark::fits).
-    pub fn is_long(&self) -> bool {
-        self.answer.as_ref().is_some_and(|it| !it.fits())
+    /// Returns whether the result in the large sentence, without the move before it, does not [fit](Remark::fits).
+    pub const fn is_long(&self) -> bool {
+        self.is_long
     }
 
     /// Returns whether the script has nothing to say about what came of the move.
@@ -157,6 +159,8 @@ impl<'a> Visitor<'a> {
         let is_met = |id: &str| self.has_met(id) || met.iter().any(|met| met == id);
         let mut remarks = story.remarks(self.script, &rested, self.lang);
         let answer = story.answer(&remarks, self.script, &rested, self.lang);
+        let is_long =
+            story.bare_answer(&remarks, self.script, &rested, self.lang).is_some_and(|it| !it.fits());
         remarks.extend(story.suggestion(self.script, &rested, &is_met, self.lang).map(|(remark, _)| remark));
         let made = self.latest.as_ref().map(|(_, kind)| kind);
         let unverifiable_numbers = answer
@@ -167,6 +171,7 @@ impl<'a> Visitor<'a> {
             moves: std::mem::take(&mut self.moves).join("; "),
             remarks,
             answer,
+            is_long,
             unverifiable_numbers,
             met,
         }

@@ -51,8 +51,6 @@ pub(super) struct Event {
     pub(super) is_violation: bool,
     /// Whether it is the main one of the move's consequences that the script marks as an `outcome`.
     pub(super) is_outcome: bool,
-    /// Whether it is the outcome of another move of the same burst, and so is told with the result.
-    pub(super) is_second_outcome: bool,
     /// Whether it is no result of the move. Usually, its line would also have been told without that: at the same time, if the
     /// move is a request.
     pub(super) is_routine: bool,
@@ -82,6 +80,11 @@ impl Event {
     /// Returns the step of the last occurrence, from which the clause is complete.
     pub(super) fn last_step(&self) -> u64 {
         self.occurrences.last().map_or_else(|| self.step(), |(step, _)| *step)
+    }
+
+    /// Returns whether its node has done more by `step`.
+    pub(super) fn is_superseded_at(&self, step: u64) -> bool {
+        self.superseded_step.is_some_and(|superseded| superseded <= step)
     }
 
     /// Returns the clause about the occurrences up to `step`.
@@ -140,12 +143,13 @@ fn role_of(key: &str) -> Option<usize> {
 /// consequences, and then those whose lines come first.
 /// `present` is the user's session, whose cursor may be beyond the forecast. The events of `changed`, a replayed request
 /// with another outcome, displace all but violations and the outcome.
+/// After a burst with a request, also returns the outcome of another of its moves, if there is one.
 pub(super) fn choose(
     script: &Script,
     forecast: &Forecast<'_>,
     present: &Session,
     changed: Option<&Request>,
-) -> Vec<Event> {
+) -> (Vec<Event>, Option<Event>) {
     let session = forecast.session();
     let lines: Vec<&Line> =
         script.lines(Role::Event, session).chain(script.lines(Role::Scope, session)).collect();
@@ -172,7 +176,6 @@ pub(super) fn choose(
                 position: run.position_after(step),
                 is_violation: true,
                 is_outcome: false,
-                is_second_outcome: false,
                 is_routine: false,
                 label: None,
                 text: general::describe_violation(run, property),
@@ -202,19 +205,19 @@ pub(super) fn choose(
     let outcomes =
         events.iter().filter(|it| is_marked(it) && !is_unrelated(it) && it.prefix != Some(Prefix::Replay));
     let outcomes: Vec<&Event> = outcomes.collect();
-    if let Some(line) = main_outcome(&outcomes, is_request) {
-        let second_line = if !general::is_burst_with_request(forecast) {
-            None
-        } else if events.iter().any(|event| event.is_violation) {
-            // The violation takes the place of the main outcome.
-            Some(line)
-        } else {
-            second_outcome(&outcomes, line, forecast)
-        };
-        for event in &mut events {
-            event.is_outcome = event.line == Some(line);
-            event.is_second_outcome = second_line.is_some() && event.line == second_line;
-        }
+    let main_line = main_outcome(&outcomes, is_request);
+    let mut second = None;
+    if general::is_burst_with_request(forecast) {
+        // A violation takes the place of the main outcome.
+        let told_line = main_line.filter(|_| !events.iter().any(|event| event.is_violation));
+        let earlier =
+            scan(session, &lines, session.run(), forecast.rest_step()..forecast.before().world.steps());
+        let earlier = earlier.iter().filter(|it| is_marked(it) && !is_unrelated(it));
+        let candidates: Vec<&Event> = earlier.chain(outcomes).collect();
+        second = second_outcome(&candidates, told_line, forecast).cloned();
+    }
+    for event in &mut events {
+        event.is_outcome = main_line.is_some() && event.line == main_line;
     }
     let first = (0..events.len()).min_by_key(|&index| (is_unrelated(&events[index]), events[index].step()));
     let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
@@ -227,10 +230,10 @@ pub(super) fn choose(
         sort_by_key(&mut ranked, |(_, event)| !event.is_violation);
     }
     let untold = ranked.split_off(ranked.len().min(MAX_EVENTS - reasons.len()));
-    ranked.extend(untold.into_iter().filter(|(_, event)| event.is_outcome || event.is_second_outcome));
+    ranked.extend(untold.into_iter().filter(|(_, event)| event.is_outcome));
     ranked.extend(reasons.into_iter().enumerate());
     sort_by_key(&mut ranked, |(index, event)| (event.step(), *index));
-    ranked.into_iter().map(|(_, event)| event).collect()
+    (ranked.into_iter().map(|(_, event)| event).collect(), second)
 }
 
 /// Returns the line of the outcome that answers a move. A request ends with its last. Otherwise each node's latest outcome
@@ -242,19 +245,20 @@ fn main_outcome(outcomes: &[&Event], is_request: bool) -> Option<usize> {
     outcomes.iter().filter(|it| !is_replaced(it)).filter_map(|it| it.line).min()
 }
 
-/// Returns the line of a burst's outcome besides the main one, among those that their nodes have not replaced: the latest that is
-/// about one of the burst's requests, or else the latest.
-fn second_outcome(outcomes: &[&Event], main_line: usize, forecast: &Forecast<'_>) -> Option<usize> {
+/// Returns a burst's outcome besides that of `told_line`: the latest that is about one of the burst's requests, or else the latest.
+fn second_outcome<'a>(
+    outcomes: &[&'a Event],
+    told_line: Option<usize>,
+    forecast: &Forecast<'_>,
+) -> Option<&'a Event> {
     let requests = forecast.burst().into_iter().flat_map(Move::actions).map(|it| &it.action);
     let requesters: Vec<NodeId> =
         requests.filter(|it| matches!(it, Action::Command { .. })).flat_map(Action::nodes).collect();
     let is_requested = |event: &Event| {
         event.occurrences.iter().flat_map(|(_, nodes)| nodes).flatten().any(|node| requesters.contains(node))
     };
-    let is_replaced =
-        |event: &Event| outcomes.iter().any(|it| it.step() > event.step() && it.node() == event.node());
-    let others = outcomes.iter().filter(|it| it.line != Some(main_line) && !is_replaced(it));
-    others.max_by_key(|it| (is_requested(it), it.step()))?.line
+    let others = outcomes.iter().copied().filter(|it| it.line != told_line);
+    others.max_by_key(|it| (is_requested(it), it.step()))
 }
 
 /// Returns the events before the move that tell how a replayed request ended: the most important one while it was open, and
@@ -404,7 +408,6 @@ fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Node
         position,
         is_violation: false,
         is_outcome: false,
-        is_second_outcome: false,
         is_routine: false,
         label: line.label.clone().map(|text| FocusNote { node: nodes[0], part: None, text, is_label: true }),
         text,

@@ -54,6 +54,11 @@ const fn is_repair(action: &Action) -> bool {
     )
 }
 
+/// Returns whether an action is neither a request nor a repair.
+pub(super) const fn is_fault(action: &Action) -> bool {
+    !matches!(action, Action::Command { .. } | Action::Join(_) | Action::Release(_)) && !is_repair(action)
+}
+
 /// Returns the step at which an invariant was violated, if it has been.
 pub(super) fn violation_step(property: &Property) -> Option<u64> {
     match property.status {

@@ -20,6 +20,8 @@ use crate::strings;
 
 /// The maximum number of actions that a sentence lists.
 const MAX_LISTED_ACTIONS: usize = 3;
+/// The maximum number of a burst's moves that a sentence lists. Repetitions count once.
+const MAX_LISTED_MOVES: usize = 4;
 
 /// Returns whether a move is one of actions that have an effect, or a change of a setting.
 pub(super) fn has_changed_anything(forecast: &Forecast<'_>, made: &Move) -> bool {
@@ -204,8 +206,12 @@ pub(super) fn describe_repair(forecast: &Forecast<'_>, made: &Move) -> Option<Lo
     }))
 }
 
+pub(super) const fn is_command(scheduled: &ScheduledAction) -> bool {
+    matches!(scheduled.action, Action::Command { .. })
+}
+
 pub(super) fn has_command(actions: &[ScheduledAction]) -> bool {
-    actions.iter().any(|it| matches!(it.action, Action::Command { .. }))
+    actions.iter().any(is_command)
 }
 
 /// Returns whether the forecast's move ends a burst in which a request is made, which has a result of its own.
@@ -268,30 +274,46 @@ pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &Mov
 /// Returns a clause that names all the moves of a burst, if the forecast's move ends one.
 pub(super) fn describe_burst(forecast: &Forecast<'_>) -> Option<LocalizedString> {
     let (session, burst) = (forecast.session(), forecast.burst());
-    let labels: Vec<Option<LocalizedText>> = burst.iter().map(|made| made.label()).collect();
-    let [first_label, _, ..] = labels[..] else { return None };
-    let phrase = |made: &&Move, lang| match (made.actions(), made.label()) {
-        ([only], _) if !has_command(made.actions()) => {
-            let before = session.run().state_after(step_before(made, session));
-            Some(session.describe_move_in(&before.world, &only.action, lang))
-        }
-        (_, label) => {
-            Some(fill!(strings::NARRATOR_CHOSE, lang, label = session.template(label?.get(lang), lang)))
-        }
+    if burst.len() < 2 {
+        return None;
+    }
+    let is_repetition = |one: &&Move, other: &&Move| match (one.label(), other.label()) {
+        (None, None) => has_command(one.actions()) && has_command(other.actions()),
+        (one, other) => one == other,
     };
-    let count = burst.len();
+    let groups: Vec<&[&Move]> = burst.chunk_by(is_repetition).collect();
     Some(LocalizedString::from_fn(&|lang| {
-        if let Some(label) = first_label.filter(|_| labels.iter().all(|label| *label == first_label)) {
-            let template =
-                if count == 2 { strings::NARRATOR_PRESSED_TWICE } else { strings::NARRATOR_PRESSED_OFTEN };
-            return fill!(template, lang, label = session.template(label.get(lang), lang), count);
+        if groups.len() > MAX_LISTED_MOVES {
+            return fill!(strings::NARRATOR_MOVED_OFTEN, lang, count = burst.len());
         }
-        match burst.iter().map(|made| phrase(made, lang)).collect::<Option<Vec<String>>>() {
-            Some(phrases) if count <= MAX_LISTED_ACTIONS => {
-                fill!(strings::NARRATOR_ACTED, lang, moves = join_moves(&phrases, lang))
-            }
-            _ => fill!(strings::NARRATOR_MOVED_OFTEN, lang, count),
+        let mut phrases: Vec<String> = Vec::new();
+        let mut follows_button = false;
+        for group in &groups {
+            let (made, count) = (group[0], group.len());
+            let is_plain_action = count == 1 && matches!(made.actions(), [only] if !is_command(only));
+            let button = made.label().filter(|_| !is_plain_action);
+            phrases.push(match button {
+                Some(label) => {
+                    let label = session.template(label.get(lang), lang);
+                    let presses = match count {
+                        1 => fill!(strings::NARRATOR_BUTTON_ONCE, lang, label),
+                        2 => fill!(strings::NARRATOR_BUTTON_TWICE, lang, label),
+                        _ => fill!(strings::NARRATOR_BUTTON_OFTEN, lang, label, count),
+                    };
+                    if follows_button { presses } else { fill!(strings::NARRATOR_CHOSE, lang, presses) }
+                }
+                None if count > 1 => fill!(strings::NARRATOR_MADE_REQUESTS, lang, count),
+                None if has_command(made.actions()) => strings::NARRATOR_MADE_REQUEST.get(lang).to_owned(),
+                None => {
+                    let before = session.run().state_after(step_before(made, session));
+                    let describe =
+                        |it: &ScheduledAction| session.describe_move_in(&before.world, &it.action, lang);
+                    format_list(&made.actions().iter().map(describe).collect::<Vec<_>>(), lang)
+                }
+            });
+            follows_button = button.is_some();
         }
+        fill!(strings::NARRATOR_ACTED, lang, moves = join_moves(&phrases, lang))
     }))
 }
 

@@ -288,19 +288,23 @@ fn large_sentence_is_the_result_of_the_latest_move() {
     const DOWN: &str = "situation any.status = down\n  en: Somebody is down\n";
     for (lines, moves, expected) in [
         ("", "do crash.n3", "You crashed n3. Somebody is down."),
-        ("event lost Ball\n  en: Lost\n", "do crash.n3", "Somebody is down."),
-        ("event lost Ball\n  outcome\n  en: Lost\n", "do crash.n3", "Lost."),
+        ("event lost Ball\n  en: Lost\n", "do crash.n3", "You crashed n3. Somebody is down."),
+        ("event lost Ball\n  outcome\n  en: Lost\n", "do crash.n3", "You crashed n3. Lost."),
         ("move made crash\n  outcome\n  en: Gone\n", "do crash.n3", "Gone."),
-        ("event lost Ball\n  en: Lost\n", "do crash.n3; do crash.n2", "Lost."),
+        (
+            "event lost Ball\n  en: Lost\n",
+            "do crash.n3; do crash.n2",
+            "You crashed n2. Lost. Somebody is down.",
+        ),
         (
             "event note caught\n  en: Caught\n",
             "do crash.n3; do disk.n2.9000-9000",
-            "You made the disk writes of n2 take up to 9\u{a0}ms, which shows only when it next waits for its disk.",
+            "You made the disk writes of n2 take up to 9\u{a0}ms, which shows only when it next waits for its disk. As before: Somebody is down.",
         ),
         ("", "do crash.n3; do crash.n2", "You crashed n2. As before: Somebody is down."),
     ] {
         let report = last_report(&format!("lab ball\nstart s1;players=3\n{lines}{DOWN}"), "again", moves);
-        assert_eq!(report.is_unchanged(), expected.contains("As before"));
+        assert_eq!(report.is_unchanged(), expected.starts_with("You crashed n2. As before"));
         assert_eq!(report.answer.unwrap().text(), expected);
     }
     assert_eq!([130, 131].map(|length| Remark::refusal(&"x".repeat(length)).fits()), [true, false]);
@@ -320,8 +324,8 @@ fn number_must_be_drawn_or_lead_to_its_setting() {
 
 #[test]
 fn long_result_still_refers_to_its_move() {
-    let long = "X".repeat(125);
+    let long = "X".repeat(215);
     let script = format!("lab ball\nstart s1;players=3\nsituation not any.status = down\n  en: {long}\n");
     let answer = last_report(&script, "again", "do crash.n3; do restart.n3").answer.unwrap();
-    assert_eq!(answer.text(), format!("After your repair: {long}."));
+    assert_eq!(answer.text(), format!("After your moves: {long}."));
 }

@@ -93,6 +93,8 @@ pub(super) struct Game {
     checked_view: Rc<NarratorView>,
     /// The headline when the run last came to rest, unless the user has since looked at something else.
     headline: Option<Headline>,
+    /// Whether the next move follows the last so closely that they form a burst.
+    is_hasty: bool,
     outcome: Outcome,
 }
 
@@ -116,6 +118,7 @@ impl Game {
             moves: Vec::new(),
             checked_view: Rc::default(),
             headline: None,
+            is_hasty: false,
             outcome: Outcome::default(),
         };
         game.screen.page.frame_ms = FRAME_MS;
@@ -163,7 +166,7 @@ impl Game {
         self.screen.page.send(Intent::Select(Selection::Nothing));
         let before = self.screen.page.session().fork();
         let selected = self.screen.page.controller.selection().in_picture.clone();
-        if self.screen.page.controller.narrator_view().is_finished {
+        if self.screen.page.controller.narrator_view().is_finished && !self.is_hasty {
             self.note_headline();
         }
         let is_stepping = made.is_step_by_step() && self.screen.page.controller.narrator_view().can_step;
@@ -267,6 +270,9 @@ impl Game {
                 break;
             }
         }
+        let watched_ms = self.screen.page.now_ms - start_ms;
+        self.screen.page.hesitate((pace_ms.unwrap_or(RESPONSE_MS) - watched_ms).max(0.0));
+        self.is_hasty = has_acted && pace_ms.is_some_and(|pace_ms| pace_ms < 1_000.0);
         self.screen.paint();
         let (view, said) = (self.screen.page.controller.narrator_view(), self.screen.page.said());
         if has_acted && pace_ms.is_none() {
