@@ -142,7 +142,10 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     put("newcomer_keys", newcomers.map(|load| load.gained - load.awaited).sum::<u64>().into());
     let is_added = |server: &NodeId| u32::from(server.number()) > cluster.params.members;
     put("added", cluster.members().iter().copied().filter(is_added).map(|it| it.to_string()).collect());
-    put("added_keys", loads.iter().filter(|it| is_added(&it.server)).map(|it| it.held).sum::<u64>().into());
+    // A server that has just left still holds its keys.
+    let added_loads =
+        loads.iter().filter(|it| is_added(&it.server) && cluster.members().contains(&it.server));
+    put("added_keys", added_loads.map(|load| load.held).sum::<u64>().into());
     let lost = cluster.lost.iter().take_while(|_| cluster.has_few_keys());
     put("lost_names", lost.map(|&key| cluster.params.key_name(key)).collect());
     let has_lost_key = |server: &NodeId| cluster.lost.iter().any(|&key| cluster.stores(*server, key));
