@@ -54,6 +54,8 @@ pub(crate) struct History {
     zxid: Option<Zxid>,
     /// The last request that the counter rejected, until its client's next write.
     pub(super) rejected: Option<Rejection>,
+    /// Whether the author of the last write that the counter accepted had lost the lock by then.
+    pub(super) is_last_write_late: bool,
     /// The number of increments last seen on the counter's disk.
     flushed_increments: u64,
     /// The number of increments lost with the counter's disk, of which the counter itself knows nothing.
@@ -117,12 +119,15 @@ impl History {
         }
     }
 
-    fn record_note(&mut self, note: &Note) {
+    fn record_note(&mut self, world: World<'_>, note: &Note) {
         match *note {
             Note::Fenced { owner, token, highest_token } => {
                 self.rejected = Some(Rejection { client: owner.client, token, highest_token });
             }
-            Note::Accepted { owner, .. } => _ = self.rejected.take_if(|last| last.client == owner.client),
+            Note::Accepted { owner, .. } => {
+                self.rejected.take_if(|last| last.client == owner.client);
+                self.is_last_write_late = !query::grantees(world).contains(&owner.client);
+            }
             _ => {}
         }
     }
@@ -140,7 +145,7 @@ impl faultscope_sim::History<Lock> for History {
         }
         if node.role() == RESOURCE {
             self.record_counter(node);
-            return step.notes().for_each(|note| self.record_note(note));
+            return step.notes().for_each(|note| self.record_note(world, note));
         }
         if node.role() == SERVICE {
             // Most steps of the service are heartbeats, so list its znodes only when they may have changed.

@@ -221,6 +221,7 @@ impl LabView for LockModel {
         merge_fields([
             json!({
                 "erased_increments": history.erased_increments,
+                "is_last_write_late": history.is_last_write_late,
                 "believers": believers.count() as u64,
             }),
             faults::figures(&world),
