@@ -4,7 +4,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::failover::{SITES, peer_of};
 
 use super::history::History;
-use super::recovery::{Cause, serves_without_standby};
+use super::recovery::serves_without_standby;
 use crate::{World, query, strings};
 
 pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, rect: Rect) {
@@ -17,10 +17,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     let both_serve = query::is_split_brain(world) && SITES.into_iter().all(is_running);
     let (text, count, tint) = match disaster {
         _ if both_serve && lost == 0 => (strings::HEADLINE_SPLIT, 0, Tint::Danger),
-        // The active site may still be serving.
-        Some(it) if !it.is_decided() && it.cause == Cause::Silence => {
-            (strings::HEADLINE_SILENT, 0, Tint::Warn)
-        }
+        Some(it) if it.is_suspicion() => (strings::HEADLINE_SILENT, 0, Tint::Warn),
         Some(it) if !it.is_decided() || !shows_losses => (strings::HEADLINE_DOWN, 0, Tint::Warn),
         Some(_) if lost > 0 => (strings::HEADLINE_COST, lost, Tint::Danger),
         Some(it) => (strings::HEADLINE_COST, 0, if it.is_over() { Tint::Neutral } else { Tint::Warn }),

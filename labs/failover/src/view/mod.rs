@@ -37,6 +37,7 @@ impl LabView for FailoverModel {
 
     fn summary(&self, world: World<'_>, history: &History, _: &Settings) -> Map<String, Value> {
         let outage_us = history.recovery.disaster.as_ref().map_or(0, |it| it.outage_us(world.now_us()));
+        let is_suspicion = history.recovery.disaster.as_ref().is_some_and(recovery::Disaster::is_suspicion);
         let is_requested = |node| query::site_of(node).is_some_and(|site| site.activation_requested);
         let requested: Value =
             world.servers().map(|node| (node.id.to_string(), Value::from(is_requested(node)))).collect();
@@ -53,6 +54,7 @@ impl LabView for FailoverModel {
             "lost": history.lost_count,
             "outage_us": outage_us,
             "requested": requested,
+            "is_suspicion": is_suspicion,
             "last_order": world.servers().chain(world.clients()).map(last_order).collect::<Value>(),
         })])
     }

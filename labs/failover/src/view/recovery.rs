@@ -59,6 +59,11 @@ impl Disaster {
         self.ends_us.len() >= 2 || self.closed_us.is_some()
     }
 
+    /// Returns whether a site has only missed its peer's heartbeats, so that the active one may still be serving.
+    pub(super) fn is_suspicion(&self) -> bool {
+        self.cause == Cause::Silence && !self.is_decided()
+    }
+
     pub(super) fn is_over(&self) -> bool {
         self.ends_us.len() == 4 || self.closed_us.is_some()
     }
