@@ -74,9 +74,9 @@ pub enum Advice {
 /// A move that was impossible.
 #[derive(Clone, Debug)]
 pub(crate) enum Refusal {
-    /// A press of the lab's control with this index. Its reason is shown for as long as the control cannot act.
+    /// A press of the lab's control with this index.
     Press(usize),
-    /// Such a press just after another move. Its reason stands below that move's result, which has yet to be read.
+    /// Such a press that is mentioned below the result of an earlier move, because that has yet to be read.
     EarlyPress(usize),
     /// A gesture, with its reason.
     Gesture(String),
@@ -159,7 +159,7 @@ impl Narrator {
         let is_aside = matches!(refusal, Some(Refusal::Omission(_) | Refusal::EarlyPress(_)));
         let refusal = refusal.and_then(|refusal| match refusal {
             Refusal::Press(index) | Refusal::EarlyPress(index) => {
-                Some(script.refusal(session, *index, lang)?.text())
+                describe_refused_press(script, session, *index, lang)
             }
             Refusal::Gesture(reason) | Refusal::Omission(reason) => Some(reason.clone()),
         });
@@ -211,6 +211,16 @@ impl Narrator {
         }
         has_changed
     }
+}
+
+/// Says why the control at `index` cannot act or, if it now can, that the press came too early.
+fn describe_refused_press(script: &Script, session: &Session, index: usize, lang: Lang) -> Option<String> {
+    if let Some(reason) = script.refusal(session, index, lang) {
+        return Some(reason.text());
+    }
+    let control = session.variant().controls(session.world(), session.settings()).into_iter().nth(index)?;
+    let label = session.with_custom_names(control.label.get(lang), lang);
+    Some(fill!(strings::PRESSED_TOO_EARLY, lang, label))
 }
 
 /// Returns the variant that the lab lists after the session's, if any.

@@ -6,7 +6,7 @@ use faultscope_controller::puzzle::PuzzleIntent;
 use faultscope_controller::url;
 use faultscope_controller::view::panels::action_row;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_lesson::narrator::{Remark, Traffic};
+use faultscope_lesson::narrator::{Remark, RemarkKind, Traffic};
 
 use super::PanelProps;
 use super::copy_field::copy_to_clipboard;
@@ -42,7 +42,13 @@ pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
         focus::set(commentary.cast().filter(|_| is_lost));
     });
     let is_superseded = view.sentence.as_ref().is_some_and(|remark| remark.is_superseded);
-    let class = if is_superseded { "narration superseded" } else { "narration" };
+    let awaits_result =
+        !view.is_finished && view.sentence.as_ref().is_some_and(|it| it.kind == RemarkKind::Move);
+    let class = match (is_superseded, awaits_result) {
+        (true, _) => "narration superseded",
+        (false, true) => "narration unfinished",
+        (false, false) => "narration",
+    };
     let sentence = Remark::sentences(view.sentence.as_slice(), &panel.handle.read(), lang).pop();
     let is_refusal = view.aside().is_some() && matches!(view.advice, Some(Advice::Refusal(_)));
     html! {

@@ -9,7 +9,7 @@ use faultscope_framework::run::pacing::{FastForward, TimeLimits};
 use faultscope_framework::run::session::{MAX_LINK_CURSOR, Session};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
-use faultscope_lesson::narrator::{PlannedMove, Script};
+use faultscope_lesson::narrator::{PlannedMove, RemarkKind, Script};
 use faultscope_lesson::sentence::reading_us;
 use faultscope_sim::{Action, RunSpec};
 
@@ -54,6 +54,8 @@ pub(super) struct UserMoves {
     before_input: Option<Box<Session>>,
     /// The latest attempt, if it was impossible.
     pub(super) refusal: Option<Refusal>,
+    /// Whether a refused press came before the result of the latest move had appeared.
+    hides_result: bool,
     /// How the displayed run gives way to the lab's start, once the narrator's file has arrived.
     pub(super) pending_start: Option<PendingStart>,
     /// The step, and whether playback ran, when the narrator last spoke. Nothing else changes its words within a frame.
@@ -255,24 +257,22 @@ impl Controller {
         if moves.narrated.replace(now) == Some(now) && is_frame && narrator.story().is_some() {
             return false;
         }
-        // A refusal must not hide the result of the move before it.
         let has_come_to_rest = is_frame
             && !narrator.view.is_finished
             && narrator.story().is_some_and(|it| it.next_stop(&session).is_none());
-        // Nor must it stay once its reason may have passed.
         let shown_us = moves.played_us.saturating_sub(moves.refused_us);
-        moves.refusal.take_if(|refusal| match refusal {
-            Refusal::Press(index) => {
-                has_come_to_rest || narrator.script.refusal(&session, *index, self.environment.lang).is_none()
+        moves.refusal = match moves.refusal.take() {
+            // A refusal must not hide the result of the move before it.
+            Some(Refusal::Press(index)) if has_come_to_rest && moves.hides_result => {
+                Some(Refusal::EarlyPress(index))
             }
-            Refusal::EarlyPress(index) => {
-                narrator.script.refusal(&session, *index, self.environment.lang).is_none()
+            Some(Refusal::Gesture(_)) if has_come_to_rest => None,
+            // The reason for refusing a gesture cannot be tested again, and may have passed.
+            Some(Refusal::Gesture(reason)) if self.figure.is_none() && shown_us > 2 * reading_us(&reason) => {
+                None
             }
-            Refusal::Gesture(reason) => {
-                has_come_to_rest || (self.figure.is_none() && shown_us > 2 * reading_us(reason))
-            }
-            Refusal::Omission(_) => false,
-        });
+            refusal => refusal,
+        };
         let met = narrator.met.clone();
         let has_changed = narrator.update(
             &session,
@@ -443,12 +443,8 @@ impl Controller {
         if plan.is_empty() {
             let reason = script.refusal(&session, index, self.environment.lang);
             drop(session);
-            let has_unread_result = self.narrator_view().is_finished && self.has_just_moved();
             return match self.script() {
-                Some(_) if has_unread_result && self.figure.is_none() => {
-                    self.moves.refusal = Some(Refusal::EarlyPress(index));
-                }
-                Some(_) => self.moves.refusal = Some(Refusal::Press(index)),
+                Some(_) => self.refuse_press(index),
                 None => self.notice = reason.map(|reason| reason.text().into()),
             };
         }
@@ -460,6 +456,17 @@ impl Controller {
         {
             narrator.ignored_suggestions = 0;
         }
+    }
+
+    /// Says that the button at `index` cannot act, without hiding a result that has only just appeared.
+    fn refuse_press(&mut self, index: usize) {
+        let view = self.narrator_view();
+        let shown = view.sentence.as_ref().map(|sentence| sentence.kind);
+        self.moves.hides_result =
+            !view.is_finished && matches!(shown, Some(RemarkKind::Move | RemarkKind::Refusal));
+        let has_unread_result = !self.moves.hides_result && self.has_just_moved();
+        self.moves.refusal =
+            Some(if has_unread_result { Refusal::EarlyPress(index) } else { Refusal::Press(index) });
     }
 
     /// Turns the traffic on if the button at `index` needs it. Returns the earlier moves that this has left out, if any.

@@ -273,14 +273,15 @@ fn no_press_is_lost() {
 }
 
 #[test]
-fn impossible_press_is_refused_for_as_long_as_it_is_impossible() {
+fn impossible_press_is_refused_and_later_said_to_have_done_nothing() {
     let mut page = play("raft");
     page.send(Intent::Press(HEAL));
     assert!(page.refusal().unwrap().contains("nothing to heal"));
     (0..2).for_each(|_| page.send(Intent::Press(CRASH_LEADER)));
     assert!(page.refusal().is_some() && page.said().starts_with("You crashed the leader"));
     page.listen(20);
-    assert!(page.refusal().is_none() && page.said().contains("wins term"), "{}", page.said());
+    assert_says(&large_sentence(&page), &["wins term"]);
+    assert_says(&page.refusal().unwrap(), &["“Crash the leader” came too early, and did nothing."]);
     page.send(Intent::SetViewMode(ViewMode::Learn));
     (0..2).for_each(|_| page.send(Intent::Press(PARTITION)));
     assert_eq!(page.controller.notice().unwrap().message(), "“Partition” is not possible now.");
@@ -816,7 +817,7 @@ fn assert_says(sentence: &str, parts: &[&str]) {
 #[test]
 fn three_quick_joins_are_told_together() {
     let result = result_of(&mut play("ring"), &vec![Intent::Press(ADD_SERVER); 3]);
-    assert_says(&result, &["You chose “Add server” 3 times.", "The 3 new servers now own 6."]);
+    assert_says(&result, &["You chose “Add server” 3 times.", "That gives the 3 new servers 6."]);
 }
 
 #[test]
@@ -980,13 +981,13 @@ fn index_of(lab: &str, id: &str) -> usize {
 fn two_joins_and_a_leave_name_the_server_that_stays() {
     let moves = [ADD_SERVER, ADD_SERVER, REMOVE_SERVER].map(Intent::Press);
     let result = result_of(&mut play("ring"), &moves);
-    assert_says(&result, &["cache-5 has joined", "Next: cache-5 has left", "cache-4 stays"]);
+    assert_says(&result, &["cache-5 has joined", "Then: cache-5 has left", "cache-4 stays, with 3 keys"]);
 }
 
 #[test]
 fn burst_counts_the_presses_of_each_button() {
     let result = result_of(&mut play("commit"), &[TRANSFER, VOTE_NO].map(Intent::Press));
-    assert_says(&result, &["You chose “Transfer”, then “Make a bank vote NO”.", "commits. Next: The one NO"]);
+    assert_says(&result, &["You chose “Transfer”, then “Make a bank vote NO”.", "commits. Then: The one NO"]);
     let write = Intent::Press(index_of("raft", "write"));
     let result = result_of(&mut play("raft"), &[write.clone(), write, fault("crash.n5")]);
     assert_says(&result, &["You chose “Send a write” twice, then crashed n5."]);
@@ -1006,10 +1007,7 @@ fn heal_that_deposes_a_leader_names_the_new_one() {
     let mut page = play("raft");
     result_of(&mut page, &[Intent::Press(PARTITION)]);
     let result = result_of(&mut page, &[Intent::Press(HEAL)]);
-    assert_says(
-        &result,
-        &["The partition is healed.", "steps down", "n5 has won term 2, and is the only leader"],
-    );
+    assert_says(&result, &["The partition is healed.", "steps down", "n5 has won term 2, and leads"]);
 }
 
 #[test]
@@ -1018,4 +1016,33 @@ fn increment_beside_a_crashed_client_names_the_other() {
     result_of(&mut page, &[fault("crash.c1")]);
     let result = result_of(&mut page, &[Intent::Press(index_of("lock", "increment"))]);
     assert_says(&result, &["Client c2 took the lock and raised the counter to 2"]);
+}
+
+#[test]
+fn earlier_result_does_not_pass_for_that_of_a_refused_press() {
+    let mut page = play("commit");
+    page.send(Intent::Press(VOTE_NO));
+    page.wait_until(|page| large_sentence(page).contains("decides ABORT"));
+    page.send(Intent::Press(TRANSFER));
+    page.listen(20);
+    assert_says(&large_sentence(&page), &["“Transfer” came too early"]);
+}
+
+#[test]
+fn write_under_an_expired_lock_is_not_told_as_an_ordinary_one() {
+    let mut page = play("lock");
+    page.send(fault("do.c1.increment"));
+    let (id, _) = page.wait_for_message("Value", NodeId::client(1));
+    page.wait_until(|page| page.session().world().message_in_flight(id).is_none());
+    result_of(&mut page, &[fault("pause.c1")]);
+    page.listen(5);
+    assert_says(&result_of(&mut page, &[fault("resume.c1")]), &["its lock had expired"]);
+}
+
+#[test]
+fn second_partition_is_the_result_of_a_burst_that_heals_the_first() {
+    let mut page = play("raft");
+    result_of(&mut page, &[Intent::Press(PARTITION)]);
+    let result = result_of(&mut page, &[HEAL, PARTITION].map(Intent::Press));
+    assert_says(&result, &["has a majority in term 3", "still believes that it leads"]);
 }

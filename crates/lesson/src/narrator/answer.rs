@@ -121,6 +121,11 @@ impl Story {
         self.acknowledgement.as_ref().map(|made| made.remark(&made.brief, Voice { script, session, lang }))
     }
 
+    /// Returns the words about the move that stand before its result, or `None` before the first.
+    pub(super) fn cause(&self, script: &Script, session: &Session, lang: Lang) -> Option<Remark> {
+        self.acknowledgement.as_ref().map(|made| made.remark(&made.cause, Voice { script, session, lang }))
+    }
+
     /// Returns the large sentence of *Play*, given the [remarks](Self::remarks) at the session's cursor: the opening, the move
     /// while it plays, and then the move with its result. `docs/reference/narrator.md` has the order of preference.
     pub fn answer(
@@ -131,7 +136,7 @@ impl Story {
         lang: Lang,
     ) -> Option<Remark> {
         let voice = Voice { script, session, lang };
-        let cause = self.acknowledgement.as_ref().map(|made| made.remark(&made.cause, voice));
+        let cause = self.cause(script, session, lang);
         let two_results = cause.as_ref().and_then(|cause| self.two_results(cause, remarks, voice));
         two_results.or_else(|| self.answer_after(cause.as_ref(), remarks, voice))
     }

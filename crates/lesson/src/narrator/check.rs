@@ -159,14 +159,21 @@ impl<'a> Visitor<'a> {
         let is_met = |id: &str| self.has_met(id) || met.iter().any(|met| met == id);
         let mut remarks = story.remarks(self.script, &rested, self.lang);
         let answer = story.answer(&remarks, self.script, &rested, self.lang);
-        let is_long =
-            story.bare_answer(&remarks, self.script, &rested, self.lang).is_some_and(|it| !it.fits());
+        let result = story.bare_answer(&remarks, self.script, &rested, self.lang);
+        let is_long = result.as_ref().is_some_and(|it| !it.fits());
         remarks.extend(story.suggestion(self.script, &rested, &is_met, self.lang).map(|(remark, _)| remark));
         let made = self.latest.as_ref().map(|(_, kind)| kind);
-        let unverifiable_numbers = answer
+        let mut unverifiable_numbers = answer
             .as_ref()
             .map(|it| numbers::unverifiable(it, &remarks, made, &rested, self.lang))
             .unwrap_or_default();
+        // The words before the result are about the user's own move.
+        if let Some(cause) = story.cause(self.script, &rested, self.lang) {
+            let is_in = |remark: &Remark, number: &str| remark.text().contains(number);
+            unverifiable_numbers.retain(|number| {
+                !is_in(&cause, number) || result.as_ref().is_some_and(|it| is_in(it, number))
+            });
+        }
         Report {
             moves: std::mem::take(&mut self.moves).join("; "),
             remarks,

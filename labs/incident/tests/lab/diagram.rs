@@ -256,8 +256,11 @@ fn chart_marks_recovery_only_once_purchases_succeed() {
 
 #[test]
 fn headline_mentions_a_customer_who_cannot_buy() {
-    let session =
-        session_at(&LAB, "incident:no-redundancy;r1;s1;clients=3;@1000000crash.n3;@4000000crash.c2", 6_000_000);
+    let session = session_at(
+        &LAB,
+        "incident:no-redundancy;r1;s1;clients=3;@1000000crash.n3;@4000000crash.c2",
+        6_000_000,
+    );
     let texts = texts_of(draw(&session, false, (860.0, 520.0), Lang::En).marks());
     assert!(texts.contains(&"Not every customer can buy".into()), "{texts:?}");
 }
