@@ -55,6 +55,11 @@ pub struct NarratorView {
 }
 
 impl NarratorView {
+    /// Returns whether the large sentence only names the move, and its result has yet to follow.
+    pub fn awaits_result(&self) -> bool {
+        !self.is_finished && self.sentence.as_ref().is_some_and(|it| it.kind == RemarkKind::Move)
+    }
+
     /// Returns the advice, unless the large sentence gives it.
     pub fn aside(&self) -> Option<&str> {
         let (Advice::Suggestion(text) | Advice::Refusal(text)) = self.advice.as_ref()?;

@@ -210,8 +210,10 @@ pub struct Story {
     button: Option<String>,
     /// The events to tell, in order.
     events: Vec<Event>,
-    /// The outcome of another move of the same burst, which is told with the result.
+    /// Another outcome that is told with the result, such as that of another move of a burst.
     second_outcome: Option<Event>,
+    /// Whether a client has no answer to a request of the move or its burst by the end of the forecast.
+    has_unanswered_request: bool,
     /// The position from which the result is known. It is not after `rest`.
     result: CursorPosition,
     /// The position from which the run rests, or only repeats itself.
@@ -324,6 +326,7 @@ impl Story {
             button,
             events,
             second_outcome,
+            has_unanswered_request: forecast.has_unanswered_request(),
             result,
             rest,
             rest_line,

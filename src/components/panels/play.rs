@@ -6,7 +6,7 @@ use faultscope_controller::puzzle::PuzzleIntent;
 use faultscope_controller::url;
 use faultscope_controller::view::panels::action_row;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_lesson::narrator::{Remark, RemarkKind, Traffic};
+use faultscope_lesson::narrator::{Remark, Traffic};
 
 use super::PanelProps;
 use super::copy_field::copy_to_clipboard;
@@ -42,9 +42,7 @@ pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
         focus::set(commentary.cast().filter(|_| is_lost));
     });
     let is_superseded = view.sentence.as_ref().is_some_and(|remark| remark.is_superseded);
-    let awaits_result =
-        !view.is_finished && view.sentence.as_ref().is_some_and(|it| it.kind == RemarkKind::Move);
-    let class = match (is_superseded, awaits_result) {
+    let class = match (is_superseded, view.awaits_result()) {
         (true, _) => "narration superseded",
         (false, true) => "narration unfinished",
         (false, false) => "narration",

@@ -407,7 +407,7 @@ impl Controller {
         (self.moves.played_us, self.moves.waited_us) = (0, 0);
         self.moves.plan.clear();
         // The moves of a figure's button follow each other closely by its author's design.
-        let is_unread = !self.narrator_view().is_finished || self.has_just_moved();
+        let is_unread = self.is_result_pending() || self.has_just_moved();
         let is_early = kind.is_some() && self.figure.is_none() && is_unread;
         self.moves.moved_ms = kind.is_some().then_some(self.environment.input_time_ms);
         self.moves.log.record(kind, &self.run.read());
@@ -416,6 +416,15 @@ impl Controller {
         }
         (self.moves.refusal, self.moves.pending_start) = (None, None);
         self.forget_story();
+    }
+
+    /// Returns whether the result of the latest move has yet to appear.
+    fn is_result_pending(&self) -> bool {
+        let view = self.narrator_view();
+        match view.sentence.as_ref().map(|sentence| sentence.kind) {
+            Some(RemarkKind::Refusal) => !view.is_finished,
+            _ => view.awaits_result(),
+        }
     }
 
     /// Returns whether the input being handled follows the latest move too closely for its result to have been read.
@@ -460,10 +469,7 @@ impl Controller {
 
     /// Says that the button at `index` cannot act, without hiding a result that has only just appeared.
     fn refuse_press(&mut self, index: usize) {
-        let view = self.narrator_view();
-        let shown = view.sentence.as_ref().map(|sentence| sentence.kind);
-        self.moves.hides_result =
-            !view.is_finished && matches!(shown, Some(RemarkKind::Move | RemarkKind::Refusal));
+        self.moves.hides_result = self.is_result_pending();
         let has_unread_result = !self.moves.hides_result && self.has_just_moved();
         self.moves.refusal =
             Some(if has_unread_result { Refusal::EarlyPress(index) } else { Refusal::Press(index) });

@@ -938,7 +938,7 @@ fn burst_tells_a_join_beside_the_loss_of_keys() {
 #[test]
 fn long_result_of_a_burst_still_names_its_faults() {
     let result = result_of(&mut play("election"), &[fault("crash.n5"), fault("cut.n1_n2")]);
-    assert_says(&result, &["You crashed n5", "n1 and n2", "believes that it leads"]);
+    assert_says(&result, &["You crashed n5", "n1 and n2", "n2 and n4 each believe that they lead"]);
     let result = result_of(&mut play("replication"), &[Intent::Press(0), fault("crash.n1")]);
     assert_says(&result, &["With n1 down, n2 takes over", "n2 acknowledges"]);
 }
@@ -1045,4 +1045,20 @@ fn second_partition_is_the_result_of_a_burst_that_heals_the_first() {
     result_of(&mut page, &[Intent::Press(PARTITION)]);
     let result = result_of(&mut page, &[HEAL, PARTITION].map(Intent::Press));
     assert_says(&result, &["has a majority in term 3", "still believes that it leads"]);
+}
+
+#[test]
+fn burst_says_that_a_crash_has_cut_its_request_short() {
+    let moves = ["increment", "crash-holder"].map(|id| Intent::Press(index_of("lock", id)));
+    assert_says(&result_of(&mut play("lock"), &moves), &["The request has not completed.", "stands at 1"]);
+}
+
+#[test]
+fn heal_tells_an_election_and_the_commit_that_follows() {
+    let mut page = play("raft");
+    let write = Intent::Press(index_of("raft", "write"));
+    for intent in [Intent::Press(CRASH_LEADER), fault("crash.n5"), fault("crash.n2"), write] {
+        result_of(&mut page, &[intent]);
+    }
+    assert_says(&result_of(&mut page, &[Intent::Press(HEAL)]), &["wins term", "x is now 2"]);
 }

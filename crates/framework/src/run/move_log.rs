@@ -33,6 +33,11 @@ pub struct Request {
 }
 
 impl Request {
+    /// Returns whether the request is known to have succeeded or failed.
+    pub fn is_answered(&self) -> bool {
+        self.outcome.is_some_and(|outcome| outcome != "info")
+    }
+
     /// Returns the recent requests before the session's cursor, apart from its first `skipped` actions.
     pub fn recent(session: &Session, skipped: usize) -> Vec<Self> {
         let is_command = |action: &Action| matches!(action, Action::Command { .. });

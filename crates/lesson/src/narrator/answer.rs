@@ -163,22 +163,31 @@ impl Story {
             Some(event) => as_result(event, voice),
             None => situation?.clone(),
         };
-        let both = match (&self.second_outcome, main.kind) {
-            (Some(event), _) if event.line == main.line => return None,
-            (Some(event), RemarkKind::Event(step)) if step <= event.step() => {
-                main.followed_by(&as_result(event, voice).with_prefix(strings::NARRATOR_NEXT, lang), lang)
+        let second = self.second_outcome.as_ref().filter(|event| event.line != main.line);
+        let second = second.map(|event| (event.step(), as_result(event, voice)));
+        let is_told = |node| {
+            main.names(node)
+                || second.as_ref().is_some_and(|(_, remark)| remark.names(node))
+                || (cause.names(node) && !made.has_request)
+        };
+        // The outcome of a request says nothing of a fault beside it, and a fault may reach further than its outcome says.
+        let untold_fault =
+            situation.filter(|it| made.has_fault && self.is_situation_new && !it.nodes().all(is_told));
+        let in_turn = |first: &Remark, next: &Remark| {
+            let text = next.with_prefix(strings::NARRATOR_NEXT, lang).joined_after(first, lang).text;
+            Remark { text, ..main.clone() }
+        };
+        let both = match (main.kind, second, untold_fault) {
+            (RemarkKind::Event(_), _, Some(situation)) => main.followed_by(situation, lang),
+            (RemarkKind::Event(step), Some((second_step, second)), _) if step <= second_step => {
+                in_turn(&main, &second)
             }
-            (Some(event), RemarkKind::Event(_)) => {
-                main.with_prefix(strings::NARRATOR_NEXT, lang).joined_after(&as_result(event, voice), lang)
+            (RemarkKind::Event(_), Some((_, second)), _) => in_turn(&second, &main),
+            (_, Some((_, second)), _) => main.joined_after(&second, lang),
+            (RemarkKind::Situation, None, _) if made.is_burst && self.has_unanswered_request => {
+                main.with_prefix(strings::NARRATOR_UNANSWERED, lang)
             }
-            (Some(event), _) => main.joined_after(&as_result(event, voice), lang),
-            // The outcome of a request says nothing of a fault beside it, and a fault may reach further than its outcome says.
-            (None, RemarkKind::Event(_)) if made.has_fault && self.is_situation_new => {
-                let is_told = |node| main.names(node) || (cause.names(node) && !made.has_request);
-                let situation = situation.filter(|it| !it.nodes().all(is_told))?;
-                main.followed_by(situation, lang)
-            }
-            (None, _) => return None,
+            _ => return None,
         };
         let with_cause = both.joined_after(cause, lang);
         if with_cause.columns() <= MAX_ANSWER_COLUMNS {

@@ -143,7 +143,7 @@ fn role_of(key: &str) -> Option<usize> {
 /// consequences, and then those whose lines come first.
 /// `present` is the user's session, whose cursor may be beyond the forecast. The events of `changed`, a replayed request
 /// with another outcome, displace all but violations and the outcome.
-/// After a burst with a request, also returns the outcome of another of its moves, if there is one.
+/// Also returns a second outcome to tell with the result, such as that of another move of a burst.
 pub(super) fn choose(
     script: &Script,
     forecast: &Forecast<'_>,
@@ -215,6 +215,10 @@ pub(super) fn choose(
         let earlier = earlier.iter().filter(|it| is_marked(it) && !is_unrelated(it));
         let candidates: Vec<&Event> = earlier.chain(outcomes).collect();
         second = second_outcome(&candidates, told_line, forecast).cloned();
+    } else if !is_request {
+        // A server that wins an election and then commits a write has two outcomes, of which the first matters more.
+        let replaced = outcomes.into_iter().filter(|it| it.line < main_line);
+        second = replaced.min_by_key(|it| it.line).cloned();
     }
     for event in &mut events {
         event.is_outcome = main_line.is_some() && event.line == main_line;

@@ -209,6 +209,18 @@ impl<'a> Forecast<'a> {
         self.steps().iter().find(|step| requests.clone().any(|request| is_reply_to(step, request)))
     }
 
+    /// Returns whether the user has given a client a command in a burst, and none of its commands has succeeded or failed.
+    pub(super) fn has_unanswered_request(&self) -> bool {
+        let burst = self.burst();
+        let is_request =
+            |it: &ScheduledAction| matches!(it.action, Action::Command { node, .. } if node.is_client());
+        let has_request = burst.iter().flat_map(|made| made.actions()).any(is_request);
+        let Some(first) = burst.first().filter(|_| burst.len() > 1 && has_request) else { return false };
+        let skipped = first.history.len() - first.actions().len();
+        let recent = Request::recent(self.session, skipped);
+        !recent.is_empty() && !recent.iter().any(Request::is_answered)
+    }
+
     /// Returns the requests, after the first `skipped` actions, that the move has replayed with another outcome.
     pub(super) fn changed_requests(&self, skipped: usize) -> Vec<Request> {
         let Some(MoveKind::Change(_, baseline)) = self.made().map(|it| &it.kind) else { return Vec::new() };
