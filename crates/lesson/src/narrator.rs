@@ -193,7 +193,7 @@ struct Acknowledgement {
     is_switch: bool,
     /// Whether it crashed or froze one node.
     stops_node: bool,
-    /// Whether it, or a move of its burst, gives a node a command.
+    /// Whether it, or a move of its burst, gives a node a command, or its button does.
     has_request: bool,
     /// Whether it, or a move of its burst, is a fault.
     has_fault: bool,
@@ -214,6 +214,8 @@ pub struct Story {
     second_outcome: Option<Event>,
     /// Whether a client has no answer to a request of the move or its burst by the end of the forecast.
     has_unanswered_request: bool,
+    /// Whether the result is a violation, after which the run goes on to another situation.
+    has_left_violation: bool,
     /// The position from which the result is known. It is not after `rest`.
     result: CursorPosition,
     /// The position from which the run rests, or only repeats itself.
@@ -272,7 +274,7 @@ impl Story {
         let told_step =
             events.iter().chain(&second_outcome).map(Event::last_step).fold(forecast.move_step(), u64::max);
         let is_own_setup = linked.is_some().then_some(log.is_own_setup);
-        let acknowledgement = fault_words.or_else(|| {
+        let mut acknowledgement = fault_words.or_else(|| {
             Some(acknowledge(
                 script,
                 &forecast,
@@ -282,6 +284,10 @@ impl Story {
                 changed.len(),
             ))
         });
+        if let Some(made) = &mut acknowledgement {
+            let is_automatic = |made: &&Move| matches!(made.kind, MoveKind::Automatic { .. });
+            made.has_request |= forecast.moves_since_rest().iter().any(is_automatic);
+        }
         let button = match forecast.made().map(|made| &made.kind) {
             Some(MoveKind::Actions(_, label)) => {
                 label.map(|it| script.control_id(session, &Control::button(it, [])))
@@ -319,6 +325,9 @@ impl Story {
         let is_settled = |event: &&Event| is_situation_new && situation_at(event.step()) == at_rest;
         let result =
             answer::result_event(&events).or_else(|| events.iter().rev().take_while(is_settled).last());
+        let line_at = |step| situation_at(step).map(|(line, _)| line);
+        let has_left_violation =
+            result.is_some_and(|it| it.is_violation && line_at(it.step()) != line_at(rest.step));
         let result = result.map_or(rest, |event| event.position);
         let rest_line = at_rest.map(|(line, _)| line);
         Self {
@@ -326,6 +335,7 @@ impl Story {
             button,
             events,
             second_outcome,
+            has_left_violation,
             has_unanswered_request: forecast.has_unanswered_request(),
             result,
             rest,

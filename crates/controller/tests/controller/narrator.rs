@@ -1062,3 +1062,25 @@ fn heal_tells_an_election_and_the_commit_that_follows() {
     }
     assert_says(&result_of(&mut page, &[Intent::Press(HEAL)]), &["wins term", "x is now 2"]);
 }
+
+#[test]
+fn burst_tells_each_of_two_like_results() {
+    let result = result_of(&mut play("ring"), &[REMOVE_SERVER; 2].map(Intent::Press));
+    assert_says(&result, &["cache-3 has left", "Then: cache-2 has left"]);
+}
+
+#[test]
+fn violation_that_is_over_is_followed_by_the_present() {
+    let mut page = play("election");
+    result_of(&mut page, &[fault("pause.n5")]);
+    let result = result_of(&mut page, &[Intent::Press(index_of("election", "heal"))]);
+    assert_says(&result, &["Then: n5 is the only leader"]);
+}
+
+#[test]
+fn heal_tells_a_rejected_write_and_its_retry() {
+    let mut page = play("lock");
+    result_of(&mut page, &[Intent::Press(index_of("lock", "freeze-holder"))]);
+    let result = result_of(&mut page, &[Intent::Press(index_of("lock", "heal"))]);
+    assert_says(&result, &["rejects the stale token", "raised the counter to 3"]);
+}

@@ -78,15 +78,13 @@ impl Acknowledgement {
     /// Returns whether `result` already says what the move's `words` do. "n2 is down" implies "You crashed n2", and "c1 reads 2"
     /// implies "You asked c1 to read".
     fn is_implied_by(&self, result: &Remark, words: &Remark) -> bool {
-        if self.is_burst {
-            return false;
-        }
-        if self.has_request && !self.has_fault {
-            return matches!(result.kind, RemarkKind::Event(_)) && result.names_nodes_of(words) == Some(true);
-        }
         let subject = result.text.0.iter().find(|(_, span)| !span.is_empty()).map(|(role, _)| role);
         let is_about_node = matches!(subject, Some(Role::Node(node)) if words.nodes().eq([*node]));
-        self.stops_node && !self.has_reason && is_about_node
+        let is_same_fact = match result.kind {
+            RemarkKind::Event(_) => self.has_request && !self.has_fault,
+            _ => self.stops_node && !self.has_reason,
+        };
+        is_about_node && is_same_fact && !self.is_burst
     }
 
     pub(super) fn remark(&self, clause: &LocalizedString, voice: Voice<'_>) -> Remark {
@@ -152,19 +150,22 @@ impl Story {
         self.answer_after(None, remarks, Voice { script, session, lang })
     }
 
-    /// Returns the answer to moves that have had two different results, once the run rests and if both fit.
+    /// Returns the answer to moves that have had two different results, once both are in the picture and if they fit.
     fn two_results(&self, cause: &Remark, remarks: &[Remark], voice: Voice<'_>) -> Option<Remark> {
         let made = self.acknowledgement.as_ref().filter(|made| !made.is_linked)?;
-        if self.next_stop(voice.session).is_some() || self.has_moved_on(remarks, voice) {
+        let result = result_event(&self.events);
+        let mut told = result.into_iter().chain(&self.second_outcome);
+        if told.any(|event| event.step() > voice.session.step()) || self.has_moved_on(remarks, voice) {
             return None;
         }
+        // There is none until the run rests.
         let (situation, lang) = (situation_among(remarks), voice.lang);
-        let main = match result_event(&self.events) {
+        let main = match result {
             Some(event) => as_result(event, voice),
             None => situation?.clone(),
         };
-        let second = self.second_outcome.as_ref().filter(|event| event.line != main.line);
-        let second = second.map(|event| (event.step(), as_result(event, voice)));
+        let second = self.second_outcome.as_ref().map(|event| (event.step(), as_result(event, voice)));
+        let second = second.filter(|(_, remark)| remark.text != main.text);
         let is_told = |node| {
             main.names(node)
                 || second.as_ref().is_some_and(|(_, remark)| remark.names(node))
@@ -178,12 +179,16 @@ impl Story {
             Remark { text, ..main.clone() }
         };
         let both = match (main.kind, second, untold_fault) {
+            (RemarkKind::Event(_), _, Some(situation)) if self.has_left_violation => {
+                in_turn(&main, situation)
+            }
             (RemarkKind::Event(_), _, Some(situation)) => main.followed_by(situation, lang),
             (RemarkKind::Event(step), Some((second_step, second)), _) if step <= second_step => {
                 in_turn(&main, &second)
             }
             (RemarkKind::Event(_), Some((_, second)), _) => in_turn(&second, &main),
             (_, Some((_, second)), _) => main.joined_after(&second, lang),
+            (RemarkKind::Event(_), None, None) if self.has_left_violation => in_turn(&main, situation?),
             (RemarkKind::Situation, None, _) if made.is_burst && self.has_unanswered_request => {
                 main.with_prefix(strings::NARRATOR_UNANSWERED, lang)
             }
@@ -193,8 +198,10 @@ impl Story {
         if with_cause.columns() <= MAX_ANSWER_COLUMNS {
             return Some(with_cause);
         }
-        // The outcome of a request says what was requested, so only the faulty nodes must still be named.
-        let names_cause = !made.has_fault || both.names_nodes_of(cause) == Some(true);
+        // The outcome of a request says what was requested, so only the faulty nodes must still be named. Nor may a
+        // violation that is over pass for the present state.
+        let names_cause =
+            !made.has_fault || self.has_left_violation || both.names_nodes_of(cause) == Some(true);
         (names_cause && both.columns() <= MAX_ANSWER_COLUMNS).then_some(both)
     }
 

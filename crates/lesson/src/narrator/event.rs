@@ -12,7 +12,7 @@ use faultscope_sim::{Action, Payload, Run, SimState, Step, StepKind};
 
 use super::condition::{Context, EVENT_NODES, Line, Role, Trigger};
 use super::evaluator::Evaluator;
-use super::forecast::{Forecast, violation_step};
+use super::forecast::{Forecast, is_repair, violation_step};
 use super::general;
 use super::script::Script;
 use crate::{placeholders, strings};
@@ -153,7 +153,8 @@ pub(super) fn choose(
     let session = forecast.session();
     let lines: Vec<&Line> =
         script.lines(Role::Event, session).chain(script.lines(Role::Scope, session)).collect();
-    let mut events = scan(session, &lines, session.run(), forecast.before().world.steps()..session.step());
+    let (mut events, replaced) =
+        scan_with_replaced(session, &lines, session.run(), forecast.before().world.steps()..session.step());
     let mut reasons = changed.map(|request| explain(forecast, &lines, request)).unwrap_or_default();
     if let Some(request_step) =
         replayed_request(script, forecast).filter(|_| events.is_empty() && reasons.is_empty())
@@ -209,16 +210,29 @@ pub(super) fn choose(
     let mut second = None;
     if general::is_burst_with_request(forecast) {
         // A violation takes the place of the main outcome.
-        let told_line = main_line.filter(|_| !events.iter().any(|event| event.is_violation));
+        let has_violation = events.iter().any(|event| event.is_violation);
+        let main =
+            events.iter().find(|event| !has_violation && main_line.is_some() && event.line == main_line);
         let earlier =
             scan(session, &lines, session.run(), forecast.rest_step()..forecast.before().world.steps());
-        let earlier = earlier.iter().filter(|it| is_marked(it) && !is_unrelated(it));
-        let candidates: Vec<&Event> = earlier.chain(outcomes).collect();
-        second = second_outcome(&candidates, told_line, forecast).cloned();
+        let earlier: Vec<&Event> = earlier.iter().chain(&replaced).filter(|it| !is_unrelated(it)).collect();
+        let candidates: Vec<&Event> =
+            earlier.iter().copied().filter(|it| is_marked(it)).chain(outcomes).collect();
+        second = second_outcome(&candidates, main, forecast).cloned();
+        if candidates.is_empty() && !is_request && !forecast.has_unanswered_request() {
+            // Without an outcome, the situation after the last move would be silent on the request before it.
+            let consequences = earlier.into_iter().chain(events.iter().filter(|it| !is_unrelated(it)));
+            second = consequences.filter(|it| !it.is_violation).min_by_key(|it| it.line).cloned();
+        }
     } else if !is_request {
         // A server that wins an election and then commits a write has two outcomes, of which the first matters more.
-        let replaced = outcomes.into_iter().filter(|it| it.line < main_line);
-        second = replaced.min_by_key(|it| it.line).cloned();
+        let earlier = outcomes.iter().filter(|it| it.line < main_line).min_by_key(|it| it.line);
+        // After a repair, the work that was held up may end later than the main outcome.
+        let main_step = outcomes.iter().find(|it| it.line == main_line).map(|it| it.step());
+        let is_repair =
+            forecast.made().is_some_and(|made| made.actions().iter().any(|it| is_repair(&it.action)));
+        let later = outcomes.iter().rfind(|it| is_repair && Some(it.step()) > main_step);
+        second = earlier.or(later).map(|event| (*event).clone());
     }
     for event in &mut events {
         event.is_outcome = main_line.is_some() && event.line == main_line;
@@ -249,10 +263,10 @@ fn main_outcome(outcomes: &[&Event], is_request: bool) -> Option<usize> {
     outcomes.iter().filter(|it| !is_replaced(it)).filter_map(|it| it.line).min()
 }
 
-/// Returns a burst's outcome besides that of `told_line`: the latest that is about one of the burst's requests, or else the latest.
+/// Returns a burst's outcome besides `main`: the latest that is about one of the burst's requests, or else the latest.
 fn second_outcome<'a>(
     outcomes: &[&'a Event],
-    told_line: Option<usize>,
+    main: Option<&Event>,
     forecast: &Forecast<'_>,
 ) -> Option<&'a Event> {
     let requests = forecast.burst().into_iter().flat_map(Move::actions).map(|it| &it.action);
@@ -261,7 +275,10 @@ fn second_outcome<'a>(
     let is_requested = |event: &Event| {
         event.occurrences.iter().flat_map(|(_, nodes)| nodes).flatten().any(|node| requesters.contains(node))
     };
-    let others = outcomes.iter().copied().filter(|it| it.line != told_line);
+    let others = outcomes
+        .iter()
+        .copied()
+        .filter(|it| main.is_none_or(|main| (it.line, it.step()) != (main.line, main.step())));
     others.max_by_key(|it| (is_requested(it), it.step()))
 }
 
@@ -331,8 +348,24 @@ fn merged_us(state: &SimState) -> u64 {
 /// Returns the first event of each line after step `steps.start` of `run`, up to and including `steps.end`. An outcome
 /// counts as new once a reply has ended one request, while the user waits for another.
 fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec<Event> {
+    scan_with_replaced(session, lines, run, steps).0
+}
+
+/// Like [`scan`], but also returns the outcomes that later ones of the same line have replaced.
+fn scan_with_replaced(
+    session: &Session,
+    lines: &[&Line],
+    run: &Run,
+    steps: Range<u64>,
+) -> (Vec<Event>, Vec<Event>) {
     let (mut scanner, mut before) = (
-        Scanner { evaluator: Evaluator::new(session), lines, events: Vec::new(), closed_step: 0 },
+        Scanner {
+            evaluator: Evaluator::new(session),
+            lines,
+            events: Vec::new(),
+            replaced: Vec::new(),
+            closed_step: 0,
+        },
         run.state_after(steps.start),
     );
     // Copying a state takes longer than a step.
@@ -355,7 +388,7 @@ fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec
             before = state.clone();
         }
     });
-    scanner.events
+    (scanner.events, scanner.replaced)
 }
 
 /// Returns the events that would happen without the actions of the move or its burst, up to the last of `events`.
@@ -426,6 +459,8 @@ struct Scanner<'a> {
     evaluator: Evaluator<'a>,
     lines: &'a [&'a Line],
     events: Vec<Event>,
+    /// The outcomes whose lines have been told again.
+    replaced: Vec<Event>,
     /// The step up to which outcomes belong to an earlier request, and so can be replaced.
     closed_step: u64,
 }
@@ -512,7 +547,7 @@ impl Scanner<'_> {
             }
             Some(index) if !line.is_outcome || !has_passed(&self.events[index]) => {}
             _ => {
-                self.events.retain(|it| it.line != Some(line.number));
+                self.replaced.extend(self.events.extract_if(.., |it| it.line == Some(line.number)));
                 self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) });
             }
         }

@@ -42,7 +42,7 @@ pub(super) fn may_apply(conditions: &[Condition], made: &Move) -> bool {
 }
 
 /// Returns whether an action brings back a node or a link.
-const fn is_repair(action: &Action) -> bool {
+pub(super) const fn is_repair(action: &Action) -> bool {
     matches!(
         action,
         Action::Restart(_)
@@ -125,7 +125,7 @@ impl<'a> Forecast<'a> {
     }
 
     /// Returns the move, and the earlier ones that had not come to rest before the next.
-    fn moves_since_rest(&self) -> &'a [&'a Move] {
+    pub(super) fn moves_since_rest(&self) -> &'a [&'a Move] {
         let first = self.moves.iter().position(|made| !made.is_early);
         first.map_or(self.moves, |index| &self.moves[..=index])
     }
