@@ -33,7 +33,7 @@ use faultscope_framework::run::focus::FocusNote;
 use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::i18n::{Lang, LocalizedString, fill};
 use faultscope_sim::{Action, SimState};
 
 use self::condition::{Context, Line, Role};
@@ -560,6 +560,16 @@ fn working_copy(session: &Session, drops_future: bool) -> Session {
     copy
 }
 
+/// Returns whether the forecast's move is a fault for which its button has first made a request.
+fn follows_own_request(forecast: &Forecast<'_>) -> bool {
+    match forecast.moves {
+        [fault, Move { kind: MoveKind::Automatic { follows_fault: false, .. }, .. }, ..] => {
+            fault.actions().iter().any(|it| forecast::is_fault(&it.action))
+        }
+        _ => false,
+    }
+}
+
 fn is_brief(clause: &LocalizedString) -> bool {
     clause.en.split(' ').count() <= MAX_BRIEF_WORDS
 }
@@ -596,6 +606,10 @@ fn acknowledge(
     let brief = if is_outcome || is_linked || has_command { &own } else { short };
     let cause = match made.kind {
         MoveKind::Change(..) => name.clone(),
+        // The result may be that of a request that the user does not know about.
+        _ if *short == name && follows_own_request(forecast) => LocalizedString::from_fn(&|lang| {
+            fill!(strings::NARRATOR_DURING_REQUEST, lang, action = name.get(lang))
+        }),
         _ => general::describe_repair(forecast, made).unwrap_or_else(|| short.clone()),
     };
     let burst_actions = || forecast.burst().into_iter().flat_map(Move::actions);

@@ -1084,3 +1084,27 @@ fn heal_tells_a_rejected_write_and_its_retry() {
     let result = result_of(&mut page, &[Intent::Press(index_of("lock", "heal"))]);
     assert_says(&result, &["rejects the stale token", "raised the counter to 3"]);
 }
+
+#[test]
+fn fault_mentions_the_request_that_its_button_has_made() {
+    let result = result_of(&mut play("paxos"), &[Intent::Press(index_of("paxos", "crash-proposer"))]);
+    assert_says(&result, &["You crashed Proposer n1 during a new request.", "in instance 2"]);
+}
+
+#[test]
+fn burst_of_steps_tells_what_the_first_one_did() {
+    let mut page = play("cache");
+    result_of(&mut page, &[Intent::Press(index_of("cache", "evict"))]);
+    result_of(&mut page, &[fault("do.c1.next")]);
+    let result = result_of(&mut page, &[fault("do.c2.next"), fault("do.c1.next")]);
+    assert_says(&result, &["commits", "The reader"]);
+}
+
+#[test]
+fn burst_tells_a_join_after_the_loss_of_keys() {
+    let mut page = play("ring");
+    result_of(&mut page, &[Intent::Press(ADD_SERVER)]);
+    result_of(&mut page, &[fault("crash.n3")]);
+    let result = result_of(&mut page, &[REMOVE_SERVER, ADD_SERVER].map(Intent::Press));
+    assert_says(&result, &["are lost", "cache-5 has joined"]);
+}

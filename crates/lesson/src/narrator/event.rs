@@ -82,6 +82,11 @@ impl Event {
         self.occurrences.last().map_or_else(|| self.step(), |(step, _)| *step)
     }
 
+    /// Returns whether one of `nodes` has any role in it.
+    fn involves(&self, nodes: &[NodeId]) -> bool {
+        self.occurrences.iter().flat_map(|(_, own)| own).flatten().any(|node| nodes.contains(node))
+    }
+
     /// Returns whether its node has done more by `step`.
     pub(super) fn is_superseded_at(&self, step: u64) -> bool {
         self.superseded_step.is_some_and(|superseded| superseded <= step)
@@ -219,10 +224,16 @@ pub(super) fn choose(
         let candidates: Vec<&Event> =
             earlier.iter().copied().filter(|it| is_marked(it)).chain(outcomes).collect();
         second = second_outcome(&candidates, main, forecast).cloned();
-        if candidates.is_empty() && !is_request && !forecast.has_unanswered_request() {
-            // Without an outcome, the situation after the last move would be silent on the request before it.
+        let burst = forecast.burst();
+        let (first_moves, last_move) = burst.split_at(burst.len() - 1);
+        let last_requesters = requesters(last_move);
+        let has_other_request = requesters(first_moves).iter().any(|node| !last_requesters.contains(node));
+        if second.is_none() && has_other_request && !forecast.has_unanswered_request() {
+            // A request without an outcome of its own would otherwise go unmentioned.
             let consequences = earlier.into_iter().chain(events.iter().filter(|it| !is_unrelated(it)));
-            second = consequences.filter(|it| !it.is_violation).min_by_key(|it| it.line).cloned();
+            let own = consequences
+                .filter(|it| !it.is_violation && !is_marked(it) && !it.involves(&last_requesters));
+            second = own.min_by_key(|it| it.line).cloned();
         }
     } else if !is_request {
         // A server that wins an election and then commits a write has two outcomes, of which the first matters more.
@@ -269,17 +280,18 @@ fn second_outcome<'a>(
     main: Option<&Event>,
     forecast: &Forecast<'_>,
 ) -> Option<&'a Event> {
-    let requests = forecast.burst().into_iter().flat_map(Move::actions).map(|it| &it.action);
-    let requesters: Vec<NodeId> =
-        requests.filter(|it| matches!(it, Action::Command { .. })).flat_map(Action::nodes).collect();
-    let is_requested = |event: &Event| {
-        event.occurrences.iter().flat_map(|(_, nodes)| nodes).flatten().any(|node| requesters.contains(node))
-    };
+    let requesters = requesters(&forecast.burst());
     let others = outcomes
         .iter()
         .copied()
         .filter(|it| main.is_none_or(|main| (it.line, it.step()) != (main.line, main.step())));
-    others.max_by_key(|it| (is_requested(it), it.step()))
+    others.max_by_key(|it| (it.involves(&requesters), it.step()))
+}
+
+/// Returns the nodes to which the moves have given commands.
+fn requesters(moves: &[&Move]) -> Vec<NodeId> {
+    let commands = moves.iter().flat_map(|made| made.actions()).filter(|it| general::is_command(it));
+    commands.flat_map(|it| it.action.nodes()).collect()
 }
 
 /// Returns the events before the move that tell how a replayed request ended: the most important one while it was open, and
