@@ -214,8 +214,8 @@ pub struct Story {
     second_outcome: Option<Event>,
     /// Whether a client has no answer to a request of the move or its burst by the end of the forecast.
     has_unanswered_request: bool,
-    /// Whether the result is a violation, after which the run goes on to another situation.
-    has_left_violation: bool,
+    /// Whether the result is an event that the script marks as `transient`.
+    is_result_transient: bool,
     /// The position from which the result is known. It is not after `rest`.
     result: CursorPosition,
     /// The position from which the run rests, or only repeats itself.
@@ -325,9 +325,9 @@ impl Story {
         let is_settled = |event: &&Event| is_situation_new && situation_at(event.step()) == at_rest;
         let result =
             answer::result_event(&events).or_else(|| events.iter().rev().take_while(is_settled).last());
-        let line_at = |step| situation_at(step).map(|(line, _)| line);
-        let has_left_violation =
-            result.is_some_and(|it| it.is_violation && line_at(it.step()) != line_at(rest.step));
+        let is_result_transient = result.is_some_and(|event| {
+            script.lines(Role::Event, ended).any(|line| line.is_transient && Some(line.number) == event.line)
+        });
         let result = result.map_or(rest, |event| event.position);
         let rest_line = at_rest.map(|(line, _)| line);
         Self {
@@ -335,7 +335,7 @@ impl Story {
             button,
             events,
             second_outcome,
-            has_left_violation,
+            is_result_transient,
             has_unanswered_request: forecast.has_unanswered_request(),
             result,
             rest,
@@ -629,7 +629,7 @@ fn acknowledge(
         is_replayed: matches!(made.kind, MoveKind::Change(..)),
         is_switch: matches!(made.kind, MoveKind::Change(VARIANT_KEY, _)),
     };
-    if let Some(burst) = general::describe_burst(forecast) {
+    if let Some(burst) = quote_burst(script, forecast).or_else(|| general::describe_burst(forecast)) {
         acknowledgement.cause = burst.clone();
         // The words about one move would hide what the faults before it have caused.
         if !is_outcome || !forecast.burst().iter().all(|it| general::has_command(it.actions())) {
@@ -639,6 +639,35 @@ fn acknowledge(
         }
     }
     acknowledgement
+}
+
+/// Returns a sentence for each move of a burst that has a request without a button, if the script has brief words for every such
+/// request. The general words could only say "made a request".
+fn quote_burst(script: &Script, forecast: &Forecast<'_>) -> Option<LocalizedString> {
+    let (session, burst) = (forecast.session(), forecast.burst());
+    let is_unnamed = |made: &Move| made.label().is_none() && general::has_command(made.actions());
+    if burst.len() != 2 || !burst.iter().any(|made| is_unnamed(made)) {
+        return None;
+    }
+    let evaluator = Evaluator::new(session);
+    let clause = |made: &Move| {
+        if !is_unnamed(made) {
+            return Some(LocalizedString::from_fn(&|lang| {
+                general::describe_kind(script, forecast, &made.kind, lang)
+            }));
+        }
+        let step = forecast::step_before(made, session);
+        let before = session.run().state_after(step);
+        let after = session.run().state_after(step + made.actions().len() as u64);
+        let mut lines = script.lines(Role::Move, session);
+        lines
+            .find_map(|line| Context::of_move(&evaluator, &after, &before, made).apply(line))
+            .filter(is_brief)
+    };
+    let (first, second) = (clause(burst[0])?, clause(burst[1])?);
+    Some(LocalizedString::from_fn(&|lang| {
+        fill!(strings::NARRATOR_TWO_MOVES, lang, first = first.get(lang), second = second.get(lang))
+    }))
 }
 
 /// Returns the line and the clause of the first situation that holds in `state`.

@@ -1108,3 +1108,24 @@ fn burst_tells_a_join_after_the_loss_of_keys() {
     let result = result_of(&mut page, &[REMOVE_SERVER, ADD_SERVER].map(Intent::Press));
     assert_says(&result, &["are lost", "cache-5 has joined"]);
 }
+
+#[test]
+fn burst_names_a_lookup_and_tells_its_result() {
+    let result = result_of(&mut play("ring"), &[Intent::Press(ADD_SERVER), fault("do.c1.read.toad")]);
+    assert_says(&result, &["You looked up “toad”", "cache-4 has joined", "has “toad”"]);
+}
+
+#[test]
+fn disagreement_that_has_ended_is_not_told_as_the_present() {
+    let mut page = play("election");
+    let press = |id| Intent::Press(index_of("election", id));
+    for id in ["crash-leader", "partition", "heal", "freeze-leader"] {
+        result_of(&mut page, &[press(id)]);
+    }
+    let result = result_of(&mut page, &[press("heal"), press("crash-leader")]);
+    assert_says(&result, &["For a while", "n5"]);
+    assert!(
+        result.contains("Then: ") && result.ends_with(&page.remarks().last().unwrap().text()),
+        "{result}"
+    );
+}

@@ -169,7 +169,7 @@ impl Story {
         let is_told = |node| {
             main.names(node)
                 || second.as_ref().is_some_and(|(_, remark)| remark.names(node))
-                || (cause.names(node) && !made.has_request)
+                || (cause.names(node) && !made.has_request && !made.is_burst)
         };
         // The outcome of a request says nothing of a fault beside it, and a fault may reach further than its outcome says.
         let untold_fault =
@@ -179,16 +179,13 @@ impl Story {
             Remark { text, ..main.clone() }
         };
         let both = match (main.kind, second, untold_fault) {
-            (RemarkKind::Event(_), _, Some(situation)) if self.has_left_violation => {
-                in_turn(&main, situation)
-            }
+            (RemarkKind::Event(_), ..) if self.is_result_transient => in_turn(&main, situation?),
             (RemarkKind::Event(_), _, Some(situation)) => main.followed_by(situation, lang),
             (RemarkKind::Event(step), Some((second_step, second)), _) if step <= second_step => {
                 in_turn(&main, &second)
             }
             (RemarkKind::Event(_), Some((_, second)), _) => in_turn(&second, &main),
             (_, Some((_, second)), _) => main.joined_after(&second, lang),
-            (RemarkKind::Event(_), None, None) if self.has_left_violation => in_turn(&main, situation?),
             (RemarkKind::Situation, None, _) if made.is_burst && self.has_unanswered_request => {
                 main.with_prefix(strings::NARRATOR_UNANSWERED, lang)
             }
@@ -199,9 +196,9 @@ impl Story {
             return Some(with_cause);
         }
         // The outcome of a request says what was requested, so only the faulty nodes must still be named. Nor may a
-        // violation that is over pass for the present state.
+        // state that is over pass for the present state.
         let names_cause =
-            !made.has_fault || self.has_left_violation || both.names_nodes_of(cause) == Some(true);
+            !made.has_fault || self.is_result_transient || both.names_nodes_of(cause) == Some(true);
         (names_cause && both.columns() <= MAX_ANSWER_COLUMNS).then_some(both)
     }
 

@@ -57,6 +57,8 @@ pub(super) struct Line {
     pub(super) button: Option<String>,
     /// Whether it gives a move's result, and so is preferred to lines without this mark.
     pub(super) is_outcome: bool,
+    /// Whether an event tells of a state that soon passes, so that the situation must follow it.
+    pub(super) is_transient: bool,
     /// The words that stand for its event in the picture.
     pub(super) label: Option<LocalizedString>,
 }

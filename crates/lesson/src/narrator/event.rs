@@ -212,39 +212,20 @@ pub(super) fn choose(
         events.iter().filter(|it| is_marked(it) && !is_unrelated(it) && it.prefix != Some(Prefix::Replay));
     let outcomes: Vec<&Event> = outcomes.collect();
     let main_line = main_outcome(&outcomes, is_request);
-    let mut second = None;
-    if general::is_burst_with_request(forecast) {
-        // A violation takes the place of the main outcome.
-        let has_violation = events.iter().any(|event| event.is_violation);
-        let main =
-            events.iter().find(|event| !has_violation && main_line.is_some() && event.line == main_line);
+    let second = if general::is_burst_with_request(forecast) {
         let earlier =
             scan(session, &lines, session.run(), forecast.rest_step()..forecast.before().world.steps());
-        let earlier: Vec<&Event> = earlier.iter().chain(&replaced).filter(|it| !is_unrelated(it)).collect();
-        let candidates: Vec<&Event> =
-            earlier.iter().copied().filter(|it| is_marked(it)).chain(outcomes).collect();
-        second = second_outcome(&candidates, main, forecast).cloned();
-        let burst = forecast.burst();
-        let (first_moves, last_move) = burst.split_at(burst.len() - 1);
-        let last_requesters = requesters(last_move);
-        let has_other_request = requesters(first_moves).iter().any(|node| !last_requesters.contains(node));
-        if second.is_none() && has_other_request && !forecast.has_unanswered_request() {
-            // A request without an outcome of its own would otherwise go unmentioned.
-            let consequences = earlier.into_iter().chain(events.iter().filter(|it| !is_unrelated(it)));
-            let own = consequences
-                .filter(|it| !it.is_violation && !is_marked(it) && !it.involves(&last_requesters));
-            second = own.min_by_key(|it| it.line).cloned();
-        }
-    } else if !is_request {
-        // A server that wins an election and then commits a write has two outcomes, of which the first matters more.
-        let earlier = outcomes.iter().filter(|it| it.line < main_line).min_by_key(|it| it.line);
-        // After a repair, the work that was held up may end later than the main outcome.
-        let main_step = outcomes.iter().find(|it| it.line == main_line).map(|it| it.step());
-        let is_repair =
-            forecast.made().is_some_and(|made| made.actions().iter().any(|it| is_repair(&it.action)));
-        let later = outcomes.iter().rfind(|it| is_repair && Some(it.step()) > main_step);
-        second = earlier.or(later).map(|event| (*event).clone());
-    }
+        let all = earlier.iter().chain(&replaced).chain(&events);
+        let consequences: Vec<&Event> = all.filter(|it| !is_unrelated(it) && !it.is_violation).collect();
+        // A violation takes the place of the main outcome.
+        let has_violation = events.iter().any(|event| event.is_violation);
+        let main = outcomes.iter().copied().find(|event| !has_violation && event.line == main_line);
+        second_result_of_burst(&consequences, &lines, main, forecast).cloned()
+    } else if is_request {
+        None
+    } else {
+        second_outcome_of_move(&outcomes, main_line, forecast).cloned()
+    };
     for event in &mut events {
         event.is_outcome = main_line.is_some() && event.line == main_line;
     }
@@ -274,18 +255,66 @@ fn main_outcome(outcomes: &[&Event], is_request: bool) -> Option<usize> {
     outcomes.iter().filter(|it| !is_replaced(it)).filter_map(|it| it.line).min()
 }
 
-/// Returns a burst's outcome besides `main`: the latest that is about one of the burst's requests, or else the latest.
-fn second_outcome<'a>(
-    outcomes: &[&'a Event],
+/// Returns a burst's result besides `main`. That is the latest other outcome, preferably one about a request. If there is none,
+/// it is an ordinary event about the request that `main` does not concern.
+fn second_result_of_burst<'a>(
+    consequences: &[&'a Event],
+    lines: &[&Line],
     main: Option<&Event>,
     forecast: &Forecast<'_>,
 ) -> Option<&'a Event> {
-    let requesters = requesters(&forecast.burst());
-    let others = outcomes
-        .iter()
-        .copied()
-        .filter(|it| main.is_none_or(|main| (it.line, it.step()) != (main.line, main.step())));
-    others.max_by_key(|it| (it.involves(&requesters), it.step()))
+    let burst = forecast.burst();
+    let (first_moves, last_move) = burst.split_at(burst.len().checked_sub(1)?);
+    let line_of = |event: &Event| lines.iter().find(|line| Some(line.number) == event.line);
+    let note_of = |event: &Event| match &line_of(event)?.trigger {
+        Some(Trigger::Note(name)) => Some(name),
+        _ => None,
+    };
+    let has_one_request = burst.iter().filter(|made| general::has_command(made.actions())).count() == 1;
+    // Several nodes may emit the same note about one request, as when each learns the chosen value.
+    let is_main = |event: &Event| {
+        main.is_some_and(|main| {
+            (event.line, event.step()) == (main.line, main.step())
+                || (has_one_request && note_of(event).is_some() && note_of(event) == note_of(main))
+        })
+    };
+    let others = consequences.iter().copied().filter(|event| !is_main(event));
+    let all_requesters = requesters(&burst);
+    let outcomes = others.clone().filter(|event| line_of(event).is_some_and(|line| line.is_outcome));
+    let outcome = outcomes.max_by_key(|event| (event.involves(&all_requesters), event.step()));
+    if outcome.is_some() || forecast.has_unanswered_request() {
+        return outcome;
+    }
+    let last_requesters = requesters(last_move);
+    if requesters(first_moves).iter().all(|node| last_requesters.contains(node)) {
+        return None;
+    }
+    let is_about_last = |event: &Event| event.involves(&last_requesters);
+    let is_omitted = |event: &&Event| match main {
+        None => !is_about_last(event),
+        Some(main) if is_about_last(main) => !is_about_last(event) && event.step() < main.step(),
+        Some(_) => is_about_last(event),
+    };
+    others.filter(is_omitted).min_by_key(|event| event.line)
+}
+
+/// Returns an outcome of a fault or a repair besides that of `main_line`, if one is worth telling.
+fn second_outcome_of_move<'a>(
+    outcomes: &[&'a Event],
+    main_line: Option<usize>,
+    forecast: &Forecast<'_>,
+) -> Option<&'a Event> {
+    // A server that wins an election and then commits a write has two outcomes, of which the first matters more.
+    let more_important = outcomes.iter().filter(|it| it.line < main_line).min_by_key(|it| it.line);
+    if more_important.is_some() {
+        return more_important.copied();
+    }
+    // After a repair, the work that was held up may end later than the main outcome.
+    if !forecast.made()?.actions().iter().any(|it| is_repair(&it.action)) {
+        return None;
+    }
+    let main = outcomes.iter().find(|it| it.line == main_line)?;
+    outcomes.iter().rfind(|it| it.step() > main.step()).copied()
 }
 
 /// Returns the nodes to which the moves have given commands.

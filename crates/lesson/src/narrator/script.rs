@@ -268,6 +268,7 @@ impl Line {
     fn parse(block: &Entry<'_>, role: Role) -> Result<Self, LessonError> {
         let (mut translations, mut button, mut is_outcome) = (Translations::default(), None, false);
         let mut label = None;
+        let mut is_transient = false;
         let has_button = matches!(role, Role::Suggestion | Role::Refusal);
         for entry in &block.children {
             if has_button && entry.keyword == "press" {
@@ -275,6 +276,8 @@ impl Line {
             } else if matches!(role, Role::Event | Role::Move | Role::Situation) && entry.keyword == "outcome"
             {
                 is_outcome = true;
+            } else if role == Role::Event && entry.keyword == "transient" {
+                is_transient = true;
             } else if role == Role::Event && entry.keyword == "label" {
                 set_once(&mut label, parse_label(entry)?, entry)?;
             } else if entry.keyword == "say" {
@@ -301,6 +304,7 @@ impl Line {
             alternative: None,
             button,
             is_outcome,
+            is_transient,
             label,
         })
     }
