@@ -1129,3 +1129,10 @@ fn disagreement_that_has_ended_is_not_told_as_the_present() {
         "{result}"
     );
 }
+
+#[test]
+fn crash_during_a_write_tells_that_the_write_succeeds() {
+    let write = Intent::Press(index_of("quorum", "write"));
+    let result = result_of(&mut play("quorum"), &[write, fault("crash.n2")]);
+    assert_says(&result, &["The write of 2 by Client c1 succeeds", "Without Replica n2"]);
+}
