@@ -16,9 +16,9 @@ pub(crate) fn top_bar(
     lang: Lang,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let session = controller.session().read();
-    let is_play = controller.mode_without_drawer() == ViewMode::Play;
-    let place = match controller.lesson_state() {
+    let session = controller.state.session().read();
+    let is_play = controller.state.mode_without_drawer() == ViewMode::Play;
+    let place = match controller.state.lesson_state() {
         LessonState::Puzzle(_) => Place::Practice,
         _ if is_play => Place::Play,
         _ => Place::Lessons,
@@ -51,12 +51,12 @@ fn menu_items(controller: &Controller, lang: Lang, on_intent: &Callback<Intent>)
     html! {
         <>
             // Unlike the link to *Lessons*, this keeps the lesson's run.
-            if controller.lesson_state().lesson().is_some() {
+            if controller.state.lesson_state().lesson().is_some() {
                 { item("leave-lesson", strings::LEAVE, None, Intent::Lesson(LessonIntent::Leave)) }
             }
             { item("share", strings::SHARE, None, open(Overlay::Share)) }
             // These would reveal the fault that an on-call exercise hides, and do not apply to a puzzle.
-            if !controller.is_on_call() && !matches!(controller.lesson_state(), LessonState::Puzzle(_)) {
+            if !controller.state.is_on_call() && !matches!(controller.state.lesson_state(), LessonState::Puzzle(_)) {
                 { item("settings-btn", strings::SETTINGS, None, open(Overlay::Settings)) }
                 { item("compare-btn", strings::COMPARE, Some("="), open(Overlay::Compare)) }
                 { item("legend-item", strings::LEGEND_TITLE, None, open(Overlay::Legend)) }

@@ -65,16 +65,21 @@ pub(crate) struct LabPageProps {
 /// The code in which a figure differs from every other lab page. It is a property, so that neither downloads the other's.
 #[derive(Clone, Copy)]
 pub(crate) struct PageKind {
-    new_controller: fn(SessionHandle, Environment) -> (Controller, Vec<Effect>),
+    new_controller: fn(&LabPageProps, Environment) -> (Controller, Vec<Effect>),
     view: fn(&LabPage, &Context<LabPage>) -> Html,
 }
 
 impl PageKind {
     /// Any page but a figure.
     pub(crate) const LAB: Self = Self {
-        new_controller: |run, environment| {
+        new_controller: |props, environment| {
             let lesson = embed::take_requested_lesson();
-            Controller::with_exercise_code(lazy_panels::exercise_code(), run, lesson.as_deref(), environment)
+            Controller::new(
+                props.opened.clone(),
+                lesson.as_deref(),
+                environment,
+                lazy_panels::ACTIVITIES.get(),
+            )
         },
         view: LabPage::view_lab,
     };
@@ -146,14 +151,11 @@ impl Component for LabPage {
     type Properties = LabPageProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let (opened, screen_class) = (ctx.props().opened.clone(), screen_class(ctx));
+        let screen_class = screen_class(ctx);
         let playhead: Rc<Playhead> = Rc::default();
         let spacetime = Rc::new(SpacetimeCanvas::new(playhead.clone()));
         let environment = environment(ctx, screen_class);
-        let (mut controller, mut effects) = (ctx.props().kind.new_controller)(opened, environment);
-        if let Some(FigureProps { figure, show, .. }) = &ctx.props().figure {
-            effects.extend(show(&mut controller, figure.clone()));
-        }
+        let (controller, effects) = (ctx.props().kind.new_controller)(ctx.props(), environment);
         let mut page = Self {
             controller,
             screen_class,
@@ -167,10 +169,6 @@ impl Component for LabPage {
             has_requested_codec: false,
         };
         page.perform(ctx, effects);
-        if page.controller.is_step_by_step() {
-            // An earlier page may have loaded the code, which a new controller lacks.
-            page.send(ctx, Input::Intent(Intent::PanelLoaded));
-        }
         if let Some(input) = lab_views::take_requested_view() {
             page.send(ctx, input);
         }
@@ -262,9 +260,8 @@ impl LabPage {
     }
 
     fn update_environment(&mut self, ctx: &Context<Self>) {
-        self.controller.environment = environment(ctx, self.screen_class);
-        self.controller.exercise_code = lazy_panels::exercise_code();
-        self.controller.puzzle_code = lazy_panels::PUZZLE_CODE.get();
+        self.controller.state.environment = environment(ctx, self.screen_class);
+        self.controller.loaded = lazy_panels::ACTIVITIES.get();
     }
 
     /// Paints the canvases and updates the readouts.
@@ -276,7 +273,7 @@ impl LabPage {
 
     /// Moves the playheads and updates the time and step readouts.
     fn update_readouts(&self) {
-        let session = self.controller.session().read();
+        let session = self.controller.state.session().read();
         if let Some(code) = lazy_panels::PANELS.get() {
             (code.update_playhead)(&self.timeline.playhead, &session);
             (code.update_spacetime)(&self.timeline.spacetime, &session);

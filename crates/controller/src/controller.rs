@@ -1,241 +1,148 @@
 //! The lab page's state, and the handling of one input.
 //!
-//! Handlers, in the submodules, only change the state. Afterwards, [`publish`] compares it with the state
-//! before and decides whether to refresh the panels, update the URL, render and request a frame.
+//! The open [activity](crate::activity) and the handlers only change the state. Afterwards, [`publish`] compares it with the
+//! state before, and decides whether to refresh the panels, update the URL, render and request a frame.
 
-mod beat_clip;
-mod editing;
-mod embed;
-mod exercises;
-pub mod figure;
-mod gestures;
-mod intents;
-mod lesson_code;
-mod lessons;
-mod moves;
-mod opening;
-mod page_state;
-mod player;
 mod publish;
-mod puzzle;
-mod run_until;
 pub mod script_api;
-mod shortcuts;
-mod views;
 
-use std::cell::Ref;
+use std::rc::Rc;
 
-use beat_clip::BeatClip;
-use embed::Clip;
-use faultscope_catalogue::places::Place;
-use faultscope_core::NodeId;
-use faultscope_framework::run::playback::Playback;
-use faultscope_framework::run::session::Session;
+use faultscope_framework::render::diagram::{Board, TextView};
+use faultscope_lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_lab::diagram::MAX_SIZE;
+use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::attempt::AttemptState;
+use faultscope_lesson::block::Figure;
 use faultscope_lesson::progress::LessonProgress;
+use faultscope_scene::HitTarget;
 use faultscope_sim::RunSpec;
-use figure::FigureState;
-pub use lesson_code::ExerciseCode;
-use lesson_code::{LESSONS, LessonCode, NO_LESSONS};
-use lessons::CurrentLesson;
-use moves::{LabNarrator, PendingStart, UserMoves};
-use player::{AfterLoading, Player};
-use publish::Cause;
-pub use puzzle::PuzzleCode;
-use puzzle::Stepping;
 
-use crate::comparison::ComparisonRun;
+use self::publish::Cause;
+use crate::activities::figure::LiveFigure;
+use crate::activities::{self, Choice, LoadedActivities};
+use crate::activity::{Activity, Event, Panel};
 use crate::effect::Effect;
-use crate::highlight::Highlight;
+use crate::figure::FigureView;
+use crate::handlers::{gestures, playback, shortcuts};
 use crate::input::{Environment, Input};
-use crate::intent::{Intent, Selection, Tool};
-use crate::layout::Layout;
-use crate::lesson::{LessonOrigin, LessonState, RECORDER_PARAM};
-use crate::live_region::LiveRegion;
-use crate::notice::Notice;
-use crate::panel_params;
+use crate::intent::Intent;
+use crate::lesson::LessonState;
+use crate::puzzle::PuzzleView;
 use crate::session_handle::SessionHandle;
-use crate::url::HistoryEntry;
+use crate::state::lesson::CurrentLesson;
+use crate::state::moves::PendingStart;
+use crate::state::player::AfterLoading;
+use crate::state::{SharedState, reports, views};
+use crate::view::panels::exercise::{ExerciseRules, ExerciseView};
+use crate::view_mode::ViewMode;
 
 /// The state of the lab page.
 pub struct Controller {
-    /// The facts about the browser. The page updates them before it sends an input.
-    pub environment: Environment,
-    run: DisplayedRun,
-    comparison: Option<ComparisonRun>,
-    player: Player,
-    lesson: CurrentLesson,
-    lesson_code: &'static LessonCode,
-    /// The code of the exercises. After replacing it, send [`Intent::PanelLoaded`].
-    pub exercise_code: ExerciseCode,
-    /// The code of puzzles and of *Step by step*. After replacing it, send [`Intent::PanelLoaded`].
-    pub puzzle_code: PuzzleCode,
-    stepping: Stepping,
-    moves: UserMoves,
-    narrator: LabNarrator,
-    selection: SelectionState,
-    layout: Layout,
-    /// The part of the run that an embed plays, or `None` on the full page.
-    clip: Option<Clip>,
-    /// The beats of a lesson that an embed plays instead, if any.
-    beat_clip: Option<BeatClip>,
-    /// The controls of an embed that is a figure.
-    figure: Option<FigureState>,
-    /// The place that the link names and the run with which it opens, for as long as that plays untouched.
-    opening: Option<(Place, RunSpec)>,
-    /// Whether the next run to open replaces one that was playing, with another variant, setting or seed.
-    resumes_playback: bool,
-    /// Whether the next run to open is the displayed one with such a change, and so stays in its view.
-    is_reopening: bool,
-    notice: Option<Notice>,
-    live_region: LiveRegion,
-    /// The effects of the input being handled.
-    effects: Vec<Effect>,
-}
-
-/// The run on the page, and whether the input being handled has edited it.
-struct DisplayedRun {
-    /// Playback moves the cursor through this handle, since that is no edit.
-    handle: SessionHandle,
-    is_edited: bool,
-}
-
-impl DisplayedRun {
-    fn read(&self) -> Ref<'_, Session> {
-        self.handle.read()
-    }
-
-    /// Changes the session in a way that the panels and the URL must follow.
-    fn edit<R>(&mut self, change: impl FnOnce(&mut Session) -> R) -> R {
-        self.is_edited = true;
-        self.handle.write(change)
-    }
-}
-
-/// The items of the run that the user or the lesson points at.
-#[derive(Debug, Default)]
-pub struct SelectionState {
-    /// The selected node or message.
-    pub item: Selection,
-    /// Whether the item was selected directly, which opens its popover.
-    pub shows_popover: bool,
-    /// The item hovered in a text or in the legend.
-    pub highlight: Highlight,
-    /// The nodes emphasised by the lesson.
-    pub lesson_nodes: Vec<NodeId>,
-    /// What is selected within the lab's own picture, in numbers that its view defines.
-    pub in_picture: Vec<u32>,
-    /// Whether `in_picture` is the first half of a drag, which any move ends.
-    is_carried: bool,
-    /// The fault that the next click or drag applies.
-    pub tool: Option<Tool>,
-}
-
-impl SelectionState {
-    fn select(&mut self, item: Selection, shows_popover: bool) {
-        (self.item, self.shows_popover) = (item, shows_popover);
-    }
+    /// What all activities share.
+    pub state: SharedState,
+    /// The activities whose code has loaded. After changing it, send [`Intent::PanelLoaded`].
+    pub loaded: LoadedActivities,
+    activity: Box<dyn Activity>,
+    /// The name of the [`Choice`] that has created the activity.
+    activity_name: &'static str,
+    /// `None` for a figure, which never changes its activity, and so does not download the others.
+    choose: Option<fn(&SharedState, LoadedActivities) -> Choice>,
 }
 
 impl Controller {
-    /// Creates the controller of a page and opens its first run, as [`Controller::open`] does.
+    /// Creates the controller of any page but a figure, and opens its first run as [`Controller::open`] does.
     pub fn new(
         run: SessionHandle,
         requested_lesson: Option<&str>,
         environment: Environment,
+        loaded: LoadedActivities,
     ) -> (Self, Vec<Effect>) {
-        let (mut controller, mut effects) =
-            Self::with_exercise_code(ExerciseCode::default(), run, requested_lesson, environment);
-        controller.puzzle_code = PuzzleCode::default();
-        if controller.is_step_by_step() {
-            effects.extend(controller.handle(Input::Intent(Intent::PanelLoaded)));
-        }
-        (controller, effects)
-    }
-
-    /// Like [`Controller::new`], for a page that loads the puzzles later, and perhaps the exercises.
-    pub fn with_exercise_code(
-        exercise_code: ExerciseCode,
-        run: SessionHandle,
-        requested_lesson: Option<&str>,
-        environment: Environment,
-    ) -> (Self, Vec<Effect>) {
-        Self::with_lesson_code(&LESSONS, exercise_code, run, requested_lesson, environment)
-    }
-
-    /// Creates a controller on which no lesson can open, so that its page needs none of their code.
-    pub fn without_lessons(run: SessionHandle, environment: Environment) -> (Self, Vec<Effect>) {
-        Self::with_lesson_code(&NO_LESSONS, ExerciseCode::NOT_LOADED, run, None, environment)
-    }
-
-    fn with_lesson_code(
-        lesson_code: &'static LessonCode,
-        exercise_code: ExerciseCode,
-        run: SessionHandle,
-        requested_lesson: Option<&str>,
-        environment: Environment,
-    ) -> (Self, Vec<Effect>) {
-        let view_mode = views::initial_mode(&run.read(), requested_lesson.is_some(), &environment);
-        let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
-        let mut controller = Self {
+        let state = SharedState::new(
+            run.clone(),
+            requested_lesson.is_some(),
             environment,
-            run: DisplayedRun { handle: run.clone(), is_edited: false },
-            comparison: None,
-            player: Player::default(),
-            lesson: CurrentLesson::default(),
-            lesson_code,
-            exercise_code,
-            puzzle_code: PuzzleCode::NOT_LOADED,
-            stepping: Stepping::default(),
-            moves: UserMoves::default(),
-            narrator: LabNarrator::default(),
-            selection: SelectionState::default(),
-            layout: Layout::new(view_mode),
-            clip,
-            beat_clip: None,
-            figure: None,
-            opening: None,
-            resumes_playback: false,
-            is_reopening: false,
-            notice: None,
-            live_region: LiveRegion::default(),
-            effects: Vec::new(),
-        };
+            Some(reports::make_report),
+        );
+        let mut controller =
+            Self { loaded, choose: Some(activities::choose), ..Self::without_activity(state) };
         let effects = controller.open(run, requested_lesson);
         (controller, effects)
+    }
+
+    /// Creates the controller of a figure, at rest in its first frame. `run` is a handle to its start.
+    pub fn for_figure(
+        run: SessionHandle,
+        figure: Rc<Figure>,
+        environment: Environment,
+    ) -> (Self, Vec<Effect>) {
+        let mut controller = Self::without_activity(SharedState::new(run.clone(), false, environment, None));
+        let mut effects = controller.open(run, None);
+        let before = controller.snapshot();
+        controller.activity = Box::new(LiveFigure::new(&mut controller.state, figure));
+        controller.publish(&before, Cause::Load);
+        effects.extend(controller.take_effects());
+        (controller, effects)
+    }
+
+    fn without_activity(state: SharedState) -> Self {
+        let Choice { name, create } = Choice::LOADING;
+        Self {
+            state,
+            loaded: LoadedActivities::default(),
+            activity: create(),
+            activity_name: name,
+            choose: None,
+        }
     }
 
     /// Displays the run that the URL names, with the lesson, panels and comparison of its link.
     /// `requested_lesson` is the id of a lesson to start if the link has none.
     pub fn open(&mut self, run: SessionHandle, requested_lesson: Option<&str>) -> Vec<Effect> {
         let before = self.snapshot();
-        (self.run.handle, self.lesson, self.beat_clip) = (run, CurrentLesson::default(), None);
-        self.reset_for_run();
-        if !self.is_reopening {
-            self.notice = None;
-            self.player.is_new_link = self.run.read().page_state.is_empty();
+        let state = &mut self.state;
+        state.run.handle = run;
+        state.lesson = CurrentLesson::default();
+        state.beat_clip = None;
+        state.reset_for_run();
+        self.activity.on_event(state, Event::RunReplaced);
+        if !state.is_reopening {
+            state.notice = None;
+            state.player.is_new_link = state.run.read().page_state.is_empty();
         }
-        self.open_view_for_link();
-        (self.lesson_code.open_requested_lesson)(self, requested_lesson);
-        self.restore_panels();
-        self.leave_play_to_teach();
-        self.open_comparison();
-        // Dropping the file that a run needs acts like *Run*.
-        let needs_file = self.run.read().settings().needs_file();
-        let plays = needs_file && !self.environment.is_embedded && self.lesson.state == LessonState::About;
-        let next = if plays { AfterLoading::Play } else { AfterLoading::Stay };
-        let was_playing = self.restore_moves();
-        self.start_loading(if was_playing { AfterLoading::Resume } else { next });
-        self.start_opening();
-        if std::mem::take(&mut self.resumes_playback) {
-            self.play();
-        }
-        // A link that names only a lab or a variant has no run of its own.
-        let is_named = self.environment.is_lab_link || views::is_default_run(&self.run.read());
-        self.moves.pending_start =
-            (is_named && !self.is_inspecting() && !self.stepping.is_on).then_some(PendingStart::Replace);
-        self.prepare_play();
+        state.open_view_for_link();
+        state.open_requested_lesson(requested_lesson);
+        state.restore_panels();
+        state.leave_play_to_teach();
+        state.open_comparison();
+        self.select_activity();
+        self.start_opened_run();
         self.publish(&before, Cause::Load);
         self.take_effects()
+    }
+
+    /// Loads the run up to its link's cursor, and decides what plays then.
+    fn start_opened_run(&mut self) {
+        let state = &mut self.state;
+        // Dropping the file that a run needs acts like *Run*.
+        let needs_file = state.run.read().settings().needs_file();
+        let plays = needs_file && !state.environment.is_embedded && state.lesson.state == LessonState::About;
+        let was_playing = state.restore_moves();
+        let next = match (was_playing, plays) {
+            (true, _) => AfterLoading::Resume,
+            (false, true) => AfterLoading::Play,
+            (false, false) => AfterLoading::Stay,
+        };
+        playback::start_loading(&mut *self.activity, state, next);
+        state.start_opening();
+        if std::mem::take(&mut state.resumes_playback) {
+            state.play();
+        }
+        // A link that names only a lab or a variant has no run of its own.
+        let is_named = state.environment.is_lab_link || views::is_default_run(&state.run.read());
+        if is_named && !state.is_inspecting() && !state.is_stepping_on {
+            state.moves.pending_start = Some(PendingStart::Replace);
+        }
     }
 
     /// Handles an input and returns what the page must do.
@@ -245,148 +152,156 @@ impl Controller {
     }
 
     fn process(&mut self, input: Input) {
+        self.select_activity();
         let before = self.snapshot();
         let mut cause = self.cause_of(&input);
-        self.live_region.has_evidence = self.shows_evidence();
+        let activity = &mut *self.activity;
+        let state = &mut self.state;
+        state.live_region.has_evidence = state.shows_evidence();
         if cause == Cause::Request
             && !matches!(input, Input::Frame(_) | Input::Intent(Intent::AdjustSetting(..)))
         {
-            self.moves.adjusted = None;
-            self.player.slowed_us = 0;
+            state.moves.adjusted = None;
+            state.player.slowed_us = 0;
         }
         match input {
-            Input::Intent(intent) => self.on_intent(intent),
-            Input::Shortcut(shortcut) => self.on_shortcut(shortcut),
-            Input::Tap(target) => self.on_tap(target),
-            Input::Cut(partition) => self.on_cut(partition),
-            Input::NearMessage => self.player.slow_down(),
-            Input::VerticalSwipe => self.on_vertical_swipe(),
-            Input::TapPartition(id) => self.on_partition_tap(id),
-            Input::DragNode { node, is_far } => self.on_node_drag(node, is_far),
-            Input::NarratorLoaded(lab, text) => self.on_narrator_loaded(lab, text.as_deref()),
+            Input::Frame(now_ms) => cause = playback::on_frame(activity, state, now_ms).into(),
+            Input::Intent(intent) => activity.on_intent(state, intent),
+            _ if activity.on_input(state, &input) => {}
+            Input::Shortcut(shortcut) => shortcuts::on_shortcut(activity, state, shortcut),
+            Input::Tap(target) => gestures::on_tap(activity, state, target),
+            Input::Cut(partition) => gestures::on_cut(activity, state, partition),
+            Input::NearMessage => state.player.slow_down(),
+            Input::VerticalSwipe => gestures::on_vertical_swipe(activity, state),
+            Input::TapPartition(id) => gestures::on_partition_tap(activity, state, id),
+            Input::DragNode { node, is_far } => gestures::on_node_drag(activity, state, node, is_far),
+            Input::NarratorLoaded(lab, text) => state.on_narrator_loaded(lab, text.as_deref()),
             Input::SetupOpened { starts_playback } => self.on_setup_opened(starts_playback),
-            Input::HintFound(answer) => (self.puzzle_code.on_hint)(self, &answer),
-            Input::DismissNotice => self.notice = None,
-            Input::Frame(now_ms) => cause = self.on_frame(now_ms),
+            Input::DismissNotice => state.notice = None,
+            Input::LessonFailed(message) => state.lesson.state = LessonState::Failed(message),
             Input::VisibilityChanged | Input::RefreshPanels => {}
-            Input::LessonLoaded(id, text) => (self.lesson_code.on_lesson_loaded)(self, id, text),
-            Input::LessonFailed(message) => self.lesson.state = LessonState::Failed(message),
+            // The activity that asked for these has been closed since.
+            Input::HintFound(_) | Input::LessonLoaded(..) => {}
         }
-        self.prepare_play();
-        self.continue_press();
-        self.cancel_interrupted_loading();
+        self.state.cancel_interrupted_loading();
         self.publish(&before, cause);
+    }
+
+    fn on_setup_opened(&mut self, starts_playback: bool) {
+        self.activity.on_intent(&mut self.state, Intent::SetViewMode(ViewMode::Play));
+        self.state.moves.log.is_own_setup = true;
+        self.state.forget_story();
+        if starts_playback {
+            self.activity.on_intent(&mut self.state, Intent::Play);
+        }
+    }
+
+    /// Opens the activity that suits the state, unless it is open. Returns whether that is another.
+    fn select_activity(&mut self) -> bool {
+        let Some(choose) = self.choose else { return false };
+        let choice = choose(&self.state, self.loaded);
+        if choice.name == self.activity_name {
+            return false;
+        }
+        self.activity.on_event(&mut self.state, Event::Closed);
+        self.activity = (choice.create)();
+        self.activity_name = choice.name;
+        true
     }
 
     /// Starts a lesson whose text needed no fetching, as an input of its own, and returns all effects.
     fn take_effects(&mut self) -> Vec<Effect> {
-        if let Some((id, text)) = self.lesson.available_text.take() {
+        if let Some((id, text)) = self.state.lesson.available_text.take() {
             self.process(Input::LessonLoaded(id, Ok(text)));
         }
-        std::mem::take(&mut self.effects)
+        std::mem::take(&mut self.state.effects)
     }
 
-    /// Clears the state that refers to the previous run. The lesson is left alone, since it may have supplied
-    /// the new one.
-    fn reset_for_run(&mut self) {
-        self.selection = SelectionState::default();
-        (self.comparison, self.opening) = (None, None);
-        self.player.stop();
-        self.player.is_new_link = false;
-        self.player.playback.reset_end_detection();
-        self.stepping = Stepping::default();
-        self.reset_moves();
-        self.live_region.reset();
+    /// Returns what the page shows of the open activity, besides the shared state.
+    pub fn panel(&self) -> Panel<'_> {
+        self.activity.panel()
     }
 
-    /// Displays another run in the current history entry.
-    fn replace_run(&mut self, session: Session) {
-        self.run.edit(|current| *current = session);
-        self.reset_for_run();
+    /// Returns the controls and sentences of a figure, or `None` for any other page.
+    pub fn figure_view(&self) -> Option<&FigureView> {
+        if let Panel::Figure(view) = self.panel() { Some(view) } else { None }
     }
 
-    /// Displays another run and pushes a history entry for it.
-    fn push_run(&mut self, session: Session) {
-        self.effects.push(Effect::ReplaceUrl(HistoryEntry::new(&self.run.read())));
-        self.replace_run(session);
-        self.store_panels();
-        self.effects.push(Effect::PushUrl(HistoryEntry::new(&self.run.read())));
+    /// Returns the state of the current exercise, if there is one.
+    pub fn attempt_state(&self) -> Option<AttemptState> {
+        self.panel().exercise()?.attempt_state(&self.state)
     }
 
-    /// Restores the panels named in the run's link, leaving unspecified ones unchanged.
-    fn restore_panels(&mut self) {
-        let lab = self.run.read().lab();
-        let (tab, overlay) = panel_params::parse(lab, self.run.read().panels());
-        if let Some(Err(error)) = panel_params::experiment_index(lab, self.run.read().panels()) {
-            self.notice = Some(error.message(self.environment.lang).into());
-        }
-        self.layout.tab = tab.unwrap_or(self.layout.tab);
-        self.layout.overlay = overlay.filter(|_| !self.environment.is_embedded).or(self.layout.overlay);
-        self.layout.is_recording |= self.run.read().panels().iter().any(|panel| panel == RECORDER_PARAM);
-        self.store_panels();
+    /// Returns everything that the page shows of the current exercise, if there is one.
+    pub fn exercise_view(&self) -> Option<ExerciseView> {
+        self.panel().exercise()?.view(&self.state)
     }
 
-    /// Returns the displayed run.
-    pub const fn session(&self) -> &SessionHandle {
-        &self.run.handle
+    /// Returns the nodes and messages to mark in the diagram while an exercise waits for a move.
+    pub fn move_targets(&self) -> &[HitTarget] {
+        self.panel().exercise().map_or(&[], |exercise| exercise.targets(&self.state))
     }
 
-    /// Returns the second run of the comparison, if any.
-    pub const fn comparison(&self) -> Option<&ComparisonRun> {
-        self.comparison.as_ref()
+    /// Returns the exercise that restricts the user's actions. Once its goal is reached, it no longer does.
+    pub fn exercise_rules(&self) -> Option<ExerciseRules> {
+        self.panel().exercise()?.rules(&self.state)
     }
 
-    /// Returns the state of playback.
-    pub const fn playback(&self) -> &Playback {
-        &self.player.playback
+    /// Returns the content of the panel of a puzzle or of *Step by step*, once the code has loaded.
+    pub fn puzzle_view(&self) -> Option<Rc<PuzzleView>> {
+        Some(self.panel().puzzle()?.view.clone())
     }
 
-    /// Returns whether playback is paced by what happens, rather than at [`Controller::speed`].
-    pub const fn is_paced(&self) -> bool {
-        self.player.is_paced()
+    /// Returns what the diagram adds while time stands still.
+    pub fn board(&self) -> Option<&Rc<Board>> {
+        self.panel().puzzle()?.board.as_ref()
     }
 
-    /// Returns the playback speed, on the scale of [`crate::speed`].
-    pub const fn speed(&self) -> i32 {
-        self.player.speed
+    /// Returns the user's run while it wins the open puzzle.
+    pub fn puzzle_solution(&self) -> Option<&RunSpec> {
+        self.panel().puzzle()?.solution.as_ref()
     }
 
-    /// Returns the content of the lesson panel.
-    pub const fn lesson_state(&self) -> &LessonState {
-        &self.lesson.state
+    /// Returns the user's moves in the open puzzle, [as text](faultscope_lesson::puzzle::format_moves).
+    pub fn puzzle_moves(&self) -> &str {
+        self.panel().puzzle().map_or("", |puzzle| &puzzle.moves)
     }
 
-    /// Returns where the open lesson came from.
-    pub const fn lesson_origin(&self) -> LessonOrigin {
-        match (&self.lesson.recorded_run, &self.lesson.user_text) {
-            (Some(_), _) => LessonOrigin::Recorder,
-            (None, Some(_)) => LessonOrigin::User,
-            (None, None) => LessonOrigin::BuiltIn,
-        }
+    /// Returns whether a hint has given more than the idea of the open puzzle.
+    pub fn has_used_puzzle_hint(&self) -> bool {
+        self.panel().puzzle().is_some_and(|puzzle| puzzle.has_used_hint)
     }
 
-    /// Returns the selected and highlighted items.
-    pub const fn selection(&self) -> &SelectionState {
-        &self.selection
+    /// Returns whether the text view should list a hotspot.
+    pub fn lists_hotspot(&self, interaction: &Interaction) -> bool {
+        self.activity.lists_hotspot(interaction)
     }
 
-    /// Returns the panels that the user has opened.
-    pub const fn layout(&self) -> &Layout {
-        &self.layout
+    /// Returns whether drags on the diagram act without a tool: a swipe partitions, and a dragged node is isolated.
+    pub fn accepts_drags(&self) -> bool {
+        gestures::accepts_drags(&*self.activity, &self.state)
     }
 
-    /// Returns the notice at the top of the page, if any.
-    pub const fn notice(&self) -> Option<&Notice> {
-        self.notice.as_ref()
-    }
-
-    /// Returns the announcements for screen readers.
-    pub const fn live_region(&self) -> &LiveRegion {
-        &self.live_region
-    }
-
-    /// Returns whether a lesson shows the operator's dashboard in place of the diagram.
-    pub fn is_on_call(&self) -> bool {
-        self.lesson.state.active().is_some_and(LessonProgress::is_diagram_hidden)
+    /// Returns the diagram as text, without what a lesson's question masks. `size` is the canvas's, or zero without one.
+    pub fn text_view(&self, size: (f64, f64)) -> TextView {
+        let (width, height) = if size.0.min(size.1) > 0.0 { size } else { MAX_SIZE };
+        let lesson = self.state.lesson.state.lesson();
+        let options = RenderOptions {
+            width,
+            height,
+            class: ScreenClass::from_size(width, height),
+            lang: self.state.environment.lang,
+            selection: self.state.selection.in_picture.clone(),
+            exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
+            masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
+            masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
+            is_paused: !self.state.player.playback.is_playing(),
+            is_dashboard: self.state.is_on_call(),
+            accepts_gestures: self.accepts_drags(),
+            is_step_by_step: self.board().is_some(),
+            figure: self.state.figure_phase(),
+            ..RenderOptions::default()
+        };
+        TextView::new(&self.state.run.read(), options)
     }
 }

@@ -13,6 +13,7 @@ use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lesson::block::Figure;
 use faultscope_scene::Point;
 
+use crate::activities::LoadedActivities;
 use crate::controller::Controller;
 use crate::effect::Effect;
 use crate::input::{Environment, Input};
@@ -62,7 +63,27 @@ impl Page {
     ) -> Self {
         let route = Route::from_fragment(&entry.fragment);
         let requested_lesson = route.lesson().map(|(_, id)| id).or(requested_lesson);
-        let (controller, effects) = Controller::new(run, requested_lesson, at_entry(&entry, environment));
+        let environment = at_entry(&entry, environment);
+        let (controller, effects) =
+            Controller::new(run, requested_lesson, environment, LoadedActivities::all());
+        Self::with_controller(controller, effects, entry, narrator_text)
+    }
+
+    /// Opens an embed that shows a figure.
+    pub fn with_figure(figure: Rc<Figure>, narrator_text: NarratorSource) -> Self {
+        let entry = HistoryEntry::new(&figure.start);
+        let environment = at_entry(&entry, Environment { is_embedded: true, ..Environment::default() });
+        let run = SessionHandle::new(figure.start.fork());
+        let (controller, effects) = Controller::for_figure(run, figure, environment);
+        Self::with_controller(controller, effects, entry, narrator_text)
+    }
+
+    fn with_controller(
+        controller: Controller,
+        effects: Vec<Effect>,
+        entry: HistoryEntry,
+        narrator_text: NarratorSource,
+    ) -> Self {
         let mut page = Self {
             controller,
             now_ms: 0.0,
@@ -77,19 +98,9 @@ impl Page {
         page
     }
 
-    /// Opens an embed that shows a figure.
-    pub fn with_figure(figure: Rc<Figure>, narrator_text: NarratorSource) -> Self {
-        let environment = Environment { is_embedded: true, ..Environment::default() };
-        let run = SessionHandle::new(figure.start.fork());
-        let mut page = Self::new(run, HistoryEntry::new(&figure.start), None, environment, narrator_text);
-        let effects = page.controller.show_figure(figure);
-        page.perform(effects);
-        page
-    }
-
     /// Replaces the current history entry and its run.
     pub fn display(&mut self, run: SessionHandle, entry: HistoryEntry) {
-        self.controller.environment = at_entry(&entry, self.controller.environment.clone());
+        self.controller.state.environment = at_entry(&entry, self.controller.state.environment.clone());
         let route = Route::from_fragment(&entry.fragment);
         self.replace_entry(entry);
         let effects = self.controller.open(run, route.lesson().map(|(_, id)| id));
@@ -113,9 +124,9 @@ impl Page {
                 Effect::PushUrl(entry) => self.history.push(std::mem::replace(&mut self.entry, entry)),
                 Effect::ShowRun(run) => next_run = Some(run),
                 Effect::StoreCompletedLesson(lab, id) => {
-                    _ = self.controller.environment.completed_lessons.insert(lab, id);
+                    _ = self.controller.state.environment.completed_lessons.insert(lab, id);
                 }
-                Effect::StoreMetChallenges(met) => self.controller.environment.met_challenges = met,
+                Effect::StoreMetChallenges(met) => self.controller.state.environment.met_challenges = met,
                 Effect::FetchNarrator(lab) => narrated_lab = Some(lab),
                 Effect::FetchLesson(_, id) => unreachable!("a native build contains the lesson {id}"),
                 // The others change only what is drawn.
@@ -153,7 +164,7 @@ impl Page {
         let was_requested = std::mem::take(&mut self.is_frame_requested);
         if was_requested {
             self.now_ms += self.frame_ms;
-            self.controller.environment.input_time_ms += self.frame_ms;
+            self.controller.state.environment.input_time_ms += self.frame_ms;
             self.input(Input::Frame(self.now_ms));
         }
         was_requested
@@ -161,7 +172,7 @@ impl Page {
 
     /// Lets the user hesitate for this many milliseconds before the next input, without any frame.
     pub fn hesitate(&mut self, duration_ms: f64) {
-        self.controller.environment.input_time_ms += duration_ms;
+        self.controller.state.environment.input_time_ms += duration_ms;
     }
 
     /// Lets a scheduled update of the URL happen, and returns the current history entry.
@@ -185,12 +196,12 @@ impl Page {
 
     /// Returns whether playback is running.
     pub fn is_playing(&self) -> bool {
-        self.controller.playback().is_playing()
+        self.controller.state.playback().is_playing()
     }
 
     /// Returns the displayed run.
     pub fn session(&self) -> Ref<'_, Session> {
-        self.controller.session().read()
+        self.controller.state.session().read()
     }
 }
 
@@ -219,10 +230,10 @@ impl Screen {
             width,
             height,
             class: ScreenClass::from_size(width, height),
-            lang: controller.environment.lang,
+            lang: controller.state.environment.lang,
             now_us: session.now_us(),
             accepts_gestures: true,
-            figure: controller.figure_phase(),
+            figure: controller.state.figure_phase(),
             ..RenderOptions::default()
         }
     }
@@ -230,9 +241,10 @@ impl Screen {
     /// Brings the surface's frame to the cursor.
     pub fn paint(&mut self) {
         let (controller, session) = (&self.page.controller, self.page.session());
-        let (selection, is_paused) = (controller.selection().in_picture.clone(), !self.page.is_playing());
+        let (selection, is_paused) =
+            (controller.state.selection().in_picture.clone(), !self.page.is_playing());
         let selected_message =
-            if let Selection::Message(id) = controller.selection().item { Some(id) } else { None };
+            if let Selection::Message(id) = controller.state.selection().item { Some(id) } else { None };
         let options = RenderOptions { selection, selected_message, is_paused, ..self.options(&session) };
         self.surface.accepts_drags = controller.accepts_drags();
         let board = controller.board().map(Rc::as_ref);
@@ -245,7 +257,7 @@ impl Screen {
         now_ms: f64,
         handle: fn(&mut Surface, Pointer) -> Option<SurfaceEvent>,
     ) {
-        let pointer = Pointer { at, is_touch: self.page.controller.environment.is_phone, now_ms };
+        let pointer = Pointer { at, is_touch: self.page.controller.state.environment.is_phone, now_ms };
         let Some(event) = handle(&mut self.surface, pointer) else { return };
         if let SurfaceEvent::Input(input) = event {
             self.page.input(input);

@@ -55,7 +55,7 @@ pub enum Intent {
     SeekStep(u64),
     /// Moves the cursor to a virtual time, in microseconds.
     SeekTime(u64),
-    /// Moves a clip to a time within its [span](crate::Controller::clip_span), in microseconds.
+    /// Moves a clip to a time within its [span](crate::SharedState::clip_span), in microseconds.
     SeekClip(u64),
     /// Runs to the next matching event.
     RunTo(Breakpoint),

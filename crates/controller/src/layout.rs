@@ -6,7 +6,7 @@ use crate::view_mode::ViewMode;
 /// The panels that the user has opened. They stay open when another run is displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Layout {
-    /// The chosen view mode. See also [`Controller::visible_mode`](crate::Controller::visible_mode).
+    /// The chosen view mode. See also [`SharedState::visible_mode`](crate::SharedState::visible_mode).
     pub view_mode: ViewMode,
     /// The mode to which leaving the presentation returns.
     pub view_before_presentation: ViewMode,

@@ -2,13 +2,19 @@
 //!
 //! A [`Controller`] holds the state of the lab page. Like a protocol, it does no I/O and reads no clock: it
 //! takes an [`Input`], which is usually an [`intent::Intent`], and returns [`Effect`]s. The page performs them
-//! and renders the state. [`view`] has the calculations behind individual components, and [`worker`] the web
+//! and renders the state. The controller passes each input to the open [`activity`], which works on the [`SharedState`].
+//!
+//! [`view`] has the calculations behind individual components, and [`worker`] the web
 //! worker's requests and their handlers.
 
 pub mod actions;
+pub mod activities;
+pub mod activity;
 pub mod comparison;
 mod controller;
 mod effect;
+pub mod figure;
+mod handlers;
 pub mod headless;
 pub mod highlight;
 mod input;
@@ -31,12 +37,14 @@ pub mod setup;
 pub mod shortcuts;
 pub mod site_content;
 pub mod speed;
+mod state;
 pub mod strings;
 pub mod url;
 pub mod view;
 pub mod view_mode;
 pub mod worker;
 
-pub use controller::{Controller, ExerciseCode, PuzzleCode, SelectionState, figure, script_api};
+pub use controller::{Controller, script_api};
 pub use effect::Effect;
 pub use input::{Environment, Input};
+pub use state::{SelectionState, SharedState};

@@ -87,20 +87,21 @@ impl PlayedBlock {
 
 fn of_figure<const N: usize>(controller: &Controller, lang: Lang, sizes: [(f64, f64); N]) -> Outcome<N> {
     let view = controller.figure_view().cloned().unwrap_or_default();
-    let second = controller.comparison().map(|it| &it.handle).zip(view.other_sentence);
-    let mut outcome = Outcome { runs: Vec::new(), names: node_names(&controller.session().read(), lang) };
-    for (run, mut sentence) in [(controller.session(), view.sentence)].into_iter().chain(second) {
+    let second = controller.state.comparison().map(|it| &it.handle).zip(view.other_sentence);
+    let mut outcome =
+        Outcome { runs: Vec::new(), names: node_names(&controller.state.session().read(), lang) };
+    for (run, mut sentence) in [(controller.state.session(), view.sentence)].into_iter().chain(second) {
         let session = run.read();
         let draw = |size| {
             let options = RenderOptions {
                 now_us: session.now_us(),
-                figure: controller.figure_phase(),
-                selection: controller.selection().in_picture.clone(),
+                figure: controller.state.figure_phase(),
+                selection: controller.state.selection().in_picture.clone(),
                 ..options_for(size, lang)
             };
             with_text_view(run_still(&session, &options), &session, options)
         };
-        if controller.comparison().is_some() {
+        if controller.state.comparison().is_some() {
             sentence = format!("{} · {sentence}", session.variant().info().title.get(lang));
         }
         outcome.runs.push((sizes.map(draw), sentence));

@@ -37,10 +37,11 @@ impl Diagrams {
     /// Adopts the controller's tool, and adds or removes the comparison's diagram.
     pub(super) fn follow(&mut self, controller: &Controller) {
         let comparison = self.comparison.take();
-        self.comparison = controller.comparison().map(|_| comparison.unwrap_or_default());
+        self.comparison = controller.state.comparison().map(|_| comparison.unwrap_or_default());
         for diagram in [&self.main].into_iter().chain(&self.comparison) {
             let mut surface = diagram.canvas.surface.borrow_mut();
-            (surface.tool, surface.accepts_drags) = (controller.selection().tool, controller.accepts_drags());
+            (surface.tool, surface.accepts_drags) =
+                (controller.state.selection().tool, controller.accepts_drags());
         }
     }
 
@@ -87,14 +88,15 @@ impl Diagrams {
     /// Paints both runs at the cursor.
     pub(super) fn paint(&self, controller: &Controller, theme: Theme) {
         // A lesson that opens at its start replaces the link's run, so do not show that run first.
-        if (matches!(controller.lesson_state(), LessonState::Loading(_, None))
-            || controller.is_puzzle_loading())
+        if (matches!(controller.state.lesson_state(), LessonState::Loading(_, None))
+            || controller.state.is_puzzle_loading())
             && !self.main.canvas.has_painted()
         {
             return;
         }
-        let (session, selection) = (controller.session().read(), controller.selection());
-        let (lesson, is_dashboard) = (controller.lesson_state().lesson(), controller.is_on_call());
+        let (session, selection) = (controller.state.session().read(), controller.state.selection());
+        let (lesson, is_dashboard) =
+            (controller.state.lesson_state().lesson(), controller.state.is_on_call());
         // A node that the lesson selected for the inspector is already outlined, so omit the selection marker.
         let is_outlined = !selection.shows_popover
             && matches!(selection.item, Selection::Node(node) if selection.lesson_nodes.contains(&node));
@@ -102,18 +104,18 @@ impl Diagrams {
         let is_unmarked = is_outlined
             || (!selection.shows_popover
                 && controller.board().is_none()
-                && controller.shows_play_panel()
-                && !controller.is_inspecting());
+                && controller.state.shows_play_panel()
+                && !controller.state.is_inspecting());
         let options = PaintOptions {
-            lang: controller.environment.lang,
+            lang: controller.state.environment.lang,
             theme,
-            is_presentation: controller.layout().view_mode == ViewMode::Presentation,
+            is_presentation: controller.state.layout().view_mode == ViewMode::Presentation,
             is_dashboard,
-            is_playing: controller.playback().is_playing(),
-            figure: controller.figure_phase(),
-            reduce_motion: controller.environment.prefers_reduced_motion,
-            motion_time_us: controller.motion_time_us(),
-            emphasis: controller.playback().emphasis(&session),
+            is_playing: controller.state.playback().is_playing(),
+            figure: controller.state.figure_phase(),
+            reduce_motion: controller.state.environment.prefers_reduced_motion,
+            motion_time_us: controller.state.motion_time_us(),
+            emphasis: controller.state.playback().emphasis(&session),
             masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
             exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
             masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
@@ -129,10 +131,10 @@ impl Diagrams {
             },
         };
         self.main.canvas.paint(&session, &options);
-        if let Some((diagram, comparison)) = self.comparison.as_ref().zip(controller.comparison()) {
+        if let Some((diagram, comparison)) = self.comparison.as_ref().zip(controller.state.comparison()) {
             // Time stops for both runs, but the deciding event is the first one's.
             let other = comparison.handle.read();
-            let emphasis = Emphasis { lit_node: None, ..controller.playback().emphasis(&other) };
+            let emphasis = Emphasis { lit_node: None, ..controller.state.playback().emphasis(&other) };
             diagram.canvas.paint(&other, &PaintOptions { emphasis, ..options });
         }
     }
@@ -174,15 +176,17 @@ impl LabPage {
 
 /// Sets the canvas tooltip to a description of the hovered item.
 fn show_tooltip(canvas: &DiagramCanvas, subject: HitTarget, controller: &Controller) {
-    let (session, lang) = (&*controller.session().read(), controller.environment.lang);
+    let (session, lang) = (&*controller.state.session().read(), controller.state.environment.lang);
     let world = session.world();
     let tooltip = match selection_of(subject) {
         // A gesture's own label would compete with it.
-        Some(Selection::Node(node)) if !controller.shows_play_panel() || controller.is_inspecting() => {
+        Some(Selection::Node(node))
+            if !controller.state.shows_play_panel() || controller.state.is_inspecting() =>
+        {
             controller.text_view(canvas.size()).nodes.remove(&node)
         }
         // A waiting message has no time of arrival.
-        Some(Selection::Message(id)) if !controller.is_step_by_step() => {
+        Some(Selection::Message(id)) if !controller.state.is_step_by_step() => {
             world.message_in_flight(id).map(|flight| list::describe_message(session, flight, lang))
         }
         _ => None,

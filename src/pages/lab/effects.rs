@@ -38,25 +38,27 @@ impl LabPage {
                 }
                 Effect::PanelsRefreshed => {
                     self.refresh_timer = None;
-                    let spec = self.controller.session().read().spec().to_string();
+                    let spec = self.controller.state.session().read().spec().to_string();
                     panic_screen::set_run_spec(&spec);
                     if spec.len() > MAX_PLAIN_LEN {
                         self.request_link_codec(ctx);
                     }
                     if let Some(observer) = &props.observer {
                         observer.emit(LabState {
-                            lesson: self.controller.lesson_state().clone(),
+                            lesson: self.controller.state.lesson_state().clone(),
                             exercise: self.controller.attempt_state(),
                             puzzle_moves: self.controller.puzzle_moves().to_owned(),
                             is_puzzle_won: self.controller.puzzle_solution().is_some(),
                             has_used_hint: self.controller.has_used_puzzle_hint(),
-                            run: self.controller.session().clone(),
+                            run: self.controller.state.session().clone(),
                         });
                     }
                 }
                 Effect::ScheduleUrlUpdate | Effect::ReplaceUrl(_) | Effect::PushUrl(_)
                     if props.observer.is_some() => {}
-                Effect::ScheduleUrlUpdate => props.url_writer.schedule(self.controller.session().clone()),
+                Effect::ScheduleUrlUpdate => {
+                    props.url_writer.schedule(self.controller.state.session().clone())
+                }
                 Effect::ReplaceUrl(entry) => props.url_writer.flush(&entry),
                 Effect::PushUrl(entry) => route::push(&entry),
                 Effect::ShowRun(run) => props.on_show_run.emit(run),

@@ -65,8 +65,8 @@ impl LabPage {
     pub(super) fn view_embedded(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let lang = ctx.props().lang;
         // A clip that loops would never stop talking.
-        let live = if self.controller.is_clip_looping() { "off" } else { "polite" };
-        let caption = self.controller.clip_caption().map(|sentence| {
+        let live = if self.controller.state.is_clip_looping() { "off" } else { "polite" };
+        let caption = self.controller.state.clip_caption().map(|sentence| {
             let view = self.view_lazy(ctx, LazyView::Caption(&sentence), on_intent);
             html! { <div class="clip-caption" aria-live={live} aria-atomic="true">{ view }</div> }
         });
@@ -82,27 +82,27 @@ impl LabPage {
 
     /// Renders the scrubber.
     fn view_scrubber(&self, lang: Lang, on_intent: &Callback<Intent>) -> Option<Html> {
-        let (span, at_us) = (self.controller.clip_span()?, self.controller.clip_time_us());
-        let divisions = self.controller.clip_divisions(span);
+        let (span, at_us) = (self.controller.state.clip_span()?, self.controller.state.clip_time_us());
+        let divisions = self.controller.state.clip_divisions(span);
         Some(self.embed.as_ref()?.scrubber.view(span, &divisions, at_us, lang, on_intent))
     }
 
     /// Moves the scrubber, if there is one, to the cursor.
     pub(super) fn update_scrubber(&self) {
-        if let (Some(embed), Some(span)) = (&self.embed, self.controller.clip_span()) {
-            let percent = span.percent(self.controller.clip_time_us());
-            embed.scrubber.update(percent, self.controller.playback().is_playing());
+        if let (Some(embed), Some(span)) = (&self.embed, self.controller.state.clip_span()) {
+            let percent = span.percent(self.controller.state.clip_time_us());
+            embed.scrubber.update(percent, self.controller.state.playback().is_playing());
         }
     }
 
     /// Renders the link to the lab, and a warning if the run is outside its assumptions.
     pub(super) fn view_embed_footer(&self, lang: Lang) -> Html {
         // An on-call exercise hides its fault, and a lesson's clip explains its run in its own words.
-        let may_warn = !self.controller.is_on_call() && self.controller.clip_caption().is_none();
+        let may_warn = !self.controller.state.is_on_call() && self.controller.state.clip_caption().is_none();
         html! {
             <>
                 { full_page_link(&self.controller, lang) }
-                if may_warn { { assumption_warning(&self.controller.session().read(), "", lang) } }
+                if may_warn { { assumption_warning(&self.controller.state.session().read(), "", lang) } }
             </>
         }
     }
@@ -126,9 +126,9 @@ impl LabPage {
 
     /// Reports the current state to the embedding page, once the run and lesson have loaded.
     pub(super) fn report_state(&self) {
-        let is_loading = self.controller.session().read().is_loading()
-            || self.controller.is_puzzle_loading()
-            || matches!(self.controller.lesson_state(), LessonState::Loading(..));
+        let is_loading = self.controller.state.session().read().is_loading()
+            || self.controller.state.is_puzzle_loading()
+            || matches!(self.controller.state.lesson_state(), LessonState::Loading(..));
         if let Some(api) = self.script_api().filter(|_| !is_loading) {
             host::report_state(&(api.state)(&self.controller));
         }
@@ -137,12 +137,12 @@ impl LabPage {
 
 /// Renders a link that opens the full page with the run as it is at the time of the click.
 pub(crate) fn full_page_link(controller: &Controller, lang: Lang) -> Html {
-    let handle = controller.session().clone();
+    let handle = controller.state.session().clone();
     // A puzzle's displayed run may be its replay.
-    let link = if controller.has_puzzle() { Session::displayed_link } else { Session::link };
+    let link = if controller.state.has_puzzle() { Session::displayed_link } else { Session::link };
     let current_url = move || route::base_url() + &url::fragment(&link(&handle.read()));
     // A link is too costly to compute for every render during playback.
-    let href = if controller.playback().is_playing() { route::base_url() } else { current_url() };
+    let href = if controller.state.playback().is_playing() { route::base_url() } else { current_url() };
     let update_href = Callback::from(move |event: Event| {
         if let Some(anchor) = event.target_dyn_into::<Element>().and_then(|it| it.closest("a").ok()?) {
             // Setting `href` cannot fail.

@@ -1,6 +1,6 @@
 //! The markup of a figure: the picture, the author's controls and one sentence.
 
-use faultscope_controller::{Controller, Effect, Input};
+use faultscope_controller::{Controller, Input};
 use faultscope_lesson::block::Figure;
 
 use super::embedded::full_page_link;
@@ -10,16 +10,15 @@ use crate::components::panels::DirectControls;
 use crate::components::playback_controls::play_button;
 use crate::prelude::*;
 
-/// A figure with its code, so that no other lab page downloads that.
+/// A figure, which is compared by identity.
 #[derive(Clone)]
 pub(crate) struct FigureProps {
-    pub(super) figure: Rc<Figure>,
-    pub(super) show: fn(&mut Controller, Rc<Figure>) -> Vec<Effect>,
+    figure: Rc<Figure>,
 }
 
 impl FigureProps {
     pub(crate) fn new(figure: Figure) -> Self {
-        Self { figure: Rc::new(figure), show: Controller::show_figure }
+        Self { figure: Rc::new(figure) }
     }
 }
 
@@ -30,9 +29,14 @@ impl PartialEq for FigureProps {
 }
 
 impl PageKind {
-    /// A figure, which has no lessons.
-    pub(crate) const FIGURE: Self =
-        Self { new_controller: Controller::without_lessons, view: LabPage::view_figure };
+    /// A figure. The page's properties must have one.
+    pub(crate) const FIGURE: Self = Self {
+        new_controller: |props, environment| {
+            let FigureProps { figure } = props.figure.clone().expect("a figure's page should have a figure");
+            Controller::for_figure(props.opened.clone(), figure, environment)
+        },
+        view: LabPage::view_figure,
+    };
 }
 
 impl LabPage {
@@ -40,8 +44,9 @@ impl LabPage {
         let Some(view) = self.controller.figure_view() else { return Html::default() };
         let (lang, on_intent) =
             (ctx.props().lang, ctx.link().callback(|intent| Msg::Input(Input::Intent(intent))));
-        let (handle, panel) = (self.controller.session().clone(), self.panel_props(lang, &on_intent));
-        let summary = self.controller.comparison().map(|comparison| comparison.summary(&handle.read(), lang));
+        let (handle, panel) = (self.controller.state.session().clone(), self.panel_props(lang, &on_intent));
+        let summary =
+            self.controller.state.comparison().map(|comparison| comparison.summary(&handle.read(), lang));
         let label = handle.read().lab().title.get(lang);
         let sentence = self.diagrams.show_drop_preview().unwrap_or_else(|| view.sentence.clone());
         let reset = strings::RESTART_EMBED.get(lang);

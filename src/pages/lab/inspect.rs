@@ -21,8 +21,8 @@ impl LabPage {
     /// Renders as much of *Inspect* as the view has. A direct call would add its code to the first download.
     pub(super) fn view_inspect(&self, ctx: &Context<Self>, panel: &PanelProps) -> Html {
         styles::adopt("spacetime", include_str!("../../../static/css/spacetime.css"));
-        let (lang, shows_more) = (panel.lang, self.controller.layout().shows_more_controls);
-        let (details, other_timeline) = match self.controller.comparison() {
+        let (lang, shows_more) = (panel.lang, self.controller.state.layout().shows_more_controls);
+        let (details, other_timeline) = match self.controller.state.comparison() {
             Some(comparison) => {
                 let (main, other) = (panel.handle.read(), comparison.handle.read());
                 let summary = comparison.summary(&main, lang);
@@ -38,9 +38,9 @@ impl LabPage {
                 let view = self.view_lazy(ctx, LazyView::Costs(&other, &summary), &panel.on_intent);
                 (Some(html! { <div class="sidebar">{ view }</div> }), Some(row))
             }
-            None => (self.controller.is_inspecting().then(|| self.view_tabs(ctx, panel)), None),
+            None => (self.controller.state.is_inspecting().then(|| self.view_tabs(ctx, panel)), None),
         };
-        if self.controller.is_step_by_step() {
+        if self.controller.state.is_step_by_step() {
             // The numbered moves replace playback. The space-time diagram still takes its width from the container.
             return html! { <>{ details }<div class="timeline-container" ref={self.timeline.container.clone()} /></> };
         }
@@ -59,7 +59,7 @@ impl LabPage {
 
     fn view_timeline(&self, panel: &PanelProps) -> Html {
         let (is_inspecting, is_comparing) =
-            (self.controller.is_inspecting(), self.controller.comparison().is_some());
+            (self.controller.state.is_inspecting(), self.controller.state.comparison().is_some());
         let props = TimelineProps {
             handle: panel.handle.clone(),
             lang: panel.lang,
@@ -68,7 +68,7 @@ impl LabPage {
             width: self.timeline.width_px,
             playhead: self.timeline.playhead.clone(),
             spacetime: self.timeline.spacetime.clone(),
-            is_standalone: is_comparing || self.controller.layout().tab != Tab::SpaceTime,
+            is_standalone: is_comparing || self.controller.state.layout().tab != Tab::SpaceTime,
             on_intent: panel.on_intent.clone(),
         };
         html! { <div class="timeline-container" ref={self.timeline.container.clone()}>{ timeline(&props) }</div> }
@@ -84,12 +84,12 @@ impl LabPage {
         html! {
             <div class="run-controls">
                 { speed_slider(&playback) }
-                if !self.controller.is_on_call() {
+                if !self.controller.state.is_on_call() {
                     { run_to_buttons(&playback) }
-                    if self.controller.exercise_view().is_none() { { fault_bar(panel, self.controller.selection().tool) } }
+                    if self.controller.exercise_view().is_none() { { fault_bar(panel, self.controller.state.selection().tool) } }
                     { sheet_button("search-btn", Icon::Search, strings::SEARCH, Overlay::Search) }
                 }
-                if *self.controller.lesson_state() == LessonState::About {
+                if *self.controller.state.lesson_state() == LessonState::About {
                     { sheet_button("about-btn", Icon::Chart, strings::ABOUT, Overlay::About) }
                 }
             </div>
@@ -97,7 +97,7 @@ impl LabPage {
     }
 
     fn view_tabs(&self, ctx: &Context<Self>, panel: &PanelProps) -> Html {
-        let current = self.controller.layout().tab;
+        let current = self.controller.state.layout().tab;
         let content = match current {
             Tab::Properties => html! { <Verdicts ..panel.clone() /> },
             Tab::Node => html! { <Inspector ..panel.clone() /> },
@@ -118,13 +118,13 @@ impl LabPage {
 
     fn view_spacetime(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let props = SpaceTimeProps {
-            handle: self.controller.session().clone(),
+            handle: self.controller.state.session().clone(),
             lang: ctx.props().lang,
             theme: ctx.props().resolved_theme,
             width: self.timeline.width_px,
-            is_playing: self.controller.playback().is_playing(),
-            selection: self.controller.selection().item,
-            highlight: self.controller.selection().highlight,
+            is_playing: self.controller.state.playback().is_playing(),
+            selection: self.controller.state.selection().item,
+            highlight: self.controller.state.selection().highlight,
             spacetime: self.timeline.spacetime.clone(),
             on_intent: on_intent.clone(),
         };

@@ -28,14 +28,14 @@ impl LabPage {
     pub(super) fn view_lab(&self, ctx: &Context<Self>) -> Html {
         let on_intent = ctx.link().callback(|intent| Msg::Input(Input::Intent(intent)));
         let (lang, theme) = (ctx.props().lang, ctx.props().theme);
-        let session = self.controller.session().read();
-        let summary = self.controller.comparison().map(|comparison| comparison.summary(&session, lang));
+        let session = self.controller.state.session().read();
+        let summary = self.controller.state.comparison().map(|comparison| comparison.summary(&session, lang));
         let is_small = self.screen_class == ScreenClass::Phone;
-        let is_on_call = self.controller.is_on_call();
-        let is_stepping = self.controller.is_step_by_step();
-        let is_panel_first = is_stepping || (self.is_compact() && self.controller.shows_play_panel());
-        let tab = (self.is_compact() && self.controller.is_inspecting())
-            .then(|| self.controller.layout().tab.name());
+        let is_on_call = self.controller.state.is_on_call();
+        let is_stepping = self.controller.state.is_step_by_step();
+        let is_panel_first = is_stepping || (self.is_compact() && self.controller.state.shows_play_panel());
+        let tab = (self.is_compact() && self.controller.state.is_inspecting())
+            .then(|| self.controller.state.layout().tab.name());
         let classes = classes!(
             "layout",
             is_small.then_some("small"),
@@ -43,15 +43,15 @@ impl LabPage {
             self.is_compact().then_some("compact"),
             is_stepping.then_some("stepping"),
             is_on_call.then_some("on-call"),
-            (self.controller.layout().overlay == Some(Overlay::Settings)).then_some("beside-settings"),
-            self.controller.shows_timeline().then_some("with-timeline"),
+            (self.controller.state.layout().overlay == Some(Overlay::Settings)).then_some("beside-settings"),
+            self.controller.state.shows_timeline().then_some("with-timeline"),
             tab.map(|_| "inspecting"),
-            self.controller.visible_mode().class().filter(|_| !self.is_clip())
+            self.controller.state.visible_mode().class().filter(|_| !self.is_clip())
         );
         let header =
             html! { if !host::is_embedded() { { top_bar(&self.controller, theme, lang, &on_intent) } } };
         // The host page has a main landmark too.
-        let label = host::is_embedded().then(|| self.controller.session().read().lab().title.get(lang));
+        let label = host::is_embedded().then(|| self.controller.state.session().read().lab().title.get(lang));
         let main = html! {
             <main class={classes} aria-label={label} data-tab={tab}>
                 // Tab reaches the lab's main actions before the diagram's nodes and messages.
@@ -62,7 +62,7 @@ impl LabPage {
                 } else if self.is_compact() && !is_panel_first {
                     { self.view_side_panel(ctx, &on_intent) }
                 }
-                if self.controller.shows_timeline() { { self.view_lazy(ctx, LazyView::Inspect, &on_intent) } }
+                if self.controller.state.shows_timeline() { { self.view_lazy(ctx, LazyView::Inspect, &on_intent) } }
                 // The handle keeps its place in the tree, and so the focus, when the drawer opens or closes.
                 { self.view_inspect_handle(lang, &on_intent) }
                 if self.is_compact() && host::is_embedded() {
@@ -81,28 +81,28 @@ impl LabPage {
         main: Html,
         on_intent: &Callback<Intent>,
     ) -> Html {
-        let (lang, session) = (ctx.props().lang, self.controller.session().read());
-        let highlight = ResolvedHighlight::resolve(self.controller.selection().highlight, &session);
-        let is_on_call = self.controller.is_on_call();
+        let (lang, session) = (ctx.props().lang, self.controller.state.session().read());
+        let highlight = ResolvedHighlight::resolve(self.controller.state.selection().highlight, &session);
+        let is_on_call = self.controller.state.is_on_call();
         // The simulator's steps would talk over the narrator.
         let announces_steps = !is_on_call
-            && (!self.controller.shows_play_panel()
-                || self.controller.shows_timeline()
-                || self.controller.is_step_by_step());
+            && (!self.controller.state.shows_play_panel()
+                || self.controller.state.shows_timeline()
+                || self.controller.state.is_step_by_step());
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}
                 data-step={session.step().to_string()} data-now-us={session.now_us().to_string()}
-                data-playing={self.controller.playback().is_playing().to_string()}>
+                data-playing={self.controller.state.playback().is_playing().to_string()}>
                 { header }
                 { ctx.props().error_card.clone() }
-                if let Some(notice) = self.controller.notice() {
+                if let Some(notice) = self.controller.state.notice() {
                     { notice::render(notice, lang, on_intent, ctx.link().callback(|_: MouseEvent| Msg::Input(Input::DismissNotice))) }
                 }
                 { main }
                 { self.view_overlay(ctx, on_intent) }
                 <p class="visually-hidden" id="live-region" aria-live="polite">
-                    if announces_steps { { self.controller.live_region().text() } }{ " " }{ self.controller.notice().map(Notice::message) }
+                    if announces_steps { { self.controller.state.live_region().text() } }{ " " }{ self.controller.state.notice().map(Notice::message) }
                 </p>
             </div>
             </ContextProvider<ResolvedHighlight>>
@@ -112,13 +112,13 @@ impl LabPage {
     /// Returns whether the page is an embed of a run, or of a lesson's beats alone.
     fn is_clip(&self) -> bool {
         host::is_embedded()
-            && *self.controller.lesson_state() == LessonState::About
-            && !self.controller.is_step_by_step()
+            && *self.controller.state.lesson_state() == LessonState::About
+            && !self.controller.state.is_step_by_step()
     }
 
     /// Returns whether the page has a side panel.
     fn is_compact(&self) -> bool {
-        let is_comparing = self.controller.comparison().is_some() && !host::is_embedded();
+        let is_comparing = self.controller.state.comparison().is_some() && !host::is_embedded();
         !is_comparing && !self.is_clip()
     }
 
@@ -126,14 +126,14 @@ impl LabPage {
     pub(super) fn has_controls_in_lesson(&self) -> bool {
         self.screen_class != ScreenClass::Phone
             && self.is_compact()
-            && self.controller.visible_mode() != ViewMode::Presentation
+            && self.controller.state.visible_mode() != ViewMode::Presentation
     }
 
     /// Renders the lab's direct controls below the diagram. A lesson offers only those that a step hands over, and
     /// *Play* has them in its side panel.
     fn view_direct_controls(&self, panel: PanelProps) -> Html {
-        match self.controller.lesson_state().active().map(LessonProgress::controls) {
-            None if self.controller.shows_timeline() && !self.controller.shows_play_panel() => {
+        match self.controller.state.lesson_state().active().map(LessonProgress::controls) {
+            None if self.controller.state.shows_timeline() && !self.controller.state.shows_play_panel() => {
                 html! { <DirectControls key="free" {panel} /> }
             }
             None | Some([]) => Html::default(),
@@ -144,17 +144,17 @@ impl LabPage {
 
     /// Renders the drawer's handle. A comparison has its own way to close.
     fn view_inspect_handle(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        let (controller, mode) = (&self.controller, self.controller.layout().view_mode);
+        let (controller, mode) = (&self.controller, self.controller.state.layout().view_mode);
         if host::is_embedded()
             || mode == ViewMode::Presentation
-            || controller.comparison().is_some()
-            || controller.has_puzzle()
+            || controller.state.comparison().is_some()
+            || controller.state.has_puzzle()
         {
             return Html::default();
         }
         view_switch::inspect_handle(
             mode == ViewMode::Inspect,
-            controller.mode_without_drawer(),
+            controller.state.mode_without_drawer(),
             lang,
             on_intent,
         )
@@ -169,9 +169,9 @@ impl LabPage {
         on_intent: &Callback<Intent>,
     ) -> Html {
         let panel = self.panel_props(lang, on_intent);
-        let session = self.controller.session().read();
+        let session = self.controller.state.session().read();
         let label = session.lab().title.get(lang);
-        let (exercise, tool) = (self.controller.exercise_view(), self.controller.selection().tool);
+        let (exercise, tool) = (self.controller.exercise_view(), self.controller.state.selection().tool);
         html! {
             <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={tool.map(tool_name)}>
                 <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
@@ -184,15 +184,15 @@ impl LabPage {
                     // An exercise has its own instruction.
                     if exercise.is_none() { { tool_hint(tool, lang) } }
                     { self.view_comparison_diagram(summary, label, lang) }
-                    if let Some(passage) = self.controller.fast_forward() {
+                    if let Some(passage) = self.controller.state.fast_forward() {
                         { fast_forward_badge(passage, lang) }
-                    } else if self.controller.is_step_paused() {
+                    } else if self.controller.state.is_step_paused() {
                         <p class="fast-forward paused">{ icon(Icon::Pause) }<span>{ strings::STEP_PAUSED.get(lang) }</span></p>
                     }
-                    if !self.controller.is_step_by_step() { { self.view_status_line(lang, on_intent) } }
+                    if !self.controller.state.is_step_by_step() { { self.view_status_line(lang, on_intent) } }
                     { self.view_direct_controls(panel.clone()) }
-                    if self.controller.visible_mode() == ViewMode::Presentation {
-                        { view_switch::exit_button(self.controller.layout().view_before_presentation, lang, on_intent) }
+                    if self.controller.state.visible_mode() == ViewMode::Presentation {
+                        { view_switch::exit_button(self.controller.state.layout().view_before_presentation, lang, on_intent) }
                     }
                     { self.text_view(ctx, &panel) }
                 }
@@ -207,19 +207,24 @@ impl LabPage {
     fn view_status_line(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let controller = &self.controller;
         // A lesson's clip says what goes wrong in its own words, and may begin after the first violation.
-        if controller.clip_caption().is_some() {
+        if controller.state.clip_caption().is_some() {
             return violation_list(Vec::new(), None);
         }
-        let lesson = controller.lesson_state().active();
-        let lines =
-            violations::lines(&controller.session().read(), lesson, controller.shows_evidence(), lang);
-        if lines.is_empty() && controller.shows_play_panel() && self.screen_class != ScreenClass::Phone {
-            let view = controller.narrator_view();
+        let lesson = controller.state.lesson_state().active();
+        let lines = violations::lines(
+            &controller.state.session().read(),
+            lesson,
+            controller.state.shows_evidence(),
+            lang,
+        );
+        if lines.is_empty() && controller.state.shows_play_panel() && self.screen_class != ScreenClass::Phone
+        {
+            let view = controller.state.narrator_view();
             let hint = view.hint.as_deref().unwrap_or(strings::CLICK_HINT.get(lang));
             return html! { <div class="violations"><p class="click-hint">{ hint }</p></div> };
         }
         // A lesson offers seeking only in *Inspect*.
-        let can_seek = controller.shows_timeline() || controller.shows_play_panel();
+        let can_seek = controller.state.shows_timeline() || controller.state.shows_play_panel();
         violation_list(lines, can_seek.then_some(on_intent))
     }
 
@@ -231,11 +236,13 @@ impl LabPage {
         node: &NodeRef,
         on_intent: &Callback<Intent>,
     ) -> Html {
-        if self.screen_class == ScreenClass::Phone || self.controller.selection().item == Selection::Nothing {
+        if self.screen_class == ScreenClass::Phone
+            || self.controller.state.selection().item == Selection::Nothing
+        {
             return Html::default();
         }
-        match self.controller.layout().overlay {
-            None if !self.controller.selection().shows_popover => Html::default(),
+        match self.controller.state.layout().overlay {
+            None if !self.controller.state.selection().shows_popover => Html::default(),
             None => self.view_lazy(ctx, LazyView::Popover(node), on_intent),
             // When opened by keyboard it is a sheet, which takes the focus and restores it on closing.
             Some(Overlay::Actions) => html! {
@@ -267,20 +274,20 @@ impl LabPage {
     /// Renders the side panel, and the few controls that stand in for the closed *Inspect*.
     fn view_side_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         // The lesson's panel would say that a puzzle is loading, but at the cost of the panels' chunk.
-        if self.controller.is_step_by_step() || self.controller.expects_puzzle() {
+        if self.controller.state.is_step_by_step() || self.controller.state.expects_puzzle() {
             return self.view_lazy(ctx, LazyView::Puzzle, on_intent);
         }
-        let (lang, session) = (ctx.props().lang, self.controller.session().read());
+        let (lang, session) = (ctx.props().lang, self.controller.state.session().read());
         // *Undo* can disable itself, and with `disabled` it would lose the focus.
         let undo = session.can_undo().then(|| on_intent.reform(|_: MouseEvent| Intent::Undo));
         let is_disabled = undo.is_none().then_some("true");
         html! {
             <>
                 <div class="lesson-pane">{ self.view_lesson(ctx, on_intent) }</div>
-                if !self.controller.shows_timeline() && *self.controller.lesson_state() == LessonState::About {
+                if !self.controller.state.shows_timeline() && *self.controller.state.lesson_state() == LessonState::About {
                     <div class="quick-controls">
                         { play_button(&self.playback_props(lang, on_intent)) }
-                        if self.controller.shows_play_panel() {
+                        if self.controller.state.shows_play_panel() {
                             { next_event_button(&self.playback_props(lang, on_intent)) }
                             <button type="button" class="undo" aria-disabled={is_disabled} aria-keyshortcuts="U" onclick={undo}>{ strings::UNDO.get(lang) }</button>
                             <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}>{ strings::RESTART_EMBED.get(lang) }</button>
@@ -293,12 +300,12 @@ impl LabPage {
 
     pub(super) fn playback_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PlaybackControlsProps {
         let (is_playing, playhead) =
-            (self.controller.playback().is_playing(), self.timeline.playhead.clone());
+            (self.controller.state.playback().is_playing(), self.timeline.playhead.clone());
         PlaybackControlsProps {
             lang,
             is_playing,
-            speed: self.controller.speed(),
-            is_paced: self.controller.is_paced(),
+            speed: self.controller.state.speed(),
+            is_paced: self.controller.state.is_paced(),
             playhead,
             on_intent: on_intent.clone(),
         }
@@ -306,23 +313,23 @@ impl LabPage {
 
     pub(super) fn panel_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PanelProps {
         PanelProps {
-            handle: self.controller.session().clone(),
+            handle: self.controller.state.session().clone(),
             lang,
-            selection: self.controller.selection().item,
+            selection: self.controller.state.selection().item,
             rules: self.controller.exercise_rules(),
             on_intent: on_intent.clone(),
         }
     }
 
     fn view_lesson(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        let view = if self.controller.shows_play_panel() {
+        let view = if self.controller.state.shows_play_panel() {
             LazyView::Play
-        } else if self.controller.layout().is_recording
-            && *self.controller.lesson_state() == LessonState::About
+        } else if self.controller.state.layout().is_recording
+            && *self.controller.state.lesson_state() == LessonState::About
         {
             LazyView::Recorder
-        } else if *self.controller.lesson_state() == LessonState::About
-            && self.controller.session().read().traits().has_editor
+        } else if *self.controller.state.lesson_state() == LessonState::About
+            && self.controller.state.session().read().traits().has_editor
         {
             LazyView::Editor
         } else {
@@ -330,21 +337,21 @@ impl LabPage {
         };
         // The diagram precedes the lesson, so Tab would otherwise pass through the rest of the page first.
         let has_skip_link =
-            self.controller.lesson_state().active().is_some() && !self.controller.is_on_call();
+            self.controller.state.lesson_state().active().is_some() && !self.controller.state.is_on_call();
         let onclick =
             |_: MouseEvent| focus::set_within(&gloo::utils::document_element(), ".diagram-list button");
         html! {
             <>
                 { self.view_lazy(ctx, view, on_intent) }
                 if has_skip_link {
-                    <button type="button" class="btn skip-link" {onclick}>{ strings::SKIP_TO_NODES.get(self.controller.environment.lang) }</button>
+                    <button type="button" class="btn skip-link" {onclick}>{ strings::SKIP_TO_NODES.get(self.controller.state.environment.lang) }</button>
                 }
             </>
         }
     }
 
     fn view_overlay(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        match self.controller.layout().overlay {
+        match self.controller.state.layout().overlay {
             None => Html::default(),
             Some(Overlay::Actions) if self.screen_class != ScreenClass::Phone => Html::default(),
             Some(overlay) => self.view_lazy(ctx, LazyView::Sheet(overlay), on_intent),

@@ -1,8 +1,8 @@
 //! The lab page's panels and sheets, whose code loads when they are first shown.
 
 use faultscope_catalogue::ChunkLoadError;
-use faultscope_controller::ExerciseCode;
-use faultscope_controller::PuzzleCode;
+use faultscope_controller::activities::{self, LoadedActivities};
+use faultscope_controller::activity::Constructor;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::sentence::Sentence;
@@ -73,12 +73,12 @@ pub(super) struct PanelsCode {
     write_svg: SvgWriter,
     pub(super) update_playhead: fn(&Playhead, &Session),
     pub(super) update_spacetime: fn(&SpacetimeCanvas, &Session),
-    exercises: ExerciseCode,
+    exercises: Constructor,
 }
 
 thread_local! {
-    /// The code of puzzles and of *Step by step*, which loads with their panel.
-    pub(super) static PUZZLE_CODE: Cell<PuzzleCode> = const { Cell::new(PuzzleCode::NOT_LOADED) };
+    /// The activities that have loaded, each with its panel.
+    pub(super) static ACTIVITIES: Cell<LoadedActivities> = Cell::default();
     /// The panels' code, once it has loaded.
     pub(super) static PANELS: Cell<Option<PanelsCode>> = const { Cell::new(None) };
     static BINARY_CARD: Cell<Option<BinaryRenderer>> = const { Cell::new(None) };
@@ -93,19 +93,14 @@ fn load_panels_chunk() -> Result<PanelsCode, ChunkLoadError> {
         write_svg: faultscope_scene::svg,
         update_playhead: Playhead::update,
         update_spacetime: SpacetimeCanvas::update_cursor,
-        exercises: ExerciseCode::default(),
+        exercises: activities::exercises,
     })
 }
 
-/// Returns the exercises' code, which loads with the panel that shows them.
-pub(super) fn exercise_code() -> ExerciseCode {
-    PANELS.get().map_or(ExerciseCode::NOT_LOADED, |code| code.exercises)
-}
-
 #[wasm_split(puzzle, fallible)]
-fn load_puzzle_chunk() -> Result<(Renderer, PuzzleCode, SvgWriter), ChunkLoadError> {
+fn load_puzzle_chunk() -> Result<(Renderer, Constructor, SvgWriter), ChunkLoadError> {
     let render: Renderer = |page, ctx, _, panel| page.view_puzzle(ctx, panel);
-    Ok((render, PuzzleCode::default(), faultscope_scene::svg))
+    Ok((render, activities::puzzles, faultscope_scene::svg))
 }
 
 #[wasm_split(menu, fallible)]
@@ -166,9 +161,10 @@ impl LabPage {
     }
 
     fn lesson_props(&self, panel: PanelProps) -> LessonProps {
-        let (origin, exercise) = (self.controller.lesson_origin(), self.controller.exercise_view());
-        let lesson_state = self.controller.lesson_state().clone();
-        let (is_playing, tool) = (self.controller.playback().is_playing(), self.controller.selection().tool);
+        let (origin, exercise) = (self.controller.state.lesson_origin(), self.controller.exercise_view());
+        let lesson_state = self.controller.state.lesson_state().clone();
+        let (is_playing, tool) =
+            (self.controller.state.playback().is_playing(), self.controller.state.selection().tool);
         LessonProps {
             panel,
             lesson_state,
@@ -193,13 +189,14 @@ async fn load_renderer(chunk: Chunk) -> Result<(), ChunkLoadError> {
         Chunk::Panels => {
             let code = load_panels_chunk().await?;
             PANELS.set(Some(code));
+            ACTIVITIES.set(LoadedActivities { exercises: Some(code.exercises), ..ACTIVITIES.get() });
             SVG_WRITER.set(Some(code.write_svg));
             code.render
         }
         Chunk::Puzzle => {
-            let (render, code, write_svg) = load_puzzle_chunk().await?;
+            let (render, puzzles, write_svg) = load_puzzle_chunk().await?;
             SVG_WRITER.set(Some(write_svg));
-            PUZZLE_CODE.set(code);
+            ACTIVITIES.set(LoadedActivities { puzzles: Some(puzzles), ..ACTIVITIES.get() });
             render
         }
         Chunk::Menu => load_menu_chunk().await?,
@@ -263,10 +260,10 @@ fn render_panel(page: &LabPage, ctx: &Context<LabPage>, view: LazyView<'_>, pane
         LazyView::Play => {
             let props = PlayProps {
                 panel,
-                view: page.controller.narrator_view(),
+                view: page.controller.state.narrator_view(),
                 drop_preview: page.diagrams.show_drop_preview(),
                 is_small: page.screen_class == ScreenClass::Phone,
-                is_inspecting: page.controller.is_inspecting(),
+                is_inspecting: page.controller.state.is_inspecting(),
             };
             html! { <PlayPanel ..props /> }
         }

@@ -13,8 +13,11 @@ impl LabPage {
     /// Renders the panel. A direct call would add its code to the first download.
     pub(super) fn view_puzzle(&self, ctx: &Context<Self>, panel: PanelProps) -> Html {
         let Some(view) = self.controller.puzzle_view() else { return Html::default() };
-        let id =
-            if let LessonState::Puzzle(source) = self.controller.lesson_state() { source.id } else { "" };
+        let id = if let LessonState::Puzzle(source) = self.controller.state.lesson_state() {
+            source.id
+        } else {
+            ""
+        };
         let index = panel.handle.read().lab().puzzles.iter().position(|it| it.id == id);
         let (canvas, shown, handle) = (self.diagrams.main.canvas.clone(), view.clone(), panel.handle.clone());
         let on_focus = ctx.link().callback(move |index: Option<usize>| {
@@ -28,7 +31,7 @@ impl LabPage {
             index,
             theme: ctx.props().resolved_theme,
             is_small: self.screen_class == ScreenClass::Phone,
-            is_inspecting: self.controller.is_inspecting(),
+            is_inspecting: self.controller.state.is_inspecting(),
             drop_preview: self.diagrams.show_drop_preview(),
             on_focus,
             on_invalid: ctx.link().callback(|reason| Msg::Input(Input::LessonFailed(reason))),

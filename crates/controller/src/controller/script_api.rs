@@ -18,16 +18,19 @@ use faultscope_sim::Property;
 use serde_json::{Value, json};
 
 use super::Controller;
-use super::embed::MAX_SEEK_STEPS;
 use super::publish::Cause;
+use crate::activity::Event;
 use crate::effect::Effect;
+use crate::handlers::playback;
 use crate::highlight::Highlight;
 use crate::intent::{Intent, LessonIntent};
 use crate::lesson::LessonState;
+use crate::state::embed::MAX_SEEK_STEPS;
 use crate::strings;
 
 /// Runs a command. Returns its outcome, with a localised error, and what the page must do.
 pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String>, Vec<Effect>) {
+    controller.select_activity();
     let before = controller.snapshot();
     let result = run(controller, command);
     controller.publish(&before, Cause::Request);
@@ -35,34 +38,42 @@ pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String
 }
 
 fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
-    let lang = controller.environment.lang;
+    let lang = controller.state.environment.lang;
     let invalid = || fill!(strings::INVALID_COMMAND, lang, command);
     let (verb, argument) = command.split_once(' ').unwrap_or((command, ""));
+    if let Some(result) = controller.activity.on_command(&mut controller.state, verb, argument) {
+        return result;
+    }
     let number = || argument.parse::<u64>().map_err(|_| invalid());
-    let step_count = controller.lesson.state.lesson().map(|lesson| lesson.lesson().steps.len() as u64);
+    let step_count = controller.state.lesson.state.lesson().map(|lesson| lesson.lesson().steps.len() as u64);
     let intent = match verb {
-        "next" | "previous" | "lesson-step" if controller.lesson.is_only_exercise => return Err(invalid()),
-        "lesson-step" if controller.has_puzzle() && number()? == 1 => return Ok(()),
-        "step" | "time" if controller.has_puzzle() => {
+        "next" | "previous" | "lesson-step" if controller.state.lesson.is_only_exercise => {
+            return Err(invalid());
+        }
+        "lesson-step" if controller.state.has_puzzle() && number()? == 1 => return Ok(()),
+        "step" | "time" if controller.state.has_puzzle() => {
             return Err(strings::GAME_STANDS_STILL.get(lang).to_owned());
         }
         // A puzzle reopens as from its link, which checks each move.
-        "restore" if controller.has_puzzle() => {
+        "restore" if controller.state.has_puzzle() => {
             let (spec, _) = parse_position(argument).ok_or_else(invalid)?;
             let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
-            session.set_panels(Vec::from_iter(controller.lesson.state.url_param()));
-            session.set_user_lesson(controller.lesson.user_text.clone());
-            controller.replace_run(session);
-            (controller.lesson_code.open_requested_lesson)(controller, None);
+            session.set_panels(Vec::from_iter(controller.state.lesson.state.url_param()));
+            session.set_user_lesson(controller.state.lesson.user_text.clone());
+            controller.state.replace_run(session);
+            controller.activity.on_event(&mut controller.state, Event::RunReplaced);
+            controller.state.open_requested_lesson(None);
             return Ok(());
         }
-        "reset" if controller.lesson.is_only_exercise => Intent::Lesson(LessonIntent::Retry),
-        "play" | "pause" if controller.player.playback.is_playing() == (verb == "play") => return Ok(()),
+        "reset" if controller.state.lesson.is_only_exercise => Intent::Lesson(LessonIntent::Retry),
+        "play" | "pause" if controller.state.player.playback.is_playing() == (verb == "play") => {
+            return Ok(());
+        }
         "play" | "pause" => Intent::TogglePlay,
         "next" if step_count.is_some() => {
             // A script moves by whole steps.
-            controller.skip_animation();
-            if controller.lesson.state.active().is_some_and(LessonProgress::is_question_open) {
+            playback::skip_animation(&mut *controller.activity, &mut controller.state);
+            if controller.state.lesson.state.active().is_some_and(LessonProgress::is_question_open) {
                 return Err(strings::ANSWER_FIRST.get(lang).to_owned());
             }
             Intent::Lesson(LessonIntent::Next)
@@ -79,16 +90,18 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
         "lesson-step" if (1..=step_count.unwrap_or(0)).contains(&number()?) => {
             Intent::Lesson(LessonIntent::GoTo(number()? as usize - 1))
         }
-        "lesson-step" => Intent::SeekClip(controller.clip_step_start_us(number()?).ok_or_else(invalid)?),
+        "lesson-step" => {
+            Intent::SeekClip(controller.state.clip_step_start_us(number()?).ok_or_else(invalid)?)
+        }
         "skip" => {
-            controller.skip_animation();
+            playback::skip_animation(&mut *controller.activity, &mut controller.state);
             return Ok(());
         }
-        "act" => {
-            Intent::Act(controller.run.read().parse_action(argument).map_err(|error| error.message(lang))?)
-        }
+        "act" => Intent::Act(
+            controller.state.run.read().parse_action(argument).map_err(|error| error.message(lang))?,
+        ),
         "step" | "time" => {
-            let (target, previous) = (number()?, controller.run.read().cursor_position());
+            let (target, previous) = (number()?, controller.state.run.read().cursor_position());
             let result = seek(controller, |session| {
                 if verb == "time" {
                     return session.advance(target, MAX_SEEK_STEPS);
@@ -97,21 +110,21 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
                 session.seek_step(target);
                 session.step() == target
             });
-            let was_stopped = controller.stop_at_question(previous);
+            let was_stopped = controller.state.stop_at_question(previous);
             return if was_stopped { Err(strings::ANSWER_FIRST.get(lang).to_owned()) } else { result };
         }
         "restore" => {
             let (spec, position) = parse_position(argument).ok_or_else(invalid)?;
-            if controller.run.read().spec_without_cursor().to_string() != spec {
+            if controller.state.run.read().spec_without_cursor().to_string() != spec {
                 let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
-                session.set_custom_names(controller.run.read().custom_names().to_vec());
-                controller.run.edit(|current| *current = session);
+                session.set_custom_names(controller.state.run.read().custom_names().to_vec());
+                controller.state.run.edit(|current| *current = session);
             }
             return seek(controller, |session| session.go_to(position, u64::MAX));
         }
         "check-attributes" => {
             // The lines may not say so: a link can name a lesson, and only the lab knows which ids are puzzles.
-            let kind = match controller.lesson.state {
+            let kind = match controller.state.lesson.state {
                 LessonState::Puzzle(_) => BlockKind::Puzzle,
                 LessonState::Open(_) => BlockKind::Lesson,
                 _ => Block::kind(argument),
@@ -119,16 +132,16 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             let result = check_attributes(argument).and_then(|()| Block::check_lines(argument, kind));
             return result.map_err(|error| error.what.get(lang).to_owned());
         }
-        "clip" => return (controller.lesson_code.open_beat_clip)(controller, argument),
-        "exercise" => return (controller.lesson_code.show_only_exercise)(controller, argument),
+        "clip" => return Err(strings::CLIP_NEEDS_LESSON.get(lang).to_owned()),
+        "exercise" => return Err(strings::EXERCISE_NEEDS_LESSON.get(lang).to_owned()),
         "clip-time" => Intent::SeekClip(number()?),
         "start" => return set_clip(controller, ClipOption::Start, number()?),
         "end" => return set_clip(controller, ClipOption::End, number()?),
         "loop" => return set_clip(controller, ClipOption::Loop, number()?),
         _ => return Err(invalid()),
     };
-    controller.on_intent(intent);
-    match &controller.lesson.state {
+    controller.activity.on_intent(&mut controller.state, intent);
+    match &controller.state.lesson.state {
         LessonState::Failed(reason) => Err(reason.clone()),
         _ => Ok(()),
     }
@@ -143,15 +156,19 @@ fn parse_position(argument: &str) -> Option<(&str, CursorPosition)> {
 
 /// Pauses and moves the cursor. `move_cursor` returns whether it reached its target.
 fn seek(controller: &mut Controller, move_cursor: impl FnOnce(&mut Session) -> bool) -> Result<(), String> {
-    controller.skip_animation();
-    let has_arrived = controller.run.edit(move_cursor);
-    controller.hide_future();
-    let notice = controller.notice.take();
-    controller.on_cursor_moved(notice);
+    playback::skip_animation(&mut *controller.activity, &mut controller.state);
+    let has_arrived = controller.state.run.edit(move_cursor);
+    controller.state.hide_future();
+    let notice = controller.state.notice.take();
+    controller.state.on_cursor_moved(notice);
     if has_arrived {
         Ok(())
     } else {
-        Err(fill!(strings::SEEK_STOPPED, controller.environment.lang, step = controller.run.read().step()))
+        Err(fill!(
+            strings::SEEK_STOPPED,
+            controller.state.environment.lang,
+            step = controller.state.run.read().step()
+        ))
     }
 }
 
@@ -162,7 +179,7 @@ enum ClipOption {
 }
 
 fn set_clip(controller: &mut Controller, option: ClipOption, value: u64) -> Result<(), String> {
-    let Some(clip) = &mut controller.clip else { return Ok(()) };
+    let Some(clip) = &mut controller.state.clip else { return Ok(()) };
     match option {
         ClipOption::Start => {
             clip.start_us = Some(value);
@@ -171,15 +188,15 @@ fn set_clip(controller: &mut Controller, option: ClipOption, value: u64) -> Resu
         ClipOption::End => {
             clip.end_us = Some(value);
             // The end may lie within the warm-up that the opening scenario skips.
-            if controller.environment.is_lab_link && clip.start_us.is_none() {
+            if controller.state.environment.is_lab_link && clip.start_us.is_none() {
                 return set_clip(controller, ClipOption::Start, 0);
             }
         }
         ClipOption::Loop => {
             clip.is_looping = value != 0;
             // Most runs never end, so loop over the span that opening simulates.
-            if controller.beat_clip.is_none() {
-                clip.end_us.get_or_insert(controller.run.read().end_us());
+            if controller.state.beat_clip.is_none() {
+                clip.end_us.get_or_insert(controller.state.run.read().end_us());
             }
         }
     }
@@ -188,29 +205,30 @@ fn set_clip(controller: &mut Controller, option: ClipOption, value: u64) -> Resu
 
 /// Returns the state that the embedding page receives, as JSON.
 pub fn state(controller: &Controller) -> String {
-    let lang = controller.environment.lang;
-    let (session, lesson) = (controller.run.read(), controller.lesson.state.lesson());
-    let is_run_over =
-        session.step() == session.len() && !controller.player.playback.is_playing() && session.is_over();
-    let is_in_beat_clip = controller.is_in_beat_clip();
-    let has_clip_ended = if controller.has_puzzle() {
+    let lang = controller.state.environment.lang;
+    let (session, lesson) = (controller.state.run.read(), controller.state.lesson.state.lesson());
+    let is_run_over = session.step() == session.len()
+        && !controller.state.player.playback.is_playing()
+        && session.is_over();
+    let is_in_beat_clip = controller.state.is_in_beat_clip();
+    let has_clip_ended = if controller.state.has_puzzle() {
         controller.puzzle_solution().is_some()
     } else if is_in_beat_clip {
-        controller.have_beats_ended()
+        controller.state.have_beats_ended()
     } else {
-        is_run_over || controller.has_clip_ended()
+        is_run_over || controller.state.has_clip_ended()
     };
     let verdicts = session.state().properties.iter().map(|property| verdict(&session, property, lang));
     // The displayed run may be a puzzle's replay.
-    let own_run = controller.stepping.link.as_ref().and_then(|it| link::decode_link(it).ok());
+    let own_run = controller.state.puzzle_link.as_ref().and_then(|it| link::decode_link(it).ok());
     json!({
         "run": own_run.unwrap_or_else(|| session.spec_without_cursor()).to_string(),
         "step": session.step(),
         "timeUs": session.now_us(),
-        "paused": !controller.player.playback.is_playing(),
+        "paused": !controller.state.player.playback.is_playing(),
         "ended": lesson.map_or(has_clip_ended, LessonProgress::has_ended),
-        "clipUs": is_in_beat_clip.then(|| controller.clip_time_us()),
-        "speed": controller.player.is_speed_chosen.then_some(controller.player.speed),
+        "clipUs": is_in_beat_clip.then(|| controller.state.clip_time_us()),
+        "speed": controller.state.player.is_speed_chosen.then_some(controller.state.player.speed),
         "nodeColors": node_colors(controller),
         "verdicts": verdicts.collect::<Value>(),
         "lesson": lesson.map(|lesson| json!({
@@ -220,7 +238,7 @@ pub fn state(controller: &Controller) -> String {
             "isAnimating": lesson.is_in_transition(),
             "choice": lesson.choice(),
             "isGoalReached": lesson.goal().is_some_and(|(_, status)| status.is_achieved()),
-        })).or_else(|| controller.has_puzzle().then(|| json!({
+        })).or_else(|| controller.state.has_puzzle().then(|| json!({
             "step": 1,
             "count": 1,
             "isPuzzle": true,
@@ -233,11 +251,11 @@ pub fn state(controller: &Controller) -> String {
 /// Returns the CSS declarations for the name of each drawn node, by id, in a figure or a lesson's clip. Otherwise returns
 /// null, since this renders the diagram, and other runs may be large.
 fn node_colors(controller: &Controller) -> Value {
-    if controller.figure.is_none() && controller.beat_clip.is_none() {
+    if !controller.state.is_figure && controller.state.beat_clip.is_none() {
         return Value::Null;
     }
-    let (session, (width, height)) = (controller.run.read(), diagram::SAMPLE_LAYOUT_SIZE);
-    let (now_us, figure) = (session.now_us(), controller.figure_phase());
+    let (session, (width, height)) = (controller.state.run.read(), diagram::SAMPLE_LAYOUT_SIZE);
+    let (now_us, figure) = (session.now_us(), controller.state.figure_phase());
     let scene = diagram::render(
         &session,
         &RenderOptions { width, height, now_us, figure, ..RenderOptions::default() },

@@ -71,7 +71,7 @@ fn at_question() -> Page {
 }
 
 fn sentences(page: &Page) -> Vec<Sentence> {
-    page.lesson().sentences(&page.session(), page.controller.environment.lang)
+    page.lesson().sentences(&page.session(), page.controller.state.environment.lang)
 }
 
 fn focus(page: &Page) -> Focus {
@@ -105,8 +105,8 @@ fn at_first_sentence() -> Page {
 
 /// Returns the real time until the next beat or the step's end, in milliseconds.
 fn time_until_next_beat(page: &mut Page) -> f64 {
-    let beat = page.controller.playback().beat();
-    time_until(page, |page| page.controller.playback().beat() != beat)
+    let beat = page.controller.state.playback().beat();
+    time_until(page, |page| page.controller.state.playback().beat() != beat)
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn sentence_appears_once_its_event_is_drawn() {
         let told_at = page.session().cursor_position();
         assert_near(time_until_next_beat(&mut page), read_ms + 600.0);
         assert_eq!(page.session().cursor_position(), told_at);
-        assert_eq!(page.controller.live_region().text(), "", "nothing may talk over the sentence");
+        assert_eq!(page.controller.state.live_region().text(), "", "nothing may talk over the sentence");
     }
     assert!(page.lesson().is_awaiting_answer() && page.lesson().played_beats() == 2);
 }
@@ -144,7 +144,7 @@ fn next_cuts_each_wait_short() {
     for index in 0..2 {
         assert_eq!((page.lesson().beat_position().0, sentences(&page).len()), (index, index));
         page.send_lesson(LessonIntent::Next);
-        assert!(sentences(&page).len() == index + 1 && page.controller.playback().is_reading());
+        assert!(sentences(&page).len() == index + 1 && page.controller.state.playback().is_reading());
         page.key("PageDown");
     }
     assert!(page.lesson().is_awaiting_answer());
@@ -162,7 +162,7 @@ fn back_goes_one_beat_and_pauses() {
             page.send_lesson(LessonIntent::Back);
             page.settle();
             assert_eq!(
-                (page.lesson().position(), sentences(&page).len(), page.controller.is_step_paused()),
+                (page.lesson().position(), sentences(&page).len(), page.controller.state.is_step_paused()),
                 expected
             );
         }
@@ -177,7 +177,7 @@ fn next_leaves_a_step_that_has_nothing_more_to_show() {
     let beat = |ms: u32| format!("step\n  beat\n    text: On.\n    until time >= {ms}ms\n");
     let mut page =
         open_in(&format!("run raft:basic;r1;s1\n{}{}", beat(20), beat(40)), Environment::default());
-    page.wait_until(|page| page.controller.playback().has_shown_all());
+    page.wait_until(|page| page.controller.state.playback().has_shown_all());
     assert!(page.lesson().is_in_transition());
     page.send_lesson(LessonIntent::Next);
     assert_eq!(page.lesson().position(), 1);
@@ -291,11 +291,11 @@ fn pause_selection_and_hidden_tab_lose_no_beat() {
     page.settle();
     page.send(Intent::TogglePlay);
     for is_hidden in [true, false] {
-        page.controller.environment.is_hidden = is_hidden;
+        page.controller.state.environment.is_hidden = is_hidden;
         page.input(Input::VisibilityChanged);
         page.now_ms += 60_000.0;
     }
-    assert_near(time_until(&mut page, |page| !page.controller.playback().is_reading()), 2_000.0);
+    assert_near(time_until(&mut page, |page| !page.controller.state.playback().is_reading()), 2_000.0);
 }
 
 #[test]
@@ -305,7 +305,7 @@ fn taps_and_overlays_lose_no_beat() {
         page.frame();
         for target in [Selection::Nothing, Selection::Node(NodeId::server(2))] {
             page.input(Input::Tap(target));
-            assert!(page.controller.is_step_paused());
+            assert!(page.controller.state.is_step_paused());
             page.input(Input::Tap(Selection::Nothing));
             assert!(page.is_playing());
         }
@@ -329,7 +329,7 @@ fn sentence_in_another_language_is_read_from_its_start() {
     let mut page = at_first_sentence();
     let later_ms = page.now_ms + 1_500.0;
     page.wait_until(|page| page.now_ms >= later_ms);
-    page.controller.environment.lang = Lang::Zh;
+    page.controller.state.environment.lang = Lang::Zh;
     assert_eq!(sentences(&page)[0].text(), "n1 最先超时。");
     assert_near(time_until_next_beat(&mut page), 250.0 + 5.0 * 170.0 + 600.0);
 }
@@ -338,7 +338,7 @@ fn sentence_in_another_language_is_read_from_its_start() {
 fn reading_does_not_follow_the_speed() {
     let mut page = at_first_sentence();
     page.send(Intent::Speed(-200));
-    assert_near(time_until(&mut page, |page| !page.controller.playback().is_reading()), 2_000.0);
+    assert_near(time_until(&mut page, |page| !page.controller.state.playback().is_reading()), 2_000.0);
 }
 
 #[test]
@@ -372,7 +372,7 @@ fn only_one_input_reveals_an_answer() {
         assert!(page.lesson().predictions().is_empty(), "{input}");
         assert_eq!((page.session().cursor_position(), page.session().len()), (end, end.step), "{input}");
     };
-    assert!(!page.controller.lesson_state().main_button().unwrap().is_enabled);
+    assert!(!page.controller.state.lesson_state().main_button().unwrap().is_enabled);
     for intent in [Intent::TogglePlay, Intent::Lesson(LessonIntent::Next)] {
         let effects = page.controller.handle(Input::Intent(intent));
         assert!(effects.iter().any(|effect| matches!(effect, Effect::FocusQuestion)));
@@ -469,7 +469,7 @@ fn result_appears_once_its_step_has_played() {
     page.settle();
     assert_eq!(shown(&page), whole);
     page.send_lesson(LessonIntent::Next);
-    assert!(sentences(&page).is_empty() && page.controller.live_region().text().contains('2'));
+    assert!(sentences(&page).is_empty() && page.controller.state.live_region().text().contains('2'));
     page.settle();
     assert_eq!(shown(&page), "It wins.");
     let reduced = Environment { prefers_reduced_motion: true, ..Environment::default() };
@@ -480,7 +480,7 @@ fn result_appears_once_its_step_has_played() {
 fn result_in_a_clip_is_read_after_its_event() {
     let mut page = open_in(RESULTS, Environment { is_embedded: true, ..Environment::default() });
     script_api::execute(&mut page.controller, "clip 1-2").0.unwrap();
-    let caption = |page: &Page| page.controller.clip_caption().unwrap().text();
+    let caption = |page: &Page| page.controller.state.clip_caption().unwrap().text();
     assert_eq!(caption(&page), "Watch.");
     page.send(Intent::TogglePlay);
     page.wait_until(|page| caption(page) != "Watch.");

@@ -142,7 +142,7 @@ fn edited_program_keeps_only_the_faults_of_its_services() {
         assert!(spec.contains(&using(services)) && spec.contains("crash.n1"), "{spec}");
         assert_eq!(spec.contains("crash.n4"), is_kept, "{spec}");
         let is_reported =
-            page.controller.notice().is_some_and(|notice| notice.message().contains("crash.n4"));
+            page.controller.state.notice().is_some_and(|notice| notice.message().contains("crash.n4"));
         assert_eq!(is_reported, !is_kept, "{services}");
     }
 }

@@ -140,7 +140,7 @@ fn unreachable_messages(screen: &mut Screen, name: &str) -> Vec<String> {
         let mut next = Some(bounds);
         while let Some(button) = next {
             screen.tap(button.center());
-            assert!(matches!(screen.page.controller.selection().item, Selection::Message(_)), "{name}");
+            assert!(matches!(screen.page.controller.state.selection().item, Selection::Message(_)), "{name}");
             reached.extend(usable_cards(screen));
             next = envelopes(screen).pop().filter(|it| it.0 != first).map(|it| it.1);
         }
@@ -425,5 +425,5 @@ fn clock_of_different_timers_selects_its_node() {
     };
     let clock = screen.surface.scene.marks().find(is_clock).unwrap().bounds();
     screen.tap(clock.center());
-    assert_eq!(screen.page.controller.selection().item, Selection::Node(NodeId::server(3)));
+    assert_eq!(screen.page.controller.state.selection().item, Selection::Node(NodeId::server(3)));
 }

@@ -43,7 +43,7 @@ fn dragging_a_message_opens_its_menu_and_cuts_nothing() {
     screen.pull(at, at.towards(center, 150.0));
     screen.release(at.towards(center, 150.0));
     assert!(screen.page.session().world().partitions().is_empty());
-    assert_eq!(screen.page.controller.selection().item, Selection::Message(id));
+    assert_eq!(screen.page.controller.state.selection().item, Selection::Message(id));
 }
 
 #[test]

@@ -17,7 +17,7 @@ fn open_clip(link: &str, commands: &[&str]) -> Page {
 fn scrubber_covers_the_clip_and_is_divided_at_its_actions() {
     let link = "raft:basic;r1;s42;servers=3;@100000heal;@400000crash.n2;@401000heal;@700000restart.n2";
     let mut page = open_clip(link, &["start 300000", "end 800000"]);
-    let span = page.controller.clip_span().unwrap();
+    let span = page.controller.state.clip_span().unwrap();
     assert_eq!(span, ClipSpan { start_us: 300_000, end_us: 800_000 });
     assert_eq!(span.divisions(page.session().run().actions().iter().map(|it| it.time.at_us)), [20, 80]);
 
@@ -32,13 +32,13 @@ fn scrubber_covers_the_clip_and_is_divided_at_its_actions() {
 fn scrubber_of_an_endless_run_starts_at_its_cursor_and_grows() {
     for link in ["raft", "raft:basic;r1;s42;t60"] {
         let mut page = open_clip(link, &[]);
-        let span = page.controller.clip_span().unwrap();
+        let span = page.controller.state.clip_span().unwrap();
         assert_eq!(span.start_us, page.session().now_us(), "{link}");
         page.send(Intent::SeekTime(span.end_us + 1));
         page.settle();
-        assert!(page.controller.clip_span().unwrap().end_us > page.session().now_us(), "{link}");
+        assert!(page.controller.state.clip_span().unwrap().end_us > page.session().now_us(), "{link}");
     }
-    assert_eq!(Page::open("raft").controller.clip_span(), None);
+    assert_eq!(Page::open("raft").controller.state.clip_span(), None);
 }
 
 /// Returns words of the first caption of the election's clip. The title stands until an event has played, which under reduced
@@ -57,7 +57,7 @@ fn lesson_plays_as_a_clip_of_its_beats() {
             page.perform(effects);
             result
         };
-        let caption = |page: &Page| page.controller.clip_caption().unwrap().text();
+        let caption = |page: &Page| page.controller.state.clip_caption().unwrap().text();
         assert!(run(&mut page, "clip 2-99").unwrap_err().contains("2-99"));
         run(&mut page, "clip 2-3").unwrap();
         let (first, start) = (caption(&page), page.session().cursor_position());
@@ -76,10 +76,10 @@ fn lesson_plays_as_a_clip_of_its_beats() {
             !page.is_playing()
         });
         captions.dedup();
-        let span = page.controller.clip_span().unwrap();
+        let span = page.controller.state.clip_span().unwrap();
         assert!(captions.len() > 2 && !captions.contains(&String::new()), "{captions:?}");
         assert_eq!(
-            page.controller.clip_divisions(span).len() + 1,
+            page.controller.state.clip_divisions(span).len() + 1,
             captions.len() - usize::from(!prefers_reduced_motion)
         );
         assert!(!page.session().focus().dims(), "dimming should end with the clip");
@@ -110,9 +110,9 @@ fn caption_and_scrubber_follow_every_kind_of_seek() {
             result.unwrap();
             page.perform(effects);
             page.settle();
-            let caption = page.controller.clip_caption().unwrap().text();
+            let caption = page.controller.state.clip_caption().unwrap().text();
             assert!(caption.contains(words) && !page.is_playing(), "{command}: {caption}");
-            (page.session().cursor_position(), page.controller.clip_time_us())
+            (page.session().cursor_position(), page.controller.state.clip_time_us())
         };
         seek("clip 2-3", first_caption(prefers_reduced_motion));
         let (asking, asking_us) = seek("time 220000", "asks");
@@ -139,13 +139,16 @@ fn embed_has_no_tools_or_sheets() {
         Branches, Compare, Experiments, Faults, Help, Presentation, RunUntil, Search,
     };
     let mut page = open_clip("raft", &[]);
-    let mode = page.controller.visible_mode();
+    let mode = page.controller.state.visible_mode();
     for shortcut in [Branches, Compare, Experiments, Faults, Help, Presentation, RunUntil, Search] {
         page.input(Input::Shortcut(shortcut));
-        assert_eq!((page.controller.layout().overlay, page.controller.visible_mode()), (None, mode));
+        assert_eq!(
+            (page.controller.state.layout().overlay, page.controller.state.visible_mode()),
+            (None, mode)
+        );
     }
     page.send(Intent::SetViewMode(faultscope_controller::view_mode::ViewMode::Inspect));
-    assert!(!page.controller.shows_timeline());
+    assert!(!page.controller.state.shows_timeline());
 }
 
 #[test]

@@ -112,7 +112,7 @@ impl PageExt for Page {
             load(&entry),
             entry,
             None,
-            self.controller.environment.clone(),
+            self.controller.state.environment.clone(),
             catalogue::narrator_text,
         );
         self.history = history;
@@ -187,11 +187,11 @@ impl PageExt for Page {
 
     #[track_caller]
     fn lesson(&self) -> &LessonProgress {
-        self.controller.lesson_state().lesson().expect("a lesson should be open")
+        self.controller.state.lesson_state().lesson().expect("a lesson should be open")
     }
 
     fn has_lesson(&self) -> bool {
-        self.controller.lesson_state().lesson().is_some()
+        self.controller.state.lesson_state().lesson().is_some()
     }
 
     fn narration(&self) -> String {

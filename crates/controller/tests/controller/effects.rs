@@ -54,7 +54,7 @@ fn url_records_open_sheet() {
     page.key("g");
     assert!(page.url().contains("pbranches"), "{}", page.url());
     page.reload();
-    assert_eq!(page.controller.layout().overlay, Some(Overlay::Branches));
+    assert_eq!(page.controller.state.layout().overlay, Some(Overlay::Branches));
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn hidden_page_suspends_playback() {
     let mut page = open();
     page.key(" ");
     for is_hidden in [true, false] {
-        page.controller.environment.is_hidden = is_hidden;
+        page.controller.state.environment.is_hidden = is_hidden;
         page.input(Input::VisibilityChanged);
         assert_eq!((page.frame(), page.is_playing()), (!is_hidden, true));
     }
@@ -100,7 +100,7 @@ fn comparison_follows_the_cursor_and_the_actions() {
     }
     page.settle();
     assert!(page.url().contains(&format!("&vs={other}")), "{}", page.url());
-    let second = page.controller.comparison().unwrap().handle.read();
+    let second = page.controller.state.comparison().unwrap().handle.read();
     assert_eq!((second.now_us(), second.run().actions().len()), (page.session().now_us(), 1));
 }
 
@@ -110,7 +110,7 @@ fn independent_comparison_follows_undo_and_redo() {
     let other = Box::new(page.session().spec_without_cursor());
     page.send(Intent::Compare(Some(ComparisonSpec::Run(other))));
     let action_count =
-        |page: &Page| page.controller.comparison().unwrap().handle.read().run().actions().len();
+        |page: &Page| page.controller.state.comparison().unwrap().handle.read().run().actions().len();
     for key in ["n", "c"] {
         page.key(key);
     }
@@ -137,6 +137,6 @@ fn violation_is_announced_in_a_sentence_of_its_own() {
     let mut page = Page::open(&format!("{run};t{}", step.unwrap() - 1));
     page.key("ArrowRight");
     page.settle();
-    let text = page.controller.live_region().text();
+    let text = page.controller.state.live_region().text();
     assert!(text.contains(". Violation: "), "{text}");
 }

@@ -77,7 +77,10 @@ fn check_setting(start: &Session, setting: &Setting) {
     if !matches!(setting.kind, SettingKind::FreeText { .. }) {
         let url = page.url();
         page.send(Intent::Setting(key, "much".to_owned()));
-        assert!(page.controller.notice().is_some() && page.url() == url, "{link}: {key} accepts any text");
+        assert!(
+            page.controller.state.notice().is_some() && page.url() == url,
+            "{link}: {key} accepts any text"
+        );
     }
     let mut inputs = nearby_inputs(setting, initial);
     inputs.retain(|(_, value)| *value != initial);
@@ -155,7 +158,7 @@ fn every_variant_can_be_compared() {
             let mut expected = faultscope_catalogue::open_spec(&spec).unwrap();
             expected.play_ahead(first.now_us(), u64::MAX);
             expected.follow(&first, first.divergence_step(&expected), u64::MAX);
-            let comparison = page.controller.comparison().unwrap();
+            let comparison = page.controller.state.comparison().unwrap();
             assert_eq!(comparison.handle.read().spec_at_cursor(), expected.spec_at_cursor());
             let [name, other] = comparison.summary(&first, Lang::En).names;
             assert_ne!(name, other, "{spec}");

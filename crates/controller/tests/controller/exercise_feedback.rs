@@ -60,7 +60,7 @@ fn use_control(page: &mut Page, input: &exercise_trials::Input) -> bool {
 /// Returns the node or message whose menu contains the action.
 fn menu_with(page: &Page, action: &Action) -> Option<Selection> {
     let (session, rules) =
-        (page.session(), page.controller.exercise_rules().filter(|_| !page.controller.is_on_call())?);
+        (page.session(), page.controller.exercise_rules().filter(|_| !page.controller.state.is_on_call())?);
     let nodes = session.world().nodes();
     let nodes =
         nodes.map(|it| (Selection::Node(it.id), node_actions(&session, it.id, Some(&rules), Lang::En)));

@@ -74,10 +74,10 @@ fn playback_stops_for_the_next_move_and_solving_is_recorded_at_once() {
         });
         let act = |page: &mut Page, action| {
             page.input(Input::Tap(Selection::Node(LEADER)));
-            assert_eq!(page.controller.layout().overlay, Some(Overlay::Actions));
+            assert_eq!(page.controller.state.layout().overlay, Some(Overlay::Actions));
             page.send(Intent::Act(action));
             assert_ne!(view(page).state, AttemptState::Paused, "a move should start playback");
-            assert_eq!(page.controller.layout().overlay, None, "the sheet would cover the effect");
+            assert_eq!(page.controller.state.layout().overlay, None, "the sheet would cover the effect");
             page.settle();
             assert!(!page.is_playing());
             view(page).state
@@ -91,9 +91,13 @@ fn playback_stops_for_the_next_move_and_solving_is_recorded_at_once() {
         assert_eq!(act(&mut page, Action::Resume(LEADER)), AttemptState::Solved);
         assert!(page.url().contains(&format!(";t{};", page.session().step())), "{}", page.url());
         assert!(
-            page.controller.environment.completed_lessons.contains(page.session().lab(), "first-election")
+            page.controller
+                .state
+                .environment
+                .completed_lessons
+                .contains(page.session().lab(), "first-election")
         );
-        assert_eq!(page.controller.lesson_state().main_button().unwrap().label.get(Lang::En), "Finish");
+        assert_eq!(page.controller.state.lesson_state().main_button().unwrap().label.get(Lang::En), "Finish");
         page.send_lesson(LessonIntent::Next);
         assert!(page.lesson().has_ended());
     }
@@ -223,9 +227,12 @@ fn only_allowed_actions_are_offered_or_accepted() {
     let before = page.session().spec_without_cursor();
     assert_eq!(menu(&page, LEADER), [Action::Pause(LEADER)]);
     ["x", "d", "h", "f", "c"].into_iter().for_each(|key| page.key(key));
-    assert_eq!((page.controller.selection().tool, page.controller.layout().overlay), (None, None));
+    assert_eq!(
+        (page.controller.state.selection().tool, page.controller.state.layout().overlay),
+        (None, None)
+    );
     page.send(Intent::Act(Action::Crash { node: LEADER, keep: 0 }));
-    assert!(page.controller.notice().is_some());
+    assert!(page.controller.state.notice().is_some());
     page.send(Intent::SeekStep(0));
     page.send(Intent::Act(Action::Pause(LEADER)));
     assert_eq!(page.session().spec_without_cursor(), before);
@@ -279,7 +286,7 @@ fn after_a_miss_another_choice_starts_the_next_attempt() {
     assert_eq!(play(&mut page, wrong), AttemptState::Missed);
     let right = button(&page, 0);
     assert_eq!(play(&mut page, right), AttemptState::Solved);
-    assert!(page.controller.notice().is_none());
+    assert!(page.controller.state.notice().is_none());
 }
 
 #[test]
@@ -392,7 +399,7 @@ fn button_that_cannot_be_used_says_why() {
 
     let state = view(&page).state;
     page.send(Intent::Notify(reason));
-    assert!(page.controller.notice().is_some());
+    assert!(page.controller.state.notice().is_some());
     assert_eq!(view(&page).state, state, "the notice should not interrupt playback");
 }
 
@@ -437,7 +444,7 @@ fn shown_solution_reaches_the_goal_but_does_not_solve_it() {
             page.settle();
             assert!(goal_status(&page).is_achieved() && page.lesson().is_solution_shown(), "{}", lesson.id);
             assert!(
-                !page.controller.environment.completed_lessons.contains(lab, &lesson.id),
+                !page.controller.state.environment.completed_lessons.contains(lab, &lesson.id),
                 "{}",
                 lesson.id
             );
@@ -466,11 +473,15 @@ fn on_call_step_hides_the_fault_until_the_diagram_is_revealed() {
         page.send(Intent::SetViewMode(ViewMode::Inspect));
         let url = page.url();
         assert!(url.contains(&format!("lesson_{}_{}", lesson.id, index + 1)) && !url.contains('@'), "{url}");
-        assert!(page.controller.is_on_call() && page.controller.visible_mode() == ViewMode::Learn);
+        assert!(
+            page.controller.state.is_on_call() && page.controller.state.visible_mode() == ViewMode::Learn
+        );
         page.key("f");
-        assert_eq!(page.controller.layout().overlay, None, "the fault sheet would reveal the fault");
+        assert_eq!(page.controller.state.layout().overlay, None, "the fault sheet would reveal the fault");
         page.send_lesson(LessonIntent::RevealDiagram);
-        assert!(!page.controller.is_on_call() && page.controller.visible_mode() == ViewMode::Inspect);
+        assert!(
+            !page.controller.state.is_on_call() && page.controller.state.visible_mode() == ViewMode::Inspect
+        );
     }
 }
 
@@ -517,7 +528,7 @@ fn targets_are_marked_and_effects_are_narrated() {
     assert!(page.is_playing() && page.controller.move_targets().is_empty());
     assert!(view(&page).report.summary.contains("term 2"), "{:?}", view(&page).report);
     page.settle();
-    assert!(page.controller.environment.met_challenges == Environment::default().met_challenges);
+    assert!(page.controller.state.environment.met_challenges == Environment::default().met_challenges);
 }
 
 #[test]

@@ -43,7 +43,7 @@ fn sentences(page: &Page) -> Vec<String> {
 
 /// Returns a fact about each of the figure's runs.
 fn each<T>(page: &Page, fact: impl Fn(&Session) -> T) -> Vec<T> {
-    let second = page.controller.comparison().map(|it| fact(&it.handle.read()));
+    let second = page.controller.state.comparison().map(|it| fact(&it.handle.read()));
     [fact(&page.session())].into_iter().chain(second).collect()
 }
 
@@ -127,7 +127,7 @@ fn pending_fault_leaves_a_menu_open() {
     page.input(Input::Tap(Selection::Node(NodeId::server(2))));
     page.settle();
     assert_eq!(label(&page), "Restart Checkout");
-    assert!(page.controller.selection().shows_popover);
+    assert!(page.controller.state.selection().shows_popover);
 }
 
 #[test]
@@ -281,7 +281,8 @@ fn each_side_plays_to_its_own_end() {
                 sentences(&page)
             );
         }
-        let [left, right] = page.controller.comparison().unwrap().summary(&page.session(), Lang::En).names;
+        let [left, right] =
+            page.controller.state.comparison().unwrap().summary(&page.session(), Lang::En).names;
         assert_ne!(left, right);
         assert_eq!(each(&Page::open(&page.session().link()), actions), each(&page, actions));
     }
@@ -342,7 +343,7 @@ fn control_problems(block: &str) -> Vec<String> {
     said.extend(sentences(&page));
     require(each(&page, Session::spec_without_cursor).iter().all(|it| !specs.contains(it)), "does not act");
     require(
-        page.now_ms < MAX_PLAYBACK_MS && page.controller.narrator_view().is_finished,
+        page.now_ms < MAX_PLAYBACK_MS && page.controller.state.narrator_view().is_finished,
         "does not end in time",
     );
     if faults(&page) != first_faults || label(&page) != first_label {
@@ -476,7 +477,7 @@ fn each_zone_is_an_outlined_region() {
     for (zones, last, expected) in [(1, "asia-1", 0), (2, "us-3", 2), (3, "asia-1", 3)] {
         let page =
             open(&format!("lab raft|names eu-1, eu-2, us-1, us-2, {last}|set zones {zones}|control write"));
-        let scene = picture(&page.session(), page.controller.figure_phase());
+        let scene = picture(&page.session(), page.controller.state.figure_phase());
         assert_eq!(scene.marks().filter(|mark| mark.style == style).count(), expected);
     }
 }
@@ -492,7 +493,7 @@ fn the_picture_has_no_buttons_for_the_whole_run() {
         let page = open(&format!("{block}|control heal"));
         let is_button = |shape: &Shape| matches!(shape, Shape::Text(text) if text.content == button);
         let is_drawn = |phase| picture(&page.session(), phase).marks().any(|mark| is_button(&mark.shape));
-        assert_eq!([None, page.controller.figure_phase()].map(is_drawn), [true, false], "{button}");
+        assert_eq!([None, page.controller.state.figure_phase()].map(is_drawn), [true, false], "{button}");
     }
 }
 
@@ -584,12 +585,12 @@ fn no_loss_is_drawn_at_rest() {
     for block in ["lab raft|control crash-leader", "lab raft|control partition", CHECKOUT] {
         let mut page = open(block);
         page.send(Intent::PressInFigure(0));
-        assert_eq!(page.controller.figure_phase(), Some(FigurePhase::Active));
+        assert_eq!(page.controller.state.figure_phase(), Some(FigurePhase::Active));
         page.settle();
         let is_cross = |shape: &Shape| matches!(shape, Shape::Circle { radius: 7.0, .. });
         let crosses =
             |phase| picture(&page.session(), phase).marks().filter(|mark| is_cross(&mark.shape)).count();
-        assert_eq!(crosses(page.controller.figure_phase()), 0, "{block}");
+        assert_eq!(crosses(page.controller.state.figure_phase()), 0, "{block}");
         stopped_losses += crosses(Some(FigurePhase::Active));
     }
     assert!(stopped_losses > 0, "some figure should stop before a loss has faded");

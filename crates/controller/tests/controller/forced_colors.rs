@@ -164,7 +164,7 @@ fn problems_in_lessons(lab: &Lab) -> Vec<String> {
     }
     for puzzle in lab.puzzles {
         let page = Page::open_in(lab.id, Some(puzzle.id), reduced_motion());
-        assert!(page.controller.has_puzzle(), "{}/{} should open", lab.id, puzzle.id);
+        assert!(page.controller.state.has_puzzle(), "{}/{} should open", lab.id, puzzle.id);
         problems.extend(illegible_texts(&Screen::new(page, DESKTOP).surface.scene));
     }
     problems

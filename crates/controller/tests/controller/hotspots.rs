@@ -55,7 +55,7 @@ fn exercise_refuses_changes_to_its_past_and_its_settings() {
         let before = page.session().spec();
         interact(&mut page, interaction);
         assert_eq!(page.session().spec(), before);
-        assert!(page.controller.notice().is_some());
+        assert!(page.controller.state.notice().is_some());
     }
 }
 

@@ -12,7 +12,7 @@ fn first_response_to_a_question_is_kept_until_the_end() {
         let mut page = Page::open(&lesson_link(&lesson, index));
         page.send_lesson(choice.map_or(LessonIntent::RevealAnswers, LessonIntent::Choose));
         assert!(page.lesson().position() == index && page.lesson().is_revealed());
-        let button = page.controller.lesson_state().main_button().unwrap();
+        let button = page.controller.state.lesson_state().main_button().unwrap();
         assert_eq!((button.label.get(Lang::En), button.is_enabled), ("Next", true));
 
         page.send_lesson(LessonIntent::GoTo(index));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_controller::ExerciseCode;
+use faultscope_controller::activities::LoadedActivities;
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
 use faultscope_controller::view::timeline::scale::Scale;
@@ -75,7 +75,7 @@ fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
                 page.leave_step();
             }
             assert!(page.lesson().has_ended(), "{}", source.id);
-            let is_completed = page.controller.environment.completed_lessons.contains(lab, source.id);
+            let is_completed = page.controller.state.environment.completed_lessons.contains(lab, source.id);
             assert_eq!(is_completed, steps.iter().all(|step| step.goal.is_none()), "{}", source.id);
         }
     }
@@ -110,7 +110,7 @@ fn beat_says_where_to_look() {
 #[test]
 fn exercise_waits_for_its_code() {
     let mut page = Page::open_in("raft", Some("first-election"), Environment::default());
-    page.controller.exercise_code = ExerciseCode::NOT_LOADED;
+    page.controller.loaded = LoadedActivities::default();
     page.settle();
     let (start, crash) = (page.session().cursor_position(), Intent::Act(Action::parse("crash.n1").unwrap()));
     page.send(crash.clone());
@@ -118,7 +118,7 @@ fn exercise_waits_for_its_code() {
     page.settle();
     assert_eq!(page.session().cursor_position(), start);
 
-    page.controller.exercise_code = ExerciseCode::default();
+    page.controller.loaded = LoadedActivities::all();
     page.send(Intent::PanelLoaded);
     assert!(page.controller.exercise_view().is_some());
     page.send(crash);
@@ -135,7 +135,7 @@ fn skipped_lesson_is_not_marked_done() {
         page.send_lesson(LessonIntent::Next);
     }
     assert!(page.lesson().has_ended());
-    assert!(!page.controller.environment.completed_lessons.contains(lab, lab.lessons[0].id));
+    assert!(!page.controller.state.environment.completed_lessons.contains(lab, lab.lessons[0].id));
 }
 
 #[test]
@@ -222,7 +222,7 @@ fn requested_lesson_opens_or_is_reported_as_unknown() {
     );
     let page = Page::open_in(lab.opening, Some("nonesuch"), Environment::default());
     assert!(
-        matches!(page.controller.lesson_state(), LessonState::Failed(reason) if reason.contains("nonesuch"))
+        matches!(page.controller.state.lesson_state(), LessonState::Failed(reason) if reason.contains("nonesuch"))
     );
 }
 
@@ -269,7 +269,7 @@ fn page_keys_start_and_drive_a_lesson() {
     page.key("PageUp");
     assert!(!page.has_lesson(), "going back from the first step should leave the lesson");
 
-    page.controller.environment.completed_lessons.insert(lab, lab.lessons[0].id);
+    page.controller.state.environment.completed_lessons.insert(lab, lab.lessons[0].id);
     page.key("PageDown");
     assert_eq!(page.lesson().lesson().id, lab.lessons[1].id);
 }
@@ -282,7 +282,7 @@ fn remote_alone_shows_every_answer_and_solution_on_a_projector() {
         let (steps, mut shown) = (page.lesson().lesson().steps.clone(), BTreeSet::new());
         for _ in 0..300 {
             page.key("PageDown");
-            let Some(lesson) = page.controller.lesson_state().active() else { break };
+            let Some(lesson) = page.controller.state.lesson_state().active() else { break };
             if lesson.is_revealed() || (lesson.is_solution_shown() && !lesson.has_open_goal()) {
                 shown.insert(lesson.position());
             }

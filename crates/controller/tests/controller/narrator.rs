@@ -46,7 +46,7 @@ pub(crate) trait NarratedPage {
 
 impl NarratedPage for Page {
     fn remarks(&self) -> Vec<Remark> {
-        self.controller.narrator_view().remarks.clone()
+        self.controller.state.narrator_view().remarks.clone()
     }
 
     fn said(&self) -> String {
@@ -54,14 +54,14 @@ impl NarratedPage for Page {
     }
 
     fn refusal(&self) -> Option<String> {
-        match self.controller.narrator_view().advice.clone()? {
+        match self.controller.state.narrator_view().advice.clone()? {
             Advice::Refusal(reason) => Some(reason),
             Advice::Suggestion(_) => None,
         }
     }
 
     fn met(&self) -> Vec<bool> {
-        self.controller.narrator_view().challenges.iter().map(|(_, is_met)| *is_met).collect()
+        self.controller.state.narrator_view().challenges.iter().map(|(_, is_met)| *is_met).collect()
     }
 
     fn listen(&mut self, seconds: u32) {
@@ -152,7 +152,7 @@ fn link_to_a_run_keeps_it_and_says_what_its_author_did() {
 #[test]
 fn traffic_is_a_switch() {
     let mut page = play("commit");
-    let traffic = page.controller.narrator_view().traffic.clone().unwrap();
+    let traffic = page.controller.state.narrator_view().traffic.clone().unwrap();
     assert!(!traffic.is_on);
     page.send(Intent::AdjustSetting(traffic.key, traffic.other_value));
     page.listen(15);
@@ -166,7 +166,7 @@ fn traffic_is_a_switch() {
 #[test]
 fn move_is_named_at_once_and_then_its_events_and_the_situation() {
     let mut page = play("raft");
-    assert_eq!(page.controller.narrator_view().suggested_control, Some(CRASH_LEADER));
+    assert_eq!(page.controller.state.narrator_view().suggested_control, Some(CRASH_LEADER));
     page.send(Intent::Press(CRASH_LEADER));
     assert!(
         page.remarks().len() == 1 && page.said().starts_with("You crashed the leader"),
@@ -179,11 +179,11 @@ fn move_is_named_at_once_and_then_its_events_and_the_situation() {
     assert_eq!(page.remarks().last().unwrap().kind, RemarkKind::Situation);
     assert_eq!(page.met(), [true, false, false]);
     assert_eq!(
-        page.controller.narrator_view().achievement.as_deref(),
+        page.controller.state.narrator_view().achievement.as_deref(),
         Some("Challenge met: “Replace the leader”.")
     );
-    assert_eq!(page.controller.environment.met_challenges.0, "raft/replace-leader");
-    assert_ne!(page.controller.narrator_view().suggested_control, Some(CRASH_LEADER));
+    assert_eq!(page.controller.state.environment.met_challenges.0, "raft/replace-leader");
+    assert_ne!(page.controller.state.narrator_view().suggested_control, Some(CRASH_LEADER));
 }
 
 #[test]
@@ -200,7 +200,8 @@ fn first_consequence_of_every_button_and_crash_is_told_within_three_seconds() {
             let mut page = play(lab.id);
             page.send(intent.clone());
             // The fault that follows a press's request has a history of its own, and a new large sentence.
-            let sentence = |page: &Page| page.controller.narrator_view().sentence.as_ref().map(Remark::text);
+            let sentence =
+                |page: &Page| page.controller.state.narrator_view().sentence.as_ref().map(Remark::text);
             let first = sentence(&page);
             let is_answered =
                 |page: &Page| page.remarks().len() > 1 || sentence(page) != first || page.refusal().is_some();
@@ -249,7 +250,7 @@ fn move_plays_its_effects_unless_the_user_has_paused() {
         page.send(Intent::Act(Action::command(NodeId::client(1), "transfer.10.n2.n3")));
         assert_eq!(page.is_playing(), !is_paused);
         let hint = Advice::Suggestion("Let the run play to see what happens.".to_owned());
-        assert_eq!(page.controller.narrator_view().advice == Some(hint), is_paused);
+        assert_eq!(page.controller.state.narrator_view().advice == Some(hint), is_paused);
     }
 }
 
@@ -284,7 +285,7 @@ fn impossible_press_is_refused_and_later_said_to_have_done_nothing() {
     assert_says(&page.refusal().unwrap(), &["“Crash the leader” came too early, and did nothing."]);
     page.send(Intent::SetViewMode(ViewMode::Learn));
     (0..2).for_each(|_| page.send(Intent::Press(PARTITION)));
-    assert_eq!(page.controller.notice().unwrap().message(), "“Partition” is not possible now.");
+    assert_eq!(page.controller.state.notice().unwrap().message(), "“Partition” is not possible now.");
 }
 
 #[test]
@@ -292,10 +293,10 @@ fn action_closes_the_menu_that_would_cover_its_effects() {
     let mut page = Page::open_in("raft", None, Environment { is_phone: true, ..Environment::default() });
     page.send(Intent::SetViewMode(ViewMode::Play));
     page.input(Input::Tap(Selection::Node(NodeId::server(2))));
-    assert!(page.controller.layout().overlay.is_some());
+    assert!(page.controller.state.layout().overlay.is_some());
     page.send(Intent::Act(Action::crash(NodeId::server(2))));
-    assert_eq!(page.controller.layout().overlay, None);
-    assert!(!page.controller.selection().shows_popover);
+    assert_eq!(page.controller.state.layout().overlay, None);
+    assert!(!page.controller.state.selection().shows_popover);
 }
 
 #[test]
@@ -383,12 +384,12 @@ fn later_move_does_not_cost_an_earlier_one_its_challenge() {
 #[test]
 fn puzzles_and_another_variant_follow_the_challenges() {
     for (lab, has_puzzles) in [("raft", true), ("lock", false)] {
-        assert!(!play(lab).controller.narrator_view().offers_puzzles);
+        assert!(!play(lab).controller.state.narrator_view().offers_puzzles);
         let script = crate::driver::narrator_text(lab);
         let ids = script.lines().filter_map(|line| line.trim().strip_prefix("challenge "));
         let mut environment = Environment::default();
         environment.met_challenges.0 = Vec::from_iter(ids.map(|id| format!("{lab}/{id}"))).join(" ");
-        let view = Page::open_in(&format!("play:{lab}"), None, environment).controller.narrator_view();
+        let view = Page::open_in(&format!("play:{lab}"), None, environment).controller.state.narrator_view();
         assert!(view.offers_puzzles == has_puzzles && view.next_variant.is_some(), "{lab}");
     }
 }
@@ -400,7 +401,7 @@ fn violation_is_narrated_once_the_cursor_has_passed_it() {
     let mut page = Page::open(broken_by);
     // Without the lab's file, the general sentences remain.
     page.input(Input::NarratorLoaded("raft", None));
-    assert!(page.controller.narrator_view().error.as_ref().unwrap().contains("raft-narrator.txt"));
+    assert!(page.controller.state.narrator_view().error.as_ref().unwrap().contains("raft-narrator.txt"));
     assert!(!page.said().contains("broken"), "{}", page.said());
     page.send(Intent::SeekTime(1_000_000));
     assert!(page.said().contains("This run has broken the guarantee"), "{}", page.said());
@@ -411,13 +412,13 @@ fn violation_is_narrated_once_the_cursor_has_passed_it() {
 fn only_flawed_variants_offer_their_failure() {
     for lab in faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id)) {
         for variant in lab.variants {
-            let view = play(&format!("{}:{}", lab.id, variant.info().id)).controller.narrator_view();
+            let view = play(&format!("{}:{}", lab.id, variant.info().id)).controller.state.narrator_view();
             assert_eq!(view.failure.is_some(), variant.info().correctness != Correctness::Correct);
             assert!(view.error.is_none() && !view.remarks.is_empty());
         }
     }
     let mut page = play("raft:forget-vote");
-    let (label, intent) = page.controller.narrator_view().failure.clone().unwrap();
+    let (label, intent) = page.controller.state.narrator_view().failure.clone().unwrap();
     assert_eq!(label.get(Lang::En), "Watch it fail");
     page.send(intent);
     page.settle();
@@ -597,7 +598,7 @@ fn variant_that_cannot_use_a_setup_says_so_and_stays_quiet() {
     let mut page = play("ring:ring;size=100;positions=10.55_20_70;key_words=alice+bob");
     page.send(Intent::Variant("jump"));
     page.listen(2);
-    assert!(page.controller.notice().unwrap().message().contains("cannot use your setup"));
+    assert!(page.controller.state.notice().unwrap().message().contains("cannot use your setup"));
     assert!(page.session().spec_without_cursor().to_string().contains("reads=none"));
 }
 
@@ -618,7 +619,10 @@ fn names_outlast_every_change_of_the_run() {
         assert_eq!(page.session().with_node_names("n1", Lang::En), "oslo");
         assert!(page.session().displayed_link().contains(";n1=oslo"));
     }
-    assert_eq!(page.controller.comparison().unwrap().handle.read().with_node_names("n1", Lang::En), "oslo");
+    assert_eq!(
+        page.controller.state.comparison().unwrap().handle.read().with_node_names("n1", Lang::En),
+        "oslo"
+    );
 }
 
 #[test]
@@ -639,10 +643,10 @@ fn another_variant_crashes_its_own_leader_or_nobody() {
 
 /// Makes a move, and returns each large sentence until the narrator has finished. Each must have had time to be read.
 fn large_sentences(page: &mut Page, intent: Intent) -> Vec<String> {
-    let text = |page: &Page| page.controller.narrator_view().sentence.as_ref().unwrap().text();
+    let text = |page: &Page| page.controller.state.narrator_view().sentence.as_ref().unwrap().text();
     page.send(intent);
     let (mut texts, mut since_ms) = (vec![text(page)], page.now_ms);
-    while !page.controller.narrator_view().is_finished && page.frame() {
+    while !page.controller.state.narrator_view().is_finished && page.frame() {
         let last = texts.last().unwrap();
         if *last != text(page) {
             let reading_ms = faultscope_lesson::sentence::reading_us(last) as f64 / 1_000.0;
@@ -664,7 +668,7 @@ fn large_sentence_is_the_move_and_then_its_result_which_stays() {
         "{texts:?}"
     );
     page.listen(5);
-    assert_eq!(page.controller.narrator_view().sentence.as_ref().unwrap().text(), texts[1]);
+    assert_eq!(page.controller.state.narrator_view().sentence.as_ref().unwrap().text(), texts[1]);
     assert!(large_sentences(&mut play("raft"), Intent::Press(HEAL))[0].contains("nothing to heal"));
 }
 
@@ -673,7 +677,7 @@ fn suggestions_stop_after_two_are_ignored() {
     let mut page = play("raft");
     for (number, is_suggested) in [(4, true), (5, false)] {
         large_sentences(&mut page, Intent::Act(Action::crash(NodeId::server(number))));
-        assert_eq!(page.controller.narrator_view().aside().is_some(), is_suggested);
+        assert_eq!(page.controller.state.narrator_view().aside().is_some(), is_suggested);
     }
 }
 
@@ -684,8 +688,8 @@ fn step_on_the_way_is_a_label_in_the_picture() {
     page.wait_until(|page| page.said().contains("times out"));
     let step = page.session().step();
     page.wait_until(|page| page.said().contains("wins term"));
-    assert!(page.controller.narrator_view().sentence.as_ref().unwrap().text().contains("wins term"));
-    page.wait_until(|page| page.controller.narrator_view().is_finished);
+    assert!(page.controller.state.narrator_view().sentence.as_ref().unwrap().text().contains("wins term"));
+    page.wait_until(|page| page.controller.state.narrator_view().is_finished);
     assert_eq!(page.session().focus().note, None);
     page.send(Intent::SeekStep(step));
     assert!(page.diagram().contains("times out"));
@@ -747,7 +751,7 @@ fn result_of_a_long_story_comes_within_seven_seconds() {
     }
     page.send(Intent::Press(HEAL));
     page.listen(7);
-    assert_ne!(page.controller.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
+    assert_ne!(page.controller.state.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
 }
 
 #[test]
@@ -756,7 +760,7 @@ fn request_after_a_fault_keeps_the_fault_in_the_sentence() {
     page.send(Intent::Press(index_of("lock", "freeze-holder")));
     page.listen(7);
     assert!(page.said().starts_with("You froze the lock holder, Client c1."), "{}", page.said());
-    assert_ne!(page.controller.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
+    assert_ne!(page.controller.state.narrator_view().sentence.as_ref().unwrap().kind, RemarkKind::Move);
 }
 
 fn act(page: &mut Page, action: &str) {
@@ -796,13 +800,13 @@ fn result_of(page: &mut Page, moves: &[Intent]) -> String {
         let next_ms = page.now_ms + 400.0;
         while page.now_ms < next_ms && page.frame() {}
     }
-    page.wait_until(|page| page.controller.narrator_view().is_finished);
+    page.wait_until(|page| page.controller.state.narrator_view().is_finished);
     page.hesitate(RESPONSE_MS);
     large_sentence(page)
 }
 
 fn large_sentence(page: &Page) -> String {
-    page.controller.narrator_view().sentence.as_ref().unwrap().text()
+    page.controller.state.narrator_view().sentence.as_ref().unwrap().text()
 }
 
 fn fault(action: &str) -> Intent {
@@ -999,7 +1003,7 @@ fn refusal_does_not_hide_an_unread_result() {
     result_of(&mut page, &[Intent::Press(PARTITION)]);
     let result = result_of(&mut page, &[fault("crash.n2"), Intent::Press(PARTITION)]);
     assert_says(&result, &["You crashed n2."]);
-    assert_says(page.controller.narrator_view().aside().unwrap(), &["already partitioned"]);
+    assert_says(page.controller.state.narrator_view().aside().unwrap(), &["already partitioned"]);
 }
 
 #[test]

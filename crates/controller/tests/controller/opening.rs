@@ -10,11 +10,11 @@ fn lab_link_plays_the_opening_scenario_and_keeps_its_url() {
         let mut page = Page::open(lab.id);
         let expected = faultscope_catalogue::open(lab.opening).unwrap().spec_without_cursor();
         assert_eq!(page.session().spec_without_cursor(), expected);
-        assert_eq!(page.controller.visible_mode(), ViewMode::Learn, "{}", lab.id);
+        assert_eq!(page.controller.state.visible_mode(), ViewMode::Learn, "{}", lab.id);
         let start_us = page.session().now_us();
         for _ in 0..100 {
             assert!(page.frame() && !page.is_url_update_pending(), "{}", lab.id);
-            assert_eq!(page.controller.live_region().text(), "");
+            assert_eq!(page.controller.state.live_region().text(), "");
         }
         assert!(page.session().now_us() > start_us);
         assert!(page.is_playing() && page.url() == lab.id, "{}", page.url());
@@ -95,7 +95,7 @@ fn back_returns_to_each_place_as_it_was_left() {
     type Visit = fn(&mut Page, &Lab);
     let state = |page: &Page| {
         let position = page.has_lesson().then(|| page.lesson().position());
-        (page.controller.visible_mode(), position, page.session().spec_without_cursor())
+        (page.controller.state.visible_mode(), position, page.session().spec_without_cursor())
     };
     let visits: [(ViewMode, Visit); 5] = [
         (ViewMode::Learn, |page, lab| {
@@ -115,7 +115,7 @@ fn back_returns_to_each_place_as_it_was_left() {
         for (mode, visit) in visits {
             left.push(state(&page));
             visit(&mut page, lab);
-            assert_eq!(page.controller.visible_mode(), mode, "{}", lab.id);
+            assert_eq!(page.controller.state.visible_mode(), mode, "{}", lab.id);
         }
         while let Some(expected) = left.pop() {
             page.go_back();
@@ -126,8 +126,9 @@ fn back_returns_to_each_place_as_it_was_left() {
 
 #[test]
 fn play_keeps_its_moves_and_playback_in_the_history_but_not_in_the_link() {
-    let is_anothers =
-        |page: &Page| page.controller.narrator_view().remarks.iter().any(|it| it.text().contains("omeone"));
+    let is_anothers = |page: &Page| {
+        page.controller.state.narrator_view().remarks.iter().any(|it| it.text().contains("omeone"))
+    };
     for (link, is_playing) in
         [("play:raft", true), ("play:raft", false), ("play:ring", true), ("play:commit", true)]
     {

@@ -16,12 +16,12 @@ pub(super) struct MoveRecording {
 impl MoveRecording {
     pub(super) fn new(page: &Page) -> Self {
         let diagram = Recording::new(&page.session(), (page.frame_ms * 1_000.0) as u64);
-        Self { diagram, dashboard: page.controller.is_on_call().then(Vec::new) }
+        Self { diagram, dashboard: page.controller.state.is_on_call().then(Vec::new) }
     }
 
     pub(super) fn add_frame(&mut self, page: &Page) {
         let session = page.session();
-        let passage = page.controller.playback().fast_forward(&session);
+        let passage = page.controller.state.playback().fast_forward(&session);
         self.diagram.add_frame(&session, passage.and_then(FastForward::count_label).is_some());
         if let Some(changes) = &mut self.dashboard {
             let console = session.variant().console(session.world(), Lang::En.into()).unwrap();
@@ -108,7 +108,7 @@ fn chosen_speed_is_constant_until_it_is_reset() {
         assert_eq!(page.session().now_us() - before_us, 2_000);
     }
     page.send(Intent::AutomaticSpeed);
-    assert!(page.controller.is_paced());
+    assert!(page.controller.state.is_paced());
 }
 
 #[test]
@@ -119,7 +119,10 @@ fn routine_traffic_before_a_late_effect_is_counted() {
     page.send(Intent::TogglePlay);
     let start_ms = page.now_ms;
     page.wait_until(|page| {
-        matches!(page.controller.playback().fast_forward(&page.session()), Some(FastForward::Repetition(..)))
+        matches!(
+            page.controller.state.playback().fast_forward(&page.session()),
+            Some(FastForward::Repetition(..))
+        )
     });
     assert!(page.now_ms - start_ms < 30_000.0);
 }

@@ -46,7 +46,7 @@ pub(crate) fn play_randomly(page: &mut Page, seed: u64, count: u64) {
             after.note,
             before.link
         );
-        assert!(page.controller.live_region().text().contains(&after.lines[before.position]));
+        assert!(page.controller.state.live_region().text().contains(&after.lines[before.position]));
     }
 }
 
@@ -93,7 +93,7 @@ fn tapping_what_hints_light_wins_every_puzzle() {
                 follow_hint(&mut screen);
             }
             let (won, page) = (view(&screen.page), &mut screen.page);
-            assert!(page.controller.environment.completed_lessons.contains(lab, source.id));
+            assert!(page.controller.state.environment.completed_lessons.contains(lab, source.id));
             assert_eq!(won.offers.len(), usize::from(won.rule.is_some()));
             for offer in &won.offers {
                 page.send(offer.intent.clone());
@@ -251,7 +251,7 @@ fn every_lab_can_go_step_by_step_and_resume() {
     for lab in faultscope_catalogue::all_labs() {
         let mut page = Page::open(lab.id);
         page.send(Intent::SetViewMode(ViewMode::Play));
-        assert_ne!(page.controller.narrator_view().can_step, page.session().traits().is_untested);
+        assert_ne!(page.controller.state.narrator_view().can_step, page.session().traits().is_untested);
         if page.session().traits().is_untested {
             continue;
         }
@@ -264,7 +264,7 @@ fn every_lab_can_go_step_by_step_and_resume() {
         page.send(Intent::Puzzle(PuzzleIntent::StepByStep(false)));
         assert!(page.is_playing() && !page.session().world().is_manual(), "{}", lab.id);
         page.send(Intent::Undo);
-        assert_eq!(page.session().world().is_manual(), page.controller.is_step_by_step(), "{}", lab.id);
+        assert_eq!(page.session().world().is_manual(), page.controller.state.is_step_by_step(), "{}", lab.id);
     }
 }
 
@@ -315,7 +315,7 @@ fn inspect_keeps_the_game_and_seeks_by_moves() {
     let step = page.session().step();
     press(&mut page, "Deliver RequestVote");
     page.reload();
-    assert!(page.controller.is_inspecting());
+    assert!(page.controller.state.is_inspecting());
     page.send(Intent::SeekStep(4));
     assert_eq!(page.session().step(), step);
     page.send(Intent::SetViewMode(ViewMode::Play));

@@ -17,7 +17,7 @@ fn target(screen: &Screen, label: &str) -> Point {
 
 /// Plays until the narrator has finished, and checks that it has said each of `phrases`.
 fn hear(screen: &mut Screen, phrases: &[&str]) {
-    screen.page.wait_until(|page| page.controller.narrator_view().is_finished);
+    screen.page.wait_until(|page| page.controller.state.narrator_view().is_finished);
     screen.paint();
     let said = screen.page.said();
     assert!(phrases.iter().all(|phrase| said.contains(phrase)), "{said}");
@@ -86,7 +86,7 @@ fn middle_of_a_server_or_bank_opens_its_menu() {
         let mut screen = Screen::open(lab, size, Lang::En);
         for node in (1..=4).map(NodeId::server) {
             screen.tap(screen.center(node));
-            assert_eq!(screen.page.controller.selection().item, Selection::Node(node), "{lab}");
+            assert_eq!(screen.page.controller.state.selection().item, Selection::Node(node), "{lab}");
         }
     }
 }

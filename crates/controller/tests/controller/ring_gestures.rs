@@ -35,7 +35,7 @@ fn tap_key(screen: &mut Screen, key: &str) {
 /// Plays until the narrator has finished, and checks what it said.
 #[track_caller]
 fn assert_told(screen: &mut Screen, expected: &str) {
-    screen.page.wait_until(|page| page.controller.narrator_view().is_finished);
+    screen.page.wait_until(|page| page.controller.state.narrator_view().is_finished);
     screen.paint();
     assert!(screen.page.said().contains(expected), "{}", screen.page.said());
 }
@@ -197,7 +197,7 @@ fn dragged_key_stays_where_its_hash_puts_it() {
         screen.pull(key, server);
         screen.release(server);
         assert!(screen.page.refusal().is_some_and(|text| text.contains("hash")));
-        assert!(screen.page.controller.selection().in_picture.is_empty());
+        assert!(screen.page.controller.state.selection().in_picture.is_empty());
     }
 }
 

@@ -42,7 +42,7 @@ fn every_variant_and_example_opens_and_plays_without_a_notice() {
             let form = open(&format!("setup:{spec}"));
             assert_eq!(open(&form.link()).link(), form.link());
             let page = Page::open(&form.panel.play.unwrap().1.to_string());
-            assert_eq!(page.controller.notice().map(|it| it.message().to_owned()), None, "{spec}");
+            assert_eq!(page.controller.state.notice().map(|it| it.message().to_owned()), None, "{spec}");
         }
     }
 }
@@ -115,7 +115,7 @@ fn case_opens_step_by_step_with_its_first_messages_waiting() {
         [("election", 2), ("commit", 1), ("commit/losses", 1), ("raft", 0), ("raft/times", 0), ("ring", 0)]
     {
         let page = Page::open(&open(&format!("setup:{link}")).steps_link().unwrap());
-        assert!(page.controller.board().is_some() && page.controller.notice().is_none(), "{link}");
+        assert!(page.controller.board().is_some() && page.controller.state.notice().is_none(), "{link}");
         let session = page.session();
         assert_eq!(session.state().actions_applied(), session.run().actions().len(), "{link}");
         assert!(session.world().messages_in_flight().count() >= waiting, "{link}");

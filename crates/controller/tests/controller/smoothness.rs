@@ -42,9 +42,9 @@ impl Film {
         self.screen.page.frame();
         self.screen.paint();
         let (controller, session) = (&self.screen.page.controller, self.screen.page.session());
-        let before_us = std::mem::replace(&mut self.motion_time_us, controller.motion_time_us());
+        let before_us = std::mem::replace(&mut self.motion_time_us, controller.state.motion_time_us());
         let elapsed_us = self.motion_time_us.map(|now_us| now_us - before_us.unwrap_or(now_us));
-        self.motion.emphasize(controller.playback().emphasis(&session));
+        self.motion.emphasize(controller.state.playback().emphasis(&session));
         self.motion.advance(&self.screen.surface.scene, session.cursor_position(), elapsed_us).into_owned()
     }
 
@@ -74,7 +74,7 @@ impl Film {
             let picture = self.next_picture();
             let page = &self.screen.page;
             let is_exempt =
-                !page.is_playing() || page.controller.fast_forward().is_some() || is_reading(page);
+                !page.is_playing() || page.controller.state.fast_forward().is_some() || is_reading(page);
             let tokens = if is_exempt { BTreeMap::new() } else { self.lit_tokens(&picture) };
             for (id, at) in &tokens {
                 let Some(previous) = earlier[1].get(id) else { continue };
@@ -96,7 +96,7 @@ impl Film {
 
 /// Returns whether a lesson's picture stands still so that its text can be read.
 fn is_reading(page: &Page) -> bool {
-    let playback = page.controller.playback();
+    let playback = page.controller.state.playback();
     playback.transition().is_some_and(|transition| {
         let subject = transition.subject_at(playback.elapsed_us());
         matches!(subject, Some(Subject::LeadIn | Subject::Reading | Subject::Hold))
@@ -170,7 +170,7 @@ fn deciding_stops(link: &str, button: usize) -> Vec<(NodeId, u32)> {
     for _ in 0..FRAMES {
         let picture = film.next_picture();
         let page = &film.screen.page;
-        let lit_node = page.controller.playback().emphasis(&page.session()).lit_node;
+        let lit_node = page.controller.state.playback().emphasis(&page.session()).lit_node;
         assert!(lit_node.is_none() || film.lit_tokens(&picture).is_empty(), "{link}: a token competes");
         lit_nodes.push(lit_node);
     }

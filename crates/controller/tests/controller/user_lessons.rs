@@ -27,7 +27,10 @@ fn open(lesson: &str, environment: Environment) -> Page {
 #[test]
 fn lesson_plays_from_its_link_and_stays_in_the_url() {
     let mut page = open(LESSON, Environment::default());
-    assert_eq!((page.narration().as_str(), page.controller.lesson_origin()), (NARRATION, LessonOrigin::User));
+    assert_eq!(
+        (page.narration().as_str(), page.controller.state.lesson_origin()),
+        (NARRATION, LessonOrigin::User)
+    );
     let url = page.url();
     assert!(url.contains("plesson_lesson_1"), "{url}");
     assert_eq!(import::resolve_link(&url).unwrap().1.as_deref(), Some(LESSON));
@@ -37,7 +40,7 @@ fn lesson_plays_from_its_link_and_stays_in_the_url() {
 
     page.send_lesson(LessonIntent::Next);
     assert!(page.lesson().has_ended());
-    assert_eq!(page.controller.environment.completed_lessons.0, "");
+    assert_eq!(page.controller.state.environment.completed_lessons.0, "");
     page.send_lesson(LessonIntent::Leave);
     assert_eq!(import::resolve_link(&page.url()).unwrap().1, None);
 }
@@ -46,7 +49,7 @@ fn lesson_plays_from_its_link_and_stays_in_the_url() {
 fn lesson_that_cannot_be_played_names_the_line() {
     let page = open(&LESSON.replace("= leader", "= leader and time >= 99s"), Environment::default());
     assert!(
-        matches!(page.controller.lesson_state(), LessonState::Failed(reason) if reason.contains("line 6"))
+        matches!(page.controller.state.lesson_state(), LessonState::Failed(reason) if reason.contains("line 6"))
     );
 }
 
@@ -55,13 +58,13 @@ fn preview_returns_to_the_recorded_run() {
     let mut page = Page::open("raft:basic;r1;s42;servers=3;@400000crash.n2;t30");
     page.send(Intent::Record(true));
     page.reload();
-    assert!(page.controller.layout().is_recording);
+    assert!(page.controller.state.layout().is_recording);
     let recorded = page.session().spec_at_cursor();
     for exit in [LessonIntent::Leave, LessonIntent::Next] {
         page.send(Intent::PreviewLesson(LESSON.to_owned()));
         page.settle();
         assert_eq!(
-            (page.narration().as_str(), page.controller.lesson_origin()),
+            (page.narration().as_str(), page.controller.state.lesson_origin()),
             (NARRATION, LessonOrigin::Recorder)
         );
         page.send_lesson(exit);

@@ -8,7 +8,7 @@ use faultscope_lab::schema::Settings;
 use crate::prelude::*;
 
 fn mode(page: &Page) -> ViewMode {
-    page.controller.visible_mode()
+    page.controller.state.visible_mode()
 }
 
 #[test]
@@ -25,7 +25,7 @@ fn drawer_opens_for_panels_comparisons_and_those_who_left_it_open() {
         for (prefers_inspect, expected) in [(false, first_visit), (true, with_preference)] {
             let page = Page::open_in(link, lesson, Environment { prefers_inspect, ..Environment::default() });
             assert_eq!(mode(&page), expected, "{link} {lesson:?}");
-            assert_eq!(page.controller.shows_timeline(), expected == Inspect, "{link} {lesson:?}");
+            assert_eq!(page.controller.state.shows_timeline(), expected == Inspect, "{link} {lesson:?}");
         }
     }
 }
@@ -39,14 +39,17 @@ fn link_names_an_experiment_by_its_id() {
         ("saga:orchestrated;pexperiments_ring-lookup", None),
     ] {
         let page = Page::open(link);
-        let shown = match page.controller.layout().overlay {
+        let shown = match page.controller.state.layout().overlay {
             Some(Overlay::Experiments(index)) => {
                 Some(page.session().lab().experiments[usize::from(index)].id)
             }
             _ => None,
         };
-        let has_notice =
-            page.controller.notice().is_some_and(|notice| notice.message().contains("unknown experiment"));
+        let has_notice = page
+            .controller
+            .state
+            .notice()
+            .is_some_and(|notice| notice.message().contains("unknown experiment"));
         assert_eq!((shown, has_notice), (expected, expected.is_none()), "{link}");
     }
 }
@@ -55,18 +58,18 @@ fn link_names_an_experiment_by_its_id() {
 fn drawer_does_not_disturb_a_lesson() {
     let mut page = Page::open_in("raft", Some("first-election"), Environment::default());
     page.send(Intent::SetViewMode(Inspect));
-    assert!(page.controller.shows_timeline() && page.lesson().is_in_transition());
-    assert_eq!(page.controller.mode_without_drawer(), Learn);
+    assert!(page.controller.state.shows_timeline() && page.lesson().is_in_transition());
+    assert_eq!(page.controller.state.mode_without_drawer(), Learn);
     page.send(Intent::SetViewMode(Learn));
-    assert!(!page.controller.shows_timeline() && page.lesson().is_in_transition());
+    assert!(!page.controller.state.shows_timeline() && page.lesson().is_in_transition());
 }
 
 #[test]
 fn inspecting_a_node_on_a_phone_opens_the_drawer() {
     let mut page = Page::open(&link_at(raft(), 40));
     page.send(Intent::Tab(Tab::Node));
-    assert_eq!((mode(&page), page.controller.layout().tab), (Inspect, Tab::Node));
-    assert_eq!(page.controller.mode_without_drawer(), Play);
+    assert_eq!((mode(&page), page.controller.state.layout().tab), (Inspect, Tab::Node));
+    assert_eq!(page.controller.state.mode_without_drawer(), Play);
 }
 
 #[test]
@@ -86,7 +89,7 @@ fn projector_view_keeps_the_side_panel() {
     for (link, is_play) in [("raft", false), ("raft:forget-vote", true)] {
         let mut page = Page::open(link);
         page.key("w");
-        assert_eq!((mode(&page), page.controller.shows_play_panel()), (Presentation, is_play));
+        assert_eq!((mode(&page), page.controller.state.shows_play_panel()), (Presentation, is_play));
     }
 }
 
@@ -102,7 +105,7 @@ fn users_lesson_is_not_hidden_by_play() {
 fn recorder_has_the_timeline() {
     let mut page = Page::open(&link_at(raft(), 40));
     page.send(Intent::Record(true));
-    assert!(mode(&page) == Learn && page.controller.shows_timeline());
+    assert!(mode(&page) == Learn && page.controller.state.shows_timeline());
 }
 
 #[test]
@@ -161,7 +164,7 @@ fn any_rule_can_be_disabled_and_opened_step_by_step() {
             let link = faultscope_controller::view::panels::rules::step_by_step_link(&start, rule);
             let page =
                 Page::open_in(&link, None, Environment { prefers_inspect: true, ..Environment::default() });
-            assert!(page.controller.is_step_by_step() && page.session().world().is_manual(), "{link}");
+            assert!(page.controller.state.is_step_by_step() && page.session().world().is_manual(), "{link}");
             assert!(page.session().settings().disabled_rules().any(|id| id == *rule), "{link}");
         }
     }
@@ -181,6 +184,6 @@ fn link_warns_of_actions_without_effect_until_it_is_corrected() {
         ("@5crash.n2;@9restart.n2", None),
     ] {
         page.navigate(&format!("commit:2pc;r1;s1;transfers=0;{actions}"));
-        assert_eq!(page.controller.notice().map(|it| it.message().to_owned()).as_deref(), expected);
+        assert_eq!(page.controller.state.notice().map(|it| it.message().to_owned()).as_deref(), expected);
     }
 }

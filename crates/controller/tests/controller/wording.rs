@@ -16,7 +16,8 @@ fn open_step(lab: &str, id: &str, index: usize) -> Page {
 #[test]
 fn evidence_of_a_violation_stays_in_inspect() {
     let lines = |page: &Page| {
-        let lines = violations::lines(&page.session(), None, page.controller.shows_evidence(), Lang::En);
+        let lines =
+            violations::lines(&page.session(), None, page.controller.state.shows_evidence(), Lang::En);
         Vec::from_iter(lines.into_iter().map(|line| line.text))
     };
     let mut page = open_step("ring", "hash-mod-n", 2);
@@ -27,7 +28,7 @@ fn evidence_of_a_violation_stays_in_inspect() {
     );
     let run = faultscope_sim::RunSpec { panels: Vec::new(), ..page.session().spec() };
     let in_play = Page::open(&run.to_string());
-    assert!(in_play.controller.shows_play_panel() && lines(&in_play) == summary);
+    assert!(in_play.controller.state.shows_play_panel() && lines(&in_play) == summary);
     page.send(Intent::SetViewMode(ViewMode::Inspect));
     assert!(lines(&page)[0].contains(" ms: Key missing"));
 }
@@ -77,7 +78,7 @@ fn every_quick_press_of_next_announces_something() {
         let panel =
             (lesson.position(), lesson.sentences(&page.session(), Lang::En).len(), lesson.has_ended());
         let task = (lesson.is_awaiting_answer(), page.controller.attempt_state());
-        ((panel, task), page.controller.live_region().text().to_owned())
+        ((panel, task), page.controller.state.live_region().text().to_owned())
     };
     for lab in LABS {
         let mut page = Page::open_in(lab.id, Some(lab.lessons[0].id), Environment::default());

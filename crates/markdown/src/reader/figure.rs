@@ -71,7 +71,7 @@ impl FigurePage {
         for run in self.runs() {
             run.write(|session| session.set_custom_names(translation.start.custom_names().to_vec()));
         }
-        self.screen.page.controller.environment.lang = lang;
+        self.screen.page.controller.state.environment.lang = lang;
         self.screen.page.input(Input::RefreshPanels);
         &self.screen.page.controller
     }
@@ -102,7 +102,7 @@ impl FigurePage {
             if is_reached(self) {
                 return Ok(true);
             }
-            if self.screen.page.controller.waits_for_menu() || !self.screen.page.frame() {
+            if self.screen.page.controller.state.waits_for_menu() || !self.screen.page.frame() {
                 return Ok(false);
             }
             self.listen();
@@ -128,9 +128,9 @@ impl FigurePage {
     }
 
     fn runs(&self) -> impl Iterator<Item = &SessionHandle> {
-        [self.screen.page.controller.session()]
+        [self.screen.page.controller.state.session()]
             .into_iter()
-            .chain(self.screen.page.controller.comparison().map(|it| &it.handle))
+            .chain(self.screen.page.controller.state.comparison().map(|it| &it.handle))
     }
 
     /// Returns the position of a hotspot, node or message, or of a point such as `50% 10%`.
@@ -162,7 +162,8 @@ impl FigurePage {
 
     /// Returns the entries of the open menu of a node or message, with their effects.
     fn menu(&self) -> Vec<(String, Intent)> {
-        let (selection, session) = (self.screen.page.controller.selection(), self.screen.page.session());
+        let (selection, session) =
+            (self.screen.page.controller.state.selection(), self.screen.page.session());
         let (mut entries, actions) = match selection.item {
             Selection::Node(id) if selection.shows_popover => {
                 let menu = NodeMenu::new(&session, id, None, Lang::En);
@@ -348,7 +349,7 @@ impl Actor for Reader<'_> {
 
     fn wait_for_rest(&mut self) -> Result<(), LessonErrorKind> {
         // An `until` has paused playback.
-        if !self.page.screen.page.controller.narrator_view().is_finished {
+        if !self.page.screen.page.controller.state.narrator_view().is_finished {
             self.page.send(Intent::Play);
         }
         self.page.wait_for_rest().map_err(LessonErrorKind::Refused)
@@ -423,7 +424,7 @@ impl Subject for FigurePage {
 
     fn views(&self) -> Vec<View> {
         let view = |(run, sentences): (&SessionHandle, &Vec<String>)| {
-            let selection = self.screen.page.controller.selection().in_picture.clone();
+            let selection = self.screen.page.controller.state.selection().in_picture.clone();
             let options = RenderOptions { selection, ..self.screen.options(&run.read()) };
             View::new(sentences.clone(), &diagram::render(&run.read(), &options))
         };

@@ -165,11 +165,12 @@ impl Game {
         self.screen.page.input(Input::DismissNotice);
         self.screen.page.send(Intent::Select(Selection::Nothing));
         let before = self.screen.page.session().fork();
-        let selected = self.screen.page.controller.selection().in_picture.clone();
-        if self.screen.page.controller.narrator_view().is_finished && !self.is_hasty {
+        let selected = self.screen.page.controller.state.selection().in_picture.clone();
+        if self.screen.page.controller.state.narrator_view().is_finished && !self.is_hasty {
             self.note_headline();
         }
-        let is_stepping = made.is_step_by_step() && self.screen.page.controller.narrator_view().can_step;
+        let is_stepping =
+            made.is_step_by_step() && self.screen.page.controller.state.narrator_view().can_step;
         let description = if is_stepping { self.go_step_by_step(made) } else { made.make(&mut self.screen) };
         self.moves.push(
             made.pace_ms()
@@ -178,8 +179,9 @@ impl Game {
         self.outcome.made += 1;
         let page = &mut self.screen.page;
         // A long run takes several frames to be replayed with another setting.
-        page.wait_until(|page| page.is_playing() || !page.controller.playback().is_moving());
-        let (selection, first) = (page.controller.selection(), page.remarks().first().map(|it| it.kind));
+        page.wait_until(|page| page.is_playing() || !page.controller.state.playback().is_moving());
+        let (selection, first) =
+            (page.controller.state.selection(), page.remarks().first().map(|it| it.kind));
         let has_acted = page.session().spec_without_cursor() != before.spec_without_cursor();
         let is_new_start = description.starts_with(VARIANT) && first == Some(RemarkKind::Opening);
         let is_answered = match has_acted {
@@ -188,12 +190,13 @@ impl Game {
                 let has_selected = selection.item != Selection::Nothing
                     || !selection.in_picture.is_empty()
                     || !selected.is_empty();
-                has_selected || page.refusal().is_some() || page.controller.notice().is_some()
+                has_selected || page.refusal().is_some() || page.controller.state.notice().is_some()
             }
         };
         let count = |session: &Session| session.run().actions().len() - self.script.start_actions(session);
         let has_lost_moves = description != UNDO && count(&page.session()) < count(&before);
-        let is_loss_untold = has_lost_moves && page.refusal().is_none() && page.controller.notice().is_none();
+        let is_loss_untold =
+            has_lost_moves && page.refusal().is_none() && page.controller.state.notice().is_none();
         let general = ["is not possible now", "现在无法执行“"];
         if let Some(refusal) = page.refusal().filter(|text| general.iter().any(|words| text.contains(words)))
         {
@@ -253,7 +256,7 @@ impl Game {
     /// Plays for a time in milliseconds, or until the narrator has finished.
     fn watch(&mut self, pace_ms: Option<f64>, has_acted: bool) {
         let (start_ms, mut checked_step, mut is_late) = (self.screen.page.now_ms, None, false);
-        let (first, mut has_responded) = (self.screen.page.controller.narrator_view(), false);
+        let (first, mut has_responded) = (self.screen.page.controller.state.narrator_view(), false);
         loop {
             let step = self.screen.page.session().step();
             if checked_step.replace(step) != Some(step) {
@@ -261,7 +264,7 @@ impl Game {
                 self.check_lab_rules();
             }
             let page = &mut self.screen.page;
-            let (view, elapsed_ms) = (page.controller.narrator_view(), page.now_ms - start_ms);
+            let (view, elapsed_ms) = (page.controller.state.narrator_view(), page.now_ms - start_ms);
             // A press may go on to its next move, which counts only if the large sentence says so.
             has_responded |= view.remarks.len() >= 2 || view.sentence != first.sentence;
             is_late |= elapsed_ms >= RESPONSE_MS && !has_responded;
@@ -274,7 +277,7 @@ impl Game {
         self.screen.page.hesitate((pace_ms.unwrap_or(RESPONSE_MS) - watched_ms).max(0.0));
         self.is_hasty = has_acted && pace_ms.is_some_and(|pace_ms| pace_ms < 1_000.0);
         self.screen.paint();
-        let (view, said) = (self.screen.page.controller.narrator_view(), self.screen.page.said());
+        let (view, said) = (self.screen.page.controller.state.narrator_view(), self.screen.page.said());
         if has_acted && pace_ms.is_none() {
             if is_late || view.remarks.len() < 2 {
                 self.report(format!("no consequence is told within 3 s\n{said}"));
@@ -297,12 +300,12 @@ impl Game {
         self.screen.paint();
         let headline = Headline::of(&self.screen.surface.scene);
         let is_covered =
-            headline.is_empty() && !self.screen.page.controller.selection().in_picture.is_empty();
+            headline.is_empty() && !self.screen.page.controller.state.selection().in_picture.is_empty();
         self.headline = (!is_covered).then_some(headline);
     }
 
     fn check_headline(&mut self) {
-        let (view, session) = (self.screen.page.controller.narrator_view(), self.screen.page.session());
+        let (view, session) = (self.screen.page.controller.state.narrator_view(), self.screen.page.session());
         let Some(sentence) = &view.sentence else { return };
         let tells_violation = session.state().properties.iter().filter(|it| it.is_violated()).any(|it| {
             matches!(it.status, MonitorStatus::Triggered { step, .. } if sentence.kind == RemarkKind::Event(step))
@@ -333,7 +336,7 @@ impl Game {
     }
 
     fn check_narrator(&mut self) {
-        let (view, session) = (self.screen.page.controller.narrator_view(), self.screen.page.session());
+        let (view, session) = (self.screen.page.controller.state.narrator_view(), self.screen.page.session());
         let mut problems = Vec::new();
         for remark in &view.remarks {
             let is_untrue = match remark.kind {

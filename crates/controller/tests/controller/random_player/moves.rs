@@ -108,7 +108,8 @@ impl Move {
 
     fn use_node_menu(self, screen: &mut Screen) -> Option<String> {
         let id = self.node(screen)?;
-        let menu = NodeMenu::new(&screen.page.session(), id, None, screen.page.controller.environment.lang);
+        let menu =
+            NodeMenu::new(&screen.page.session(), id, None, screen.page.controller.state.environment.lang);
         let opens_more = self.pick("more", 0..8) == Some(0);
         let shown = menu.actions.into_iter().filter(|item| opens_more || !item.is_advanced);
         let (label, intent) = self.pick("item", menu.lab_actions.into_iter().chain(shown.map(menu_entry)))?;
@@ -219,7 +220,7 @@ impl Move {
     }
 
     fn switch_traffic(self, screen: &mut Screen) -> Option<String> {
-        let traffic = screen.page.controller.narrator_view().traffic.clone()?;
+        let traffic = screen.page.controller.state.narrator_view().traffic.clone()?;
         send(screen, "Traffic", Intent::AdjustSetting(traffic.key, traffic.other_value))
     }
 

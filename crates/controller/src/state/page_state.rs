@@ -6,14 +6,13 @@
 
 use faultscope_framework::run::move_log::MAX_MOVES;
 use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_lesson::LessonError;
 use faultscope_sim::RunSpec;
 
-use super::Controller;
+use super::SharedState;
 use crate::lesson::LessonState;
 
 /// Returns the name and the numbers of each word.
-fn words(state: &str) -> impl Iterator<Item = (&str, Vec<u64>)> {
+pub(crate) fn words(state: &str) -> impl Iterator<Item = (&str, Vec<u64>)> {
     state.split(' ').map(|word| {
         let mut parts = word.split('.');
         (parts.next().unwrap_or_default(), parts.map_while(|part| part.parse().ok()).collect())
@@ -37,9 +36,9 @@ fn restore_undo(session: &mut Session, state: &str) {
     }
 }
 
-impl Controller {
+impl SharedState {
     /// Brings the session's state up to date, unless that has yet to be restored.
-    pub(super) fn store_page_state(&self) {
+    pub(crate) fn store_page_state(&self) {
         let (session, mut state) = (self.run.read(), String::new());
         if self.environment.is_embedded
             || session.is_loading()
@@ -70,7 +69,7 @@ impl Controller {
     }
 
     /// Restores the user's moves in a run that has just been opened, and returns whether it was playing.
-    pub(super) fn restore_moves(&mut self) -> bool {
+    pub(crate) fn restore_moves(&mut self) -> bool {
         let state = self.run.read().page_state.clone();
         if !state.is_empty() {
             self.run.handle.write(|session| restore_undo(session, &state));
@@ -79,23 +78,5 @@ impl Controller {
         let has = |word: &str| words(&state).any(|(name, _)| name == word);
         self.moves.log.is_own_setup |= has("setup");
         has("playing")
-    }
-
-    /// Restores the reader's answers in a lesson that has just been resumed, and its recap if they had reached that.
-    pub(super) fn restore_answers(&mut self, state: &str) -> Result<(), LessonError> {
-        for (name, numbers) in words(state) {
-            match (name, &numbers[..], self.lesson.state.lesson_mut()) {
-                ("choice", [step, choice @ ..], Some(lesson)) => {
-                    lesson.restore_choice(
-                        *step as usize,
-                        choice.first().map(|&it| it as usize),
-                        &self.run.read(),
-                    )?;
-                }
-                ("ended", ..) => self.show_recap(),
-                _ => {}
-            }
-        }
-        Ok(())
     }
 }

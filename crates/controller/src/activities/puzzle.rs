@@ -1,4 +1,6 @@
-//! Makes the user's moves, goes back among them, and keeps the hints and what follows a win.
+//! Puzzles, and *Step by step* in *Play*: time stands still, and the user makes each move.
+//!
+//! A [`Game`] makes those moves, goes back among them, and keeps the hints and what follows a win.
 
 mod playout;
 mod view;
@@ -18,12 +20,15 @@ use faultscope_lesson::{LessonError, move_line};
 use faultscope_sim::{Action, InFlightMessage, RunSpec};
 
 use self::playout::Playout;
-use crate::controller::Controller;
-use crate::controller::embed::MAX_SEEK_STEPS;
+use crate::activity::{Activity, Event, Panel, PanelChange, PuzzlePanel};
 use crate::effect::Effect;
+use crate::handlers::{editing, intents, playback};
+use crate::input::Input;
 use crate::intent::{Intent, Overlay, Selection, Tool};
 use crate::lesson::LessonState;
-use crate::puzzle::{PuzzleIntent, PuzzleView};
+use crate::puzzle::PuzzleIntent;
+use crate::state::SharedState;
+use crate::state::embed::MAX_SEEK_STEPS;
 use crate::strings;
 use crate::worker::request::{Request, Response};
 
@@ -46,6 +51,10 @@ enum HintState {
 /// The state of a puzzle or of *Step by step*, besides the run.
 #[derive(Default)]
 pub(super) struct Game {
+    /// Whether the clock has been stopped, which waits until the run has loaded.
+    has_started: bool,
+    /// Whether the input being handled has made a move, which the picture animates.
+    has_moved: bool,
     /// The puzzle, or `None` in *Play*.
     puzzle: Option<Puzzle>,
     /// Its file, for the worker.
@@ -71,60 +80,75 @@ pub(super) struct Game {
     has_seen_idea: bool,
     /// Moves that win from the start. Hints keep to them for as long as the user does, and so cannot go in circles.
     winning_line: Vec<Move>,
-    pub(super) view: Rc<PuzzleView>,
+    panel: PuzzlePanel,
     /// The language of the view, or `None` if that is out of date.
     lang: Option<Lang>,
 }
 
-/// Calls `change` with the game, if one has started.
-fn with_game(page: &mut Controller, change: &mut dyn FnMut(&mut Game, &mut Controller)) {
-    let mut erased = page.stepping.game.take();
-    if let Some(game) = erased.as_mut().and_then(|it| it.downcast_mut()) {
-        change(game, page);
-    }
-    page.stepping.game = erased;
-}
-
-pub(super) fn on_intent(page: &mut Controller, intent: &Intent) -> bool {
-    let mut is_handled = false;
-    with_game(page, &mut |game, page| {
-        is_handled = game.on_intent(page, intent);
-        game.lang.take_if(|_| is_handled);
-    });
-    is_handled
-}
-
-/// Returns whether the open puzzle, if any, would accept a hotspot.
-pub(super) fn allows(page: &Controller, interaction: &Interaction) -> bool {
-    let game = page.stepping.game.as_ref().and_then(|it| it.downcast_ref::<Game>());
-    let Some(Game { puzzle: Some(puzzle), standing: Some(standing), .. }) = game else { return true };
-    match interaction {
-        _ if standing.outcome == Outcome::Won => false,
-        Interaction::Act(actions) => puzzle.permits(standing, actions).is_ok(),
-        other => matches!(other, Interaction::Select(_)),
-    }
-}
-
-/// Takes the worker's answer, unless the user has moved on.
-pub(super) fn on_hint(page: &mut Controller, answer: &Response) {
-    with_game(page, &mut |game, page| {
-        let next = match game.hint {
-            HintState::Idea(Some(_)) => HintState::Idea(None),
-            HintState::Searching(_) => HintState::Shown,
-            _ => return,
-        };
-        (game.hint, game.lang) = (HintState::Hidden, None);
-        match parse_hint(answer) {
-            Ok(hint) => {
-                let kept = game.made.iter().take(hint.kept_moves).map(|(made, _)| made.actions.clone());
-                game.winning_line = kept.chain(hint.moves).collect();
-                game.hint = next;
-            }
-            Err(reason) => {
-                game.refusal = Some(fill!(strings::GAME_HINT_FAILED, page.environment.lang, reason));
-            }
+impl Activity for Game {
+    fn on_intent(&mut self, state: &mut SharedState, intent: Intent) {
+        if self.has_started && self.handle(state, &intent) {
+            self.lang = None;
+        } else {
+            intents::handle(self, state, intent);
         }
-    });
+    }
+
+    fn on_input(&mut self, state: &mut SharedState, input: &Input) -> bool {
+        match input {
+            Input::Tap(target) => self.on_intent(state, Intent::Puzzle(PuzzleIntent::Tap(*target))),
+            Input::HintFound(answer) => self.on_hint(answer, state.environment.lang),
+            _ => return false,
+        }
+        true
+    }
+
+    /// A puzzle omits the hotspots that it would refuse.
+    fn lists_hotspot(&self, interaction: &Interaction) -> bool {
+        let (Some(puzzle), Some(standing)) = (&self.puzzle, &self.standing) else { return true };
+        match interaction {
+            _ if self.is_won() => false,
+            Interaction::Act(actions) => puzzle.permits(standing, actions).is_ok(),
+            other => matches!(other, Interaction::Select(_)),
+        }
+    }
+
+    fn refuse(&mut self, _: &mut SharedState, reason: String) {
+        self.refusal = if self.is_won() { None } else { Some(reason) };
+        self.lang = None;
+    }
+
+    fn on_event(&mut self, state: &mut SharedState, event: Event<'_>) {
+        if matches!(event, Event::RunReplaced | Event::Closed) {
+            *self = Self::default();
+            state.puzzle_link = None;
+        }
+    }
+
+    fn needs_frames(&self, _: &SharedState) -> bool {
+        self.is_playing()
+    }
+
+    fn update(&mut self, state: &mut SharedState, _: bool) -> PanelChange {
+        if state.shows_play_panel() {
+            state.request_narrator();
+        }
+        if let Some((source, is_resumed)) = state.lesson.puzzle_source.take() {
+            if let Err(error) = self.open_puzzle(state, source, is_resumed) {
+                state.lesson.state = LessonState::Failed(error.message(state.environment.lang));
+            }
+        } else if !self.has_started && !state.run.read().is_loading() {
+            self.stop_clock(state);
+        }
+        if self.has_started {
+            self.refresh(state);
+        }
+        if std::mem::take(&mut self.has_moved) { PanelChange::Move } else { PanelChange::None }
+    }
+
+    fn panel(&self) -> Panel<'_> {
+        if self.has_started { Panel::Puzzle(&self.panel) } else { Panel::None }
+    }
 }
 
 /// Returns the hint in the worker's answer. The error is the worker's reason, or else the text that is not a hint.
@@ -135,42 +159,72 @@ fn parse_hint(answer: &Response) -> Result<Hint, &str> {
     }
 }
 
-/// Starts the game if that is due, and brings its view up to date.
-pub(super) fn sync(page: &mut Controller) {
-    if let Some((source, is_resumed)) = page.lesson.puzzle_source.take() {
-        if let Err(error) = open_puzzle(page, source, is_resumed) {
-            page.lesson.state = LessonState::Failed(error.message(page.environment.lang));
-        }
-    } else if page.stepping.game.is_none() && !page.run.read().is_loading() {
-        page.hasten_fault(&[]);
-        page.run.edit(stepping::begin);
-        page.record_move(None);
-        page.player.stop();
-        page.selection.select(Selection::Nothing, false);
-        page.notice = None;
-        page.stepping.game = Some(Box::new(Game::default()));
-    }
-    with_game(page, &mut Game::refresh);
-}
-
-/// Displays a puzzle at its start or, if it `is_resumed` from a link, after the moves of the displayed run.
-fn open_puzzle(page: &mut Controller, source: String, is_resumed: bool) -> Result<(), LessonError> {
-    let puzzle = Puzzle::open(page.run.read().lab(), &source)?;
-    if page.lesson.user_text.is_some() {
-        puzzle.verify()?;
-    }
-    let run = page.run.read().spec_without_cursor();
-    let restored =
-        if is_resumed && !run.actions.is_empty() { puzzle.restore(&run).ok() } else { Some(puzzle.start()) };
-    let refusal = restored.is_none().then(|| strings::GAME_BAD_LINK.get(page.environment.lang).to_owned());
-    page.replace_run(restored.unwrap_or_else(|| puzzle.start()));
-    let winning_line = puzzle.solution().to_vec();
-    page.stepping.game =
-        Some(Box::new(Game { puzzle: Some(puzzle), source, refusal, winning_line, ..Game::default() }));
-    Ok(())
-}
-
 impl Game {
+    /// Starts *Step by step* in the displayed run.
+    fn stop_clock(&mut self, state: &mut SharedState) {
+        state.run.edit(stepping::begin);
+        state.record_move(None);
+        state.player.stop();
+        state.selection.select(Selection::Nothing, false);
+        state.notice = None;
+        self.has_started = true;
+    }
+
+    /// Displays a puzzle at its start or, if it `is_resumed` from a link, after the moves of the displayed run.
+    fn open_puzzle(
+        &mut self,
+        state: &mut SharedState,
+        source: String,
+        is_resumed: bool,
+    ) -> Result<(), LessonError> {
+        let puzzle = Puzzle::open(state.run.read().lab(), &source)?;
+        if state.lesson.user_text.is_some() {
+            puzzle.verify()?;
+        }
+        let run = state.run.read().spec_without_cursor();
+        let mut refusal = None;
+        let session = if is_resumed && !run.actions.is_empty() {
+            puzzle.restore(&run).unwrap_or_else(|_| {
+                refusal = Some(strings::GAME_BAD_LINK.get(state.environment.lang).to_owned());
+                puzzle.start()
+            })
+        } else {
+            puzzle.start()
+        };
+        state.replace_run(session);
+        let winning_line = puzzle.solution().to_vec();
+        *self = Self {
+            has_started: true,
+            puzzle: Some(puzzle),
+            source,
+            refusal,
+            winning_line,
+            ..Self::default()
+        };
+        Ok(())
+    }
+
+    /// Takes the worker's answer, unless the user has moved on.
+    fn on_hint(&mut self, answer: &Response, lang: Lang) {
+        let next = match self.hint {
+            HintState::Idea(Some(_)) => HintState::Idea(None),
+            HintState::Searching(_) => HintState::Shown,
+            _ => return,
+        };
+        self.lang = None;
+        match parse_hint(answer) {
+            Ok(hint) => {
+                let kept = self.made.iter().take(hint.kept_moves).map(|(made, _)| made.actions.clone());
+                self.winning_line = kept.chain(hint.moves).collect();
+                self.hint = next;
+            }
+            Err(reason) => {
+                self.hint = HintState::Hidden;
+                self.refusal = Some(fill!(strings::GAME_HINT_FAILED, lang, reason));
+            }
+        }
+    }
+
     fn is_won(&self) -> bool {
         self.standing.as_ref().is_some_and(|it| it.outcome == Outcome::Won)
     }
@@ -196,70 +250,70 @@ impl Game {
     }
 
     /// Returns whether the intent needs no further handling.
-    fn on_intent(&mut self, page: &mut Controller, intent: &Intent) -> bool {
-        let lang = page.environment.lang;
+    fn handle(&mut self, state: &mut SharedState, intent: &Intent) -> bool {
+        let lang = state.environment.lang;
         match intent {
             // A puzzle heals all partitions at once.
             Intent::Act(Action::HealPartition(_)) if self.puzzle.is_some() => {
-                self.make_move(page, &[Action::Heal]);
+                self.make_move(state, &[Action::Heal]);
             }
-            Intent::Act(action) => self.make_move(page, std::slice::from_ref(action)),
-            Intent::ActAndPlay(actions) => self.make_move(page, actions),
+            Intent::Act(action) => self.make_move(state, std::slice::from_ref(action)),
+            Intent::ActAndPlay(actions) => self.make_move(state, actions),
             Intent::Press(index) => {
-                let session = page.run.read();
+                let session = state.run.read();
                 let actions = buttons::actions(&session, session.state(), *index);
                 self.refusal =
-                    page.script().and_then(|it| it.refusal(&session, *index, lang)).map(|it| it.text());
+                    state.script().and_then(|it| it.refusal(&session, *index, lang)).map(|it| it.text());
                 drop(session);
                 if !actions.is_empty() {
-                    self.make_move(page, &actions);
+                    self.make_move(state, &actions);
                 }
             }
             Intent::Undo if self.playout.as_ref().is_some_and(|playout| !playout.is_replay) => {
                 let own_moves = self.standing.as_ref().map_or(0, |standing| standing.move_count);
-                self.go_to(page, own_moves.saturating_sub(1));
+                self.go_to(state, own_moves.saturating_sub(1));
             }
             Intent::Undo if self.abandoned_run.is_some() => {
                 self.own_run = self.abandoned_run.take();
-                self.show_own_run(page);
+                self.show_own_run(state);
             }
-            Intent::Undo | Intent::StepBack => self.go_to(page, self.position.saturating_sub(1)),
-            Intent::Redo | Intent::StepForward => self.go_to(page, self.position + 1),
+            Intent::Undo | Intent::StepBack => self.go_to(state, self.position.saturating_sub(1)),
+            Intent::Redo | Intent::StepForward => self.go_to(state, self.position + 1),
             Intent::Restart | Intent::StartOver => {
                 if self.puzzle.is_some() && self.position > 0 {
-                    self.abandoned_run = Some(self.own_run.as_ref().unwrap_or(&page.run.read()).fork());
+                    self.abandoned_run = Some(self.own_run.as_ref().unwrap_or(&state.run.read()).fork());
                 }
-                self.go_to(page, 0);
+                self.go_to(state, 0);
                 self.own_run = self.puzzle.as_ref().map(Puzzle::start);
-                self.show_own_run(page);
+                self.show_own_run(state);
             }
-            Intent::Puzzle(PuzzleIntent::GoTo(count)) => self.go_to(page, *count),
-            Intent::Puzzle(PuzzleIntent::Hint) => self.give_hint(page),
-            Intent::Puzzle(PuzzleIntent::Tap(target)) => self.tap(page, *target),
-            Intent::Puzzle(PuzzleIntent::Skip) => self.go_to(page, self.made.len()),
-            Intent::Puzzle(PuzzleIntent::ToggleReplay) => self.toggle_replay(page),
+            Intent::Puzzle(PuzzleIntent::GoTo(count)) => self.go_to(state, *count),
+            Intent::Puzzle(PuzzleIntent::Hint) => self.give_hint(state),
+            Intent::Puzzle(PuzzleIntent::Tap(target)) => self.tap(state, *target),
+            Intent::Puzzle(PuzzleIntent::Skip) => self.go_to(state, self.made.len()),
+            Intent::Puzzle(PuzzleIntent::ToggleReplay) => self.toggle_replay(state),
             Intent::Puzzle(toggle @ (PuzzleIntent::ToggleDrop | PuzzleIntent::ToggleDuplicate)) => {
-                let has_messages = page.run.read().world().messages_in_flight().next().is_some();
+                let has_messages = state.run.read().world().messages_in_flight().next().is_some();
                 self.toggle = Some(*toggle).filter(|it| has_messages && self.toggle != Some(*it));
                 self.refusal = None;
             }
             Intent::Puzzle(PuzzleIntent::StepByStep(false)) if self.puzzle.is_none() => {
-                page.stepping.is_on = false;
-                page.run.edit(stepping::resume_clock);
-                let kind = MoveKind::latest_actions(1, None, &page.run.read());
-                page.after_edit(Some(kind));
-                page.play();
+                state.is_stepping_on = false;
+                state.run.edit(stepping::resume_clock);
+                let kind = MoveKind::latest_actions(1, None, &state.run.read());
+                editing::finish_edit(self, state, Some(kind));
+                state.play();
             }
             Intent::Tool(Some(Tool::Drop)) => self.toggle = Some(PuzzleIntent::ToggleDrop),
-            Intent::Select(item) => page.selection.select(*item, false),
+            Intent::Select(item) => state.selection.select(*item, false),
             Intent::Overlay(Some(Overlay::Actions)) => {
-                if let item @ Selection::Message(_) = page.selection.item {
-                    self.tap(page, item);
+                if let item @ Selection::Message(_) = state.selection.item {
+                    self.tap(state, item);
                 }
             }
             // A step that *Inspect* points at stands for its whole move.
-            Intent::SeekStep(step) if page.is_inspecting() => {
-                self.go_to(page, self.made.iter().filter(|(made, _)| made.first_step <= *step).count());
+            Intent::SeekStep(step) if state.is_inspecting() => {
+                self.go_to(state, self.made.iter().filter(|(made, _)| made.first_step <= *step).count());
             }
             // Only a move lets time pass.
             Intent::TogglePlay
@@ -288,31 +342,31 @@ impl Game {
         true
     }
 
-    fn tap(&mut self, page: &mut Controller, target: Selection) {
-        let (toggle, was_selected) = (self.toggle.take(), page.selection.item == target);
+    fn tap(&mut self, state: &mut SharedState, target: Selection) {
+        let (toggle, was_selected) = (self.toggle.take(), state.selection.item == target);
         self.refusal = None;
-        page.selection.select(Selection::Nothing, false);
+        state.selection.select(Selection::Nothing, false);
         match target {
             Selection::Message(id) => {
-                let id = page.run.read().world().message_in_flight(id).map(InFlightMessage::message_id);
+                let id = state.run.read().world().message_in_flight(id).map(InFlightMessage::message_id);
                 let action = id.map(match toggle {
                     None => Action::Deliver,
                     Some(PuzzleIntent::ToggleDrop) => Action::Drop,
                     Some(_) => Action::Duplicate,
                 });
-                self.make_move(page, action.as_slice());
+                self.make_move(state, action.as_slice());
                 // Messages are often dropped in a row, and a second tap must not deliver one by surprise.
-                let has_more = page.run.read().world().messages_in_flight().next().is_some();
+                let has_more = state.run.read().world().messages_in_flight().next().is_some();
                 self.toggle = toggle.filter(|it| has_more && *it == PuzzleIntent::ToggleDrop);
             }
             Selection::Node(node) if !was_selected && !self.is_won() => {
-                page.selection.item = target;
+                state.selection.item = target;
                 // A node without moves says why it cannot crash.
                 if !self.legal.iter().any(|it| it.last().and_then(Action::node) == Some(node))
                     && let Some((puzzle, standing)) = self.puzzle.as_ref().zip(self.standing.as_ref())
                     && let Err(refusal) = puzzle.permits(standing, &[Action::crash(node)])
                 {
-                    self.refusal = Some(refusal.message(page.environment.lang));
+                    self.refusal = Some(refusal.message(state.environment.lang));
                 }
             }
             _ => {}
@@ -320,85 +374,90 @@ impl Game {
     }
 
     /// Returns whether the puzzle's solution moves an existing server.
-    fn moves_servers(&self, page: &Controller) -> bool {
+    fn moves_servers(&self, state: &SharedState) -> bool {
         let mut moves = self.puzzle.iter().flat_map(Puzzle::solution);
-        moves.any(|actions| move_line::reconfigured_server(&page.run.read(), &actions[0]).is_some())
+        moves.any(|actions| move_line::reconfigured_server(&state.run.read(), &actions[0]).is_some())
     }
 
-    fn make_move(&mut self, page: &mut Controller, actions: &[Action]) {
+    fn make_move(&mut self, state: &mut SharedState, actions: &[Action]) {
         if self.is_won() || actions.is_empty() {
             return;
         }
-        let result = page.run.edit(|session| match &self.puzzle {
+        let result = state.run.edit(|session| match &self.puzzle {
             Some(puzzle) => puzzle.make_move(session, actions),
             None => stepping::make_move(session, actions),
         });
         self.refusal = result.err().map(|refusal| match (refusal, actions) {
             // A tap on a free position adds a server unless one is selected.
             (Refusal::NotAllowed | Refusal::BudgetSpent, [Action::Join(_), _])
-                if self.moves_servers(page) =>
+                if self.moves_servers(state) =>
             {
-                strings::GAME_SELECT_FIRST.get(page.environment.lang).to_owned()
+                strings::GAME_SELECT_FIRST.get(state.environment.lang).to_owned()
             }
-            _ => refusal.message(page.environment.lang),
+            _ => refusal.message(state.environment.lang),
         });
         if result.is_ok() {
             self.abandoned_run = None;
-            (self.hint, self.toggle, page.notice, page.stepping.has_moved) =
-                (HintState::Hidden, None, None, true);
-            page.selection.select(Selection::Nothing, false);
+            (self.hint, self.toggle, state.notice, self.has_moved) = (HintState::Hidden, None, None, true);
+            state.selection.select(Selection::Nothing, false);
         }
     }
 
     /// Records the win that a move has just made.
-    fn on_win(&mut self, page: &mut Controller) {
+    fn on_win(&mut self, state: &mut SharedState) {
         self.toggle = None;
-        if let (LessonState::Puzzle(source), None) = (&page.lesson.state, &page.lesson.user_text) {
-            page.effects.push(Effect::StoreCompletedLesson(page.run.read().lab(), source.id));
+        if let (LessonState::Puzzle(source), None) = (&state.lesson.state, &state.lesson.user_text) {
+            state.effects.push(Effect::StoreCompletedLesson(state.run.read().lab(), source.id));
         }
     }
 
     /// Continues the displayed win to its result. Unless the win `is_new`, that is shown at once.
-    fn show_result(&mut self, page: &mut Controller, is_new: bool) {
+    fn show_result(&mut self, state: &mut SharedState, is_new: bool) {
         let Some(puzzle) = &self.puzzle else { return };
         if let Some(clock_us) = puzzle.clock_us() {
             if is_new {
-                self.resume_clock(page, clock_us);
+                self.resume_clock(state, clock_us);
             }
             return;
         }
-        let (playout, session) = Playout::to_result(puzzle, &page.run.read());
+        let (playout, session) = Playout::to_result(puzzle, &state.run.read());
         let start = if is_new { playout.own_moves } else { playout.total_moves };
-        self.start_playout(page, playout, session, start);
+        self.start_playout(state, playout, session, start);
     }
 
     /// Displays `session` in place of the user's run, and plays its moves from the position after `start` of them.
-    fn start_playout(&mut self, page: &mut Controller, mut playout: Playout, session: Session, start: usize) {
-        let start = if page.environment.prefers_reduced_motion { playout.total_moves } else { start };
-        self.own_run = Some(page.run.edit(|displayed| std::mem::replace(displayed, session)));
-        playout.schedule(start, "", page.player.motion.now_us());
+    fn start_playout(
+        &mut self,
+        state: &mut SharedState,
+        mut playout: Playout,
+        session: Session,
+        start: usize,
+    ) {
+        let start = if state.environment.prefers_reduced_motion { playout.total_moves } else { start };
+        self.own_run = Some(state.run.edit(|displayed| std::mem::replace(displayed, session)));
+        playout.schedule(start, "", state.player.motion.now_us());
         self.playout = Some(playout);
-        self.read_run(page);
-        self.seek(page, start);
+        self.read_run(state);
+        self.seek(state, start);
     }
 
     /// Shows the next move of the playout, if that is due.
-    fn advance_playout(&mut self, page: &mut Controller) {
-        let now_us = page.player.motion.now_us();
+    fn advance_playout(&mut self, state: &mut SharedState) {
+        let now_us = state.player.motion.now_us();
         if let Some(playout) = &mut self.playout
             && playout.next_move_us.is_some_and(|due_us| due_us <= now_us)
         {
             let line = self.made.get(self.position).map_or("", |(_, line)| line);
             playout.schedule(self.position + 1, line, now_us);
-            self.seek(page, self.position + 1);
-            page.stepping.has_moved = true;
+            self.seek(state, self.position + 1);
+            self.has_moved = true;
         }
     }
 
     /// Plays on from the displayed position for `clock_us` of virtual time, to show that waiting does not help.
-    fn resume_clock(&mut self, page: &mut Controller, clock_us: u64) {
-        self.own_run = Some(page.run.read().fork());
-        let transition = page.run.edit(|session| {
+    fn resume_clock(&mut self, state: &mut SharedState, clock_us: u64) {
+        self.own_run = Some(state.run.read().fork());
+        let transition = state.run.edit(|session| {
             stepping::resume_clock(session);
             let from = session.cursor_position();
             session.advance(from.now_us + clock_us, MAX_SEEK_STEPS);
@@ -406,59 +465,61 @@ impl Game {
             session.go_to(from, 0);
             CursorTransition::towards(session, to, &TimeLimits::required(RESUMED_CLOCK_US), None)
         });
-        page.play_animation(transition);
+        playback::play_animation(self, state, transition);
     }
 
-    fn go_to(&mut self, page: &mut Controller, count: usize) {
+    fn go_to(&mut self, state: &mut SharedState, count: usize) {
         self.toggle = None;
         match &mut self.playout {
             Some(playout) if playout.is_replay || count >= playout.own_moves => playout.next_move_us = None,
-            _ => self.show_own_run(page),
+            _ => self.show_own_run(state),
         }
         // Whoever goes back as a hint has offered also wants its move.
         let is_offered = self.hint == HintState::Shown && count == self.followed_moves();
         (self.hint, self.refusal) = (if is_offered { HintState::Shown } else { HintState::Hidden }, None);
-        page.player.stop();
-        page.selection.in_picture.clear();
-        page.selection.select(Selection::Nothing, false);
-        self.seek(page, count);
+        state.player.stop();
+        state.selection.in_picture.clear();
+        state.selection.select(Selection::Nothing, false);
+        self.seek(state, count);
     }
 
     /// Moves the cursor to the position after `count` of the listed moves, if there are as many.
-    fn seek(&self, page: &mut Controller, count: usize) {
+    fn seek(&self, state: &mut SharedState, count: usize) {
         let step = match count.checked_sub(1) {
             Some(index) => self.made.get(index).map(|(made, _)| made.last_step),
             None => self.made.first().map(|(made, _)| made.first_step - 1),
         };
-        page.run.edit(|session| session.seek_step(step.unwrap_or(session.step())));
+        state.run.edit(|session| session.seek_step(step.unwrap_or(session.step())));
     }
 
-    fn show_own_run(&mut self, page: &mut Controller) {
+    fn show_own_run(&mut self, state: &mut SharedState) {
         self.playout = None;
         if let Some(own) = self.own_run.take() {
-            page.player.stop();
-            page.run.edit(|session| *session = own);
+            state.player.stop();
+            state.run.edit(|session| *session = own);
         }
     }
 
-    fn toggle_replay(&mut self, page: &mut Controller) {
+    fn toggle_replay(&mut self, state: &mut SharedState) {
         let is_wanted = !self.is_replay() && self.is_won();
-        self.show_own_run(page);
+        self.show_own_run(state);
         let Some(puzzle) = self.puzzle.as_ref().filter(|_| is_wanted) else { return };
-        let replay = Playout::with_real_rule(puzzle, &page.run.read());
+        let replay = Playout::with_real_rule(puzzle, &state.run.read());
         if let Some((playout, session)) = replay {
-            self.start_playout(page, playout, session, 0);
+            self.start_playout(state, playout, session, 0);
         }
     }
 
-    fn give_hint(&mut self, page: &mut Controller) {
+    fn give_hint(&mut self, state: &mut SharedState) {
         let Some(puzzle) = self.puzzle.as_ref().filter(|_| !self.is_won()) else { return };
         (self.refusal, self.toggle) = (None, None);
         // An open envelope could cover what the hint lights.
-        page.selection.select(Selection::Nothing, false);
+        state.selection.select(Selection::Nothing, false);
         let request = (self.followed_moves() < self.position && !self.should_go_back()).then(|| {
-            let request =
-                Request::Hint { run: puzzle.spec(&page.run.read()).to_string(), puzzle: self.source.clone() };
+            let request = Request::Hint {
+                run: puzzle.spec(&state.run.read()).to_string(),
+                puzzle: self.source.clone(),
+            };
             serde_json::to_string(&request).expect("two strings should serialise")
         });
         self.hint = if std::mem::replace(&mut self.has_seen_idea, true) {
@@ -469,8 +530,8 @@ impl Game {
     }
 
     /// Reads the moves from the displayed run and, if that is the user's own, judges them.
-    fn read_run(&mut self, page: &mut Controller) {
-        let (session, lang) = (page.run.read(), page.environment.lang);
+    fn read_run(&mut self, state: &mut SharedState) {
+        let (session, lang) = (state.run.read(), state.environment.lang);
         let (listed, start_step) = match &self.playout {
             Some(playout) => (&*session, playout.start_step),
             None => (
@@ -490,41 +551,38 @@ impl Game {
             Some(_) if self.own_run.is_some() => {}
             Some(puzzle) => {
                 let (standing, spec) = (puzzle.standing(&session), puzzle.spec(&session));
-                page.stepping.solution = (standing.outcome == Outcome::Won).then(|| spec.clone());
+                self.panel.solution = (standing.outcome == Outcome::Won).then(|| spec.clone());
                 let moves = self.made[..self.position].iter().map(|(made, _)| made.actions.clone());
-                page.stepping.moves = format_moves(&Vec::from_iter(moves));
-                let panels = Vec::from_iter(page.lesson.state.url_param());
-                page.stepping.link = Some(link::encode_link(&RunSpec { panels, ..spec }));
+                self.panel.moves = format_moves(&Vec::from_iter(moves));
+                let panels = Vec::from_iter(state.lesson.state.url_param());
+                state.puzzle_link = Some(link::encode_link(&RunSpec { panels, ..spec }));
                 (self.legal, self.standing) = (standing.moves.clone(), Some(standing));
             }
         }
     }
 
-    fn refresh(&mut self, page: &mut Controller) {
-        let lang = page.environment.lang;
-        self.advance_playout(page);
-        if let Some(refusal) = page.stepping.refusal.take() {
-            self.refusal = Some(refusal).filter(|_| !self.is_won());
-        } else if self.lang == Some(lang) && !page.run.is_edited {
+    fn refresh(&mut self, state: &mut SharedState) {
+        let lang = state.environment.lang;
+        self.advance_playout(state);
+        if self.lang == Some(lang) && !state.run.is_edited {
             return;
         }
-        (self.lang, page.run.is_edited) = (Some(lang), true);
-        self.read_run(page);
+        (self.lang, state.run.is_edited) = (Some(lang), true);
+        self.read_run(state);
         if self.is_won() && self.own_run.is_none() {
-            let is_new = page.stepping.has_moved;
+            let is_new = self.has_moved;
             if is_new {
-                self.on_win(page);
+                self.on_win(state);
             }
-            self.show_result(page, is_new);
-            self.read_run(page);
+            self.show_result(state, is_new);
+            self.read_run(state);
         }
-        page.stepping.is_playing = self.is_playing();
-        page.stepping.has_used_hint |= self.hint == HintState::Shown;
-        page.store_panels();
-        let (view, board) = view::describe(self, page);
-        if let Some(news) = view.news_since(&self.view) {
-            page.live_region.announce(news);
+        self.panel.has_used_hint |= self.hint == HintState::Shown;
+        state.store_panels();
+        let (view, board) = view::describe(self, state);
+        if let Some(news) = view.news_since(&self.panel.view) {
+            state.live_region.announce(news);
         }
-        (self.view, page.stepping.board) = (Rc::new(view), board.map(Rc::new));
+        (self.panel.view, self.panel.board) = (Rc::new(view), board.map(Rc::new));
     }
 }

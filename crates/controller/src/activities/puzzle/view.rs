@@ -13,15 +13,15 @@ use faultscope_sim::Action;
 
 use super::playout::Playout;
 use super::{Game, HintState};
-use crate::controller::Controller;
 use crate::intent::{Intent, Selection};
 use crate::puzzle::{Button, PuzzleIntent, PuzzleView};
+use crate::state::SharedState;
 use crate::strings;
 use crate::view::violations;
 
 /// Returns the content of the panel and, unless the clock has resumed, the diagram's board.
-pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Board>) {
-    let (session, lang) = (page.run.read(), page.environment.lang);
+pub(super) fn describe(game: &Game, state: &SharedState) -> (PuzzleView, Option<Board>) {
+    let (session, lang) = (state.run.read(), state.environment.lang);
     let is_on_line = game.hint == HintState::Shown && game.followed_moves() == game.position;
     let lit = game.winning_line.get(game.position).filter(|_| is_on_line);
     let presenter = Presenter { game, session: &session, lit, lang };
@@ -61,7 +61,7 @@ pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Bo
         ..PuzzleView::default()
     };
     if let Some((puzzle, standing)) = game.puzzle.as_ref().zip(game.standing.as_ref()) {
-        view.user_text.clone_from(&page.lesson.user_text);
+        view.user_text.clone_from(&state.lesson.user_text);
         (view.is_puzzle, view.can_hint) = (true, !view.is_won);
         (view.title, view.intro) =
             (puzzle.title.get(lang).to_owned(), puzzle.introduction.get(lang).to_owned());
@@ -85,9 +85,9 @@ pub(super) fn describe(game: &Game, page: &Controller) -> (PuzzleView, Option<Bo
     if let HintState::Searching(request) | HintState::Idea(Some(request)) = &game.hint {
         view.hint_request = Some(request.clone());
     }
-    let mut board = session.world().is_manual().then(|| presenter.board(page.selection.item, &view.buttons));
+    let mut board = session.world().is_manual().then(|| presenter.board(state.selection.item, &view.buttons));
     if let Some(board) = &mut board {
-        if let Some(previous) = page.board() {
+        if let Some(previous) = &game.panel.board {
             board.continue_from(previous);
         }
         if view.is_won {
@@ -230,7 +230,7 @@ impl Presenter<'_> {
         let mut add = |button: Button, is_usable: bool| {
             if is_usable
                 || game.puzzle.is_none()
-                || game.view.buttons.iter().any(|it| it.intent == button.intent)
+                || game.panel.view.buttons.iter().any(|it| it.intent == button.intent)
             {
                 buttons.push(button);
             }

@@ -5,56 +5,38 @@
 
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
-use faultscope_lab::i18n::{LocalizedString, fill};
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_lesson::LessonClip;
 use faultscope_lesson::sentence::{Sentence, Span, SpanKind};
 
-use super::Controller;
-use crate::lesson::LessonState;
-use crate::strings;
+use super::SharedState;
 
 /// A lesson's clip, and what the page shows of it.
-pub(super) struct BeatClip {
+pub(crate) struct BeatClip {
     clip: LessonClip,
     /// The real time from the start at which the clip is, or was left, in microseconds.
-    pub(super) at_us: u64,
+    pub(crate) at_us: u64,
     /// The number of sentences that have appeared, or `None` if the reader has left the clip.
     told: Option<usize>,
     /// The lesson's title, which is the caption until the first sentence appears.
     title: LocalizedString,
 }
 
-impl Controller {
-    /// Replaces the open lesson by a paused clip of `steps`, which [`LessonClip::parse_steps`] reads. An error is
-    /// localised.
-    pub(super) fn open_beat_clip(&mut self, steps: &str) -> Result<(), String> {
-        let lang = self.environment.lang;
-        let lesson = match &self.lesson.state {
-            LessonState::Open(progress) => progress.lesson(),
-            LessonState::Failed(reason) => return Err(reason.clone()),
-            _ => return Err(strings::CLIP_NEEDS_LESSON.get(lang).to_owned()),
-        };
-        let count = lesson.steps.len();
-        let range = LessonClip::parse_steps(steps, count)
-            .ok_or_else(|| fill!(strings::INVALID_CLIP_STEPS, lang, steps, count))?;
-        let clip = LessonClip::new(self.run.read().lab(), lesson, &range)
-            .map_err(|error| error.message(lang))?
-            .ok_or_else(|| strings::CLIP_HAS_ONLY_EXERCISES.get(lang).to_owned())?;
-        let title = LocalizedString::from_fn(&|lang| self.lesson.state.title(lang).unwrap_or_default());
-        self.player.stop();
-        (self.lesson.state, self.beat_clip) =
-            (LessonState::About, Some(BeatClip { clip, at_us: 0, told: None, title }));
-        self.seek_beats(0, false);
-        Ok(())
+impl BeatClip {
+    /// Creates a clip that has yet to begin.
+    pub(crate) const fn new(clip: LessonClip, title: LocalizedString) -> Self {
+        Self { clip, at_us: 0, told: None, title }
     }
+}
 
+impl SharedState {
     /// Returns whether a clip of beats is playing or paused, and the reader has not left it.
-    pub(super) fn is_in_beat_clip(&self) -> bool {
+    pub(crate) fn is_in_beat_clip(&self) -> bool {
         self.beat_clip.is_some() && self.player.playback.beat().is_some()
     }
 
     /// Stops a clip of beats where it is, so that the reader can take over. Returns whether the reader was in one.
-    pub(super) fn leave_beat_clip(&mut self) -> bool {
+    pub(crate) fn leave_beat_clip(&mut self) -> bool {
         let was_in_clip = self.is_in_beat_clip();
         if was_in_clip {
             self.player.stop();
@@ -63,7 +45,7 @@ impl Controller {
     }
 
     /// Returns the transition of the clip of beats, if there is one.
-    pub(super) fn beat_transition(&self) -> Option<&CursorTransition> {
+    pub(crate) fn beat_transition(&self) -> Option<&CursorTransition> {
         let planned = &self.beat_clip.as_ref()?.clip.transition;
         Some(self.player.playback.transition().filter(|_| self.is_in_beat_clip()).unwrap_or(planned))
     }
@@ -82,7 +64,7 @@ impl Controller {
     }
 
     /// Returns the transition to play. Under reduced motion, it is the last frame of each beat.
-    pub(super) fn plan_beats(&self, beats: &CursorTransition) -> CursorTransition {
+    pub(crate) fn plan_beats(&self, beats: &CursorTransition) -> CursorTransition {
         let lang = self.environment.lang;
         let stills = self.environment.prefers_reduced_motion.then(|| beats.end_frames(lang));
         let mut transition = stills.flatten().unwrap_or_else(|| beats.clone());
@@ -91,7 +73,7 @@ impl Controller {
     }
 
     /// Moves a clip of beats to `at_us` of real time from its start, or else to its last moment.
-    pub(super) fn seek_beats(&mut self, at_us: u64, plays: bool) {
+    pub(crate) fn seek_beats(&mut self, at_us: u64, plays: bool) {
         let Some(BeatClip { clip, .. }) = &self.beat_clip else { return };
         let transition = self.plan_beats(&clip.transition);
         // The reader may have changed the run.
@@ -102,7 +84,7 @@ impl Controller {
     }
 
     /// Returns the real time at which a clip of beats begins a one-based step, in microseconds, if it has that step.
-    pub(super) fn clip_step_start_us(&self, number: u64) -> Option<u64> {
+    pub(crate) fn clip_step_start_us(&self, number: u64) -> Option<u64> {
         let clip = &self.beat_clip.as_ref()?.clip;
         let beat = clip.step_numbers.iter().position(|&step| step as u64 == number)?;
         let timings = self.plan_beats(&clip.transition).timings();
@@ -110,7 +92,7 @@ impl Controller {
     }
 
     /// Pauses a clip of beats at the cursor, which it keeps between its ends, unless the reader has changed the run.
-    pub(super) fn align_beats_with_cursor(&mut self) {
+    pub(crate) fn align_beats_with_cursor(&mut self) {
         let Some(BeatClip { clip, .. }) = &self.beat_clip else { return };
         if self.run.read().spec_without_cursor() != clip.session.spec_without_cursor() {
             return;
@@ -125,7 +107,7 @@ impl Controller {
     }
 
     /// Plays or pauses beats at `at_us` of real time from their start, or else at their last moment.
-    pub(super) fn enter_beats(&mut self, transition: CursorTransition, at_us: u64, plays: bool) {
+    pub(crate) fn enter_beats(&mut self, transition: CursorTransition, at_us: u64, plays: bool) {
         let at_us = at_us.min(transition.real_us().saturating_sub(1));
         self.run.handle.write(|session| {
             transition.seek(session, at_us);
@@ -142,19 +124,19 @@ impl Controller {
     }
 
     /// Returns whether a clip of beats is at its last moment.
-    pub(super) fn have_beats_ended(&self) -> bool {
+    pub(crate) fn have_beats_ended(&self) -> bool {
         let elapsed_us = self.player.playback.elapsed_us();
         self.is_in_beat_clip() && self.beat_transition().is_some_and(|it| elapsed_us + 1 >= it.real_us())
     }
 
     /// Keeps the last beat on the screen, or starts again if the clip loops.
-    pub(super) fn on_beats_end(&mut self) {
+    pub(crate) fn on_beats_end(&mut self) {
         let is_looping = self.is_clip_looping();
         self.seek_beats(if is_looping { 0 } else { u64::MAX }, is_looping);
     }
 
     /// Brings a clip's caption and scrubber up to date with playback. Returns whether the caption has changed.
-    pub(super) fn follow_beat_clip(&mut self) -> bool {
+    pub(crate) fn follow_beat_clip(&mut self) -> bool {
         let Some(shown) = &mut self.beat_clip else { return false };
         let told = self.player.playback.told_beats();
         match told {

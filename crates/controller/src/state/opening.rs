@@ -6,13 +6,13 @@
 use faultscope_catalogue::places::{PLAY_PREFIX, Place};
 use faultscope_framework::run::opening;
 
-use super::Controller;
+use super::SharedState;
 use super::embed::Clip;
 
-impl Controller {
+impl SharedState {
     /// Skips the scenario's warm-up and, unless the user prefers reduced motion, starts playback. An embed plays
     /// only when its host asks it to.
-    pub(super) fn start_opening(&mut self) {
+    pub(crate) fn start_opening(&mut self) {
         if !self.environment.is_lab_link {
             return;
         }
@@ -26,7 +26,7 @@ impl Controller {
     }
 
     /// Returns the place's short link while its first run plays untouched, and `None` from then on.
-    pub(super) fn opening_link(&mut self) -> Option<String> {
+    pub(crate) fn opening_link(&mut self) -> Option<String> {
         let session = self.run.read();
         let is_untouched = self.opening.as_ref().is_some_and(|(place, opening)| {
             // The start of *Play* is quiet, so its cursor matters only in the drawer.

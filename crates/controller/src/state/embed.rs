@@ -5,29 +5,28 @@ use faultscope_framework::run::playback::{PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 
-use super::Controller;
-use crate::intent::LessonIntent;
+use super::SharedState;
 use crate::view::embed::ClipSpan;
 
 /// The maximum number of new steps that one seek may simulate.
-pub(super) const MAX_SEEK_STEPS: u64 = 200_000;
+pub(crate) const MAX_SEEK_STEPS: u64 = 200_000;
 
 /// The least virtual time that the scrubber of a clip without an end covers, in microseconds.
 const MIN_OPEN_SPAN_US: u64 = 100_000;
 
 /// The run of an embed, and the part of it to play.
-pub(super) struct Clip {
+pub(crate) struct Clip {
     /// The run as the author specified it.
     initial_run: RunSpec,
     /// The virtual time at which the clip starts, in microseconds. By default, it starts at the link's cursor.
-    pub(super) start_us: Option<u64>,
+    pub(crate) start_us: Option<u64>,
     /// The virtual time at which playback stops or loops, in microseconds.
-    pub(super) end_us: Option<u64>,
-    pub(super) is_looping: bool,
+    pub(crate) end_us: Option<u64>,
+    pub(crate) is_looping: bool,
 }
 
 impl Clip {
-    pub(super) fn new(session: &Session) -> Self {
+    pub(crate) fn new(session: &Session) -> Self {
         Self { initial_run: session.spec_at_cursor(), start_us: None, end_us: None, is_looping: false }
     }
 
@@ -45,7 +44,7 @@ impl Clip {
     }
 }
 
-impl Controller {
+impl SharedState {
     /// Returns the time that an embed's scrubber covers, or `None` on the full page.
     ///
     /// Without an end, it covers all that has been simulated, and doubles whenever playback passes that.
@@ -85,7 +84,7 @@ impl Controller {
     }
 
     /// Returns the end of the clip if playback is approaching it.
-    pub(super) fn upcoming_clip_end_us(&self) -> Option<u64> {
+    pub(crate) fn upcoming_clip_end_us(&self) -> Option<u64> {
         let end_us = self.clip.as_ref()?.end_us?;
         (self.player.is_continuous()
             && self.lesson.state.active().is_none()
@@ -94,7 +93,7 @@ impl Controller {
     }
 
     /// Stops at the end of the clip, or starts it again if it loops.
-    pub(super) fn on_clip_end(&mut self, end_us: u64) -> TickOutcome {
+    pub(crate) fn on_clip_end(&mut self, end_us: u64) -> TickOutcome {
         if let Some(clip) = self.clip.as_ref().filter(|clip| clip.is_looping) {
             self.run.handle.write(|session| clip.rewind(session));
             self.player.playback.set_target(PlaybackTarget::Continuous);
@@ -107,7 +106,7 @@ impl Controller {
 
     /// Returns whether the cursor is at the end of the clip. An action at that time makes this `false`, so that
     /// playback continues and shows its effect.
-    pub(super) fn has_clip_ended(&self) -> bool {
+    pub(crate) fn has_clip_ended(&self) -> bool {
         let session = self.run.read();
         let has_acted =
             session.run().actions().last().is_some_and(|last| last.time.at_us == session.now_us());
@@ -115,17 +114,14 @@ impl Controller {
     }
 
     /// Rewinds a clip that has ended, so that it plays again.
-    pub(super) fn rewind_ended_clip(&self) {
+    pub(crate) fn rewind_ended_clip(&self) {
         if let Some(clip) = self.clip.as_ref().filter(|_| self.has_clip_ended()) {
             self.run.handle.write(|session| clip.rewind(session));
         }
     }
 
-    /// Discards the reader's changes and returns to the start of the lesson or clip.
-    pub(super) fn restart_embed(&mut self) {
-        if self.lesson.state.lesson().is_some() {
-            return (self.lesson_code.on_lesson_intent)(self, LessonIntent::GoTo(0));
-        }
+    /// Discards the reader's changes and returns to the start of the clip.
+    pub(crate) fn restart_embed(&mut self) {
         if self.beat_clip.is_some() {
             return self.seek_beats(0, false);
         }

@@ -1,14 +1,15 @@
 //! Decides what surrounds the diagram: the view mode and the *Inspect* drawer.
 
 use faultscope_framework::run::session::Session;
+use faultscope_lab::appearance::FigurePhase;
 use faultscope_lesson::progress;
 use faultscope_sim::RunSpec;
 
-use super::Controller;
+use super::SharedState;
 use super::moves::{self, PendingStart};
 use crate::effect::Effect;
 use crate::input::Environment;
-use crate::intent::{Intent, LessonIntent, Tab};
+use crate::intent::Tab;
 use crate::lesson::{LessonState, RECORDER_PARAM};
 use crate::puzzle::STEPS_PARAM;
 use crate::url::HistoryEntry;
@@ -18,7 +19,7 @@ use crate::view_mode::ViewMode;
 ///
 /// The drawer is open if the link names panels or a comparison, or if the user left it open and the link names a run
 /// without a lesson.
-pub(super) fn initial_mode(session: &Session, requests_lesson: bool, environment: &Environment) -> ViewMode {
+pub(crate) fn initial_mode(session: &Session, requests_lesson: bool, environment: &Environment) -> ViewMode {
     let is_lesson = requests_lesson || names_lesson(session);
     let keeps_drawer = environment.prefers_inspect && !is_lesson && !environment.is_lab_link;
     if names_panels(session) || session.comparison().is_some() || keeps_drawer {
@@ -54,7 +55,7 @@ fn is_opening(session: &Session) -> bool {
 }
 
 /// Returns whether a run is at the beginning of its variant's default, as after a link such as `ring:range`.
-pub(super) fn is_default_run(session: &Session) -> bool {
+pub(crate) fn is_default_run(session: &Session) -> bool {
     let default_run = RunSpec::new(session.lab().id, session.variant().info().id);
     session.spec_without_cursor() == default_run && session.step() <= session.boot_steps()
 }
@@ -72,10 +73,10 @@ fn asks_for_steps(session: &Session) -> bool {
         || is_unplayed && session.panels().is_empty() && session.user_lesson().is_none()
 }
 
-impl Controller {
+impl SharedState {
     /// Opens the view to which the displayed run's link belongs. The projector view stays, and so does the drawer unless
     /// the link names only a place.
-    pub(super) fn open_view_for_link(&mut self) {
+    pub(crate) fn open_view_for_link(&mut self) {
         let is_presenting = self.layout.view_mode == ViewMode::Presentation;
         let is_reopened = std::mem::take(&mut self.is_reopening);
         if asks_for_steps(&self.run.read()) && !self.environment.is_embedded {
@@ -100,7 +101,7 @@ impl Controller {
     /// would reveal the fault.
     pub fn visible_mode(&self) -> ViewMode {
         match self.layout.view_mode {
-            _ if self.figure.is_some() => ViewMode::Play,
+            _ if self.is_figure => ViewMode::Play,
             ViewMode::Presentation => ViewMode::Presentation,
             _ if self.clip.is_some() || self.is_on_call() || self.has_puzzle() => ViewMode::Learn,
             view_mode => view_mode,
@@ -165,13 +166,14 @@ impl Controller {
     }
 
     /// Switches from *Play*, whose side panel would hide a lesson or the recorder, to *Learn* if either is open.
-    pub(super) fn leave_play_to_teach(&mut self) {
+    pub(crate) fn leave_play_to_teach(&mut self) {
         if self.layout.view_mode == ViewMode::Play && self.is_teaching() {
             self.layout.view_mode = ViewMode::Learn;
         }
     }
 
-    pub(super) fn set_view_mode(&mut self, view_mode: ViewMode) {
+    /// Changes the view mode. Before *Play* can show, the caller must also close any lesson.
+    pub(crate) fn set_view_mode(&mut self, view_mode: ViewMode) {
         if view_mode != ViewMode::Presentation {
             self.effects.push(Effect::StorePrefersInspect(view_mode == ViewMode::Inspect));
         }
@@ -198,27 +200,40 @@ impl Controller {
             (self.layout.tab, self.comparison) = (Tab::default(), None);
             self.run.edit(|session| session.set_comparison(None));
         }
-        if view_mode == ViewMode::Play && self.lesson.state != LessonState::About {
-            self.on_intent(Intent::Lesson(LessonIntent::Leave));
-        }
-    }
-
-    pub(super) fn on_setup_opened(&mut self, starts_playback: bool) {
-        self.on_intent(Intent::SetViewMode(ViewMode::Play));
-        self.moves.log.is_own_setup = true;
-        self.forget_story();
-        if starts_playback {
-            self.on_intent(Intent::Play);
-        }
     }
 
     /// Selects a tab, and opens the drawer that has it.
-    pub(super) fn open_tab(&mut self, tab: Tab) {
+    pub(crate) fn open_tab(&mut self, tab: Tab) {
         self.layout.tab = tab;
         // On a phone, these controls take the tab's place.
         self.layout.shows_more_controls &= !self.environment.is_phone;
         if matches!(self.layout.view_mode, ViewMode::Learn | ViewMode::Play) && self.clip.is_none() {
             self.set_view_mode(ViewMode::Inspect);
+        }
+    }
+
+    /// Returns whether a puzzle is open, or *Play* goes step by step, even if their code has yet to load.
+    pub fn is_step_by_step(&self) -> bool {
+        self.has_puzzle() || (self.is_stepping_on && self.shows_play_panel())
+    }
+
+    /// Sets the switch in *Play*. The game starts once its code has loaded.
+    pub(crate) fn set_step_by_step(&mut self, is_on: bool) {
+        self.is_stepping_on = is_on;
+        if is_on {
+            self.layout.view_mode = ViewMode::Play;
+            self.layout.tab = Tab::default();
+            self.layout.overlay = None;
+            self.player.stop();
+        }
+    }
+
+    /// Returns what a figure is doing, or `None` for any other page.
+    pub const fn figure_phase(&self) -> Option<FigurePhase> {
+        match (self.is_figure, self.player.is_idle) {
+            (false, _) => None,
+            (true, true) => Some(FigurePhase::AtRest),
+            (true, false) => Some(FigurePhase::Active),
         }
     }
 }

@@ -1,0 +1,46 @@
+//! The panels and the lesson that a run's link records.
+
+use super::SharedState;
+use crate::lesson::RECORDER_PARAM;
+use crate::panel_params;
+use crate::puzzle::STEPS_PARAM;
+
+impl SharedState {
+    /// Restores the panels named in the run's link, leaving unspecified ones unchanged.
+    pub(crate) fn restore_panels(&mut self) {
+        let lab = self.run.read().lab();
+        let (tab, overlay) = panel_params::parse(lab, self.run.read().panels());
+        if let Some(Err(error)) = panel_params::experiment_index(lab, self.run.read().panels()) {
+            self.notice = Some(error.message(self.environment.lang).into());
+        }
+        self.layout.tab = tab.unwrap_or(self.layout.tab);
+        self.layout.overlay = overlay.filter(|_| !self.environment.is_embedded).or(self.layout.overlay);
+        self.layout.is_recording |= self.run.read().panels().iter().any(|panel| panel == RECORDER_PARAM);
+        self.store_panels();
+    }
+
+    /// Stores the visible panels and the lesson in the run's link.
+    pub(crate) fn store_panels(&mut self) {
+        let mut params = panel_params::encode(self.run.read().lab(), self.layout.tab, self.layout.overlay);
+        params.extend(self.lesson.state.url_param());
+        if self.is_step_by_step() && !self.has_puzzle() {
+            params.push(STEPS_PARAM.to_owned());
+        }
+        if self.layout.is_recording {
+            params.push(RECORDER_PARAM.to_owned());
+        }
+        self.run.handle.write(|session| session.set_panels(params));
+        self.store_lesson_link();
+    }
+
+    /// Stores the user's lesson in the link, and the shorter link that the address bar shows for a lesson's step or
+    /// the opening scenario, if any.
+    pub(crate) fn store_lesson_link(&mut self) {
+        let link = self.short_lesson_link().or_else(|| self.lesson.state.active()?.scenario_link());
+        let link = link.or(self.opening_link()).or_else(|| self.puzzle_link.clone());
+        self.run.handle.write(|session| {
+            session.set_scenario_link(link);
+            session.set_user_lesson(self.lesson.user_text.clone());
+        });
+    }
+}

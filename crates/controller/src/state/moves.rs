@@ -1,0 +1,119 @@
+//! The user's moves in the displayed run, and the lab's narrator, which tells them in *Play* and in exercises.
+
+use std::rc::Rc;
+
+use faultscope_framework::run::move_log::{MoveKind, MoveLog};
+use faultscope_framework::run::session::Session;
+use faultscope_lab::schema::SettingValue;
+use faultscope_lesson::narrator::Script;
+use faultscope_sim::RunSpec;
+
+use super::SharedState;
+use crate::effect::Effect;
+use crate::narrator::{Narrator, NarratorView};
+
+/// What the user has done to the displayed run.
+#[derive(Default)]
+pub(crate) struct UserMoves {
+    pub(crate) log: MoveLog,
+    /// The log of the next run to open, if that repeats the displayed run's actions.
+    next_log: Option<MoveLog>,
+    /// The key of the setting whose slider or text field the user has used, with no other request since.
+    pub(crate) adjusted: Option<&'static str>,
+    /// How the displayed run gives way to the start of *Play*, once the narrator's file has arrived.
+    pub(crate) pending_start: Option<PendingStart>,
+}
+
+/// What becomes of the history entry of a run that is not the user's own.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PendingStart {
+    /// *Back* returns to it.
+    Push,
+    /// It is replaced, because its link would lead to the start again.
+    Replace,
+}
+
+/// The narrator, and the id of the lab for which its file was requested.
+#[derive(Default)]
+pub(crate) struct LabNarrator {
+    lab: Option<&'static str>,
+    pub(crate) narrator: Option<Narrator>,
+}
+
+impl UserMoves {
+    /// Keeps the moves for `next`, which is about to be displayed and repeats their actions from the start.
+    pub(crate) fn carry_over(&mut self, change: Option<MoveKind>, next: &Session) {
+        self.next_log = Some(self.log.restarted(change, next));
+    }
+}
+
+/// Returns whether a run is a variant's default or the lab's opening scenario, apart from the user's program.
+pub(crate) fn is_stock_run(session: &Session) -> bool {
+    let mut spec = session.spec_without_cursor();
+    spec.settings.retain(|(key, _)| !matches!(session.settings().get(key), Some(SettingValue::Code(_))));
+    let is_within = |stock: RunSpec| {
+        spec.seed == stock.seed
+            && spec.settings.iter().all(|setting| stock.settings.contains(setting))
+            && spec.actions.iter().all(|action| stock.actions.contains(action))
+    };
+    is_within(RunSpec::new(&spec.lab, &spec.variant)) || session.lab().opening.parse().is_ok_and(is_within)
+}
+
+impl SharedState {
+    /// Returns the content of the panel in *Play*, which is empty until the lab's narrator has loaded.
+    pub fn narrator_view(&self) -> Rc<NarratorView> {
+        self.narrator().map(|narrator| narrator.view.clone()).unwrap_or_default()
+    }
+
+    pub(crate) fn narrator(&self) -> Option<&Narrator> {
+        self.narrator.narrator.as_ref().filter(|_| self.narrator.lab == Some(self.run.read().lab().id))
+    }
+
+    /// Returns the lab's script while *Play* shows its sentences.
+    pub(crate) fn script(&self) -> Option<&Script> {
+        Some(&self.narrator().filter(|_| self.shows_play_panel())?.script)
+    }
+
+    pub(crate) fn set_narrator(&mut self, narrator: Narrator) {
+        self.narrator = LabNarrator { lab: Some(self.run.read().lab().id), narrator: Some(narrator) };
+    }
+
+    pub(crate) fn on_narrator_loaded(&mut self, lab: &'static str, text: Option<&str>) {
+        if self.narrator.lab == Some(lab) {
+            self.narrator.narrator = Some(Narrator::new(text, self.environment.met_challenges.clone()));
+        }
+    }
+
+    /// Requests the lab's narrator, unless that has been done.
+    pub(crate) fn request_narrator(&mut self) {
+        let lab = self.run.read().lab().id;
+        if self.narrator.lab != Some(lab) {
+            self.narrator = LabNarrator { lab: Some(lab), narrator: None };
+            self.effects.push(Effect::FetchNarrator(lab));
+        }
+    }
+
+    /// Forgets the moves when another run is displayed.
+    pub(crate) fn reset_moves(&mut self) {
+        let log = self.moves.next_log.take().unwrap_or_default();
+        self.moves = UserMoves { log, ..UserMoves::default() };
+        self.forget_story();
+    }
+
+    /// Makes the narrator look at the run afresh.
+    pub(crate) fn forget_story(&mut self) {
+        if let Some(narrator) = &mut self.narrator.narrator {
+            narrator.forget_story();
+        }
+    }
+
+    /// Notes an edit of the run, with the move that made it, if any.
+    pub(crate) fn record_move(&mut self, kind: Option<MoveKind>) {
+        if std::mem::take(&mut self.selection.is_carried) {
+            self.selection.in_picture.clear();
+        }
+        self.moves.log.record(kind, &self.run.read());
+        self.moves.pending_start = None;
+        self.forget_story();
+    }
+}

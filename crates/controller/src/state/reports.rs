@@ -1,0 +1,76 @@
+//! Descriptions of the run for screen readers, and warnings about a link's actions.
+
+use faultscope_lesson::ignored_actions;
+
+use super::SharedState;
+use crate::lesson::LessonState;
+
+/// The number of actions without effect that a notice names.
+const MAX_WARNINGS: usize = 3;
+
+/// Something to tell the user about the run.
+#[derive(Clone, Copy)]
+pub(crate) enum Report {
+    /// The step at the cursor.
+    Step,
+    /// That step during playback, if there is time to hear it. Holds the frame's timestamp in milliseconds.
+    StepDuringPlayback(f64),
+    /// The playback that has just stopped.
+    Summary,
+    /// The actions of a link that have had no effect.
+    IgnoredActions,
+}
+
+/// The type of [`make_report`].
+pub(crate) type Reporter = fn(&mut SharedState, Report);
+
+impl SharedState {
+    /// Makes a report, unless the page has none.
+    pub(crate) fn report(&mut self, report: Report) {
+        if let Some(reporter) = self.reporter {
+            reporter(self, report);
+        }
+    }
+}
+
+pub(crate) fn make_report(state: &mut SharedState, report: Report) {
+    let lang = state.environment.lang;
+    match report {
+        Report::Step => state.live_region.announce_step(&state.run.read(), lang),
+        Report::StepDuringPlayback(now_ms) => {
+            state.live_region.announce_throttled(&state.run.read(), now_ms, lang);
+        }
+        Report::Summary => state.live_region.announce_summary(&state.run.read(), lang),
+        Report::IgnoredActions => report_ignored_actions(state),
+    }
+}
+
+/// Adds the first few of a link's actions that have no effect to the notice.
+fn report_ignored_actions(state: &mut SharedState) {
+    let session = state.run.read();
+    // A lesson checks its own moves. A run without snapshots would block the page for a second replay.
+    if state.lesson.state != LessonState::About || session.traits().restores_by_replay {
+        return;
+    }
+    let (run, mut warnings) = (session.run(), Vec::new());
+    // Replaying each instant from its snapshot skips the steps between actions.
+    for actions in run.actions().chunk_by(|one, next| one.time.at_us == next.time.at_us) {
+        let at_us = actions[0].time.at_us;
+        let start = at_us.checked_sub(1).map_or(0, |before_us| run.steps_until(before_us));
+        warnings.extend(ignored_actions::warnings(
+            run,
+            start,
+            run.steps_until(at_us),
+            state.environment.lang,
+        ));
+        if warnings.len() > MAX_WARNINGS {
+            warnings.truncate(MAX_WARNINGS);
+            warnings.push("…".to_owned());
+            break;
+        }
+    }
+    if !warnings.is_empty() {
+        warnings.extend(state.notice.as_ref().map(|notice| notice.message().to_owned()));
+        state.notice = Some(warnings.join(" · ").into());
+    }
+}
