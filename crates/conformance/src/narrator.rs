@@ -4,7 +4,7 @@ use faultscope_framework::run::buttons;
 use faultscope_lab::control::Control;
 use faultscope_lesson::block::Block;
 use faultscope_lesson::narrator::check::Report;
-use faultscope_lesson::narrator::{Remark, RemarkKind, Script, check};
+use faultscope_lesson::narrator::{Remark, RemarkKind, Script, check, control_ids};
 
 use crate::prelude::*;
 
@@ -16,7 +16,7 @@ fn script(lab: &Lab) -> Script {
     script
 }
 
-/// The block names controls by ids that come from the narrator and from their labels.
+/// The block names controls by their ids, which the compiler cannot check.
 pub fn gallery_block_opens(lab: &'static Lab) {
     let path = lab_dir(lab).join("lessons/gallery.txt");
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
@@ -93,7 +93,7 @@ pub fn play_opens_on_a_finished_operation(lab: &'static Lab) {
         if has_reply(&start, start.step()) {
             continue;
         }
-        for (index, id) in script.control_ids(&start).iter().enumerate() {
+        for (index, id) in control_ids(&start).iter().enumerate() {
             let mut pressed = start.fork();
             pressed
                 .apply_actions(&buttons::actions(&start, start.state(), index))

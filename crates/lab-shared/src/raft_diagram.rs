@@ -34,9 +34,9 @@ pub fn controls(world: &World, leader: Option<NodeId>, request: Control) -> Vec<
     minority.rotate_left(first);
     minority.truncate(minority.len() / 2);
     vec![
-        Control::crash(strings::CRASH_LEADER, world, leader),
+        Control::crash("crash-leader", strings::CRASH_LEADER, world, leader),
         request,
-        Control::partition(strings::PARTITION_NETWORK, world, minority),
+        Control::partition("partition", strings::PARTITION_NETWORK, world, minority),
         Control::heal(world),
     ]
 }

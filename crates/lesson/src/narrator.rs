@@ -32,12 +32,13 @@ use faultscope_framework::run::buttons;
 use faultscope_framework::run::focus::FocusNote;
 use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::{Lang, LocalizedString, fill};
 use faultscope_sim::{Action, SimState};
 
 use self::condition::{Context, Line, Role};
-pub use self::control::to_id;
+pub use self::control::control_ids;
+use self::control::find_button;
 use self::evaluator::Evaluator;
 use self::event::Event;
 use self::forecast::Forecast;
@@ -207,7 +208,7 @@ pub struct Story {
     /// `None` before the first move.
     acknowledgement: Option<Acknowledgement>,
     /// The id of the button that made the move, if any.
-    button: Option<String>,
+    button: Option<&'static str>,
     /// The events to tell, in order.
     events: Vec<Event>,
     /// Another outcome that is told with the result, such as that of another move of a burst.
@@ -289,9 +290,7 @@ impl Story {
             made.has_request |= forecast.moves_since_rest().iter().any(is_automatic);
         }
         let button = match forecast.made().map(|made| &made.kind) {
-            Some(MoveKind::Actions(_, label)) => {
-                label.map(|it| script.control_id(session, &Control::button(it, [])))
-            }
+            Some(MoveKind::Actions(_, Some(button))) => Some(button.id),
             _ => None,
         };
         let ended = forecast.session();
@@ -460,10 +459,10 @@ impl Story {
         }
         let is_under_way = |id: &str| self.successes.iter().any(|(met, _)| met == id);
         let open = script.challenges(session).filter(|it| !is_met(&it.id) && !is_under_way(&it.id));
-        let is_new = |line: &&Line| self.button.is_none() || line.button != self.button;
+        let is_new = |line: &&Line| self.button.is_none() || line.button.as_deref() != self.button;
         let lines = open.flat_map(|challenge| &challenge.suggestions).filter(is_new);
         let (remark, line) = Voice { script, session, lang }.first_remark(RemarkKind::Suggestion, lines)?;
-        Some((remark, line.button.as_ref().and_then(|id| script.find_button(session, id).ok())))
+        Some((remark, line.button.as_ref().and_then(|id| find_button(session, id).ok())))
     }
 
     /// Returns whether the situation has changed since the end of the forecast, so that its events may no longer hold.
@@ -524,8 +523,9 @@ impl Script {
         if control.kind != ControlKind::Button(Vec::new()) {
             return None;
         }
-        let (voice, id) = (Voice { script: self, session, lang }, self.control_id(session, &control));
-        let lines = self.lines(Role::Refusal, session).filter(|line| line.button.as_ref() == Some(&id));
+        let voice = Voice { script: self, session, lang };
+        let lines =
+            self.lines(Role::Refusal, session).filter(|line| line.button.as_deref() == Some(control.id));
         let written = voice.first_remark(RemarkKind::Refusal, lines).map(|(remark, _)| remark);
         written.or_else(|| {
             Some(Remark::new(

@@ -39,7 +39,7 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         indexes.as_ref().is_none_or(|indexes| indexes.contains(index))
             && only.as_ref().is_none_or(|keys| keys.iter().any(|key| control.setting_key() == Some(key)))
     };
-    let show = |(index, Control { label, kind })| {
+    let show = |(index, Control { label, kind, .. })| {
         let label = session.with_custom_names(label.get(panel.lang), panel.lang);
         ShownControl { index, label, kind, is_repair: false, is_waiting: false }
     };

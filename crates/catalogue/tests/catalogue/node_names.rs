@@ -5,7 +5,7 @@ use faultscope_conformance::prelude::*;
 use faultscope_framework::render::diagram::{self, TextView};
 use faultscope_framework::render::spacetime::{self, SpacetimeOptions, TimeWindow};
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::move_log::{MoveKind, MoveLog};
+use faultscope_framework::run::move_log::{MoveKind, MoveLog, PressedButton};
 use faultscope_framework::run::session::{MAX_NODE_NAME_CHARS, set_node_names, with_export_wording};
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_lab::interaction::Interaction;
@@ -171,15 +171,15 @@ fn play(script: &Script, mut session: Session) -> Vec<String> {
     watch(&mut session, &log);
     let controls = session.variant().controls(session.world(), session.settings());
     for index in 0..controls.len() + 2 {
-        let label = controls.get(index).map(|control| control.label);
+        let button = controls.get(index).map(PressedButton::from);
         let running = session.world().nodes().find(|node| node.status == faultscope_sim::Status::Up);
-        let actions = match label {
+        let actions = match button {
             Some(_) => buttons::actions(&session, session.state(), index),
             None => Vec::from_iter(running.map(|node| Action::crash(node.id))),
         };
         if !actions.is_empty() {
             session.apply_actions(&actions).expect("the move should apply");
-            log.record(Some(MoveKind::latest_actions(actions.len(), label, &session)), &session);
+            log.record(Some(MoveKind::latest_actions(actions.len(), button, &session)), &session);
             watch(&mut session, &log);
         }
     }

@@ -194,7 +194,6 @@ fn misspelt_move_or_control_is_invalid_in_a_narrator() {
         (format!("{challenge}|  press wirte|solve do crash.n1"), "“wirte”"),
         ("control partition|before press wirte".to_owned(), "“wirte”"),
         ("control partition|after do crash.n99".to_owned(), "n99"),
-        ("control partition|label Split".to_owned(), "label “Split”"),
         ("control split|after do heal".to_owned(), "id “split”"),
     ] {
         let text = format!("lab raft\nstart s1;commands=0\n{}", entry.replace('|', "\n  "));

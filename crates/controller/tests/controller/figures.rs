@@ -7,7 +7,7 @@ use faultscope_framework::render::diagram;
 use faultscope_lab::appearance::{FigurePhase, RenderOptions};
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::narrator::{Script, check};
+use faultscope_lesson::narrator::{Script, check, control_ids};
 use faultscope_lesson::settings::size_setting;
 use faultscope_scene::{ColorToken, Scene, Shape, Style};
 
@@ -362,12 +362,10 @@ fn control_problems(block: &str) -> Vec<String> {
 fn every_control_acts_and_comes_to_rest() {
     let mut problems = Vec::new();
     for lab in all_labs().filter(|lab| is_swept(lab.id)) {
-        let (script, starts) = starts(lab);
+        let (_, starts) = starts(lab);
         for start in starts {
             // *Heal* needs a fault.
-            for control in
-                script.control_ids(&start).iter().map(|id| if id == "heal" { "crash n2" } else { id })
-            {
+            for control in control_ids(&start).iter().map(|id| if id == "heal" { "crash n2" } else { id }) {
                 problems.extend(control_problems(&format!(
                     "lab {}|variant {}|control {control}",
                     lab.id,
@@ -391,9 +389,9 @@ fn every_control_acts_and_comes_to_rest() {
 fn every_lab_runs_side_by_side() {
     let mut problems = Vec::new();
     for lab in all_labs().filter(|lab| is_swept(lab.id)) {
-        let (script, starts) = starts(lab);
+        let (_, starts) = starts(lab);
         let [first, second] = [0, 1].map(|index| lab.variants[index].info().id);
-        let ids = script.control_ids(&starts[0]).into_iter().filter(|id| id != "heal");
+        let ids = control_ids(&starts[0]).into_iter().filter(|id| id != "heal");
         let mut blocks =
             Vec::from_iter(ids.map(|id| format!("lab {}|variant {first}, {second}|control {id}", lab.id)));
         blocks.retain(|block| open_block(&block.replace('|', "\n")).is_ok());
@@ -411,9 +409,8 @@ fn the_reference_lists_every_id() {
         let (script, starts) = starts(lab);
         let mut groups: Vec<(String, Vec<&str>)> = Vec::new();
         for start in &starts {
-            let mut ids = Vec::from_iter(script.control_ids(start).iter().map(|id| format!("`{id}`")));
-            let others =
-                check::start_variations(&script, start).into_iter().flat_map(|it| script.control_ids(&it));
+            let mut ids = Vec::from_iter(control_ids(start).iter().map(|id| format!("`{id}`")));
+            let others = check::start_variations(&script, start).into_iter().flat_map(|it| control_ids(&it));
             let traffic = script.traffic(start).map(|_| "`traffic`".to_owned());
             for id in traffic.into_iter().chain(others.map(|id| format!("(`{id}`)"))) {
                 if !ids.iter().any(|known| id.contains(known)) {
@@ -445,19 +442,13 @@ fn the_reference_lists_every_id() {
 #[test]
 fn the_narrator_check_rejects_what_a_lab_lacks() {
     for (entry, expected) in [
-        ("control partition|label Split", "label “Split”"),
         ("control split|after press write", "id “split”"),
         ("control partition|before press read", "id “read”"),
         ("control partition|after do crash.n99", "n99"),
-        ("control write|label Partition", "two controls have the id “write”"),
     ] {
         let script =
             Script::parse(&format!("{}{}", narrator_text(raft()), entry.replace('|', "\n  "))).unwrap();
-        let mut problems = check::variant_problems(raft(), &script, "basic");
-        if entry.ends_with("label Partition") {
-            // A challenge presses the button that this entry renames.
-            problems.retain(|problem| !problem.message.contains("no button has the id “partition”"));
-        }
+        let problems = check::variant_problems(raft(), &script, "basic");
         assert!(matches!(&problems[..], [only] if only.message.contains(expected)), "{entry}: {problems:?}");
     }
 }

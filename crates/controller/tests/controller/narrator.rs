@@ -6,7 +6,7 @@ use faultscope_controller::view::panels::context_actions::node_actions;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::Correctness;
 use faultscope_lab::control::ControlKind;
-use faultscope_lesson::narrator::{Remark, RemarkKind, Script, retargeted_spec};
+use faultscope_lesson::narrator::{Remark, RemarkKind, control_ids, retargeted_spec};
 use faultscope_sim::{Property, StepKind};
 
 use crate::prelude::*;
@@ -973,8 +973,7 @@ fn result_that_names_its_move_stands_alone() {
 }
 
 fn index_of(lab: &str, id: &str) -> usize {
-    let script = Script::parse(&crate::driver::narrator_text(lab)).unwrap();
-    script.control_ids(&play(lab).session()).iter().position(|own| own == id).unwrap()
+    control_ids(&play(lab).session()).iter().position(|own| own == id).unwrap()
 }
 
 #[test]

@@ -4,6 +4,7 @@
 //! Each move remembers the actions that had been applied when it was complete. It counts only while the run still starts
 //! with these and the cursor is past it, so undo, branches and time travel need no bookkeeping.
 
+use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{LocalizedString, LocalizedText};
 use faultscope_sim::{Action, Payload, ScheduledAction, StepKind};
 
@@ -100,11 +101,26 @@ impl Baseline {
     }
 }
 
+/// The lab's button with which the user made a move.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PressedButton {
+    /// Its [id](Control::id).
+    pub id: &'static str,
+    /// Its label when it was pressed.
+    pub label: LocalizedText,
+}
+
+impl From<&Control> for PressedButton {
+    fn from(control: &Control) -> Self {
+        Self { id: control.id, label: control.label }
+    }
+}
+
 /// What the user did.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MoveKind {
-    /// Applied actions together, with the label of the button that did so, if any.
-    Actions(Vec<ScheduledAction>, Option<LocalizedText>),
+    /// Applied actions together, with the button that did so, if any.
+    Actions(Vec<ScheduledAction>, Option<PressedButton>),
     /// Made a request that goes with a button's fault, and that the user did not choose.
     Automatic {
         /// The actions of the request.
@@ -124,9 +140,9 @@ pub enum MoveKind {
 
 impl MoveKind {
     /// Creates the move that applied the last `count` actions before the session's cursor.
-    pub fn latest_actions(count: usize, label: Option<LocalizedText>, session: &Session) -> Self {
+    pub fn latest_actions(count: usize, button: Option<PressedButton>, session: &Session) -> Self {
         let applied = applied_actions(session);
-        Self::Actions(applied[applied.len().saturating_sub(count)..].to_vec(), label)
+        Self::Actions(applied[applied.len().saturating_sub(count)..].to_vec(), button)
     }
 
     /// Creates the change of a setting, or of [`VARIANT_KEY`], in the run `before`.
@@ -151,7 +167,7 @@ impl MoveKind {
         let after = session.run().actions();
         let removed = before.strip_prefix(after).unwrap_or_default();
         let label = log.moves.iter().rev().find_map(|made| match made.kind {
-            Self::Actions(ref actions, label) if actions == removed => label,
+            Self::Actions(ref actions, Some(button)) if actions == removed => Some(button.label),
             _ => None,
         });
         Self::Undo(removed.to_vec(), label)
@@ -193,7 +209,7 @@ impl Move {
     /// Returns the label of the lab's button with which the user made the move, if any.
     pub const fn label(&self) -> Option<LocalizedText> {
         match self.kind {
-            MoveKind::Actions(_, label) => label,
+            MoveKind::Actions(_, Some(button)) => Some(button.label),
             _ => None,
         }
     }

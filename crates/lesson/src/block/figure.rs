@@ -17,7 +17,7 @@ use super::lines::{Block, read_variants};
 use super::nodes::read_nodes;
 use super::parts::Omissions;
 use crate::moves::{Instruction, Place, Scope, needs_target};
-use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, lab_controls, to_id};
+use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, button_ids, control_ids, lab_controls};
 use crate::narrator::plan::{PlannedMove, actions_of, plan, plan_sequence};
 use crate::narrator::{Script, open_leniently};
 use crate::{LessonError, LessonErrorKind, strings};
@@ -90,8 +90,13 @@ fn repairs(session: &Session, world: &World) -> Vec<Action> {
 }
 
 impl Offer {
+    /// Returns whether the lab has itself replaced the offered button by `control`, which repairs it.
+    fn is_replaced_by(&self, control: &Control) -> bool {
+        matches!(self.kind, OfferKind::Lab) && control.id != self.id
+    }
+
     /// Parses an author's own button, such as `press transfer; drop Commit to n4 as Lose it`.
-    fn parse_sequence(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
+    fn parse_sequence(line: Line<'_>, session: &Session) -> Result<Self, BlockError> {
         // An earlier `as` binds a name.
         let last = line.value.rfind(';').unwrap_or(0);
         let malformed = || line.refusal(strings::BLOCK_SEQUENCE, "");
@@ -105,7 +110,7 @@ impl Offer {
         if !instructions.last().is_some_and(Instruction::is_move) {
             return Err(malformed());
         }
-        let button_ids = script.button_ids(session);
+        let button_ids = button_ids(session);
         instructions.iter().try_for_each(|instruction| instruction.validate(session, &button_ids))?;
         Ok(Self {
             id: String::new(),
@@ -117,7 +122,7 @@ impl Offer {
 
     fn parse(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
         if Place::Button.verbs().contains(&line.inner().keyword) {
-            return Self::parse_sequence(line, session, script);
+            return Self::parse_sequence(line, session);
         }
         let (text, label) = match line.value.split_once(" as ") {
             Some((text, label)) => (text, Some(label.trim().to_owned())),
@@ -131,7 +136,7 @@ impl Offer {
             }
             None => (text, None),
         };
-        let (line, lab, ids) = (Line::new(line.number, text), session.lab(), script.control_ids(session));
+        let (line, lab, ids) = (Line::new(line.number, text), session.lab(), control_ids(session));
         let (id, has_traffic) = (to_id(text), script.traffic(session).is_some());
         let kind = match (line.keyword, line.value) {
             _ if ids.contains(&id) => return Ok(Self { id, kind: OfferKind::Lab, label, repeats_while }),
@@ -188,6 +193,14 @@ fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Optio
     })
 }
 
+/// Turns a label or a setting's key, which an author may write for an id, into that id. For example, *Restart the
+/// coordinator* becomes `restart-coordinator`, and `uncertainty_us` becomes `uncertainty`.
+fn to_id(text: &str) -> String {
+    let text = text.to_ascii_lowercase().replace(" a ", " ");
+    let words = text.split(|ch: char| !ch.is_alphanumeric());
+    Vec::from_iter(words.filter(|word| !["", "an", "the", "us", "ppm"].contains(word))).join("-")
+}
+
 fn switches_variant(control: &Control) -> bool {
     matches!(&control.kind, ControlKind::Switch(options) if options.iter().any(|it| matches!(it.interaction, Interaction::Variant(_))))
 }
@@ -212,7 +225,7 @@ impl Figure {
                 return Err(line.refusal(SYNTAX_DUPLICATE, line.value));
             }
             let offer = Offer::parse(line, &figure.start, &figure.script)?;
-            let ids = figure.script.control_ids(&figure.start);
+            let ids = control_ids(&figure.start);
             let is_control =
                 |text: &str| text.contains(" as ") || text == "heal" || ids.iter().any(|id| id == text);
             if (Line { value: offer.label.as_deref().unwrap_or_default(), ..line })
@@ -288,7 +301,7 @@ impl Figure {
                 ([Action::Restart(node)], _) => (strings::FIGURE_RESTART, vec![*node]),
                 ([Action::Restart(_), ..], _) => (strings::FIGURE_RESTART_ALL, Vec::new()),
                 ([Action::Resume(node)], _) => (strings::FIGURE_RESUME, vec![*node]),
-                _ if self.is_replacement(offer, session, &own) => (own.label, Vec::new()),
+                _ if offer.is_replaced_by(&own) => (own.label, Vec::new()),
                 _ => (Control::HEAL_LABEL, Vec::new()),
             };
             let name = |id: &NodeId| self.script.noun(session, *id, lang).unwrap_or_else(|| id.to_string());
@@ -332,7 +345,7 @@ impl Figure {
         };
         let label = LocalizedString::from_fn(&|_| shown.label.clone());
         if shown.is_repair {
-            let repair = Control::button(Control::HEAL_LABEL, self.repair(offer, session));
+            let repair = Control::heal_with(self.repair(offer, session));
             return plan(&self.script, session, &|_| Some(repair.clone()), &label, &plain);
         }
         if let OfferKind::Sequence(instructions) = &offer.kind {
@@ -373,13 +386,8 @@ impl Figure {
                 clause = strings::NARRATOR_NOTHING_TO_HEAL.get(lang)
             ));
         }
-        let position = self.script.control_ids(session).iter().position(|id| *id == offer.id)?;
+        let position = control_ids(session).iter().position(|id| *id == offer.id)?;
         Some(self.script.refusal(session, position, lang)?.text())
-    }
-
-    /// Returns whether the lab has itself replaced the offered button by `control`, which repairs it.
-    fn is_replacement(&self, offer: &Offer, session: &Session, control: &Control) -> bool {
-        matches!(offer.kind, OfferKind::Lab) && self.script.control_id(session, control) != offer.id
     }
 
     /// Returns an offer's control in a state of the session's run.
@@ -387,19 +395,17 @@ impl Figure {
         Some(match &offer.kind {
             OfferKind::Lab => {
                 let controls = lab_controls(session, world);
-                let initial = || self.script.control_ids(session).iter().position(|id| *id == offer.id);
-                let index = controls
-                    .iter()
-                    .position(|it| !self.is_replacement(offer, session, it))
-                    .or_else(initial)?;
+                let initial = || control_ids(session).iter().position(|id| *id == offer.id);
+                let index = controls.iter().position(|it| !offer.is_replaced_by(it)).or_else(initial)?;
                 controls.into_iter().nth(index)?
             }
-            OfferKind::Heal => Control::button(Control::HEAL_LABEL, repairs(session, world)),
+            OfferKind::Heal => Control::heal_with(repairs(session, world)),
             // Its label is the author's, and only its plan has actions.
-            OfferKind::Sequence(_) => Control::button(Control::HEAL_LABEL, []),
+            OfferKind::Sequence(_) => Control::button("sequence", Control::HEAL_LABEL, []),
             OfferKind::Variants(variants) => {
                 let own = session.variant().info().id;
                 Control::switch(
+                    "variant",
                     strings::FIGURE_VARIANT,
                     variants.iter().map(|it| (it.title, Interaction::Variant(it.id), it.id == own)),
                 )
@@ -412,6 +418,7 @@ impl Figure {
                     (label, Interaction::Set(traffic.key, value.clone()), is_selected)
                 };
                 Control::switch(
+                    "traffic",
                     strings::FIGURE_TRAFFIC,
                     [option(strings::FIGURE_OFF, !traffic.is_on), option(strings::FIGURE_ON, traffic.is_on)],
                 )
@@ -420,11 +427,14 @@ impl Figure {
                 let is_running =
                     |id: &NodeId| world.node(*id).is_some_and(|node| node.status != Status::Down);
                 Control::button(
+                    CRASH_ID,
                     strings::FIGURE_CRASH,
                     nodes.iter().copied().filter(is_running).map(Action::crash),
                 )
             }
-            OfferKind::Isolate(nodes) => Control::partition(strings::FIGURE_ISOLATE, world, nodes.clone()),
+            OfferKind::Isolate(nodes) => {
+                Control::partition(ISOLATE_ID, strings::FIGURE_ISOLATE, world, nodes.clone())
+            }
         })
     }
 
@@ -435,9 +445,7 @@ impl Figure {
         }
         let (run, applied, mut open) =
             (session.run(), applied_actions(session), repairs(session, session.world()));
-        let replacement = self
-            .control(offer, session, session.world())
-            .filter(|it| self.is_replacement(offer, session, it));
+        let replacement = self.control(offer, session, session.world()).filter(|it| offer.is_replaced_by(it));
         match &offer.kind {
             _ if replacement.is_some() => return actions_of(replacement),
             OfferKind::Crash(nodes) => {

@@ -10,7 +10,7 @@ use super::error::BlockError;
 use super::figure::MAX_CONTROLS;
 use super::lines::Block;
 use super::run::{self, SEED_KEY, is_listable, listed_servers};
-use crate::narrator::Script;
+use crate::narrator::{Script, control_ids};
 use crate::settings::{short_key, write_value};
 
 /// Returns a block with the session's variants, seed, settings, names and initial faults, and the lab's first controls. It omits
@@ -62,7 +62,7 @@ pub fn write_figure(session: &Session, script: &Script) -> Result<String, BlockE
     let initial =
         session.run().actions().iter().filter(|it| it.time.at_us == 0 && !start.run().actions().contains(it));
     lines.extend(initial.map(|it| format!("do {}", it.action)));
-    let ids = script.control_ids(&start).into_iter().filter(|id| id != "heal");
+    let ids = control_ids(&start).into_iter().filter(|id| id != "heal");
     // Side by side, both variants must have a control, and it must not switch the variant. A new server needs a name.
     let is_allowed = |control: &String| {
         let text = format!("{}\n{control}", lines.join("\n"));

@@ -11,7 +11,9 @@ use faultscope_lab::schema::{SettingKind, SettingValue};
 use faultscope_sim::{Action, KeyedRandom, StepKind};
 
 use super::condition::{Line, Role, Trigger};
-use super::control::{CRASH_ID, ISOLATE_ID, initial_controls, reachable_controls};
+use super::control::{
+    CRASH_ID, ISOLATE_ID, button_ids, control_ids, find_button, initial_controls, reachable_controls,
+};
 use super::forecast::Forecast;
 use super::retarget::retargeted_spec;
 use super::script::Section;
@@ -188,7 +190,7 @@ impl<'a> Visitor<'a> {
     fn follow_all(&mut self, instructions: &[Instruction]) -> Result<Vec<Report>, Problem> {
         let mut reports = Vec::new();
         for instruction in instructions {
-            let ids = self.script.button_ids(&self.session);
+            let ids = button_ids(&self.session);
             instruction
                 .validate(&self.session, &ids)
                 .map_err(|error| Problem::invalid(describe_error(instruction, &error)))?;
@@ -229,7 +231,7 @@ impl<'a> Visitor<'a> {
     fn play_randomly(mut self, seed: u64) -> Vec<Report> {
         let mut reports = Vec::new();
         for index in 0..GAME_MOVES {
-            let Some(instruction) = random_moves::draw(self.script, &self.session, seed, index) else {
+            let Some(instruction) = random_moves::draw(&self.session, seed, index) else {
                 break;
             };
             // A value of a slider may not suit the moves before it, which the page then omits.
@@ -283,7 +285,7 @@ impl Actor for Visitor<'_> {
     }
 
     fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
-        let index = self.script.find_button(&self.session, id)?;
+        let index = find_button(&self.session, id)?;
         if let Some(traffic) = self.script.missing_traffic(&self.session, index) {
             self.set(traffic.key, &traffic.other_value)?;
         }
@@ -477,7 +479,7 @@ fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
             .chain(enlarged(&start))
             .chain(with_tested_numbers(script, &start))
     });
-    let runs = Vec::from_iter(runs.map(|run| (script.button_ids(&run), run)));
+    let runs = Vec::from_iter(runs.map(|run| (button_ids(&run), run)));
     let mut problems = Vec::new();
     for section in &script.sections {
         let own = runs.iter().filter(|(_, run)| section.applies_to(run.variant().info().id));
@@ -580,15 +582,14 @@ fn with_setting(start: &Session, key: &str, value: String) -> Option<Session> {
 
 /// Checks that the ids of a variant's controls differ, and that its `control` entries name only what it has.
 fn control_problems(script: &Script, start: &Session) -> Vec<Problem> {
-    let (mut problems, mut labels) = (Vec::new(), Vec::new());
+    let mut problems = Vec::new();
     let mut ids = vec![CRASH_ID.to_owned(), ISOLATE_ID.to_owned()];
     for session in start_variations(script, start) {
-        let own = script.control_ids(&session);
+        let own = control_ids(&session);
         let repeated = own.iter().enumerate().filter(|(index, id)| own[..*index].contains(id));
         problems.extend(repeated.map(|(_, id)| Problem::failed(format!("two controls have the id “{id}”"))));
         for control in initial_controls(&session).into_iter().chain(reachable_controls(&session)) {
-            labels.push(control.label.get(Lang::En));
-            ids.push(script.control_id(&session, &control));
+            ids.push(control.id.to_owned());
         }
     }
     problems.dedup();
@@ -596,18 +597,12 @@ fn control_problems(script: &Script, start: &Session) -> Vec<Problem> {
         let mut report =
             |what: String| problems.push(Problem::invalid(format!("line {}: {what}", rule.line)));
         for request in rule.before.iter().chain(&rule.after) {
-            if let Err(error) = request.validate(start, &script.button_ids(start)) {
+            if let Err(error) = request.validate(start, &button_ids(start)) {
                 report(describe_error(request, &error));
             }
         }
-        for label in rule.labels.iter().filter(|label| !labels.contains(&label.as_str())) {
-            report(format!("no control has the label “{label}”"));
-        }
         for id in rule.ids.iter().filter(|id| !ids.contains(id)) {
-            report(format!(
-                "no control has the id “{id}”; the ids are: {}",
-                script.control_ids(start).join(", ")
-            ));
+            report(format!("no control has the id “{id}”; the ids are: {}", control_ids(start).join(", ")));
         }
     }
     problems
@@ -628,7 +623,7 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
         }
         Err(error) => problems.push(Problem::failed(format!("traffic: {error}"))),
     }
-    let controls = random_moves::control_moves(script, session);
+    let controls = random_moves::control_moves(session);
     for press in controls.chunks(1).filter(|it| matches!(it[0].kind, InstructionKind::Press(_))) {
         let reports = visitor.clone().follow_all(press);
         let stale = reports.iter().flatten().filter(|it| it.is_unchanged());
@@ -653,7 +648,7 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
     if !script.lines(Role::Opening, session).any(|line| line.conditions.is_empty()) {
         problems.push(Problem::failed("there is no “opening” without conditions"));
     }
-    let button_ids = script.button_ids(session);
+    let button_ids = button_ids(session);
     for (index, challenge) in challenges.iter().enumerate() {
         let mut report = |problem: Problem| {
             let message = format!("line {}: {}: {}", challenge.line, challenge.id, problem.message);
@@ -689,7 +684,7 @@ pub fn survey(
 ) -> Result<Vec<Vec<Report>>, String> {
     let mut start = Visitor::new(lab, script, variant, lang)?;
     let mut games = vec![vec![start.report()]];
-    let controls = random_moves::control_moves(script, &start.session);
+    let controls = random_moves::control_moves(&start.session);
     let solutions = script.challenges(&start.session).map(|challenge| &challenge.solution[..]);
     for instructions in controls.chunks(1).chain(solutions) {
         games.extend(start.clone().follow_all(instructions));

@@ -3,10 +3,9 @@
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::Lang;
 use faultscope_sim::World;
 
-use crate::moves::{Instruction, Place};
+use crate::moves::{Instruction, Place, find_button_id};
 use crate::scope::{PredicateTemplate, Scope};
 use crate::syntax::{EntryExt, set_once};
 use crate::{LessonError, LessonErrorKind};
@@ -22,8 +21,6 @@ pub(crate) struct ControlRule {
     /// The one-based line number in the file.
     pub(super) line: usize,
     pub(crate) ids: Vec<String>,
-    /// The English labels that have the first id, besides one that spells it.
-    pub(super) labels: Vec<String>,
     /// Whether its effect shows only under steady traffic.
     pub(super) needs_traffic: bool,
     /// The requests that come first, unless the moment for which the control waits would come without them.
@@ -40,12 +37,10 @@ impl ControlRule {
         let mut rule = Self { line: block.line, ids, ..Self::default() };
         let (mut before, mut after) = (Scope::default(), Scope::default());
         for entry in &block.children {
-            const SYNTAX: &str =
-                "label TEXT | before INSTRUCTION | until PREDICATE | after INSTRUCTION | traffic on";
+            const SYNTAX: &str = "before INSTRUCTION | until PREDICATE | after INSTRUCTION | traffic on";
             let argument = entry.expect_argument(SYNTAX)?;
             let request = |scope| Instruction::parse(argument, entry.line, Place::Button, scope);
             match entry.keyword {
-                "label" => rule.labels.push(argument.to_owned()),
                 "traffic" if argument == "on" => rule.needs_traffic = true,
                 "before" => rule.before.push(request(&mut before)?),
                 "after" => rule.after.push(request(&mut after)?),
@@ -53,29 +48,40 @@ impl ControlRule {
                     let until = Scope::default().predicate(argument).map_err(|kind| entry.error(kind))?;
                     set_once(&mut rule.until, until, entry)?;
                 }
-                _ => return Err(entry.unknown_keyword(&["label", "before", "until", "after", "traffic on"])),
+                _ => return Err(entry.unknown_keyword(&["before", "until", "after", "traffic on"])),
             }
         }
-        if rule.ids.is_empty() || (rule.ids.len() > 1 && !rule.labels.is_empty()) {
+        if rule.ids.is_empty() {
             return Err(block.error(LessonErrorKind::Syntax("control ID")));
         }
         Ok(rule)
     }
 }
 
-/// Unless one of the `rules` gives a control an id, that is its setting's key, or else its English label.
-pub(super) fn control_id<'a>(control: &Control, mut rules: impl Iterator<Item = &'a ControlRule>) -> String {
-    let label = control.label.get(Lang::En);
-    let rule = rules.find(|rule| rule.labels.iter().any(|it| it == label));
-    let key = control.setting_key().filter(|_| !matches!(control.kind, ControlKind::Switch(_)));
-    rule.and_then(|rule| rule.ids.first().cloned()).unwrap_or_else(|| to_id(key.unwrap_or(label)))
+/// Returns the ids of the session's controls, in order. They do not depend on the cursor.
+pub fn control_ids(session: &Session) -> Vec<String> {
+    initial_controls(session).iter().map(|control| control.id.to_owned()).collect()
 }
 
-/// Joins the words of a label or a key with hyphens, without a label's articles or a key's unit.
-pub fn to_id(text: &str) -> String {
-    let text = text.to_ascii_lowercase().replace(" a ", " ");
-    let words = text.split(|ch: char| !ch.is_alphanumeric());
-    Vec::from_iter(words.filter(|word| !["", "an", "the", "us", "ppm"].contains(word))).join("-")
+/// Returns the ids of the buttons at the session's cursor, and of the repairs into which they turn.
+pub(crate) fn button_ids(session: &Session) -> Vec<String> {
+    let mut ids = Vec::new();
+    for control in reachable_controls(session) {
+        let id = control.id.to_owned();
+        if matches!(control.kind, ControlKind::Button(_)) && !ids.contains(&id) {
+            ids.push(id);
+        }
+    }
+    ids
+}
+
+/// Returns the index, among the lab's controls at the cursor, of the button with this id.
+pub(super) fn find_button(session: &Session, id: &str) -> Result<usize, LessonErrorKind> {
+    let controls = lab_controls(session, session.world()).into_iter().enumerate();
+    let buttons = controls.filter(|(_, control)| matches!(control.kind, ControlKind::Button(_)));
+    let (indices, ids): (Vec<_>, Vec<_>) =
+        buttons.map(|(index, control)| (index, control.id.to_owned())).unzip();
+    Ok(indices[find_button_id(id, &ids)?])
 }
 
 /// Returns the lab's controls in a state of the session's run.

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use faultscope_framework::phrases;
-use faultscope_framework::run::move_log::{Move, MoveKind, VARIANT_KEY};
+use faultscope_framework::run::move_log::{Move, MoveKind, PressedButton, VARIANT_KEY};
 use faultscope_framework::run::session::{Session, join_moves};
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_list, format_percent};
@@ -231,7 +231,7 @@ pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &Mov
                 label = forecast.session().template(button.get(lang), lang)
             )
         }
-        MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
+        MoveKind::Actions(actions, Some(button)) if button.id == Control::HEAL_ID && actions.len() > 1 => {
             let has = |is_match: fn(&Action) -> bool| actions.iter().any(|it| is_match(&it.action));
             let repairs = [
                 (has(|it| !matches!(it, Action::Restore | Action::Release(_))), strings::NARRATOR_HEALED),
@@ -242,7 +242,7 @@ pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &Mov
             fill!(strings::NARRATOR_ACTED, lang, moves = join_moves(&Vec::from_iter(made), lang))
         }
         // A button's label says more than the command that it sends.
-        MoveKind::Actions(actions, Some(label))
+        MoveKind::Actions(actions, Some(PressedButton { label, .. }))
             if actions.len() > MAX_LISTED_ACTIONS || has_command(actions) =>
         {
             fill!(strings::NARRATOR_PRESSED, lang, label = template(label))

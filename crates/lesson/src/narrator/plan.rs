@@ -5,14 +5,14 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::move_log::{MoveKind, MoveLog};
+use faultscope_framework::run::move_log::{MoveKind, MoveLog, PressedButton};
 use faultscope_framework::run::predicate::{Predicate, PredicateMatcher};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::{LocalizedString, LocalizedText};
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_sim::{Action, World};
 
-use super::control::{ControlRule, lab_controls};
+use super::control::{ControlRule, find_button, lab_controls};
 use super::{Script, Story, Traffic};
 use crate::moves::{Actor, Instruction, InstructionKind};
 use crate::{LessonError, LessonErrorKind};
@@ -27,8 +27,8 @@ pub struct PlannedMove {
     pub position: CursorPosition,
     /// The actions, of which there is at least one.
     pub actions: Vec<Action>,
-    /// The label of the lab's button that has these actions, if any.
-    pub label: Option<LocalizedText>,
+    /// The lab's button that has these actions, if any.
+    pub pressed: Option<PressedButton>,
     /// Whether this is what the reader asked for, rather than a request that goes with it.
     pub is_chosen: bool,
     /// Whether such a request comes after what the reader asked for.
@@ -40,7 +40,7 @@ pub struct PlannedMove {
 impl PlannedMove {
     /// Returns the move for the log of `session`, which has just applied the actions.
     pub fn kind(&self, session: &Session) -> MoveKind {
-        match MoveKind::latest_actions(self.actions.len(), self.label, session) {
+        match MoveKind::latest_actions(self.actions.len(), self.pressed, session) {
             MoveKind::Actions(actions, _) if !self.is_chosen => MoveKind::Automatic {
                 actions,
                 follows_fault: self.follows_fault,
@@ -64,8 +64,8 @@ pub(crate) fn actions_of(control: Option<Control>) -> Vec<Action> {
 
 impl Script {
     fn button_rule<'a>(&'a self, session: &'a Session, index: usize) -> Option<&'a ControlRule> {
-        let id = self.control_id(session, lab_controls(session, session.world()).get(index)?);
-        self.control_rules(session).find(|rule| rule.ids.contains(&id))
+        let id = lab_controls(session, session.world()).get(index)?.id;
+        self.control_rules(session).find(|rule| rule.ids.iter().any(|it| it == id))
     }
 
     /// Returns the switch that a press of the lab's button at `index` must first turn on, if any.
@@ -77,12 +77,12 @@ impl Script {
     /// Returns the one move of a press of the lab's button at `index`, without any request, or `None` if it is refused.
     pub fn plain_press(&self, session: &Session, index: usize) -> Option<PlannedMove> {
         let (position, mut ready) = (self.press_position(session, index)?, session.fork());
-        let label = lab_controls(session, session.world()).get(index).map(|it| it.label);
+        let pressed = lab_controls(session, session.world()).get(index).map(PressedButton::from);
         ready.go_to(position, u64::MAX);
         Some(PlannedMove {
             position,
             actions: buttons::actions(&ready, ready.state(), index),
-            label,
+            pressed,
             is_chosen: true,
             follows_fault: false,
             button: LocalizedString::default(),
@@ -204,13 +204,13 @@ impl Actor for Planner<'_> {
     fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
         let (position, kind) = (self.session.cursor_position(), ControlKind::Button(actions.to_vec()));
         let controls = lab_controls(&self.session, self.session.world());
-        let label = controls.iter().find(|it| it.kind == kind).map(|it| it.label);
+        let pressed = controls.iter().find(|it| it.kind == kind).map(PressedButton::from);
         self.session.apply_actions(actions).map_err(LessonErrorKind::Run)?;
         let follows_fault = self.moves.iter().any(|it| it.is_chosen);
         self.moves.push(PlannedMove {
             position,
             actions: actions.to_vec(),
-            label,
+            pressed,
             is_chosen: false,
             follows_fault,
             button: self.button.clone(),
@@ -240,7 +240,7 @@ impl Actor for Planner<'_> {
     }
 
     fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
-        let index = self.script.find_button(&self.session, id)?;
+        let index = find_button(&self.session, id)?;
         let Some(position) = self.script.press_position(&self.session, index) else {
             return Err(LessonErrorKind::Refused(format!("“{id}” cannot act now")));
         };

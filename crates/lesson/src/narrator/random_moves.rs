@@ -6,16 +6,15 @@ use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, KeyedRandom, Status};
 
-use super::script::Script;
 use crate::moves::{Instruction, InstructionKind, has_effect};
 
 /// Returns the uses of the lab's controls: each button and option, and the ends of each slider.
-pub(super) fn control_moves(script: &Script, session: &Session) -> Vec<Instruction> {
+pub(super) fn control_moves(session: &Session) -> Vec<Instruction> {
     let set = |key: &str, value: &dyn ToString| {
         Instruction::from(InstructionKind::Set(key.to_owned(), value.to_string()))
     };
     let uses = |control: Control| match control.kind {
-        ControlKind::Button(_) => vec![InstructionKind::Press(script.control_id(session, &control)).into()],
+        ControlKind::Button(_) => vec![InstructionKind::Press(control.id.to_owned()).into()],
         ControlKind::Slider { key, stops } => {
             stops.first().into_iter().chain(stops.last()).map(|stop| set(key, stop)).collect()
         }
@@ -88,12 +87,12 @@ fn partitions(session: &Session) -> Vec<Action> {
 
 /// Draws move number `index` of the game `seed`. The kinds are drawn first, so that a lab with many messages still has
 /// its buttons pressed.
-pub(super) fn draw(script: &Script, session: &Session, seed: u64, index: u64) -> Option<Instruction> {
+pub(super) fn draw(session: &Session, seed: u64, index: u64) -> Option<Instruction> {
     let acts = |actions: Vec<Action>| -> Vec<Instruction> {
         actions.iter().filter(|action| has_effect(action, session.world())).map(Instruction::act).collect()
     };
     let kinds = [
-        (4, control_moves(script, session)),
+        (4, control_moves(session)),
         (3, acts(node_moves(session))),
         (3, acts(session.world().repair_actions())),
         (2, acts(rare_faults(session))),

@@ -4,16 +4,15 @@ use std::sync::LazyLock;
 
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
-use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::open_error::OpenError;
 use faultscope_sim::RunSpec;
 
 use super::condition::{Line, Role, parse_conditions};
-use super::control::{ControlRule, control_id, initial_controls, lab_controls, reachable_controls};
+use super::control::ControlRule;
 use super::words::{self, Alternative, Words};
 use crate::condition::Condition;
-use crate::moves::{Instruction, Place, find_button_id};
+use crate::moves::{Instruction, Place};
 use crate::scope::Scope;
 use crate::syntax::{EntryExt, Translations, set_once};
 use crate::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
@@ -122,37 +121,6 @@ impl Script {
         session: &Session,
     ) -> impl Iterator<Item = &'a ControlRule> + use<'a> {
         self.sections_for(session.variant().info().id).flat_map(|section| &section.controls)
-    }
-
-    /// Returns the id by which a block names one of the session's controls.
-    pub(crate) fn control_id(&self, session: &Session, control: &Control) -> String {
-        control_id(control, self.control_rules(session))
-    }
-
-    /// Returns the ids of the session's controls, in order. They do not depend on the cursor.
-    pub fn control_ids(&self, session: &Session) -> Vec<String> {
-        initial_controls(session).iter().map(|control| self.control_id(session, control)).collect()
-    }
-
-    /// Returns the ids of the buttons at the session's cursor, and of the repairs into which they turn.
-    pub(crate) fn button_ids(&self, session: &Session) -> Vec<String> {
-        let mut ids = Vec::new();
-        for control in reachable_controls(session) {
-            let id = self.control_id(session, &control);
-            if matches!(control.kind, ControlKind::Button(_)) && !ids.contains(&id) {
-                ids.push(id);
-            }
-        }
-        ids
-    }
-
-    /// Returns the index, among the lab's controls at the cursor, of the button with this id.
-    pub(crate) fn find_button(&self, session: &Session, id: &str) -> Result<usize, LessonErrorKind> {
-        let controls = lab_controls(session, session.world()).into_iter().enumerate();
-        let buttons = controls.filter(|(_, control)| matches!(control.kind, ControlKind::Button(_)));
-        let (indices, ids): (Vec<_>, Vec<_>) =
-            buttons.map(|(index, control)| (index, self.control_id(session, &control))).unzip();
-        Ok(indices[find_button_id(id, &ids)?])
     }
 
     /// Returns the lines with this role for the session's variant, in order.

@@ -41,8 +41,8 @@ impl LabView for BallModel {
         let holders = players.filter(|(_, player)| player.has_ball);
         let holder = holders.max_by_key(|(_, player)| player.caught).map(|(id, _)| id);
         vec![
-            Control::crash(strings::CRASH_HOLDER, &world, holder),
-            Control::partition(strings::ISOLATE_HOLDER, &world, Vec::from_iter(holder)),
+            Control::crash("crash-holder", strings::CRASH_HOLDER, &world, holder),
+            Control::partition("isolate-holder", strings::ISOLATE_HOLDER, &world, Vec::from_iter(holder)),
             Control::heal(&world),
         ]
     }

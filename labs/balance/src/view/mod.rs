@@ -217,27 +217,31 @@ impl LabView for BalanceModel {
             Some(Balance::Client(client)) => u64::from(client.rate),
             _ => 0,
         };
-        let set_rate = |label, new_rate: u64| {
+        let set_rate = |id, label, new_rate: u64| {
             let client = client.map(|node| node.id).filter(|_| new_rate != rate);
-            Control::command(label, &world, client, &format!("rate.{new_rate}"))
+            Control::command(id, label, &world, client, &format!("rate.{new_rate}"))
         };
         let server = world.servers().find(|node| node.role() == SERVER && node.status == NodeStatus::Up);
         let [first, second] = match settings.read(setting::LIMITER) {
             Some(_) => limiter_controls(world, settings),
             None if !settings.read(setting::AUTOMATIC) => {
-                let send =
-                    |label, command| Control::command(label, &world, client.map(|node| node.id), command);
-                [send(command::GET.title, "get.usual"), send(strings::SEND_BURST, "burst.30")]
+                let send = |id, label, command| {
+                    Control::command(id, label, &world, client.map(|node| node.id), command)
+                };
+                [
+                    send("send-request", command::GET.title, "get.usual"),
+                    send("send-burst", strings::SEND_BURST, "burst.30"),
+                ]
             }
             None => [
-                set_rate(strings::INCREASE_LOAD, (rate + LOAD_STEP).min(MAX_LOAD)),
-                set_rate(strings::REDUCE_LOAD, rate.saturating_sub(LOAD_STEP)),
+                set_rate("increase-load", strings::INCREASE_LOAD, (rate + LOAD_STEP).min(MAX_LOAD)),
+                set_rate("reduce-load", strings::REDUCE_LOAD, rate.saturating_sub(LOAD_STEP)),
             ],
         };
         vec![
             first,
             second,
-            Control::crash(strings::CRASH_SERVER, &world, server.map(|node| node.id)),
+            Control::crash("crash-server", strings::CRASH_SERVER, &world, server.map(|node| node.id)),
             heal_control(world),
         ]
     }
@@ -264,7 +268,7 @@ fn heal_control(world: World<'_>) -> Control {
         |node| matches!(node.machine(), Some(Balance::Server(server)) if server.hangs || server.fails),
     );
     let repairs = faulty.map(|node| Action::command(node.id, "answer.normally"));
-    Control::button(Control::HEAL_LABEL, world.repair_actions().into_iter().chain(repairs))
+    Control::heal_with(world.repair_actions().into_iter().chain(repairs))
 }
 
 /// Returns the buttons that send more requests than a full bucket admits, and that change to the other limiter.
@@ -276,8 +280,14 @@ fn limiter_controls(world: World<'_>, settings: &Settings) -> [Control; 2] {
         _ => "limit.fixed-window",
     };
     [
-        Control::command(strings::SEND_BURST, &world, client, &format!("burst.{count}")),
-        Control::command(strings::SWITCH_LIMITER, &world, balancer.map(|(id, _)| id), switch),
+        Control::command("send-burst", strings::SEND_BURST, &world, client, &format!("burst.{count}")),
+        Control::command(
+            "switch-limiter",
+            strings::SWITCH_LIMITER,
+            &world,
+            balancer.map(|(id, _)| id),
+            switch,
+        ),
     ]
 }
 

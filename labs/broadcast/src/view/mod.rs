@@ -130,9 +130,9 @@ impl LabView for BroadcastModel {
                 by_us: (last_us - message.arrives_us).saturating_mul(2),
             });
         vec![
-            Control::switch(strings::CONTROL_ORDER, orders),
-            Control::button(strings::CONTROL_REVERSE, reversal),
-            Control::button(strings::CONTROL_LOSE, slowest),
+            Control::switch("order", strings::CONTROL_ORDER, orders),
+            Control::button("reverse-arrivals", strings::CONTROL_REVERSE, reversal),
+            Control::button("lose-message", strings::CONTROL_LOSE, slowest),
             Control::heal(&world),
         ]
     }

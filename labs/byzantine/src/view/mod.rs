@@ -102,10 +102,10 @@ impl LabView for GeneralsModel {
         ];
         let again = Situation::new(world).map(|situation| parts::send_again(situation, None));
         vec![
-            Control::switch(strings::CONTROL_GENERALS, counts),
-            Control::switch(strings::CONTROL_ROLE, roles),
-            Control::switch(strings::CONTROL_ORDERS, kinds),
-            Control::button(strings::CONTROL_SEND_AGAIN, again.unwrap_or_default()),
+            Control::switch("generals", strings::CONTROL_GENERALS, counts),
+            Control::switch("role", strings::CONTROL_ROLE, roles),
+            Control::switch("orders", strings::CONTROL_ORDERS, kinds),
+            Control::button("send-again", strings::CONTROL_SEND_AGAIN, again.unwrap_or_default()),
             Control::heal(&world),
         ]
     }

@@ -104,11 +104,11 @@ impl LabView for CacheModel {
         vec![
             strategy_switch(params),
             workload_switch(params),
-            Control::command(text::EVICT, &world, Some(CACHE), command_name::EVICT),
+            Control::command("evict", text::EVICT, &world, Some(CACHE), command_name::EVICT),
             match writer {
                 _ if heal.kind != ControlKind::Button(Vec::new()) => heal,
-                Some(_) => Control::crash(text::CRASH_WRITER, &world, writer),
-                None => Control::crash(text::CRASH_CACHE, &world, Some(CACHE)),
+                Some(_) => Control::crash("crash-writer", text::CRASH_WRITER, &world, writer),
+                None => Control::crash("crash-cache", text::CRASH_CACHE, &world, Some(CACHE)),
             },
         ]
     }
@@ -122,7 +122,7 @@ fn strategy_switch(params: &Params) -> Control {
         (text::LOG_AND_LEASES, Strategy::LogLease),
     ];
     let option = |(label, it): (_, Strategy)| (label, Interaction::Variant(it.id()), it == params.strategy);
-    Control::switch(text::STRATEGY, strategies.map(option))
+    Control::switch("strategy", text::STRATEGY, strategies.map(option))
 }
 
 fn workload_switch(params: &Params) -> Control {
@@ -135,5 +135,5 @@ fn workload_switch(params: &Params) -> Control {
     let option = |(label, id, it): (_, &str, _)| {
         (label, Interaction::Set(setting::WORKLOAD.key, id.to_owned()), it == params.workload)
     };
-    Control::switch(text::TRAFFIC, workloads.map(option))
+    Control::switch("workload", text::TRAFFIC, workloads.map(option))
 }

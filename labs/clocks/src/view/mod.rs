@@ -122,15 +122,20 @@ impl LabView for LogicalModel {
             (strings::HYBRID, variant::HYBRID.id, ClockKind::Hybrid),
             (strings::WALL, variant::WALL_CLOCK.id, ClockKind::Wall),
         ];
-        let toggle = |label, key, [on, off]: [&str; 2], is_on: bool| {
+        let toggle = |id, label, key, [on, off]: [&str; 2], is_on: bool| {
             let set = |value: &str| Interaction::Set(key, value.to_owned());
-            Control::switch(label, [(strings::ON, set(on), is_on), (strings::OFF, set(off), !is_on)])
+            Control::switch(id, label, [(strings::ON, set(on), is_on), (strings::OFF, set(off), !is_on)])
         };
         let (node, rules) = (NodeId::server(1), settings.disabled_rule_mask());
         let fault = if is_physical(self.clock) {
-            Control::button(strings::CONTROL_STEP, [Action::StepClock { node, by_us: 50_000 }])
+            Control::button(
+                "advance-clock",
+                strings::CONTROL_STEP,
+                [Action::StepClock { node, by_us: 50_000 }],
+            )
         } else {
             toggle(
+                "take-max",
                 strings::CONTROL_MAXIMUM,
                 DISABLED_RULES_KEY,
                 ["none", "maximum"],
@@ -139,17 +144,19 @@ impl LabView for LogicalModel {
         };
         vec![
             Control::switch(
+                "clock",
                 strings::CONTROL_CLOCK,
                 clocks.map(|(label, id, clock)| (label, Interaction::Variant(id), clock == self.clock)),
             ),
             fault,
             toggle(
+                "traffic",
                 strings::CONTROL_AUTOMATIC,
                 setting::AUTOMATIC.key,
                 ["on", "off"],
                 settings.read(setting::AUTOMATIC),
             ),
-            Control::command(strings::CONTROL_SEND, &world, Some(node), "send.n2"),
+            Control::command("send", strings::CONTROL_SEND, &world, Some(node), "send.n2"),
             Control::heal(&world),
         ]
     }

@@ -412,9 +412,9 @@ impl LabView for CommitModel {
         // A refusal shows only in a transfer, so its button starts one.
         let refused_transfer = command_at(NodeId::server(3), command_name::REFUSE).zip(transfer.clone());
         vec![
-            Control::button(start, transfer),
-            Control::crash(strings::CONTROL_CRASH, &world, Some(NodeId::server(1))),
-            Control::button(refuse, refused_transfer.into_iter().flat_map(<[Action; 2]>::from)),
+            Control::button("transfer", start, transfer),
+            Control::crash("crash-coordinator", strings::CONTROL_CRASH, &world, Some(NodeId::server(1))),
+            Control::button("vote-no", refuse, refused_transfer.into_iter().flat_map(<[Action; 2]>::from)),
             Control::heal(&world),
         ]
     }

@@ -33,9 +33,9 @@ pub(super) fn controls(world: World<'_>, settings: &Settings, data_type: DataTyp
     let connection = if world.servers().any(|node| node.status != Status::Up) {
         Control::heal(&world)
     } else if world.partitions().is_empty() {
-        Control::button(text::DISCONNECT, [disconnect(REPLICAS[2])])
+        Control::button("disconnect", text::DISCONNECT, [disconnect(REPLICAS[2])])
     } else {
-        Control::button(text::RECONNECT, [Action::Heal])
+        Control::button("reconnect", text::RECONNECT, [Action::Heal])
     };
     let kinds = KINDS.map(|(label, id, kind)| (label, Interaction::Variant(id), kind == data_type.kind()));
     let rules = MERGE_RULES.iter().filter(|(.., other)| other.kind() == data_type.kind());
@@ -49,10 +49,14 @@ pub(super) fn controls(world: World<'_>, settings: &Settings, data_type: DataTyp
         .max_by_key(|message| (!matches!(message.body, Message::Gossip { .. }), message.id));
     vec![
         connection,
-        Control::switch(text::DATA_TYPE, kinds),
-        Control::switch(text::MERGE_BY, rules),
+        Control::switch("type", text::DATA_TYPE, kinds),
+        Control::switch("merge-by", text::MERGE_BY, rules),
         rule_switch(settings, data_type).unwrap_or_else(|| {
-            Control::button(text::DUPLICATE, update.map(|message| Action::Duplicate(message.message_id())))
+            Control::button(
+                "send-twice",
+                text::DUPLICATE,
+                update.map(|message| Action::Duplicate(message.message_id())),
+            )
         }),
     ]
 }
@@ -60,17 +64,18 @@ pub(super) fn controls(world: World<'_>, settings: &Settings, data_type: DataTyp
 /// Returns a switch for the rule on which the type's merge depends, in a run without automatic edits. A lesson can hand
 /// it over because it changes a setting, whereas the other switches change the variant.
 fn rule_switch(settings: &Settings, data_type: DataType) -> Option<Control> {
-    let (label, rule) = match data_type {
+    let (id, label, rule) = match data_type {
         _ if settings.read(setting::AUTOMATIC) => return None,
-        DataType::OrSet => (text::TOMBSTONES, Rule::Tombstones),
-        DataType::Counter => (text::ENTRIES, Rule::ReplicaEntries),
-        DataType::LwwRegister => (text::TIE_BREAK, Rule::TieBreak),
-        DataType::Text => (text::IDS, Rule::CharacterIds),
+        DataType::OrSet => ("tombstones", text::TOMBSTONES, Rule::Tombstones),
+        DataType::Counter => ("entries", text::ENTRIES, Rule::ReplicaEntries),
+        DataType::LwwRegister => ("tie-break", text::TIE_BREAK, Rule::TieBreak),
+        DataType::Text => ("ids", text::IDS, Rule::CharacterIds),
         _ => return None,
     };
     let is_on = settings.disabled_rule_mask().is_enabled(rule as u8);
     let without = |id: &str| Interaction::Set(DISABLED_RULES_KEY, id.to_owned());
     Some(Control::switch(
+        id,
         label,
         [(text::ON, without("none"), is_on), (text::OFF, without(rule.id()), !is_on)],
     ))

@@ -98,9 +98,9 @@ impl LabView for DetectorModel {
         // Only a ping can be answered by the kernel, so only there does a hang differ from a freeze.
         let stall = match world.params().map(|params| params.method) {
             Some(DetectionMethod::Ping) => {
-                Control::command(strings::HANG_MEMBER, &world, target, command_name::HANG)
+                Control::command("freeze-member", strings::HANG_MEMBER, &world, target, command_name::HANG)
             }
-            _ => Control::button(strings::FREEZE_MEMBER, target.map(Action::Pause)),
+            _ => Control::button("freeze-member", strings::FREEZE_MEMBER, target.map(Action::Pause)),
         };
         let members = world.servers().filter_map(|node| Some((node.id, node.machine()?)));
         let repairs = members.flat_map(|(id, member)| {
@@ -109,9 +109,14 @@ impl LabView for DetectorModel {
                 .filter_map(move |(is_needed, command)| is_needed.then_some((id, command)))
         });
         vec![
-            Control::crash(strings::CRASH_MEMBER, &world, target),
+            Control::crash("crash-member", strings::CRASH_MEMBER, &world, target),
             stall,
-            Control::partition(strings::ISOLATE_MEMBER, &world, target.into_iter().collect()),
+            Control::partition(
+                "isolate-member",
+                strings::ISOLATE_MEMBER,
+                &world,
+                target.into_iter().collect(),
+            ),
             heal(&world, repairs),
         ]
     }

@@ -176,13 +176,23 @@ impl LabView for ElectionModel {
         // After healing, a ring stays without a leader until a node that knows the latest epoch starts an election.
         let third = if algorithm == Algorithm::Ring {
             let starter = running().max_by_key(|node| leader_view(*node).map(|view| view.epoch));
-            Control::command(strings::START_ELECTION, &world, starter.map(|node| node.id), "elect")
+            Control::command(
+                "start-election",
+                strings::START_ELECTION,
+                &world,
+                starter.map(|node| node.id),
+                "elect",
+            )
         } else {
-            Control::button(strings::FREEZE_LEADER, leader.filter(|&id| is_running(id)).map(Action::Pause))
+            Control::button(
+                "freeze-leader",
+                strings::FREEZE_LEADER,
+                leader.filter(|&id| is_running(id)).map(Action::Pause),
+            )
         };
         vec![
-            Control::crash(strings::CRASH_LEADER, &world, leader),
-            Control::partition(strings::PARTITION_NETWORK, &world, side),
+            Control::crash("crash-leader", strings::CRASH_LEADER, &world, leader),
+            Control::partition("partition", strings::PARTITION_NETWORK, &world, side),
             third,
             Control::heal(&world),
         ]

@@ -206,9 +206,15 @@ impl LabView for FailoverModel {
             std::iter::once(site).chain(world.clients().next().map(|client| client.id)).collect()
         });
         vec![
-            Control::crash(strings::CRASH_ACTIVE, &world, active),
-            Control::partition(strings::PARTITION_NETWORK, &world, isolated),
-            Control::command(strings::SWITCH_MANUALLY, &world, standby.or(lone_site), "activate"),
+            Control::crash("crash-active", strings::CRASH_ACTIVE, &world, active),
+            Control::partition("partition", strings::PARTITION_NETWORK, &world, isolated),
+            Control::command(
+                "fail-over",
+                strings::SWITCH_MANUALLY,
+                &world,
+                standby.or(lone_site),
+                "activate",
+            ),
             Control::heal(&world),
         ]
     }

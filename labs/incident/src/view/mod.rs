@@ -156,10 +156,16 @@ impl LabView for IncidentModel {
             live().filter(|node| matches!(node.machine(), Some(IncidentNode::Host(host)) if host.hangs));
         let reboots = hung.flat_map(|node| [Action::crash(node.id), Action::Restart(node.id)]);
         vec![
-            Control::crash(strings::CRASH_SHOP, &world, first(Service::Shop)),
-            Control::command(strings::HANG_STOCK, &world, first(Service::Stock), command_name::HANG),
-            Control::button(strings::CRASH_MACHINE, crashes),
-            Control::button(Control::HEAL_LABEL, world.repair_actions().into_iter().chain(reboots)),
+            Control::crash("crash-shop", strings::CRASH_SHOP, &world, first(Service::Shop)),
+            Control::command(
+                "hang-stock",
+                strings::HANG_STOCK,
+                &world,
+                first(Service::Stock),
+                command_name::HANG,
+            ),
+            Control::button("crash-machine", strings::CRASH_MACHINE, crashes),
+            Control::heal_with(world.repair_actions().into_iter().chain(reboots)),
         ]
     }
 }

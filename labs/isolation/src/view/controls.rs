@@ -18,8 +18,8 @@ pub(super) fn below_diagram(world: World<'_>, settings: &Settings) -> Vec<Contro
     vec![
         level_switch(params, settings),
         lesson_switch(params, settings),
-        Control { label: text::SCHEDULE, kind: ControlKind::TextField(setting::SCHEDULE.key) },
-        if is_healthy { Control::crash(text::CRASH, &world, Some(DATABASE)) } else { heal },
+        Control::text_field("schedule", text::SCHEDULE, setting::SCHEDULE.key),
+        if is_healthy { Control::crash("crash-database", text::CRASH, &world, Some(DATABASE)) } else { heal },
     ]
 }
 
@@ -32,6 +32,7 @@ fn level_switch(params: &Params, settings: &Settings) -> Control {
             (label, Interaction::Set(key, value.to_owned()), level == params.level)
         };
         return Control::switch(
+            "database",
             text::DATABASE,
             [
                 option(text::MYSQL, "off", Level::MysqlRepeatableRead),
@@ -47,6 +48,7 @@ fn level_switch(params: &Params, settings: &Settings) -> Control {
     ];
     let is_in_use = |level| level == params.level && params.without.0 == 0;
     Control::switch(
+        "isolation",
         text::LEVEL,
         levels.map(|(label, id, level)| (label, Interaction::Variant(id), is_in_use(level))),
     )
@@ -58,6 +60,7 @@ fn lesson_switch(params: &Params, settings: &Settings) -> Control {
     if !typed.is_empty() {
         let set = |text| Interaction::Set(setting::SCHEDULE.key, text_setting::encode(text));
         return Control::switch(
+            "scenario",
             text::STORY,
             [(text::STORY_BUILT_IN, set(""), false), (text::STORY_TYPED, set(typed), true)],
         );
@@ -69,6 +72,7 @@ fn lesson_switch(params: &Params, settings: &Settings) -> Control {
     ];
     let choose = |id: &str| Interaction::Set(setting::SCENARIO.key, id.to_owned());
     Control::switch(
+        "scenario",
         text::STORY,
         stories.map(|(label, id, story)| (label, choose(id), story == params.scenario)),
     )

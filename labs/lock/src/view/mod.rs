@@ -209,9 +209,9 @@ impl LabView for LockModel {
             _ => (strings::FREEZE_HOLDER, strings::CRASH_HOLDER),
         };
         vec![
-            Control::request(strings::INCREMENT, &world, least_busy, "increment"),
-            Control::button(freeze, holder.map(Action::Pause)),
-            Control::crash(crash, &world, holder),
+            Control::request("increment", strings::INCREMENT, &world, least_busy, "increment"),
+            Control::button("freeze-holder", freeze, holder.map(Action::Pause)),
+            Control::crash("crash-holder", crash, &world, holder),
             Control::heal(&world),
         ]
     }

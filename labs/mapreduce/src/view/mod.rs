@@ -8,7 +8,6 @@ mod machines;
 mod shuffle;
 mod tasks;
 
-use faultscope_lab::control::ControlKind;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, MapReduce, Message, OutputDestination, Rule};
 
@@ -163,10 +162,16 @@ impl LabView for MapReduceModel {
         };
         let victim = world.servers().filter_map(work_held).max().map(|(_, id)| id);
         vec![
-            Control::command(command::COUNT.title, &world, Some(query::MASTER), command_name::COUNT),
-            Control::crash(strings::CRASH_WORKER, &world, victim),
+            Control::command(
+                "run-job",
+                command::COUNT.title,
+                &world,
+                Some(query::MASTER),
+                command_name::COUNT,
+            ),
+            Control::crash("crash-worker", strings::CRASH_WORKER, &world, victim),
             Control::heal(&world),
-            Control { label: setting::TEXT.title, kind: ControlKind::TextField(setting::TEXT.key) },
+            Control::text_field("text", setting::TEXT.title, setting::TEXT.key),
         ]
     }
 

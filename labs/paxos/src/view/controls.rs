@@ -11,7 +11,7 @@ pub(crate) fn running(world: &faultscope_sim::World, role: u8) -> impl Iterator<
 }
 
 pub(crate) fn crash_acceptor(world: &faultscope_sim::World) -> Control {
-    Control::crash(strings::CRASH_ACCEPTOR, world, running(world, ACCEPTOR).last())
+    Control::crash("crash-acceptor", strings::CRASH_ACCEPTOR, world, running(world, ACCEPTOR).last())
 }
 
 /// Returns the numbers of running `proposers` and `acceptors`, and whether the latter are a majority. It adds:

@@ -163,8 +163,8 @@ impl LabView for PaxosModel {
         };
         let proposer = running(&world, PROPOSER).find(is_busy).or_else(|| running(&world, PROPOSER).next());
         vec![
-            Control::button(strings::PROPOSE_TWO_VALUES, proposals),
-            Control::crash(strings::CRASH_PROPOSER, &world, proposer),
+            Control::button("propose", strings::PROPOSE_TWO_VALUES, proposals),
+            Control::crash("crash-proposer", strings::CRASH_PROPOSER, &world, proposer),
             crash_acceptor(&world),
             Control::heal(&world),
         ]

@@ -119,6 +119,10 @@ impl LabView for ChallengeModel {
         let can_isolate = !others.is_empty() && world.partitions().is_empty();
         let isolate = Action::Partition { from: vec![first], to: others, one_way: false };
         let client = world.clients().find(|client| client.status == Status::Up).map(|client| client.id);
+        let [request_id, isolate_id, crash_id] = match uses_stdio(settings) {
+            true => ["ask-n0", "isolate-n0", "crash-n0"],
+            false => ["request", "isolate-server", "crash-server"],
+        };
         let [request_label, isolate_label, crash_label] = match uses_stdio(settings) {
             true => [
                 strings::CONTROL_REQUEST_BINARY,
@@ -128,9 +132,9 @@ impl LabView for ChallengeModel {
             false => [strings::CONTROL_REQUEST, strings::CONTROL_ISOLATE, strings::CONTROL_CRASH],
         };
         vec![
-            Control::command(request_label, &world, client, request),
-            Control::button(isolate_label, can_isolate.then_some(isolate)),
-            Control::crash(crash_label, &world, Some(first)),
+            Control::command(request_id, request_label, &world, client, request),
+            Control::button(isolate_id, isolate_label, can_isolate.then_some(isolate)),
+            Control::crash(crash_id, crash_label, &world, Some(first)),
             Control::heal(&world),
         ]
     }

@@ -314,5 +314,5 @@ pub(super) fn controls(world: World<'_>) -> Vec<Control> {
         _ => (shared::SEND_WRITE, format!("write.{server}.0.{MAX_VALUE}")),
     };
     let client = world.clients().find(|client| client.status == Status::Up).map(|client| client.id);
-    raft_diagram::controls(&world, leader, Control::command(label, &world, client, &command))
+    raft_diagram::controls(&world, leader, Control::command("request", label, &world, client, &command))
 }

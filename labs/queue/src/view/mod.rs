@@ -189,13 +189,18 @@ impl LabView for QueueModel {
             leaders.iter().filter_map(|it| it.log.iter_from(0).rfind(|(_, record)| record.is_data()));
         let value = newest.map(|(_, record)| u64::from(record.value)).max().unwrap_or(0) % MAX_VALUE + 1;
         vec![
-            Control::command(strings::SEND_RECORD, &world, producer, &format!("send.{value}.1")),
+            Control::command("send", strings::SEND_RECORD, &world, producer, &format!("send.{value}.1")),
             // Without a workload, consumers poll only on command.
             match settings.read(setting::SENDS) {
-                0 => Control::command(strings::POLL, &world, consumer, command_name::POLL),
-                _ => Control::crash(strings::CRASH_CONSUMER, &world, consumer),
+                0 => Control::command("poll", strings::POLL, &world, consumer, command_name::POLL),
+                _ => Control::crash("crash-consumer", strings::CRASH_CONSUMER, &world, consumer),
             },
-            Control::crash(strings::CRASH_LEADER, &world, leaders.first().and_then(|replica| replica.leader)),
+            Control::crash(
+                "crash-leader",
+                strings::CRASH_LEADER,
+                &world,
+                leaders.first().and_then(|replica| replica.leader),
+            ),
             Control::heal(&world),
         ]
     }

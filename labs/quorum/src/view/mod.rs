@@ -177,14 +177,20 @@ impl LabView for QuorumModel {
         let sizes = 1..=u64::from(settings.read(setting::REPLICAS));
         vec![
             Control::command(
+                "write",
                 strings::SEND_WRITE,
                 &world,
                 client(1),
                 &format!("write.1.{}", highest % MAX_VALUE + 1),
             ),
-            Control::command(strings::SEND_READ, &world, client(2).or(client(1)), "read.1"),
-            Control::slider(strings::WRITE_QUORUM_SIZE, setting::WRITE_QUORUM.key, sizes.clone()),
-            Control::slider(strings::READ_QUORUM_SIZE, setting::READ_QUORUM.key, sizes),
+            Control::command("read", strings::SEND_READ, &world, client(2).or(client(1)), "read.1"),
+            Control::slider(
+                "write-quorum",
+                strings::WRITE_QUORUM_SIZE,
+                setting::WRITE_QUORUM.key,
+                sizes.clone(),
+            ),
+            Control::slider("read-quorum", strings::READ_QUORUM_SIZE, setting::READ_QUORUM.key, sizes),
             Control::heal(&world),
         ]
     }

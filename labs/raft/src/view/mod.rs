@@ -155,7 +155,7 @@ impl LabView for RaftModel {
         raft_diagram::controls(
             &world,
             leader,
-            Control::command(label, &world, writer, &gestures::write_command(world)),
+            Control::command("write", label, &world, writer, &gestures::write_command(world)),
         )
     }
 

@@ -238,9 +238,15 @@ impl LabView for RecoveryModel {
             .find(|&node| node.status == Status::Up && starts_checkpoints(node))
             .map(|node| node.id);
         vec![
-            Control::request(strings::CONTROL_TRANSFER, &world, client, &transfer),
-            Control::command(command::CHECKPOINT.title, &world, initiator, command_name::CHECKPOINT),
-            Control::crash(strings::CONTROL_CRASH, &world, running.map(|node| node.id)),
+            Control::request("transfer", strings::CONTROL_TRANSFER, &world, client, &transfer),
+            Control::command(
+                "checkpoint",
+                command::CHECKPOINT.title,
+                &world,
+                initiator,
+                command_name::CHECKPOINT,
+            ),
+            Control::crash("crash-branch", strings::CONTROL_CRASH, &world, running.map(|node| node.id)),
             Control::heal(&world),
         ]
     }

@@ -129,9 +129,9 @@ impl LabView for ReplicationModel {
         // The first client stays with the primary, so that its writes show the partition's effect.
         let side = primary.map_or_else(Vec::new, |primary| [primary].into_iter().chain(client).collect());
         vec![
-            Control::command(strings::WRITE_BUTTON, &world, client, command_name::WRITE),
-            Control::crash(strings::CRASH_PRIMARY, &world, primary),
-            Control::partition(strings::PARTITION_PRIMARY, &world, side),
+            Control::command("write", strings::WRITE_BUTTON, &world, client, command_name::WRITE),
+            Control::crash("crash-primary", strings::CRASH_PRIMARY, &world, primary),
+            Control::partition("partition", strings::PARTITION_PRIMARY, &world, side),
             Control::heal(&world),
         ]
     }

@@ -104,6 +104,11 @@ pub(super) fn remove_server(world: World<'_>, view: &View) -> Option<Action> {
 }
 
 /// Returns the button for a change or, during a partition, *Heal*. A change needs every member, and there is no room for both.
-pub(crate) fn change_or_heal(world: World<'_>, label: LocalizedText, change: Option<Action>) -> Control {
-    if world.partitions().is_empty() { Control::button(label, change) } else { Control::heal(&world) }
+pub(crate) fn change_or_heal(
+    world: World<'_>,
+    id: &'static str,
+    label: LocalizedText,
+    change: Option<Action>,
+) -> Control {
+    if world.partitions().is_empty() { Control::button(id, label, change) } else { Control::heal(&world) }
 }

@@ -15,7 +15,6 @@ mod parts;
 mod servers;
 mod summary;
 
-use faultscope_lab::control::ControlKind;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{Client, Command, Message, Note, Phase, Ring, View};
 
@@ -240,21 +239,27 @@ impl LabView for RingModel {
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
         let algorithm = self.algorithm;
-        let slider = match algorithm.has_virtual_nodes() {
-            true => (setting::VIRTUAL_NODES, &[1, 2, 3, 5, 10, 20, 50, 100, 200][..]),
-            false => (setting::KEYS, &[12, 100, 500, 2_000, 10_000][..]),
+        let (slider_id, slider_setting, stops) = match algorithm.has_virtual_nodes() {
+            true => ("virtual-nodes", setting::VIRTUAL_NODES, &[1, 2, 3, 5, 10, 20, 50, 100, 200][..]),
+            false => ("keys", setting::KEYS, &[12, 100, 500, 2_000, 10_000][..]),
         };
         let mut controls = vec![
-            Control::button(strings::ADD_SERVER, add_server(world)),
+            Control::button("add-server", strings::ADD_SERVER, add_server(world)),
             change_or_heal(
                 world,
+                "remove-server",
                 strings::REMOVE_SERVER,
                 newest_view(world).and_then(|view| remove_server(world, view)),
             ),
-            Control { label: setting::LOOK_UP.title, kind: ControlKind::TextField(setting::LOOK_UP.key) },
+            Control::text_field("look-up", setting::LOOK_UP.title, setting::LOOK_UP.key),
         ];
-        if self.overriding_setting(slider.0.key, settings).is_none() {
-            controls.push(Control::slider(slider.0.title, slider.0.key, slider.1.iter().copied()));
+        if self.overriding_setting(slider_setting.key, settings).is_none() {
+            controls.push(Control::slider(
+                slider_id,
+                slider_setting.title,
+                slider_setting.key,
+                stops.iter().copied(),
+            ));
         }
         controls
     }

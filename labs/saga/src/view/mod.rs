@@ -279,14 +279,16 @@ impl LabView for SagaModel {
                 ],
             ),
         };
-        let (label, command) = match target.and_then(Node::machine) {
-            Some(Saga::Service(service)) if query::is_rejecting(service) => (repair, "places.1"),
-            _ => (fail, "places.0"),
+        let (id, label, command) = match target.and_then(Node::machine) {
+            Some(Saga::Service(service)) if query::is_rejecting(service) => {
+                ("repair-step", repair, "places.1")
+            }
+            _ => ("fail-step", fail, "places.0"),
         };
         vec![
-            Control::command(order, &world, traveller.map(|node| node.id), command_name::BOOK),
-            Control::command(label, &world, target.map(|node| node.id), command),
-            Control::crash(crash, &world, Some(ORDER_SERVICE)),
+            Control::command("order", order, &world, traveller.map(|node| node.id), command_name::BOOK),
+            Control::command(id, label, &world, target.map(|node| node.id), command),
+            Control::crash("crash-order-service", crash, &world, Some(ORDER_SERVICE)),
             Control::heal(&world),
         ]
     }

@@ -23,8 +23,8 @@ mod tests {
     #[test]
     fn row_has_at_most_three_controls() {
         let control = |kind| match kind {
-            'b' => Control::button(Control::HEAL_LABEL, None),
-            _ => Control::slider(Control::HEAL_LABEL, "size", [1, 2]),
+            'b' => Control::button("button", Control::HEAL_LABEL, None),
+            _ => Control::slider("size", Control::HEAL_LABEL, "size", [1, 2]),
         };
         for (kinds, row, rest) in [
             ("bbbb", vec![0, 1, 3], vec![2]),

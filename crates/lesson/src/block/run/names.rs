@@ -95,7 +95,7 @@ impl Builder<'_> {
         let has_button =
             session.variant().controls(session.world(), session.settings()).iter().any(|control| {
                 matches!(&control.kind, ControlKind::Button(actions) if actions.iter().any(is_join))
-                    && is_used(&script.control_id(&session, control))
+                    && is_used(control.id)
             });
         Ok(has_button || is_used("join.") || self.spec.actions.iter().any(|it| is_join(&it.action)))
     }

@@ -191,10 +191,15 @@ impl LabView for PbftModel {
             },
         );
         vec![
-            Control::switch(strings::CONTROL_TRAITORS, counts),
-            Control::switch(strings::CONTROL_COMMITS, votes),
-            Control::switch(strings::CONTROL_QUORUM, world.params().map(quorum_options).unwrap_or_default()),
+            Control::switch("traitors", strings::CONTROL_TRAITORS, counts),
+            Control::switch("commits", strings::CONTROL_COMMITS, votes),
+            Control::switch(
+                "quorum",
+                strings::CONTROL_QUORUM,
+                world.params().map(quorum_options).unwrap_or_default(),
+            ),
             Control::button(
+                "buy-tickets",
                 strings::CONTROL_BUY,
                 world.clients().filter_map(|node| command(node, command_name::BUY)),
             ),

@@ -58,8 +58,9 @@ impl LabView for TwoGeneralsModel {
         let newest =
             world.messages_in_flight().filter(|message| !message.waiting).max_by_key(|message| message.id);
         let mut controls = vec![
-            Control::slider(ACKNOWLEDGEMENTS.title, ACKNOWLEDGEMENTS.key, 0..=5),
+            Control::slider("acknowledgements", ACKNOWLEDGEMENTS.title, ACKNOWLEDGEMENTS.key, 0..=5),
             Control::button(
+                "capture-messenger",
                 strings::CAPTURE_MESSENGER,
                 newest.map(|message| Action::Drop(message.message_id())),
             ),
@@ -77,7 +78,7 @@ fn start_button(world: World<'_>) -> Control {
     let is_ready = world.servers().all(|node| node.status == Status::Up && node.timers().next().is_none());
     let round = world.servers().filter_map(Node::machine).fold(1, |round, general| general.round.max(round));
     let actions = [sender(1), sender(0)].map(|id| Action::command(id, &format!("start.{round}")));
-    Control::button(command::START.title, actions.into_iter().filter(|_| is_ready))
+    Control::button("start-round", command::START.title, actions.into_iter().filter(|_| is_ready))
 }
 
 fn general_name(id: NodeId, lang: Lang) -> String {

@@ -92,20 +92,21 @@ impl LabView for CommitWaitModel {
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
-        let slider = |setting: SettingKey<u64>, min_ms: u64| {
-            Control::slider(setting.title, setting.key, (min_ms..=10).map(|ms| ms * 1_000))
+        let slider = |id, setting: SettingKey<u64>, min_ms: u64| {
+            Control::slider(id, setting.title, setting.key, (min_ms..=10).map(|ms| ms * 1_000))
         };
         vec![
             Control::switch(
+                "commit-wait",
                 strings::SWITCH,
                 [
                     (strings::ON, Interaction::Variant(variant::COMMIT_WAIT.id), waits(settings)),
                     (strings::OFF, Interaction::Variant(variant::NO_COMMIT_WAIT.id), !waits(settings)),
                 ],
             ),
-            slider(setting::UNCERTAINTY_US, 1),
-            slider(setting::A_AHEAD_US, 0),
-            slider(setting::B_BEHIND_US, 0),
+            slider("uncertainty", setting::UNCERTAINTY_US, 1),
+            slider("a-ahead", setting::A_AHEAD_US, 0),
+            slider("b-behind", setting::B_BEHIND_US, 0),
             Control::heal(&world),
         ]
     }

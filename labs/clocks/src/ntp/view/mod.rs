@@ -79,8 +79,8 @@ impl LabView for NtpModel {
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
         vec![
-            Control::command(strings::SYNC_LAPTOP, &world, Some(LAPTOP), command_name::SYNC),
-            Control::command(strings::SYNC_PHONE, &world, Some(PHONE), command_name::SYNC),
+            Control::command("sync-laptop", strings::SYNC_LAPTOP, &world, Some(LAPTOP), command_name::SYNC),
+            Control::command("sync-phone", strings::SYNC_PHONE, &world, Some(PHONE), command_name::SYNC),
             Control::heal(&world),
         ]
     }

@@ -90,13 +90,17 @@ impl LabView for SnowflakeModel {
         }
         options.push(option(strings::CHECK_DISK, variant::SNOWFLAKE.id, checks && persists));
         vec![
-            Control::switch(strings::CONTROL_CHECK, options),
-            Control::button(strings::CONTROL_STEP, request.iter().chain(&step).cloned()),
+            Control::switch("clock-check", strings::CONTROL_CHECK, options),
+            Control::button("set-clock-back", strings::CONTROL_STEP, request.iter().chain(&step).cloned()),
             match is_automatic {
-                true => Control::button(strings::CONTROL_RESTART, restart.clone()),
-                false => Control::button(command::REQUEST.title, request.clone()),
+                true => Control::button("restart-worker", strings::CONTROL_RESTART, restart.clone()),
+                false => Control::button("request-ids", command::REQUEST.title, request.clone()),
             },
-            Control::button(strings::CONTROL_BOTH, request.into_iter().chain(step).chain(restart)),
+            Control::button(
+                "set-back-and-restart",
+                strings::CONTROL_BOTH,
+                request.into_iter().chain(step).chain(restart),
+            ),
             Control::heal(&world),
         ]
     }

@@ -135,6 +135,7 @@ impl LabView for SessionsModel {
         let scenario = |value: &str| Interaction::Set(setting::SCENARIO.key, value.to_owned());
         vec![
             Control::switch(
+                "traffic",
                 strings::MODE,
                 [
                     (strings::AUTOMATIC, mode("on"), is_automatic),
@@ -142,6 +143,7 @@ impl LabView for SessionsModel {
                 ],
             ),
             Control::switch(
+                "data",
                 strings::DATA,
                 [
                     (strings::PHOTOS, scenario("album"), is_album),
@@ -150,6 +152,7 @@ impl LabView for SessionsModel {
             ),
             match is_automatic {
                 true => Control::button(
+                    "lag",
                     strings::CUT,
                     [Action::Partition {
                         from: REPLICAS[..2].to_vec(),
@@ -157,9 +160,11 @@ impl LabView for SessionsModel {
                         one_way: false,
                     }],
                 ),
-                false => {
-                    Control::button(strings::SYNC, REPLICAS.map(|id| Action::command(id, command_name::SYNC)))
-                }
+                false => Control::button(
+                    "sync",
+                    strings::SYNC,
+                    REPLICAS.map(|id| Action::command(id, command_name::SYNC)),
+                ),
             },
             Control::heal(&world),
         ]

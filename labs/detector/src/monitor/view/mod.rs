@@ -161,9 +161,9 @@ impl LabView for MonitorModel {
         let is_slow = |node: &Node<'_>| matches!(node.machine(), Some(MonitoringNode::Service(service)) if service.is_slow);
         let cart = world.node(CART_ID).filter(|cart| !is_slow(cart)).map(|cart| cart.id);
         vec![
-            Control::crash(strings::CRASH_DATABASE, &world, Some(DATABASE_ID)),
-            Control::command(strings::SLOW_CART, &world, cart, command_name::SLOW),
-            Control::crash(strings::CRASH_MONITOR, &world, Some(MONITOR_ID)),
+            Control::crash("crash-database", strings::CRASH_DATABASE, &world, Some(DATABASE_ID)),
+            Control::command("slow-cart", strings::SLOW_CART, &world, cart, command_name::SLOW),
+            Control::crash("crash-monitor", strings::CRASH_MONITOR, &world, Some(MONITOR_ID)),
             heal(&world, world.servers().filter(is_slow).map(|node| (node.id, command_name::USUAL))),
         ]
     }

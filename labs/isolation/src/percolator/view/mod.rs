@@ -86,7 +86,10 @@ impl LabView for PercolatorModel {
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
-        vec![Control::crash(strings::CRASH_CLIENT, &world, Some(CLIENTS[0])), Control::heal(&world)]
+        vec![
+            Control::crash("crash-client", strings::CRASH_CLIENT, &world, Some(CLIENTS[0])),
+            Control::heal(&world),
+        ]
     }
 }
 

@@ -124,8 +124,14 @@ impl LabView for MultiPaxosModel {
         });
         let write = format!("write.x.{}", leader.map_or(0, |(_, slot)| slot % 100));
         vec![
-            Control::command(strings::SEND_WRITE, &world, world.clients().next().map(|node| node.id), &write),
-            Control::crash(strings::CRASH_LEADER, &world, leader.map(|(id, _)| id)),
+            Control::command(
+                "write",
+                strings::SEND_WRITE,
+                &world,
+                world.clients().next().map(|node| node.id),
+                &write,
+            ),
+            Control::crash("crash-leader", strings::CRASH_LEADER, &world, leader.map(|(id, _)| id)),
             crash_acceptor(&world),
             Control::heal(&world),
         ]

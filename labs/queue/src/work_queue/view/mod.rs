@@ -139,9 +139,9 @@ impl LabView for WorkQueueModel {
         let value = newest.map_or(0, |item| u64::from(item.value)) % MAX_VALUE + 1;
         let publisher = world.clients().next().map(|node| node.id);
         vec![
-            Control::command(strings::PUBLISH_FIVE, &world, publisher, &format!("publish.{value}.5")),
-            Control::crash(strings::CRASH_WORKER, &world, worker.map(|node| node.id)),
-            Control::crash(strings::CRASH_BROKER, &world, broker.map(|node| node.id)),
+            Control::command("send", strings::PUBLISH_FIVE, &world, publisher, &format!("publish.{value}.5")),
+            Control::crash("crash-worker", strings::CRASH_WORKER, &world, worker.map(|node| node.id)),
+            Control::crash("crash-broker", strings::CRASH_BROKER, &world, broker.map(|node| node.id)),
             Control::heal(&world),
         ]
     }

@@ -82,13 +82,13 @@ impl LabView for RangeModel {
         let keys = stored_keys(world);
         let newest = keys.iter().copied().max_by_key(|&key| order_number(key));
         let next = newest.map_or(0, order_number) + 1;
-        let request = |label, verb: &str, first: Option<u32>, is_salted: bool| match first {
+        let request = |id, label, verb: &str, first: Option<u32>, is_salted: bool| match first {
             Some(first) if newest.is_some() && first <= MAX_ORDER => {
                 let command =
                     format!("{verb}.{first}.{RECENT_WRITES}.{}", if is_salted { "mod3" } else { "none" });
-                Control::request(label, &world, Some(NodeId::client(1)), &command)
+                Control::request(id, label, &world, Some(NodeId::client(1)), &command)
             }
-            _ => Control::button(label, None),
+            _ => Control::button(id, label, None),
         };
         let has_prefix = newest.and_then(OrderKey::from_id).is_some_and(|order| order.prefix.is_some());
         let is_salted = settings.read(setting::SALTED);
@@ -96,8 +96,9 @@ impl LabView for RangeModel {
             (label, Interaction::Set(setting::SALTED.key, id.to_owned()), value == is_salted)
         };
         vec![
-            request(strings::ADD_ORDERS, command_name::INSERT, Some(next), is_salted),
+            request("add-orders", strings::ADD_ORDERS, command_name::INSERT, Some(next), is_salted),
             request(
+                "scan",
                 strings::SCAN_NEWEST,
                 command_name::SCAN,
                 next.checked_sub(RECENT_WRITES as u32),
@@ -105,10 +106,12 @@ impl LabView for RangeModel {
             ),
             change_or_heal(
                 world,
+                "split-range",
                 strings::SPLIT_HOT_RANGE,
                 newest.and_then(|newest| split_range_of(world, &keys, newest)),
             ),
             Control::switch(
+                "new-keys",
                 strings::NEW_KEYS,
                 [option(strings::SEQUENTIAL, "off", false), option(strings::SALTED, "on", true)],
             ),
