@@ -20,7 +20,7 @@ mod widgets;
 
 use std::sync::Arc;
 
-use faultscope_assignment::{Place, TaskList};
+use faultscope_assignment::{AssignmentRoute, TaskList};
 
 use self::index::Index;
 use self::student::Student;
@@ -34,7 +34,7 @@ use crate::prelude::*;
 struct AssignmentProps {
     page: PageProps,
     list: Arc<TaskList>,
-    /// See [`Place::path`].
+    /// See [`AssignmentRoute::path`].
     path: Vec<usize>,
 }
 
@@ -42,7 +42,7 @@ struct AssignmentProps {
 #[component]
 pub(crate) fn AssignmentsPage(props: &PageProps) -> Html {
     styles::adopt("assignments", include_str!("../../static/css/assignments.css"));
-    let (page, lang, place) = (props.clone(), props.lang, Place::parse(&props.fragment));
+    let (page, lang, place) = (props.clone(), props.lang, AssignmentRoute::parse(&props.fragment));
     let assignment = place.clone().ok().flatten().map(|place| place.assignment);
     let title = assignment.as_ref().map_or(strings::ASSIGNMENTS.get(lang), |it| it.title()).to_owned();
     let is_leaving = use_memo(assignment.clone(), |assignment| {
@@ -67,7 +67,7 @@ pub(crate) fn AssignmentsPage(props: &PageProps) -> Html {
         (Ok(None), _) => html! { <Index ..page /> },
         (Err(error), _) => widgets::document(props, &title, widgets::alert(Some(error.message(lang)))),
         (_, Err(placeholder)) => widgets::document(props, &title, placeholder),
-        (Ok(Some(Place { assignment, is_teacher, path })), Ok(list)) => match is_teacher {
+        (Ok(Some(AssignmentRoute { assignment, is_teacher, path })), Ok(list)) => match is_teacher {
             true => html! { <Teacher key={assignment.to_string()} {page} {list} {path} /> },
             false => html! { <Student key={assignment.to_string()} {page} {list} {path} /> },
         },

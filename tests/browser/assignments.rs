@@ -1,6 +1,6 @@
 //! The assignment pages, from setting an assignment to its grades. `faultscope_assignment` tests the grading itself.
 
-use faultscope_assignment::{Answer, Assignment, Item, Name, Place, Scorecard, TaskList, Work};
+use faultscope_assignment::{Answer, Assignment, AssignmentRoute, Item, Name, Scorecard, TaskList, Work};
 
 use super::axe::{Audit, assert_no_violations};
 use super::binaries::wait_for_text;
@@ -163,7 +163,7 @@ fn lab_page_reports_to_the_assignment() {
     page.click(".lesson-nav .primary");
     assert!(!is_visible(page, ".lesson-end"), "another lesson would not have the student's seed");
     page.advance(1_000);
-    assert_eq!(page.eval("location.hash.slice(1)"), Place::student(&set, &[0]));
+    assert_eq!(page.eval("location.hash.slice(1)"), AssignmentRoute::student(&set, &[0]));
     page.click(".assignment-back");
     let file = download(page, ".download-hand-in");
     page.click(".teacher-link");
@@ -211,7 +211,7 @@ fn assignment_stays_on_the_version_that_made_it() {
     publish("index.html", "v1.0.0");
     publish("v1.0.0/index.html", "v1.0.0");
     let (site, set) = (serve(folder.path().to_owned()), assignment(&["skill.ring.owner.1"]));
-    let (root, teacher) = (site.url(), Place::teacher(&set, &[]));
+    let (root, teacher) = (site.url(), AssignmentRoute::teacher(&set, &[]));
     let link = json!(format!("{root}v1.0.0/#{set}"));
     let wait_for_link = |page: &mut Page| {
         page.fast_forward_until(&format!("document.querySelector('#assignment-link')?.value === {link}"));

@@ -1,9 +1,9 @@
 //! Benchmarks of simulation, seeking, playback, setups, hints and grading in the browser. Only the results are asserted.
 //! The exhaustive tier repeats them, and prints the measured times.
 
-use faultscope_assignment::Place;
+use faultscope_assignment::AssignmentRoute;
 use faultscope_catalogue::bench::{Workload, seek_positions};
-use faultscope_lesson::puzzle::{Hint, Outcome};
+use faultscope_lesson::puzzle::{GameStatus, Hint};
 
 use super::assignments::{TOTALS_JS, assignment, completed, drop_js};
 use super::harness::is_exhaustive;
@@ -220,7 +220,7 @@ fn grading_time_of_a_class() {
     let count = if is_exhaustive() { 200 } else { 2 };
     let names = Vec::from_iter((0..count).map(|number| format!("Student {number:03}")));
     let files = Vec::from_iter(names.iter().map(|name| completed(&set, name).to_file()));
-    let mut page = Page::open(&format!("#{}", Place::teacher(&set, &[])), View::DESKTOP);
+    let mut page = Page::open(&format!("#{}", AssignmentRoute::teacher(&set, &[])), View::DESKTOP);
     page.wait_for("document.querySelector('.hand-in-drop')");
     page.eval(&format!("window.startMs = performance.now(), {}", drop_js(&files)));
     page.wait_for("document.querySelector('.grade-table')");
@@ -252,7 +252,7 @@ fn hint_time_of_every_puzzle() {
                 timed_request(&mut page, &json!({"hint": {"run": run, "puzzle": source.text}}));
             let hint: Hint = response.parse().unwrap_or_else(|_| panic!("{run}: {response}"));
             let won = puzzle.play(&[&detour[..hint.kept_moves], &hint.moves[..]].concat()).unwrap();
-            assert_eq!(puzzle.standing(&won).outcome, Outcome::Won, "{run}: {hint}");
+            assert_eq!(puzzle.standing(&won).outcome, GameStatus::Won, "{run}: {hint}");
             durations_ms.push(ms);
         }
         report(source.id, &mut durations_ms[first..]);

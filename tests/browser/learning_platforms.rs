@@ -4,7 +4,7 @@ use std::io::Cursor;
 use std::path::Path;
 
 use data_encoding::BASE64;
-use faultscope_assignment::{Assignment, Item, Name, Place, Scorecard, TaskList, Work};
+use faultscope_assignment::{Assignment, AssignmentRoute, Item, Name, Scorecard, TaskList, Work};
 use faultscope_practice::export::Quiz;
 use tempfile::TempDir;
 
@@ -40,7 +40,7 @@ fn quizzes_equal_the_native_ones() {
 
 /// Downloads the package from the teacher's page, and unpacks it.
 fn unpack_package(assignment: &Assignment, folder: &Path) {
-    let mut page = Page::open(&format!("#{}", Place::teacher(assignment, &[])), View::DESKTOP);
+    let mut page = Page::open(&format!("#{}", AssignmentRoute::teacher(assignment, &[])), View::DESKTOP);
     page.eval(CAPTURE_DOWNLOADS_JS);
     page.click(".download-scorm");
     page.wait_for("blobs.length === 1");

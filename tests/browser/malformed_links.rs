@@ -21,7 +21,7 @@ checks![
 
 /// The result of opening a run spec.
 #[derive(Debug, PartialEq)]
-enum Outcome {
+enum OpenResult {
     /// The lab ID and the cursor's step.
     Run(String, u64),
     /// The error message.
@@ -41,15 +41,15 @@ fn open_natively(spec: &str) -> Result<Session, OpenError> {
     Ok(session)
 }
 
-fn native_outcome(spec: &str) -> Outcome {
+fn native_outcome(spec: &str) -> OpenResult {
     match open_natively(spec) {
-        Ok(session) => Outcome::Run(session.lab().id.to_owned(), session.step()),
-        Err(error) => Outcome::Error(error.message(Lang::En)),
+        Ok(session) => OpenResult::Run(session.lab().id.to_owned(), session.step()),
+        Err(error) => OpenResult::Error(error.message(Lang::En)),
     }
 }
 
 /// Sets the URL fragment to a run spec and returns what the page shows.
-fn browser_outcome(page: &mut Page, spec: &str) -> Outcome {
+fn browser_outcome(page: &mut Page, spec: &str) -> OpenResult {
     page.set_hash(&format!("#{}", spec.replace('%', "%25")));
     page.settle();
     let shown = page.eval(
@@ -57,8 +57,8 @@ fn browser_outcome(page: &mut Page, spec: &str) -> Outcome {
             (document.querySelector('.app').dataset)",
     );
     match shown[0].as_str() {
-        Some(problem) => Outcome::Error(problem.to_owned()),
-        None => Outcome::Run(shown[1].as_str().unwrap().to_owned(), shown[2].as_u64().unwrap()),
+        Some(problem) => OpenResult::Error(problem.to_owned()),
+        None => OpenResult::Run(shown[1].as_str().unwrap().to_owned(), shown[2].as_u64().unwrap()),
     }
 }
 
@@ -125,7 +125,7 @@ fn malformed_link_is_reported_and_keeps_current_run() {
         for (spec, keyword) in malformed_specs(lab) {
             let expected = native_outcome(&spec);
             assert_eq!(browser_outcome(&mut page, &spec), expected, "{spec:?}");
-            if let Outcome::Error(message) = &expected {
+            if let OpenResult::Error(message) = &expected {
                 assert!(message.contains(keyword), "{spec:?}: {keyword} is not in {message:?}");
                 assert_eq!(current_step(&mut page), 33, "{spec:?}: the previous run should stay open");
             } else {
@@ -148,7 +148,7 @@ fn truncated_spec_matches_native_outcome() {
     let lab = raft();
     let mut page = load_at(lab, 5, View::DESKTOP);
     let spec = full_spec(lab);
-    assert!(matches!(native_outcome(&spec), Outcome::Run(..)), "{spec}: {:?}", native_outcome(&spec));
+    assert!(matches!(native_outcome(&spec), OpenResult::Run(..)), "{spec}: {:?}", native_outcome(&spec));
     for end in 1..=spec.len() {
         let prefix = &spec[..end];
         assert_eq!(browser_outcome(&mut page, prefix), native_outcome(prefix), "{prefix:?}");
@@ -174,7 +174,7 @@ fn malformed_initial_link_offers_home_link() {
         let mut page = Page::open(&format!("#{spec}"), View::DESKTOP);
         page.wait_for("document.querySelector('.error-card[role=alert] p')");
         let message = page.eval("document.querySelector('.error-card p').innerText");
-        assert_eq!(Outcome::Error(message.as_str().unwrap().to_owned()), native_outcome(spec), "{spec:?}");
+        assert_eq!(OpenResult::Error(message.as_str().unwrap().to_owned()), native_outcome(spec), "{spec:?}");
         let marked = page.eval("document.querySelector('.error-card code').innerText");
         assert!(marked.as_str().unwrap().contains(spec), "{spec:?}: the card shows {marked}");
         page.click(".error-card .btn-group a");

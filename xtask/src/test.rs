@@ -14,7 +14,7 @@ use std::thread;
 use anyhow::{Result, anyhow, ensure};
 use clap::{Args, ValueEnum};
 use faultscope_devserver::find_program;
-use report::Outcome;
+use report::StepReport;
 use runner::{Runner, Tier};
 pub(crate) use steps::browser_test_command;
 use steps::{CiTier, Step};
@@ -99,7 +99,7 @@ fn check_external_tools(steps: &[Step], is_installed: impl Fn(&str) -> bool) -> 
     Ok(())
 }
 
-fn run_in_order(steps: &[Step], tier: Tier) -> Result<Vec<Outcome>> {
+fn run_in_order(steps: &[Step], tier: Tier) -> Result<Vec<StepReport>> {
     let logs = workspace::root().join("target").join("test-logs");
     fs_err::create_dir_all(&logs)?;
     let mut outcomes = Vec::new();
@@ -113,7 +113,7 @@ fn run_in_order(steps: &[Step], tier: Tier) -> Result<Vec<Outcome>> {
         if let Err(error) = &result {
             eprintln!("{output}error: {name}: {error:#}");
         }
-        let outcome = Outcome::new(name, result.is_ok(), &output, stopwatch.elapsed());
+        let outcome = StepReport::new(name, result.is_ok(), &output, stopwatch.elapsed());
         let status = if outcome.tally.failed == 0 { "ok" } else { "FAILED" };
         eprintln!("    {}: {status}: {}, {}", outcome.name, outcome.tally, format_duration(outcome.time));
         outcomes.push(outcome);
@@ -122,7 +122,7 @@ fn run_in_order(steps: &[Step], tier: Tier) -> Result<Vec<Outcome>> {
 }
 
 /// Fails if the step would test a stale site.
-fn check_site_built(step: Step, earlier: &[Outcome]) -> Result<()> {
+fn check_site_built(step: Step, earlier: &[StepReport]) -> Result<()> {
     let Some(build) = step.site_build().map(Step::name) else { return Ok(()) };
     let has_failed = earlier.iter().any(|outcome| outcome.name == build && outcome.tally.failed > 0);
     ensure!(!has_failed, "not run, because `{build}` failed");
@@ -179,7 +179,7 @@ mod tests {
 
     #[test]
     fn stale_site_is_not_tested() {
-        let dist = |succeeded| [Outcome::new("dist".to_owned(), succeeded, "", Duration::ZERO)];
+        let dist = |succeeded| [StepReport::new("dist".to_owned(), succeeded, "", Duration::ZERO)];
         assert!(check_site_built(Step::Browser, &dist(true)).is_ok());
         assert!(check_site_built(Step::Browser, &dist(false)).is_err());
         assert!(check_site_built(Step::MainPaths, &dist(false)).is_ok());

@@ -8,7 +8,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::grade::{Assignment as Goal, Grade, Rejection};
-use faultscope_lesson::puzzle::{Outcome, Puzzle, parse_moves};
+use faultscope_lesson::puzzle::{GameStatus, Puzzle, parse_moves};
 use faultscope_lesson::{Lesson, Player};
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
@@ -111,8 +111,8 @@ pub(crate) fn replay_puzzle(lab: &'static Lab, source: &str, moves: &str) -> Opt
 /// Grades the moves that are said to win a zero-based attempt at the puzzle with this text.
 pub(crate) fn grade_puzzle(lab: &'static Lab, source: &str, attempt: usize, moves: &str) -> Mark {
     match replay_puzzle(lab, source, moves).map(|(puzzle, session)| puzzle.standing(&session).outcome) {
-        Some(Outcome::Won) if attempt == 0 => Mark::right(attempt, text!(strings::GOAL_REACHED)),
-        Some(Outcome::Won) => Mark::right(attempt, text!(strings::GOAL_REACHED_WITH_HINT)),
+        Some(GameStatus::Won) if attempt == 0 => Mark::right(attempt, text!(strings::GOAL_REACHED)),
+        Some(GameStatus::Won) => Mark::right(attempt, text!(strings::GOAL_REACHED_WITH_HINT)),
         _ => Mark::mismatch(),
     }
 }

@@ -6,8 +6,8 @@ mod stored;
 use std::fs;
 
 use faultscope_history::{
-    Assumption, Call, Checker, Contents, History, Operation, Outcome, ReadError, ReadErrorKind, Reader,
-    Value, Verdict, check,
+    Assumption, Call, Checker, CompletionStatus, Contents, History, Operation, ReadError, ReadErrorKind,
+    Reader, Value, Verdict, check,
 };
 use faultscope_history_view::{Origin, Report, RunHistory, describe_error};
 use faultscope_scene::{SvgOptions, svg};
@@ -173,9 +173,9 @@ fn report_json(report: &Report, origin: Origin, lang: Lang) -> Json {
         "verdict": name,
         "linearizable": is_linearizable,
         "operations": history.operations.len(),
-        "ok": history.count(Outcome::Ok),
-        "fail": history.count(Outcome::Failed),
-        "info": history.count(Outcome::Unknown),
+        "ok": history.count(CompletionStatus::Ok),
+        "fail": history.count(CompletionStatus::Failed),
+        "info": history.count(CompletionStatus::Unknown),
         "keys": report.keys().len(),
         "initial": value_json(&history.initial),
         "violation": violation,

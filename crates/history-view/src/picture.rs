@@ -2,7 +2,7 @@
 //!
 //! The horizontal axis shows the order of events, not their times, so every bar has room for its label.
 
-use faultscope_history::{Call, Operation, Outcome, Value, Verdict, Violation};
+use faultscope_history::{Call, CompletionStatus, Operation, Value, Verdict, Violation};
 use faultscope_lab::i18n::Lang;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle};
 
@@ -158,13 +158,13 @@ impl Report {
         let before =
             self.keys[key][..self.window(key).position].iter().rev().filter(|&&other| other != index);
         let before = before.map(|&other| (other, &self.history.operations[other]));
-        let effective = before.clone().filter(|(_, operation)| operation.outcome != Outcome::Failed);
+        let effective = before.clone().filter(|(_, operation)| operation.outcome != CompletionStatus::Failed);
         let mut evidence = vec![(index, Role::Unordered)];
         for value in violation.possible_values.iter().take(MAX_SOURCES) {
             let source = effective.clone().find(|(_, operation)| writes(operation, value));
             evidence.extend(source.map(|(other, _)| (other, Role::Source)));
         }
-        let succeeded = effective.filter(|(_, operation)| operation.outcome == Outcome::Ok);
+        let succeeded = effective.filter(|(_, operation)| operation.outcome == CompletionStatus::Ok);
         let precedes = |operation: &Operation| {
             operation.completed.is_some_and(|end| end.order < unordered.invoked.order)
         };
@@ -178,7 +178,7 @@ impl Report {
             Call::Write(_) | Call::Append(_) | Call::Mismatch(_) => None,
         };
         for (other, operation) in overlapping.chain(previous).chain(observed) {
-            let is_source = operation.outcome == Outcome::Ok
+            let is_source = operation.outcome == CompletionStatus::Ok
                 && matches!(&operation.call, Call::Read(value) if violation.possible_values.contains(value));
             evidence.push((other, if is_source { Role::Source } else { Role::Other }));
         }
@@ -297,15 +297,15 @@ fn draw_bar(scene: &mut Scene, bar: &Bar<'_>, rect: Rect, end: f64) {
     let (fill, stroke, ink) = match (bar.role, outcome) {
         (Role::Unordered, _) => (ColorToken::DangerFill, ColorToken::Danger, ColorToken::Ink),
         (Role::Source, _) => (ColorToken::OkFill, ColorToken::Ok, ColorToken::Ink),
-        (_, Outcome::Ok) => (ColorToken::Sunk, ColorToken::Control, ColorToken::Ink),
-        (_, Outcome::Failed) => (ColorToken::Sheet, ColorToken::Rule, ColorToken::Quiet),
-        (_, Outcome::Unknown) => (ColorToken::Sheet, ColorToken::Control, ColorToken::Ink),
+        (_, CompletionStatus::Ok) => (ColorToken::Sunk, ColorToken::Control, ColorToken::Ink),
+        (_, CompletionStatus::Failed) => (ColorToken::Sheet, ColorToken::Rule, ColorToken::Quiet),
+        (_, CompletionStatus::Unknown) => (ColorToken::Sheet, ColorToken::Control, ColorToken::Ink),
     };
     let mut style =
         Style::fill(fill).with_stroke(stroke, if bar.role == Role::Unordered { 2.0 } else { 1.0 });
     let (mut background, dashed) =
         (scene.pen(Layer::Links, HitTarget::None), Style::stroke(stroke, 1.0).dashed(4.0, 3.0));
-    if outcome == Outcome::Unknown {
+    if outcome == CompletionStatus::Unknown {
         style = style.dashed(4.0, 3.0);
         if !matches!(bar.operation.call, Call::Read(_)) {
             background.line(Point::new(rect.right(), center.y), Point::new(end, center.y), dashed);

@@ -1,7 +1,8 @@
 //! Localised descriptions of verdicts and errors.
 
 use faultscope_history::{
-    Assumption, Call, History, Operation, Outcome, ReadError, ReadErrorKind, Value, Verdict, Violation,
+    Assumption, Call, CompletionStatus, History, Operation, ReadError, ReadErrorKind, Value, Verdict,
+    Violation,
 };
 use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 
@@ -41,7 +42,8 @@ impl Report {
     /// Combines a history with its verdict. A history in which no operation succeeded is trivially linearizable,
     /// which says nothing about the system, so it is reported as undecided.
     pub fn new(history: History, verdict: Verdict, origin: Origin) -> Self {
-        let verdict = if history.count(Outcome::Ok) == 0 { Verdict::Undecided(Vec::new()) } else { verdict };
+        let verdict =
+            if history.count(CompletionStatus::Ok) == 0 { Verdict::Undecided(Vec::new()) } else { verdict };
         Self { keys: history.operations_by_key(), history, verdict, origin, alternatives: Vec::new() }
     }
 
@@ -94,9 +96,9 @@ impl Report {
         let count = |outcome| self.history.count(outcome).to_string();
         let values: [(&str, &str); 6] = [
             ("count", &self.history.operations.len().to_string()),
-            ("ok", &count(Outcome::Ok)),
-            ("failed", &count(Outcome::Failed)),
-            ("unknown", &count(Outcome::Unknown)),
+            ("ok", &count(CompletionStatus::Ok)),
+            ("failed", &count(CompletionStatus::Failed)),
+            ("unknown", &count(CompletionStatus::Unknown)),
             ("keys", &self.keys.len().to_string()),
             ("initial", &abbreviate(&self.history.initial, 0)),
         ];
@@ -107,7 +109,7 @@ impl Report {
     pub fn explanation(&self, lang: Lang) -> Vec<String> {
         let sentence = |text: LocalizedText| text.get(lang).to_owned();
         match &self.verdict {
-            _ if self.history.count(Outcome::Ok) == 0 => vec![sentence(strings::NOTHING_SUCCEEDED)],
+            _ if self.history.count(CompletionStatus::Ok) == 0 => vec![sentence(strings::NOTHING_SUCCEEDED)],
             Verdict::Linearizable if !self.history.operations.iter().any(observes) => {
                 vec![sentence(strings::NOTHING_OBSERVED)]
             }
@@ -171,7 +173,7 @@ impl Report {
 
 /// Returns whether an operation's result depends on the value of its key.
 fn observes(operation: &Operation) -> bool {
-    operation.outcome == Outcome::Ok && !matches!(operation.call, Call::Write(_) | Call::Append(_))
+    operation.outcome == CompletionStatus::Ok && !matches!(operation.call, Call::Write(_) | Call::Append(_))
 }
 
 /// Contrasts the value that an operation observed with the possible ones.
@@ -238,7 +240,7 @@ pub(crate) fn label(operation: &Operation, lang: Lang) -> String {
         other => cut(&other.to_string(), 0, LABEL_CHARS + 4),
     };
     let call = match &operation.call {
-        Call::Read(value) if operation.outcome == Outcome::Ok => format!("read → {}", short(value)),
+        Call::Read(value) if operation.outcome == CompletionStatus::Ok => format!("read → {}", short(value)),
         Call::Read(_) => "read".to_owned(),
         Call::Write(value) => format!("write {}", short(value)),
         Call::Cas { from, to } => format!("cas {} → {}", short(from), short(to)),
@@ -246,9 +248,9 @@ pub(crate) fn label(operation: &Operation, lang: Lang) -> String {
         Call::Append(suffix) => format!("append {}", tail(suffix)),
     };
     match operation.outcome {
-        Outcome::Ok => call,
-        Outcome::Failed => fill!(strings::FAILED_CALL, lang, call),
-        Outcome::Unknown => call + " ?",
+        CompletionStatus::Ok => call,
+        CompletionStatus::Failed => fill!(strings::FAILED_CALL, lang, call),
+        CompletionStatus::Unknown => call + " ?",
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use faultscope_framework::run::session::Session;
-use faultscope_history::{Call, Event, History, Operation, Outcome, Value};
+use faultscope_history::{Call, CompletionStatus, Event, History, Operation, Value};
 use faultscope_lab::linearizability::{CallOutcome, KeyOperation, KeyResult, KeyedOperation, history_event};
 
 /// The number of steps replayed by one call of [`RunHistory::advance`].
@@ -72,7 +72,14 @@ fn invoke(process: String, (key, operation): KeyedOperation, invoked: Event) -> 
         KeyOperation::CompareAndSet(from, to) => Call::Cas { from: to_value(from), to: to_value(to) },
         KeyOperation::Delete => Call::Write(Value::Nil),
     };
-    Operation { process, key: Value::Other(key), call, outcome: Outcome::Unknown, invoked, completed: None }
+    Operation {
+        process,
+        key: Value::Other(key),
+        call,
+        outcome: CompletionStatus::Unknown,
+        invoked,
+        completed: None,
+    }
 }
 
 fn complete(operation: &mut Operation, outcome: CallOutcome, event: Event) {
@@ -80,16 +87,16 @@ fn complete(operation: &mut Operation, outcome: CallOutcome, event: Event) {
     operation.outcome = match outcome {
         CallOutcome::Completed(KeyResult::Found(found)) => {
             operation.call = Call::Read(found.map_or(Value::Nil, to_value));
-            Outcome::Ok
+            CompletionStatus::Ok
         }
         CallOutcome::Completed(KeyResult::Mismatch) => {
             if let Call::Cas { from, .. } = &operation.call {
                 operation.call = Call::Mismatch(from.clone());
             }
-            Outcome::Ok
+            CompletionStatus::Ok
         }
-        CallOutcome::Completed(KeyResult::Written) => Outcome::Ok,
-        CallOutcome::Failed => Outcome::Failed,
-        CallOutcome::Indeterminate => Outcome::Unknown,
+        CallOutcome::Completed(KeyResult::Written) => CompletionStatus::Ok,
+        CallOutcome::Failed => CompletionStatus::Failed,
+        CallOutcome::Indeterminate => CompletionStatus::Unknown,
     };
 }

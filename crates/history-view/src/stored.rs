@@ -1,6 +1,6 @@
 //! Localised descriptions of the judgment of a stored Maelstrom run.
 
-use faultscope_history::Outcome;
+use faultscope_history::CompletionStatus;
 use faultscope_history::isolation::Dependency;
 use faultscope_history::stored::{
     Anomaly, AnomalyKind, Judgment, Obstacle, StoredOperation, StoredRun, Workload,
@@ -60,9 +60,9 @@ impl StoredReport {
         let count = |outcome| self.run.count(outcome).to_string();
         let values: [(&str, &str); 4] = [
             ("count", &self.run.operations().len().to_string()),
-            ("ok", &count(Outcome::Ok)),
-            ("failed", &count(Outcome::Failed)),
-            ("unknown", &count(Outcome::Unknown)),
+            ("ok", &count(CompletionStatus::Ok)),
+            ("failed", &count(CompletionStatus::Failed)),
+            ("unknown", &count(CompletionStatus::Unknown)),
         ];
         strings::STORED_COUNTS.fill(lang, &values)
     }
@@ -170,10 +170,12 @@ const fn guarantee(workload: Workload) -> LocalizedText {
 }
 
 /// Returns the sentence for an anomaly, given the outcome of its last operation.
-fn template(anomaly: &Anomaly, outcome: Option<Outcome>) -> LocalizedText {
+fn template(anomaly: &Anomaly, outcome: Option<CompletionStatus>) -> LocalizedText {
     let detail = |name| anomaly.details.iter().find(|(key, _)| *key == name).map(|(_, value)| value);
     match anomaly.kind {
-        AnomalyKind::Unavailable if matches!(outcome, Some(Outcome::Failed)) => strings::REQUEST_FAILED,
+        AnomalyKind::Unavailable if matches!(outcome, Some(CompletionStatus::Failed)) => {
+            strings::REQUEST_FAILED
+        }
         AnomalyKind::Unavailable => strings::REQUEST_UNANSWERED,
         AnomalyKind::WrongEcho => strings::WRONG_ECHO,
         AnomalyKind::DuplicateId => strings::DUPLICATE_ID,

@@ -19,7 +19,9 @@ use std::marker::PhantomData;
 use std::time::Duration;
 
 use fastrand::Rng;
-use faultscope_history::{Call, Checker, DEFAULT_BUDGET, History, Outcome, Value, Verdict, check, read};
+use faultscope_history::{
+    Call, Checker, CompletionStatus, DEFAULT_BUDGET, History, Value, Verdict, check, read,
+};
 use generate::{Shape, Timing, Workload, corrupt, valid};
 use porcupine_rs::{CheckResult, Model, Operation};
 
@@ -197,9 +199,9 @@ fn to_operations<S: RegisterValue>(
     let mut operations = Vec::new();
     for (key, indices) in history.operations_by_key().into_iter().enumerate() {
         for operation in indices.into_iter().map(|index| &history.operations[index]) {
-            let is_ok = operation.outcome == Outcome::Ok;
+            let is_ok = operation.outcome == CompletionStatus::Ok;
             let step = match &operation.call {
-                _ if operation.outcome == Outcome::Failed => continue,
+                _ if operation.outcome == CompletionStatus::Failed => continue,
                 Call::Read(_) if !is_ok => continue,
                 Call::Read(value) => Step::Read(content(value)),
                 Call::Write(value) => Step::Write(content(value)),

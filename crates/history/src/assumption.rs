@@ -1,6 +1,6 @@
 //! Other conventions under which a refuted history may be linearizable.
 
-use crate::{Call, History, Operation, Outcome, Value, Violation};
+use crate::{Call, CompletionStatus, History, Operation, Value, Violation};
 
 /// The maximum number of initial values proposed.
 const MAX_INITIAL_VALUES: usize = 8;
@@ -18,15 +18,17 @@ impl Assumption {
     /// Lists the assumptions that might remove a violation. [`Assumption::apply`] gives the history to check.
     pub fn candidates(history: &History, violation: &Violation) -> Vec<Self> {
         let operations = history.operations.iter().filter(|op| op.key == violation.key);
-        let overwrites = operations
-            .clone()
-            .filter(|op| op.outcome == Outcome::Ok && matches!(op.call, Call::Write(_) | Call::Cas { .. }));
+        let overwrites = operations.clone().filter(|op| {
+            op.outcome == CompletionStatus::Ok && matches!(op.call, Call::Write(_) | Call::Cas { .. })
+        });
         let overwritten = overwrites.filter_map(|op| op.completed).map(|event| event.order).min();
         // Only an operation invoked before the first write completes can observe the initial value.
         let early = operations.clone().take_while(|op| overwritten.is_none_or(|end| op.invoked.order < end));
         let observed = early.filter_map(|op| match (&op.call, op.outcome) {
-            (Call::Read(value), Outcome::Ok)
-            | (Call::Cas { from: value, .. }, Outcome::Ok | Outcome::Unknown) => Some(value),
+            (Call::Read(value), CompletionStatus::Ok)
+            | (Call::Cas { from: value, .. }, CompletionStatus::Ok | CompletionStatus::Unknown) => {
+                Some(value)
+            }
             _ => None,
         });
         let mut candidates = Vec::new();
@@ -52,5 +54,5 @@ impl Assumption {
 }
 
 fn is_nil_read(operation: &Operation) -> bool {
-    operation.outcome == Outcome::Ok && operation.call == Call::Read(Value::Nil)
+    operation.outcome == CompletionStatus::Ok && operation.call == Call::Read(Value::Nil)
 }

@@ -39,5 +39,5 @@ pub use assumption::Assumption;
 pub use check::{Checker, DEFAULT_BUDGET, Verdict, Violation, check};
 pub use error::{ReadError, ReadErrorKind};
 pub use gzip::decompress;
-pub use model::{Call, Event, History, Operation, Outcome, Value};
+pub use model::{Call, CompletionStatus, Event, History, Operation, Value};
 pub use read::{Contents, Reader, read};

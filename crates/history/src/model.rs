@@ -82,7 +82,7 @@ impl fmt::Display for Value {
 /// The effect of an operation on its key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Call {
-    /// Returns this value, which is meaningful only if the outcome is [`Outcome::Ok`].
+    /// Returns this value, which is meaningful only if the outcome is [`CompletionStatus::Ok`].
     Read(Value),
     /// Sets the value.
     Write(Value),
@@ -102,7 +102,7 @@ pub enum Call {
 
 /// The completion status of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Outcome {
+pub enum CompletionStatus {
     /// It took effect between its invocation and its completion.
     Ok,
     /// It had no effect and observed nothing.
@@ -111,7 +111,7 @@ pub enum Outcome {
     Unknown,
 }
 
-impl Outcome {
+impl CompletionStatus {
     /// Returns the `type` of the completion in Jepsen.
     pub const fn id(self) -> &'static str {
         match self {
@@ -141,10 +141,10 @@ pub struct Operation {
     /// The function and its arguments or result.
     pub call: Call,
     /// The completion status.
-    pub outcome: Outcome,
+    pub outcome: CompletionStatus,
     /// The invocation.
     pub invoked: Event,
-    /// The completion. Without one, the outcome is [`Outcome::Unknown`].
+    /// The completion. Without one, the outcome is [`CompletionStatus::Unknown`].
     pub completed: Option<Event>,
 }
 
@@ -173,7 +173,7 @@ impl History {
     }
 
     /// Counts the operations with this outcome.
-    pub fn count(&self, outcome: Outcome) -> usize {
+    pub fn count(&self, outcome: CompletionStatus) -> usize {
         self.operations.iter().filter(|operation| operation.outcome == outcome).count()
     }
 }

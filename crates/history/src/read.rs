@@ -13,7 +13,7 @@ mod workload;
 use self::pairing::Function;
 use crate::error::{ReadError, ReadErrorKind, excerpt};
 use crate::stored::StoredRun;
-use crate::{History, Outcome, Value};
+use crate::{CompletionStatus, History, Value};
 
 /// The number of bytes after which one call of [`Reader::advance`] starts no further entry.
 const BATCH_BYTES: usize = 16_384;
@@ -37,7 +37,7 @@ struct Entry {
     line: u64,
     process: Value,
     /// `None` for an invocation.
-    outcome: Option<Outcome>,
+    outcome: Option<CompletionStatus>,
     function: String,
     key: Option<Value>,
     value: Value,
@@ -71,7 +71,7 @@ impl Entry {
         let function = function.ok_or(invalid("f"))?.to_owned();
         let supported = pairing::function(&function);
         let needs_value = match supported {
-            Some(Function::Read) => outcome == Some(Outcome::Ok),
+            Some(Function::Read) => outcome == Some(CompletionStatus::Ok),
             Some(Function::Delete) | None => false,
             Some(_) => outcome.is_none(),
         };
@@ -124,8 +124,10 @@ fn is_transaction(value: &Value) -> bool {
     matches!(value, Value::List(items) if !items.is_empty() && items.iter().all(is_micro_operation))
 }
 
-fn outcome(name: &str) -> Option<Outcome> {
-    [Outcome::Ok, Outcome::Failed, Outcome::Unknown].into_iter().find(|outcome| outcome.id() == name)
+fn outcome(name: &str) -> Option<CompletionStatus> {
+    [CompletionStatus::Ok, CompletionStatus::Failed, CompletionStatus::Unknown]
+        .into_iter()
+        .find(|outcome| outcome.id() == name)
 }
 
 /// Reads a history in any supported format.

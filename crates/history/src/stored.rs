@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 pub use self::anomaly::{Anomaly, AnomalyKind, Judgment, Obstacle};
 use crate::workload::transactions::{Access, Model};
-use crate::{Event, Outcome, ReadError, ReadErrorKind, Value};
+use crate::{CompletionStatus, Event, ReadError, ReadErrorKind, Value};
 
 /// The consistency model if neither the user nor the log names one: that of the last Gossip Glomers challenge.
 pub const DEFAULT_MODEL: Model = Model::ReadCommitted;
@@ -104,10 +104,10 @@ pub struct StoredOperation {
     pub key: Option<Value>,
     /// The value of the invocation.
     pub argument: Value,
-    /// The value of the completion, which is meaningful only if the outcome is [`Outcome::Ok`].
+    /// The value of the completion, which is meaningful only if the outcome is [`CompletionStatus::Ok`].
     pub result: Value,
     /// The completion status.
-    pub outcome: Outcome,
+    pub outcome: CompletionStatus,
     /// The invocation.
     pub invoked: Event,
     /// The completion.
@@ -126,7 +126,8 @@ impl StoredOperation {
 
     /// Returns the result of a successful operation, and otherwise the argument. With a key, returns `[key value]`.
     pub fn value(&self) -> Value {
-        let value = if self.outcome == Outcome::Ok { self.result.clone() } else { self.argument.clone() };
+        let value =
+            if self.outcome == CompletionStatus::Ok { self.result.clone() } else { self.argument.clone() };
         match &self.key {
             Some(key) => Value::List(vec![key.clone(), value]),
             None => value,
@@ -139,7 +140,7 @@ impl StoredOperation {
     }
 
     fn is_successful(&self, function: &str) -> bool {
-        self.outcome == Outcome::Ok && self.function == function
+        self.outcome == CompletionStatus::Ok && self.function == function
     }
 
     fn invalid_argument(&self) -> ReadError {
@@ -184,7 +185,7 @@ impl StoredRun {
     }
 
     /// Counts the operations with this outcome.
-    pub fn count(&self, outcome: Outcome) -> usize {
+    pub fn count(&self, outcome: CompletionStatus) -> usize {
         self.operations.iter().filter(|operation| operation.outcome == outcome).count()
     }
 
@@ -210,7 +211,7 @@ impl StoredRun {
         final_reads::find(&self.operations, &mut as_maelstrom);
         additions > 1
             && rest.iter().all(|operation| operation.function == "read" && operation.is_final != Some(true))
-            && rest.iter().filter(|read| read.outcome == Outcome::Ok).count() == 1
+            && rest.iter().filter(|read| read.outcome == CompletionStatus::Ok).count() == 1
             && as_maelstrom.obstacle == Some(Obstacle::NoFinalReads)
     }
 

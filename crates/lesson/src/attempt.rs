@@ -26,7 +26,7 @@ use faultscope_lab::i18n::Lang;
 use faultscope_sim::ScheduledAction;
 use feedback::Feedback;
 pub use feedback::Report;
-use forecast::{Forecast, Outcome, Plan};
+use forecast::{Forecast, Plan, StopReason};
 
 use crate::GoalStatus;
 use crate::exercise::Exercise;
@@ -97,7 +97,7 @@ impl Attempt {
     /// Starts an attempt without any moves.
     pub fn new(exercise: Rc<Exercise>) -> Self {
         Self {
-            plan: Plan::new(exercise.start, Outcome::Ready),
+            plan: Plan::new(exercise.start, StopReason::Ready),
             exercise,
             moves: Vec::new(),
             forecast: None,
@@ -124,7 +124,7 @@ impl Attempt {
         let Some((_, status)) = lesson.goal() else { return };
         let moves = self.exercise.moves(session);
         let is_solved =
-            status.is_achieved() && self.plan.outcome == Outcome::Solved && self.feedback.is_some();
+            status.is_achieved() && self.plan.outcome == StopReason::Solved && self.feedback.is_some();
         if is_solved && self.is_solution_shown == lesson.is_solution_shown() {
             return;
         }
@@ -226,12 +226,12 @@ impl Attempt {
         let has_feedback = self.feedback.is_some();
         match self.plan.outcome {
             _ if self.is_solution_shown => AttemptState::SolutionShown,
-            Outcome::Solved if has_feedback => AttemptState::Solved,
+            StopReason::Solved if has_feedback => AttemptState::Solved,
             outcome if outcome.is_miss() && has_feedback => AttemptState::Missed,
             _ if is_playing => self.awaited_timer(session).unwrap_or(AttemptState::Playing),
             _ if !has_feedback || !self.has_arrived(session) => AttemptState::Paused,
-            Outcome::Ready => AttemptState::Ready,
-            Outcome::Turn => AttemptState::Turn,
+            StopReason::Ready => AttemptState::Ready,
+            StopReason::Turn => AttemptState::Turn,
             _ => AttemptState::Settled,
         }
     }
@@ -256,12 +256,12 @@ impl Attempt {
 }
 
 /// Returns the outcome if the run up to the cursor decides it, however the cursor got there.
-fn decided_outcome(status: &GoalStatus) -> Option<Outcome> {
+fn decided_outcome(status: &GoalStatus) -> Option<StopReason> {
     if status.is_achieved() {
-        Some(Outcome::Solved)
+        Some(StopReason::Solved)
     } else if status.has_altered_start || status.is_over_budget() || status.objection.is_some() {
-        Some(Outcome::Invalid)
+        Some(StopReason::Invalid)
     } else {
-        status.is_expired.then_some(Outcome::Expired)
+        status.is_expired.then_some(StopReason::Expired)
     }
 }

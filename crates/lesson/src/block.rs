@@ -42,7 +42,7 @@ pub use self::kind::BlockKind;
 pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
 pub use self::run::{SEED_KEY, listed_servers, role_name};
 pub use self::writer::write_figure;
-use super::moves::{Actor, Instruction, Place, Scope, has_effect};
+use super::moves::{Actor, Instruction, InstructionContext, Scope, has_effect};
 use super::narrator::{Script, Story, plan};
 use crate::{LessonErrorKind, strings};
 
@@ -66,7 +66,7 @@ impl Block<'_> {
         for line in self.scene_lines() {
             let text = format!("{} {}", line.keyword, line.value);
             scope.update_names(&session);
-            let instruction = Instruction::parse(&text, line.number, Place::Lesson, &mut scope)?;
+            let instruction = Instruction::parse(&text, line.number, InstructionContext::Lesson, &mut scope)?;
             instruction.validate(&session, &[])?;
             instruction.execute(&mut Prologue(&mut session), &mut bindings)?;
         }

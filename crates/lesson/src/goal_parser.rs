@@ -6,7 +6,7 @@ use faultscope_lab::units::parse_duration_us;
 use faultscope_sim::{Action, ParseErrorKind};
 
 use super::model::{Goal, Offer};
-use super::moves::{Instruction, Place};
+use super::moves::{Instruction, InstructionContext};
 use super::scope::Scope;
 use super::syntax::{EntryExt, parse_translations, set_once};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_US, Miss};
@@ -40,7 +40,12 @@ pub(super) fn parse_goal(block: &Entry<'_>, scope: &Scope) -> Result<Goal, Lesso
             "hint" => goal.hints.push(parse_translations(entry, entry.rest)?),
             "solve" => {
                 let text = entry.expect_argument("solve INSTRUCTION")?;
-                goal.solution.push(Instruction::parse(text, entry.line, Place::Lesson, &mut local_scope)?);
+                goal.solution.push(Instruction::parse(
+                    text,
+                    entry.line,
+                    InstructionContext::Lesson,
+                    &mut local_scope,
+                )?);
             }
             "explanation" => set_once(&mut goal.explanation, parse_translations(entry, entry.rest)?, entry)?,
             _ => return Err(entry.unknown_keyword(KEYWORDS)),

@@ -27,7 +27,7 @@ const MESSAGE: &str = "message ";
 
 /// Where an instruction stands, which limits what it can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum InstructionContext {
     /// A lesson's step or solution. A lesson has neither the lab's buttons nor its narrator.
     Lesson,
     /// A figure's button, whose moves are planned within one run.
@@ -36,7 +36,7 @@ pub enum Place {
     Play,
 }
 
-impl Place {
+impl InstructionContext {
     /// Returns the words with which an instruction can start.
     pub const fn verbs(self) -> &'static [&'static str] {
         match self {
@@ -84,8 +84,13 @@ impl Instruction {
     ///
     /// # Errors
     /// Returns [`LessonError`] if it is malformed, does not suit its place, or uses a name that is not in scope.
-    pub fn parse(text: &str, line: usize, place: Place, scope: &mut Scope) -> Result<Self, LessonError> {
-        match InstructionKind::parse(text.trim(), place, scope) {
+    pub fn parse(
+        text: &str,
+        line: usize,
+        context: InstructionContext,
+        scope: &mut Scope,
+    ) -> Result<Self, LessonError> {
+        match InstructionKind::parse(text.trim(), context, scope) {
             Ok(kind) => Ok(Self { line, kind }),
             Err(kind) => Err(LessonError::new(line, kind)),
         }
@@ -95,21 +100,27 @@ impl Instruction {
     pub(crate) fn parse_all(
         text: &str,
         line: usize,
-        place: Place,
+        context: InstructionContext,
         mut scope: Scope,
     ) -> Result<Vec<Self>, LessonError> {
-        text.split(';').map(|text| Self::parse(text, line, place, &mut scope)).collect()
+        text.split(';').map(|text| Self::parse(text, line, context, &mut scope)).collect()
     }
 
     /// Parses a line of a lesson, or returns `None` if it is no instruction.
     pub(crate) fn parse_entry(entry: &Entry<'_>, scope: &mut Scope) -> Result<Option<Self>, LessonError> {
-        if !Place::Lesson.verbs().contains(&entry.keyword) {
+        if !InstructionContext::Lesson.verbs().contains(&entry.keyword) {
             return Ok(None);
         }
         if let Some(child) = entry.children.first() {
             return Err(child.error(LessonErrorKind::Indentation));
         }
-        Self::parse(&format!("{} {}", entry.keyword, entry.rest), entry.line, Place::Lesson, scope).map(Some)
+        Self::parse(
+            &format!("{} {}", entry.keyword, entry.rest),
+            entry.line,
+            InstructionContext::Lesson,
+            scope,
+        )
+        .map(Some)
     }
 
     /// Creates the instruction that applies an action.
@@ -173,12 +184,12 @@ impl Instruction {
 }
 
 impl InstructionKind {
-    fn parse(text: &str, place: Place, scope: &mut Scope) -> Result<Self, LessonErrorKind> {
+    fn parse(text: &str, context: InstructionContext, scope: &mut Scope) -> Result<Self, LessonErrorKind> {
         use LessonErrorKind::Syntax;
         let (verb, argument) = split_word(text);
         let required = |syntax| if argument.is_empty() { Err(Syntax(syntax)) } else { Ok(argument) };
         match verb {
-            _ if !place.verbs().contains(&verb) => Err(place.unknown_verb(verb)),
+            _ if !context.verbs().contains(&verb) => Err(context.unknown_verb(verb)),
             "do" => scope.actions(required("do ACTION")?).map(Self::Do),
             "drop" if argument.is_empty() || argument.contains(" and ") || argument.contains(" as ") => {
                 Err(Syntax("drop TYPE [from NODE] [to NODE]"))
@@ -191,14 +202,14 @@ impl InstructionKind {
             },
             "until" => scope.predicate(required("until PREDICATE")?).map(Self::Until),
             "assert" => scope.state_predicate(required("assert PREDICATE")?).map(Self::Assert),
-            "wait" if argument.is_empty() && place != Place::Lesson => Ok(Self::WaitForRest),
+            "wait" if argument.is_empty() && context != InstructionContext::Lesson => Ok(Self::WaitForRest),
             "wait" => {
                 // Nobody who writes `wait 1` means a microsecond.
                 let wait_us = parse_duration_us(argument)
                     .filter(|&us| us <= MAX_UNTIL_US && argument.ends_with(['s', 'm']));
                 wait_us.map(Self::Wait).ok_or(Syntax("wait 1us … wait 60s"))
             }
-            _ => Err(place.unknown_verb(verb)),
+            _ => Err(context.unknown_verb(verb)),
         }
     }
 

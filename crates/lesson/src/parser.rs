@@ -13,7 +13,7 @@ use super::beat_parser::{parse_beat, parse_words};
 use super::condition::MOVED;
 use super::goal_parser::parse_goal;
 use super::model::{Beat, Choice, Lesson, LessonStep, Question, Spotlight, Word};
-use super::moves::{Instruction, Place};
+use super::moves::{Instruction, InstructionContext};
 use super::placeholders::named_node;
 use super::scope::{PLACEHOLDER, Scope, resolve_node};
 use super::sentence::append_sentence;
@@ -277,7 +277,7 @@ fn parse_events<'block, 'text>(
     let (mut others, mut run) = (Vec::new(), None);
     for entry in &block.children {
         let is_misplaced = match entry.keyword {
-            verb if Place::Lesson.verbs().contains(&verb) => !step.beats.is_empty(),
+            verb if InstructionContext::Lesson.verbs().contains(&verb) => !step.beats.is_empty(),
             "text:" | "en:" | "zh:" | "result" | "highlight" | "pace" => step.has_beats,
             "focus" | "note" | "hold" => true,
             // A misspelt `until` would otherwise be reported later, where the name that it binds is missing.

@@ -24,7 +24,7 @@ use faultscope_sim::{Action, ParseErrorKind, RunSpec, ScheduledAction};
 
 pub use self::changed_rule::{Divergence, RealReplay};
 use self::epilogue::Epilogue;
-pub use self::game::Outcome;
+pub use self::game::GameStatus;
 use self::game::{Game, Position};
 pub use self::parser::run_spec;
 use self::pattern::NamedMove;
@@ -88,7 +88,7 @@ pub struct ChangedRule {
 #[derive(Clone)]
 pub struct Standing {
     /// Whether the game is won, or why not.
-    pub outcome: Outcome,
+    pub outcome: GameStatus,
     /// The number of moves made.
     pub move_count: usize,
     /// The legal moves, except for commands and partitions that are not offered. Empty once the game is won.
@@ -229,11 +229,11 @@ impl Puzzle {
         let outcome = self.game.outcome(&position);
         let own = |text: LocalizedText| LocalizedString::from_fn(&|lang| text.get(lang).to_owned());
         let remark = match (outcome, self.game.miss(&position)) {
-            (Outcome::Won, _) => Some(filled(&self.explanation, session)),
-            (Outcome::RealRuleToo, _) => Some(own(strings::OUTCOME_REAL_RULE_TOO)),
+            (GameStatus::Won, _) => Some(filled(&self.explanation, session)),
+            (GameStatus::RealRuleToo, _) => Some(own(strings::OUTCOME_REAL_RULE_TOO)),
             (_, Some(miss)) => Some(filled(miss, session)),
-            (Outcome::Recovers, None) => Some(own(strings::OUTCOME_RECOVERS)),
-            (Outcome::Open, None) => None,
+            (GameStatus::Recovers, None) => Some(own(strings::OUTCOME_RECOVERS)),
+            (GameStatus::Open, None) => None,
         };
         let budgets =
             self.game.goal.allowances.iter().zip(&position.left).filter_map(|(allowance, &left)| {
@@ -243,7 +243,11 @@ impl Puzzle {
         Standing {
             outcome,
             move_count: position.line.len(),
-            moves: if outcome == Outcome::Won { Vec::new() } else { self.game.legal_moves(&position, &[]) },
+            moves: if outcome == GameStatus::Won {
+                Vec::new()
+            } else {
+                self.game.legal_moves(&position, &[])
+            },
             budgets: budgets.collect(),
             progress: self.progress.as_ref().map(|text| filled(text, session)),
             remark,

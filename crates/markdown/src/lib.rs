@@ -14,5 +14,5 @@ pub use self::attributes::split_attribute;
 pub use self::block::{BlockContent, Check, FencedBlock, FileReader, omitted_lab, read_blocks};
 pub use self::check_file::attach_checks;
 pub use self::fences::is_document;
-pub use self::outcome::{Outcome, PlayedBlock};
+pub use self::outcome::{BlockEnding, PlayedBlock};
 pub use self::still::{measure, play_to, stills};

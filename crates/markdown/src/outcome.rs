@@ -16,7 +16,7 @@ use crate::{BlockContent, FencedBlock, play_to};
 
 /// The end of a block, in one language.
 #[derive(Default)]
-pub struct Outcome<const N: usize> {
+pub struct BlockEnding<const N: usize> {
     /// Each run's picture at every size, and its last sentence. It is empty if the first frame already has the result, or
     /// if the result is the reader's task.
     pub runs: Vec<([Scene; N], String)>,
@@ -51,7 +51,7 @@ impl PlayedBlock {
         block: &FencedBlock,
         lang: Lang,
         sizes: [(f64, f64); N],
-    ) -> Result<Outcome<N>, String> {
+    ) -> Result<BlockEnding<N>, String> {
         Ok(match (&block.content, &mut self.0) {
             (BlockContent::Figure(figure), Some(page)) => {
                 of_figure(page.translate(figure, lang), lang, sizes)
@@ -59,7 +59,7 @@ impl PlayedBlock {
             (BlockContent::Lesson { name, source }, _) if is_puzzle(source) => {
                 let puzzle =
                     faultscope_catalogue::open_puzzle(source).map_err(|error| format!("{name}: {error}"))?;
-                Outcome { runs: Vec::new(), names: node_names(&puzzle.start(), lang) }
+                BlockEnding { runs: Vec::new(), names: node_names(&puzzle.start(), lang) }
             }
             (BlockContent::Lesson { name, source }, _) => {
                 let describe = |error| format!("{name}: {error}");
@@ -73,22 +73,22 @@ impl PlayedBlock {
                 };
                 let end =
                     block.attribute("exercise").is_none().then(|| (sizes.map(draw), player.narration(lang)));
-                Outcome { runs: Vec::from_iter(end), names: node_names(&session, lang) }
+                BlockEnding { runs: Vec::from_iter(end), names: node_names(&session, lang) }
             }
             (BlockContent::Setup(lab, spec), _) => {
                 let drawings = block.draw_setup(lab, spec, lang, sizes.map(|(width, _)| width))?;
                 let servers = drawings.into_iter().flat_map(|it| it.targets).filter_map(|it| it.server);
-                Outcome { runs: Vec::new(), names: servers.map(|(name, id)| (id, name)).collect() }
+                BlockEnding { runs: Vec::new(), names: servers.map(|(name, id)| (id, name)).collect() }
             }
-            _ => Outcome::default(),
+            _ => BlockEnding::default(),
         })
     }
 }
 
-fn of_figure<const N: usize>(controller: &Controller, lang: Lang, sizes: [(f64, f64); N]) -> Outcome<N> {
+fn of_figure<const N: usize>(controller: &Controller, lang: Lang, sizes: [(f64, f64); N]) -> BlockEnding<N> {
     let view = controller.figure_view().cloned().unwrap_or_default();
     let second = controller.comparison().map(|it| &it.handle).zip(view.other_sentence);
-    let mut outcome = Outcome { runs: Vec::new(), names: node_names(&controller.session().read(), lang) };
+    let mut outcome = BlockEnding { runs: Vec::new(), names: node_names(&controller.session().read(), lang) };
     for (run, mut sentence) in [(controller.session(), view.sentence)].into_iter().chain(second) {
         let session = run.read();
         let draw = |size| {

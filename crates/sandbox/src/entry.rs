@@ -28,7 +28,7 @@ pub(crate) enum Input {
 }
 
 /// What a live node did with an input.
-pub(crate) struct Outcome {
+pub(crate) struct InputResult {
     pub(crate) effects: Vec<Effect>,
     pub(crate) input_bytes: usize,
     pub(crate) output_bytes: usize,
@@ -40,7 +40,7 @@ pub(crate) struct Outcome {
 /// An instance of a program, in the state after some entry.
 pub(crate) trait LiveNode {
     /// Handles the input of an entry that continues the last one. A boot discards all state.
-    fn execute(&mut self, entry: &Entry) -> Outcome;
+    fn execute(&mut self, entry: &Entry) -> InputResult;
 
     /// Returns the program's state as JSON, if it has any to show.
     fn inspect(&mut self) -> Option<String> {
@@ -112,8 +112,8 @@ impl Entry {
     }
 
     /// Records the result of handling the input, and charges for it.
-    pub(crate) fn record(&mut self, outcome: Outcome) {
-        let Outcome { mut effects, input_bytes, output_bytes, fuel, mut failure } = outcome;
+    pub(crate) fn record(&mut self, outcome: InputResult) {
+        let InputResult { mut effects, input_bytes, output_bytes, fuel, mut failure } = outcome;
         self.retained_bytes += limits::retained_bytes(input_bytes, output_bytes, effects.len());
         if self.retained_bytes > MAX_RETAINED_BYTES {
             failure.get_or_insert(FailureKind::TooMuchRetained.into());
@@ -184,7 +184,7 @@ mod tests {
                 body: "".into(),
             };
             let fuel = (entry.fuel_before - fuel).max(-1);
-            entry.record(Outcome {
+            entry.record(InputResult {
                 effects: vec![send],
                 input_bytes: 0,
                 output_bytes: 0,

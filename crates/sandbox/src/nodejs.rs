@@ -2,7 +2,7 @@
 
 use crate::diagnosis::diagnose;
 use crate::effect::FailureKind;
-use crate::entry::{Entry, Input, LiveNode, Outcome};
+use crate::entry::{Entry, Input, InputResult, LiveNode};
 use crate::interpreter::{Execution, Interpreter};
 use crate::limits::MALFORMED;
 use crate::runtime::Runtime;
@@ -23,7 +23,7 @@ pub(crate) fn instantiate() -> Option<Box<dyn LiveNode>> {
 }
 
 impl LiveNode for NodeJsNode {
-    fn execute(&mut self, entry: &Entry) -> Outcome {
+    fn execute(&mut self, entry: &Entry) -> InputResult {
         let (start, fuel) = (&entry.start, entry.fuel_before as i32);
         let clocks = format!("{},{}", entry.at_us, entry.clock.wall_us);
         let input = match &entry.input {
@@ -41,7 +41,7 @@ impl LiveNode for NodeJsNode {
             true => self.interpreter.boot(&start.program.text, &input, fuel),
             false => self.interpreter.dispatch(&input, fuel),
         };
-        let mut outcome = Outcome {
+        let mut outcome = InputResult {
             effects: Vec::new(),
             input_bytes: input.len(),
             output_bytes: 0,
@@ -57,7 +57,12 @@ impl LiveNode for NodeJsNode {
 
 impl NodeJsNode {
     /// Reads the result of `flush` in `nodejs/event-loop.js`. A deadline or status that is not a number is absent.
-    fn read_output(&mut self, output: &str, entry: &Entry, outcome: &mut Outcome) -> Result<(), FailureKind> {
+    fn read_output(
+        &mut self,
+        output: &str,
+        entry: &Entry,
+        outcome: &mut InputResult,
+    ) -> Result<(), FailureKind> {
         let fields: Option<Vec<String>> =
             serde_json::from_str(output).map_err(|_| FailureKind::Limit(MALFORMED))?;
         let Some([stdout, stderr, wake_at_us, status]) = fields.as_deref() else {

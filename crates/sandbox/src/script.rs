@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::diagnosis::diagnose;
-use crate::entry::{Entry, Input, LiveNode, Outcome};
+use crate::entry::{Entry, Input, InputResult, LiveNode};
 use crate::interpreter::{Execution, Interpreter};
 use crate::limits::{self, Timers};
 use crate::runtime::Runtime;
@@ -26,7 +26,7 @@ pub(crate) fn instantiate() -> Option<Box<dyn LiveNode>> {
 }
 
 impl LiveNode for ScriptNode {
-    fn execute(&mut self, entry: &Entry) -> Outcome {
+    fn execute(&mut self, entry: &Entry) -> InputResult {
         let (start, fuel) = (&entry.start, entry.fuel_before as i32);
         let time = match entry.clock.wall_us {
             wall_us if u64::try_from(wall_us) == Ok(entry.at_us) => json!(wall_us),
@@ -54,7 +54,13 @@ impl LiveNode for ScriptNode {
         if let Err(kind) = limits::parse_effects(&output, &start.node_ids, &mut self.timers, &mut effects) {
             failure.get_or_insert(kind.into());
         }
-        Outcome { effects, input_bytes: input.len(), output_bytes: output.len(), fuel: fuel.into(), failure }
+        InputResult {
+            effects,
+            input_bytes: input.len(),
+            output_bytes: output.len(),
+            fuel: fuel.into(),
+            failure,
+        }
     }
 
     fn inspect(&mut self) -> Option<String> {

@@ -6,7 +6,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::render::annotated_text::name_declarations;
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::{datum_style, node_style};
-use faultscope_markdown::{BlockContent, FencedBlock, Outcome, PlayedBlock, attach_checks, read_blocks};
+use faultscope_markdown::{BlockContent, BlockEnding, FencedBlock, PlayedBlock, attach_checks, read_blocks};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_site_shared::paths;
 use serde::{Deserialize, Serialize};
@@ -100,7 +100,7 @@ pub(crate) fn illustrate(
 impl Illustration {
     fn new(
         block: &FencedBlock,
-        outcome: Outcome<2>,
+        outcome: BlockEnding<2>,
         named_roles: &[NodeId],
         lang: Lang,
         path: impl Fn(&str) -> String,
@@ -139,7 +139,7 @@ fn to_svg(scene: &Scene, lang: Lang) -> String {
 fn named_nodes(
     block: &FencedBlock,
     first: &Scene,
-    outcome: &Outcome<2>,
+    outcome: &BlockEnding<2>,
     named_roles: &[NodeId],
 ) -> Vec<NamedNode> {
     let last = outcome.runs.first().map_or(first, |([_, wide], _)| wide);

@@ -1,6 +1,6 @@
 //! The form in which a teacher picks an assignment's items.
 
-use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Offer, Place, TaskList};
+use faultscope_assignment::{Assignment, AssignmentRoute, Item, ItemKind, MAX_ITEMS, Offer, TaskList};
 use faultscope_catalogue as catalogue;
 use faultscope_controller::site_content::course_labs;
 use faultscope_practice::Text;
@@ -52,7 +52,7 @@ impl Draft {
         let title = Some(self.title.trim()).filter(|title| !title.is_empty());
         let assignment =
             Assignment::new(id, title.unwrap_or(strings::BUILDER_UNTITLED.get(lang)), self.items.clone());
-        route::navigate(&Place::teacher(&assignment.map_err(|error| error.message(lang))?, &[]));
+        route::navigate(&AssignmentRoute::teacher(&assignment.map_err(|error| error.message(lang))?, &[]));
         Ok(())
     }
 }

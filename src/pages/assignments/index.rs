@@ -1,6 +1,6 @@
 //! The page on which a teacher sets an assignment, and on which anyone finds those on this device.
 
-use faultscope_assignment::{Assignment, Place, Work};
+use faultscope_assignment::{Assignment, AssignmentRoute, Work};
 
 use super::builder::Builder;
 use super::widgets::{alert, document, filter_map, list_items, section, text_form};
@@ -23,7 +23,7 @@ pub(super) fn Index(props: &PageProps) -> Html {
     let set = saved.assignments().map(|it| {
         html! {
             <li>
-                <a href={versions::href(&it, &Place::teacher(&it, &[]))} dir="auto">{ it.title() }</a>
+                <a href={versions::href(&it, &AssignmentRoute::teacher(&it, &[]))} dir="auto">{ it.title() }</a>
                 <span class="muted">{ format!(" #{}{:08x}…", Assignment::PREFIX, it.id()) }</span>
             </li>
         }

@@ -1,6 +1,6 @@
 //! Shows the teacher one student's marks, answers and runs.
 
-use faultscope_assignment::{Answer, Gradebook, Place, Row, Scorecard, Status};
+use faultscope_assignment::{Answer, AssignmentRoute, Gradebook, Row, Scorecard, Status};
 use faultscope_practice::{Question, Response, Text};
 use faultscope_sim::RunSpec;
 
@@ -46,7 +46,7 @@ pub(super) fn view(
     let (Some(review), &[index, task, attempt]) = (review, path) else {
         return Some(document(page, &name, marks(book, row, path, lang)));
     };
-    let (back, mark) = (Place::teacher(&book.list.assignment, &[index]), row.card.mark(task));
+    let (back, mark) = (AssignmentRoute::teacher(&book.list.assignment, &[index]), row.card.mark(task));
     let (lab, title) = (book.list.tasks[task].lab, format!("{name} · {}", book.list.tasks[task].id));
     Some(match review {
         Review::Question(question, response) => {
@@ -81,7 +81,7 @@ fn marks(book: &Gradebook, row: &Row, path: &[usize], lang: Lang) -> Html {
     html! {
         <>
             <div class="button-row">
-                { back_link(&Place::teacher(&book.list.assignment, &[]), lang) }
+                { back_link(&AssignmentRoute::teacher(&book.list.assignment, &[]), lang) }
                 <b class="total">{ score(row.card.points(), book.list.tasks.len(), lang) }</b>
             </div>
             { notes(book, row, lang) }
@@ -101,7 +101,7 @@ fn task_view(card: &Scorecard, row: usize, task: usize, lang: Lang) -> Html {
         .map(|(attempt, _)| {
             link(
                 "btn",
-                &Place::teacher(&card.work().assignment, &[row, task, attempt]),
+                &AssignmentRoute::teacher(&card.work().assignment, &[row, task, attempt]),
                 &attempt_label(attempt, lang),
             )
         });

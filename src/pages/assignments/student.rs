@@ -3,7 +3,7 @@
 mod item;
 mod overview;
 
-use faultscope_assignment::{Answer, Error, Name, Place, Progress, Scorecard, Work};
+use faultscope_assignment::{Answer, AssignmentRoute, Error, Name, Progress, Scorecard, Work};
 use faultscope_practice::Response;
 use gloo::timers::callback::Timeout;
 
@@ -78,7 +78,7 @@ impl Component for Student {
             Msg::Next => {
                 self.item = None;
                 if self.card.as_ref().is_some_and(|card| item::next_task(card, &ctx.props().path).is_none()) {
-                    route::navigate(&Place::student(&ctx.props().list.assignment, &[]));
+                    route::navigate(&AssignmentRoute::student(&ctx.props().list.assignment, &[]));
                     return false;
                 }
             }

@@ -1,6 +1,6 @@
 //! The teacher's page of one assignment: its link, and the grades of the hand-ins.
 
-use faultscope_assignment::{Error, Gradebook, LoadedItem, MissedItem, Place, Row};
+use faultscope_assignment::{AssignmentRoute, Error, Gradebook, LoadedItem, MissedItem, Row};
 use gloo::timers::callback::Timeout;
 use web_sys::File;
 
@@ -103,7 +103,7 @@ impl Teacher {
         files.retain(|file| !file.name().starts_with('.'));
         (self.unread, self.is_stopped) = (self.unread + files.len(), false);
         // New rows change the numbers by which the URL names a student.
-        route::navigate(&Place::teacher(&self.book.list.assignment, &[]));
+        route::navigate(&AssignmentRoute::teacher(&self.book.list.assignment, &[]));
         let link = ctx.link().clone();
         spawn_local(async move {
             for file in files {
@@ -228,7 +228,7 @@ fn table(book: &Gradebook, lang: Lang) -> Html {
     let row = |(index, row): (usize, &Row)| {
         html! {
             <tr>
-                <th scope="row">{ link("", &Place::teacher(&list.assignment, &[index]), &row.card.work().name.to_string()) }</th>
+                <th scope="row">{ link("", &AssignmentRoute::teacher(&list.assignment, &[index]), &row.card.work().name.to_string()) }</th>
                 <td><b>{ points(row.card.points()) }</b></td>
                 { for list.items.iter().map(|item| item_cell(row, item, lang)) }
                 <td>{ review::notes(book, row, lang) }</td>

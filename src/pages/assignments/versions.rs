@@ -2,7 +2,7 @@
 //!
 //! On a site that does not keep its releases, every assignment stays at the current address.
 
-use faultscope_assignment::{Assignment, Place, VersionedSite};
+use faultscope_assignment::{Assignment, AssignmentRoute, VersionedSite};
 
 use super::store;
 use crate::prelude::*;
@@ -26,7 +26,7 @@ pub(super) fn href(assignment: &Assignment, fragment: &str) -> String {
 
 /// Opens the teacher's page of an assignment, in the version that its pasted `link` names.
 pub(super) fn open_for_grading(assignment: &Assignment, link: &str) {
-    let fragment = Place::teacher(assignment, &[]);
+    let fragment = AssignmentRoute::teacher(assignment, &[]);
     let url = site().and_then(|site| site.url_in_link(link));
     let target = url.map_or_else(|| href(assignment, &fragment), |url| format!("{url}#{fragment}"));
     if let Err(error) = gloo::utils::window().location().assign(&target) {

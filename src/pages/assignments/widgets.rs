@@ -1,6 +1,6 @@
 //! Markup that the assignment pages share.
 
-use faultscope_assignment::{Item, ItemKind, Place, Points};
+use faultscope_assignment::{AssignmentRoute, Item, ItemKind, Points};
 use web_sys::{HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 
 use crate::components::header::site_header;
@@ -29,7 +29,7 @@ pub(super) fn document(page: &PageProps, title: &str, content: Html) -> Html {
             { top_bar(page) }
             <main class="assignments">
                 if page.fragment.contains(':') {
-                    { link("label", Place::INDEX, strings::ASSIGNMENTS.get(page.lang)) }
+                    { link("label", AssignmentRoute::INDEX, strings::ASSIGNMENTS.get(page.lang)) }
                 }
                 <h1 id={HEADING_ID} tabindex="-1">{ title }</h1>
                 { content }

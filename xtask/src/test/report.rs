@@ -42,14 +42,14 @@ impl fmt::Display for Tally {
 }
 
 /// The result of one step.
-pub(super) struct Outcome {
+pub(super) struct StepReport {
     pub(super) name: String,
     pub(super) tally: Tally,
     pub(super) time: Duration,
     slowest: Vec<(Duration, String)>,
 }
 
-impl Outcome {
+impl StepReport {
     /// Summarises a step's output. A step without tests counts as one check.
     pub(super) fn new(name: String, succeeded: bool, output: &str, time: Duration) -> Self {
         let mut tally = Tally::parse(output);
@@ -85,7 +85,7 @@ fn slowest_tests(output: &str) -> Vec<(Duration, String)> {
 }
 
 /// Formats each step's slowest tests, a table of the steps, and the totals.
-pub(super) fn format_summary(outcomes: &[Outcome], time: Duration) -> String {
+pub(super) fn format_summary(outcomes: &[StepReport], time: Duration) -> String {
     let mut text = String::new();
     for outcome in outcomes.iter().filter(|outcome| !outcome.slowest.is_empty()) {
         text += &format!("\nslowest tests of `{}`:\n", outcome.name);
@@ -123,7 +123,7 @@ mod tests {
         let time = Duration::from_secs(65);
         let steps = [("native", false, OUTPUT), ("lint", false, ""), ("tidy", true, "")];
         let text = format_summary(
-            &steps.map(|(name, ok, output)| Outcome::new(name.to_owned(), ok, output, time)),
+            &steps.map(|(name, ok, output)| StepReport::new(name.to_owned(), ok, output, time)),
             time,
         );
         assert!(

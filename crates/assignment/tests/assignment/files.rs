@@ -1,7 +1,7 @@
 //! Links, names and the stored forms of work.
 
 use faultscope_assignment::{
-    Answer, Assignment, Attempt, Error, Item, Name, Place, Progress, TaskId, TaskList, Work,
+    Answer, Assignment, AssignmentRoute, Attempt, Error, Item, Name, Progress, TaskId, TaskList, Work,
 };
 use faultscope_sim::stable_hash;
 
@@ -19,8 +19,8 @@ fn link_survives_copying_but_not_truncation_or_edits() {
         assert_eq!(Assignment::parse(&link[..end]), Err(Error::Link));
     }
     assert_eq!(Assignment::parse(&link.replace("owner.3", "owner.1")), Err(Error::Link));
-    let place = Place::parse(&Place::teacher(&set, &[0, 4]));
-    assert_eq!(place, Ok(Some(Place { assignment: set, is_teacher: true, path: vec![0, 4] })));
+    let place = AssignmentRoute::parse(&AssignmentRoute::teacher(&set, &[0, 4]));
+    assert_eq!(place, Ok(Some(AssignmentRoute { assignment: set, is_teacher: true, path: vec![0, 4] })));
 }
 
 /// Links and files that have been handed out must keep their meaning.

@@ -5,7 +5,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::grade::{Grade, Rejection};
 use faultscope_lesson::puzzle::names::{self, Names};
-use faultscope_lesson::puzzle::{Divergence, Hint, Outcome, Prospect, Puzzle, format_moves};
+use faultscope_lesson::puzzle::{Divergence, GameStatus, Hint, Prospect, Puzzle, format_moves};
 use faultscope_lesson::stepping::{self, Move, Refusal};
 use faultscope_lesson::{LessonError, LessonErrorKind};
 use faultscope_sim::{Action, Node};
@@ -55,7 +55,7 @@ fn moves(text: &str) -> Vec<Move> {
     format!("0;{text}").parse::<Hint>().expect("the moves should parse").moves
 }
 
-fn outcome(puzzle: &Puzzle, moves: &[Move]) -> Result<Outcome, Refusal> {
+fn outcome(puzzle: &Puzzle, moves: &[Move]) -> Result<GameStatus, Refusal> {
     Ok(puzzle.standing(&puzzle.play(moves)?).outcome)
 }
 
@@ -84,12 +84,12 @@ fn hints_win_and_go_back_no_further_than_the_solution() {
             let hint = puzzle.hint(&puzzle.play(&detour).unwrap());
             let shared = detour.iter().zip(puzzle.solution()).take_while(|(own, best)| own == best).count();
             let line = [&detour[..hint.kept_moves], &hint.moves[..]].concat();
-            assert_eq!(outcome(&puzzle, &line), Ok(Outcome::Won), "{}: {hint}", puzzle.id);
+            assert_eq!(outcome(&puzzle, &line), Ok(GameStatus::Won), "{}: {hint}", puzzle.id);
             assert!(hint.kept_moves >= shared, "{}: {hint}", puzzle.id);
             // The detour was harmless if the rest of the solution still wins.
             let resumed = [&detour[..], &puzzle.solution()[shared..]].concat();
             assert!(
-                hint.kept_moves == detour.len() || outcome(&puzzle, &resumed) != Ok(Outcome::Won),
+                hint.kept_moves == detour.len() || outcome(&puzzle, &resumed) != Ok(GameStatus::Won),
                 "{}: {detour:?}",
                 puzzle.id
             );
@@ -189,7 +189,7 @@ fn illegal_moves_are_refused_and_not_graded() {
 fn refused_request_uses_no_budget() {
     let puzzle = example(&[("allow crash 1", "allow do 1")]).unwrap();
     let line = moves("do.n2.write.x.1;deliver.n2-n1.1;do.n1.write.x.1;do.n1.write.x.2");
-    assert_eq!(outcome(&puzzle, &line[..3]), Ok(Outcome::Open));
+    assert_eq!(outcome(&puzzle, &line[..3]), Ok(GameStatus::Open));
     assert_eq!(outcome(&puzzle, &line), Err(Refusal::BudgetSpent));
 }
 
@@ -299,24 +299,24 @@ fn result_that_cannot_be_reached_is_an_error() {
 fn outage_must_outlast_the_clock_and_need_the_changed_rule() {
     let goal = "any.status = down\n    afterwards never note \"became leader\"";
     let puzzle = example(&[("broken election-safety", goal), ("crash 1", "crash 2")]).unwrap();
-    assert_eq!(outcome(&puzzle, &moves("crash.n1")), Ok(Outcome::Recovers));
-    assert_eq!(outcome(&puzzle, &moves("crash.n1;crash.n2")), Ok(Outcome::RealRuleToo));
+    assert_eq!(outcome(&puzzle, &moves("crash.n1")), Ok(GameStatus::Recovers));
+    assert_eq!(outcome(&puzzle, &moves("crash.n1;crash.n2")), Ok(GameStatus::RealRuleToo));
 }
 
 #[test]
 fn then_needs_its_events_in_order() {
     let goal = "once event timer and then event crash and never event lost";
     let puzzle = example(&[("broken election-safety", goal)]).unwrap();
-    assert_eq!(outcome(&puzzle, &moves("fire.n3.0;crash.n1")), Ok(Outcome::RealRuleToo));
-    assert_eq!(outcome(&puzzle, &moves("crash.n1;fire.n3.0")), Ok(Outcome::Open));
-    assert_eq!(outcome(&puzzle, &moves("drop.n1-n3.1;fire.n3.0;crash.n1")), Ok(Outcome::Open));
+    assert_eq!(outcome(&puzzle, &moves("fire.n3.0;crash.n1")), Ok(GameStatus::RealRuleToo));
+    assert_eq!(outcome(&puzzle, &moves("crash.n1;fire.n3.0")), Ok(GameStatus::Open));
+    assert_eq!(outcome(&puzzle, &moves("drop.n1-n3.1;fire.n3.0;crash.n1")), Ok(GameStatus::Open));
 }
 
 #[test]
 fn writes_wait_if_they_are_the_subject() {
     let puzzle = example(&[("allow crash 1", "allow finish.n3")]).unwrap();
     assert_eq!(outcome(&puzzle, &moves("fire.n3.0;deliver.n3-n2.1")), Err(Refusal::NoEffect));
-    assert_eq!(outcome(&puzzle, &moves("fire.n3.0;finish.n3;deliver.n3-n2.1")), Ok(Outcome::Open));
+    assert_eq!(outcome(&puzzle, &moves("fire.n3.0;finish.n3;deliver.n3-n2.1")), Ok(GameStatus::Open));
 }
 
 /// The line of the example's `allow crash 1`.
@@ -346,7 +346,7 @@ fn move_after_which_automatic_moves_never_end_is_refused() {
     assert_eq!(puzzle.spec(&session), before);
     let hint = puzzle.hint(&session);
     let kept = &moves("fire.n2.0;deliver.n2-n3.1")[..hint.kept_moves];
-    assert_eq!(outcome(&puzzle, &[kept, &hint.moves].concat()), Ok(Outcome::Won));
+    assert_eq!(outcome(&puzzle, &[kept, &hint.moves].concat()), Ok(GameStatus::Won));
 }
 
 #[test]

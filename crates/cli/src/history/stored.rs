@@ -2,7 +2,7 @@
 
 use faultscope_history::stored::{Anomaly, Obstacle, StoredOperation, StoredRun, logged_model};
 use faultscope_history::workload::transactions::Model;
-use faultscope_history::{Contents, Outcome};
+use faultscope_history::{CompletionStatus, Contents};
 use faultscope_history_view::StoredReport;
 use serde_json::Value as Json;
 
@@ -79,9 +79,9 @@ fn report_json(report: &StoredReport, file: &str, lang: Lang) -> Json {
         "workload": run.workload.id(),
         "consistency_model": report.model().map(Model::id),
         "operations": run.operations().len(),
-        "ok": run.count(Outcome::Ok),
-        "fail": run.count(Outcome::Failed),
-        "info": run.count(Outcome::Unknown),
+        "ok": run.count(CompletionStatus::Ok),
+        "fail": run.count(CompletionStatus::Failed),
+        "info": run.count(CompletionStatus::Unknown),
         "anomalies": judgment.anomalies.iter().map(anomaly_json).collect::<Json>(),
         "warnings": judgment.warnings.iter().map(anomaly_json).collect::<Json>(),
         "obstacle": judgment.obstacle.map(Obstacle::id),

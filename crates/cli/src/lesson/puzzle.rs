@@ -1,7 +1,7 @@
 //! `faultscope lesson` for a puzzle: plays its solutions and, with `--moves`, looks for other ways to win.
 
 use faultscope_lesson::move_line::describe;
-use faultscope_lesson::puzzle::{Divergence, Outcome, Prospect, Puzzle, run_spec, write_move};
+use faultscope_lesson::puzzle::{Divergence, GameStatus, Prospect, Puzzle, run_spec, write_move};
 use faultscope_lesson::stepping::{Move, made_moves};
 
 use super::{input_error, report_failure};
@@ -78,7 +78,7 @@ fn print_solution(
     out: &mut dyn Write,
 ) -> std::io::Result<()> {
     let standing = puzzle.standing(session);
-    let is_won = standing.outcome == Outcome::Won;
+    let is_won = standing.outcome == GameStatus::Won;
     print_lines(if is_won { "solution" } else { "not solved" }, &puzzle.describe_moves(session, lang), out)?;
     for text in standing.progress.iter().chain(&standing.remark) {
         writeln!(out, "{}", text.get(lang))?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::{Call, History, Outcome, Value};
+use crate::{Call, CompletionStatus, History, Value};
 
 /// The completion order of an operation whose outcome is unknown.
 pub(super) const NEVER: u32 = u32::MAX;
@@ -92,9 +92,9 @@ impl<'a> Register<'a> {
         let key = &history.operations[indices[0]].key;
         let operations = indices.iter().map(|&index| (index, &history.operations[index]));
         let operations = operations.filter(|(_, operation)| match operation.outcome {
-            Outcome::Ok => true,
-            Outcome::Failed => false,
-            Outcome::Unknown => !matches!(operation.call, Call::Read(_)),
+            CompletionStatus::Ok => true,
+            CompletionStatus::Failed => false,
+            CompletionStatus::Unknown => !matches!(operation.call, Call::Read(_)),
         });
         let mut register =
             Self { history, key, ops: Vec::new(), initial: 0, values: Vec::new(), trie: Vec::new() };
@@ -136,7 +136,7 @@ impl<'a> Register<'a> {
                     (Kind::Append, 0, register.values.len() as State - 1)
                 }
             };
-            let completed = operation.completed.filter(|_| operation.outcome == Outcome::Ok);
+            let completed = operation.completed.filter(|_| operation.outcome == CompletionStatus::Ok);
             let completed = completed.map_or(NEVER, |event| event.order);
             register.ops.push(Op { kind, from, to, invoked: operation.invoked.order, completed, index });
         }

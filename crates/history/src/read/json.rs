@@ -7,7 +7,7 @@ use serde_json::{Deserializer, Value as Json};
 
 use super::{Cursor, Entry, outcome, pairing, reject_key_synonyms};
 use crate::error::{ReadError, ReadErrorKind, excerpt};
-use crate::{Outcome, Value};
+use crate::{CompletionStatus, Value};
 
 /// The magnitude, 2^53, from which different integers may be rounded to the same `f64`.
 const MAX_EXACT: f64 = 9_007_199_254_740_992.0;
@@ -96,7 +96,7 @@ impl CommandParser {
         let status = outcome(text("status")?).ok_or(ReadErrorKind::Field("status"))?;
         let call_us = object["call_us"].as_u64().ok_or(ReadErrorKind::Field("call_us"))?;
         let return_us = object["return_us"].as_u64().filter(|&return_us| return_us >= call_us);
-        if return_us.is_none() && (status != Outcome::Unknown || !object["return_us"].is_null()) {
+        if return_us.is_none() && (status != CompletionStatus::Unknown || !object["return_us"].is_null()) {
             return Err(ReadErrorKind::Field("return_us"));
         }
         if object.get("key").is_none() {
@@ -118,7 +118,7 @@ impl CommandParser {
                 self.first_unrelated.get_or_insert(entry(None, Value::Nil));
                 return Ok(());
             }
-            Some(pairing::Function::Read) if status == Outcome::Ok => {
+            Some(pairing::Function::Read) if status == CompletionStatus::Ok => {
                 // A structured result is specific to its protocol, and is not the value itself.
                 let is_plain = !object["result"].is_object() && !object["result"].is_array();
                 let found =

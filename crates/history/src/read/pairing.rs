@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::Entry;
 use crate::error::{ReadError, ReadErrorKind, excerpt};
-use crate::{Call, Event, History, Operation, Outcome, Value};
+use crate::{Call, CompletionStatus, Event, History, Operation, Value};
 
 /// A supported function.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -70,7 +70,7 @@ pub(super) fn pair(entries: Vec<Entry>, initial: Option<Value>) -> Result<Histor
                 let operation = &mut pairing.history.operations[index];
                 (operation.outcome, operation.completed) = (outcome, Some(event));
                 // Ignore the value of an unsuccessful completion, which may be an error such as `:timed-out`.
-                if outcome == Outcome::Ok { pairing.succeed(index, entry, function) } else { Ok(()) }
+                if outcome == CompletionStatus::Ok { pairing.succeed(index, entry, function) } else { Ok(()) }
             }
         };
         result.map_err(|kind| kind.at(line))?;
@@ -157,7 +157,8 @@ impl Pairing {
         {
             return Err(ReadErrorKind::Field("key"));
         }
-        let operation = Operation { process, key, call, outcome: Outcome::Unknown, invoked, completed: None };
+        let operation =
+            Operation { process, key, call, outcome: CompletionStatus::Unknown, invoked, completed: None };
         self.history.operations.push(operation);
         Ok(())
     }

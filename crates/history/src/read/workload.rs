@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::Entry;
 use crate::error::{ReadError, ReadErrorKind, excerpt};
 use crate::stored::{DEFAULT_MODEL, StoredOperation, StoredRun, Workload};
-use crate::{Event, Outcome, Value};
+use crate::{CompletionStatus, Event, Value};
 
 /// Returns the workload of the first function other than `read`, which many workloads have.
 pub(super) fn detect(entries: &[Entry]) -> Option<Workload> {
@@ -34,7 +34,9 @@ fn has_lists(entries: &[Entry]) -> bool {
 fn detect_set_or_counter(entries: &[Entry]) -> Workload {
     let has_tuples = has_tuples(entries);
     let has_keys = has_tuples || entries.iter().any(|entry| entry.key.is_some());
-    let reads = entries.iter().filter(|entry| entry.function == "read" && entry.outcome == Some(Outcome::Ok));
+    let reads = entries
+        .iter()
+        .filter(|entry| entry.function == "read" && entry.outcome == Some(CompletionStatus::Ok));
     let mut results =
         reads.map(|read| read.value.pair().filter(|_| has_tuples).map_or(&read.value, |pair| pair.1));
     let decreases = |entry: &Entry| entry.function == "add" && matches!(entry.value, Value::Integer(..0));
@@ -58,13 +60,15 @@ fn has_tuples(entries: &[Entry]) -> bool {
     reads.filter_map(|read| Some((read.outcome, read.value.pair()?))).any(|read| match read {
         (None, (_, value)) => *value == Value::Nil,
         // The first element of a set of pairs would be a pair.
-        (Some(outcome), (first, _)) => outcome == Outcome::Ok && adds_pairs && first.pair().is_none(),
+        (Some(outcome), (first, _)) => {
+            outcome == CompletionStatus::Ok && adds_pairs && first.pair().is_none()
+        }
     })
 }
 
 /// Moves the key of a `[key value]` tuple to its own field. An unsuccessful completion may have an error instead.
 fn split_tuple(entry: &mut Entry) -> Result<(), ReadErrorKind> {
-    if matches!(entry.outcome, None | Some(Outcome::Ok)) {
+    if matches!(entry.outcome, None | Some(CompletionStatus::Ok)) {
         let (key, value) = entry.value.pair().ok_or_else(|| ReadErrorKind::value(&entry.value))?;
         (entry.key, entry.value) = (Some(key.clone()), value.clone());
     }
@@ -100,7 +104,7 @@ pub(super) fn pair(entries: Vec<Entry>, workload: Workload) -> Result<StoredRun,
             (Some(outcome), Some(index)) => {
                 let operation = &mut operations[index];
                 let repeats_argument =
-                    outcome == Outcome::Ok && matches!(&*entry.function, "add" | "broadcast");
+                    outcome == CompletionStatus::Ok && matches!(&*entry.function, "add" | "broadcast");
                 if operation.function != entry.function
                     || (entry.key.is_some() && entry.key != operation.key)
                     || (repeats_argument && entry.value != operation.argument)
@@ -133,7 +137,7 @@ fn invoke(entry: Entry, invoked: Event) -> StoredOperation {
         key: entry.key,
         argument: entry.value,
         result: Value::Nil,
-        outcome: Outcome::Unknown,
+        outcome: CompletionStatus::Unknown,
         invoked,
         completed: None,
         is_final: entry.is_final,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{Judgment, Obstacle, StoredOperation};
-use crate::Outcome;
+use crate::CompletionStatus;
 
 /// The time for which Maelstrom waits before the final reads, in nanoseconds.
 const RECOVERY_NS: i64 = 10_000_000_000;
@@ -23,7 +23,7 @@ pub(super) fn find(operations: &[StoredOperation], judgment: &mut Judgment) -> u
     }
     let (earlier, reads) = operations.split_at(start);
     // A process ends with its first unknown outcome, and another takes its place.
-    let ended = earlier.iter().filter(|operation| operation.outcome == Outcome::Unknown);
+    let ended = earlier.iter().filter(|operation| operation.outcome == CompletionStatus::Unknown);
     let accounted: BTreeSet<_> = ended.chain(reads).map(|operation| &operation.process).collect();
     if reads.is_empty() || earlier.iter().any(|operation| !accounted.contains(&operation.process)) {
         judgment.obstacle.get_or_insert(Obstacle::NoFinalReads);
@@ -35,7 +35,7 @@ pub(super) fn find(operations: &[StoredOperation], judgment: &mut Judgment) -> u
         }
         judgment.assumed_final_line = Some(reads[0].invoked.location);
     }
-    if let Some(failed) = reads.iter().find(|read| read.outcome != Outcome::Ok) {
+    if let Some(failed) = reads.iter().find(|read| read.outcome != CompletionStatus::Ok) {
         judgment.obstacle.get_or_insert(Obstacle::FailedFinalRead(failed.line()));
     }
     start

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use super::{
     Adapter, Anomaly, AnomalyKind, Judgment, Obstacle, StoredOperation, StoredRun, Workload, replicas,
 };
-use crate::{Outcome, ReadError, Value};
+use crate::{CompletionStatus, ReadError, Value};
 
 pub(super) struct Objects(BTreeMap<Option<Value>, Object>);
 
@@ -116,7 +116,7 @@ impl Bounds {
     fn invoke(&mut self, index: usize, operation: &StoredOperation) {
         if operation.is_successful("read") {
             self.open_reads.insert(index, self.acknowledged);
-        } else if operation.function == "add" && operation.outcome != Outcome::Failed {
+        } else if operation.function == "add" && operation.outcome != CompletionStatus::Failed {
             add_delta(&mut self.attempted, operation);
         }
     }

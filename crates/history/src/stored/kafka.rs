@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Adapter, Anomaly, AnomalyKind, Interner, Judgment, Obstacle, StoredOperation};
 use crate::workload::kafka::{self, Poll, Send};
-use crate::{Outcome, ReadError, Value};
+use crate::{CompletionStatus, ReadError, Value};
 
 #[derive(Default)]
 pub(super) struct Kafka {
@@ -46,7 +46,7 @@ impl Kafka {
     fn complete_send(&mut self, operation: &StoredOperation) -> Option<()> {
         let (key, message) = self.key_and_message(operation)?;
         let mut offset = None;
-        if operation.outcome == Outcome::Ok {
+        if operation.outcome == CompletionStatus::Ok {
             let [echoed_key, pair] = arguments(&operation.result)? else { return None };
             offset = Some(
                 self.record(pair).filter(|record| (self.key(echoed_key), record.1) == (key, message))?.0,
@@ -128,7 +128,14 @@ impl Adapter for Kafka {
         let (process, sends) =
             (self.names.number(&operation.process), &mut self.logs.entry(key).or_default().0);
         self.sent.insert((key, message), sends.len());
-        sends.push(Send { id: index as u64, process, key, message, outcome: Outcome::Unknown, offset: None });
+        sends.push(Send {
+            id: index as u64,
+            process,
+            key,
+            message,
+            outcome: CompletionStatus::Unknown,
+            offset: None,
+        });
         Ok(())
     }
 
@@ -141,9 +148,9 @@ impl Adapter for Kafka {
         let (process, invalid) = (self.names.number(&operation.process), || operation.invalid_result());
         match (&*operation.function, operation.outcome) {
             ("send", _) => self.complete_send(operation).ok_or_else(invalid)?,
-            ("assign", Outcome::Ok) => self.assign(process, operation).ok_or_else(invalid)?,
-            ("assign", Outcome::Failed) => {}
-            ("poll", Outcome::Ok) if arguments(&operation.result) != Some(&[]) => {
+            ("assign", CompletionStatus::Ok) => self.assign(process, operation).ok_or_else(invalid)?,
+            ("assign", CompletionStatus::Failed) => {}
+            ("poll", CompletionStatus::Ok) if arguments(&operation.result) != Some(&[]) => {
                 self.poll(index as u64, process, &operation.result).ok_or_else(invalid)?;
             }
             _ => {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Anomaly, AnomalyKind, Interner, Judgment};
-use crate::Outcome;
+use crate::CompletionStatus;
 use crate::workload::transactions::{Access, Model, Transaction};
 
 /// A list that a committed transaction read.
@@ -43,7 +43,8 @@ pub(super) fn longest(
                 judgment.add_invalid_read(anomaly.with("other_value", names.accessed(early)), model);
             }
             // A dirty read may show an append that is rolled back later.
-            read.appends.retain(|append| outcome(append).is_none_or(|outcome| outcome == Outcome::Ok));
+            read.appends
+                .retain(|append| outcome(append).is_none_or(|outcome| outcome == CompletionStatus::Ok));
         }
     }
     let mut longest: BTreeMap<u64, &ListRead> = BTreeMap::new();
@@ -70,7 +71,7 @@ pub(super) fn longest(
                 None => {
                     judgment.add_invalid_read(anomaly(AnomalyKind::GarbageRead, &[read.operation]), model);
                 }
-                Some(&(writer, _)) if outcome(&append) == Some(Outcome::Failed) => {
+                Some(&(writer, _)) if outcome(&append) == Some(CompletionStatus::Failed) => {
                     judgment.reject(anomaly(AnomalyKind::AbortedRead, &[writer, read.operation]));
                 }
                 Some(&(writer, Some(previous))) if !seen.contains(&previous) => {

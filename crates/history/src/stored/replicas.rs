@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Adapter, Anomaly, AnomalyKind, Interner, Judgment, Obstacle, StoredOperation};
 use crate::workload::counter::{Convergence, CounterChecker};
 use crate::workload::set::{ReadAnomaly, SetChecker};
-use crate::{Outcome, ReadError, Value};
+use crate::{CompletionStatus, ReadError, Value};
 
 #[derive(Default)]
 pub(super) struct Set {
@@ -52,7 +52,7 @@ impl Adapter for Set {
             let element = self.elements.number(&operation.argument);
             self.checker.invoke(element);
             let failure = self.failures.entry(element).or_insert(Some(index));
-            failure.take_if(|_| operation.outcome != Outcome::Failed);
+            failure.take_if(|_| operation.outcome != CompletionStatus::Failed);
         }
         Ok(())
     }
@@ -67,7 +67,7 @@ impl Adapter for Set {
             let elements = operation.result.elements().ok_or_else(|| operation.invalid_result())?;
             let read: Vec<u64> = elements.iter().map(|element| self.elements.number(element)).collect();
             self.check_read(index, &read, judgment);
-        } else if operation.outcome == Outcome::Ok {
+        } else if operation.outcome == CompletionStatus::Ok {
             self.checker.acknowledge(self.elements.number(&operation.argument), index);
         }
         Ok(())
@@ -108,7 +108,7 @@ impl Adapter for Counter {
         judgment: &mut Judgment,
     ) -> Result<(), ReadError> {
         match operation.outcome {
-            Outcome::Ok if operation.function == "read" => {
+            CompletionStatus::Ok if operation.function == "read" => {
                 let value = operation.counter_value().ok_or_else(|| operation.invalid_result())?.into();
                 let bounds = self.checker.bounds();
                 if index >= self.first_final_read {
@@ -121,9 +121,9 @@ impl Adapter for Counter {
                     );
                 }
             }
-            Outcome::Ok => self.checker.acknowledge(index as u64),
-            Outcome::Failed => self.checker.fail(index as u64),
-            Outcome::Unknown => {}
+            CompletionStatus::Ok => self.checker.acknowledge(index as u64),
+            CompletionStatus::Failed => self.checker.fail(index as u64),
+            CompletionStatus::Unknown => {}
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 use super::{Adapter, Anomaly, AnomalyKind, Judgment, StoredOperation};
 use crate::workload::echo::is_echoed;
 use crate::workload::unique_ids::IdChecker;
-use crate::{Outcome, ReadError, Value};
+use crate::{CompletionStatus, ReadError, Value};
 
 pub(super) struct Echo;
 
@@ -14,7 +14,7 @@ impl Adapter for Echo {
         operation: &StoredOperation,
         judgment: &mut Judgment,
     ) -> Result<(), ReadError> {
-        if operation.outcome != Outcome::Ok {
+        if operation.outcome != CompletionStatus::Ok {
             judgment.reject(Anomaly::new(AnomalyKind::Unavailable, &[index]));
             return Ok(());
         }
@@ -39,7 +39,7 @@ impl Adapter for UniqueIds {
         operation: &StoredOperation,
         judgment: &mut Judgment,
     ) -> Result<(), ReadError> {
-        if operation.outcome != Outcome::Ok {
+        if operation.outcome != CompletionStatus::Ok {
             judgment.warn(Anomaly::new(AnomalyKind::Unavailable, &[index]));
         } else if let Some(first) = self.0.record(&operation.result.to_string(), index) {
             judgment.reject(

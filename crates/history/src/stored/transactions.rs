@@ -6,7 +6,7 @@ use super::lists::{self, ListRead};
 use super::{Adapter, Anomaly, AnomalyKind, Interner, Judgment, Obstacle, StoredOperation};
 use crate::isolation::Anomaly as Phenomenon;
 use crate::workload::transactions::{self, Access, Model, TooLarge, Transaction};
-use crate::{Outcome, ReadError, ReadErrorKind, Value};
+use crate::{CompletionStatus, ReadError, ReadErrorKind, Value};
 
 pub(super) struct Transactions {
     model: Model,
@@ -114,7 +114,7 @@ impl Adapter for Transactions {
         operation: &StoredOperation,
         judgment: &mut Judgment,
     ) -> Result<(), ReadError> {
-        if operation.outcome != Outcome::Ok {
+        if operation.outcome != CompletionStatus::Ok {
             judgment.warn(Anomaly::new(AnomalyKind::Unavailable, &[index]));
             return Ok(());
         }
@@ -126,7 +126,7 @@ impl Adapter for Transactions {
             transaction.accesses = accesses;
             self.list_reads.extend(list_reads);
         } else {
-            transaction.outcome = Outcome::Unknown;
+            transaction.outcome = CompletionStatus::Unknown;
             let anomaly = Anomaly::new(AnomalyKind::AlteredTransaction, &[index]);
             judgment.reject(anomaly.with("request", operation.argument.clone()));
         }

@@ -5,7 +5,7 @@
 
 use faultscope_core::collections::sort_by_key;
 
-use crate::Outcome;
+use crate::CompletionStatus;
 
 /// A request to append a message to a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -18,8 +18,8 @@ pub struct Send {
     pub key: u64,
     /// The message, which no other send to this log has.
     pub message: i64,
-    /// The completion status. A pending send is [`Outcome::Unknown`].
-    pub outcome: Outcome,
+    /// The completion status. A pending send is [`CompletionStatus::Unknown`].
+    pub outcome: CompletionStatus,
     /// The offset, if the send was acknowledged.
     pub offset: Option<i64>,
 }
@@ -164,7 +164,9 @@ fn unsent(sends: &[Send], log: &[Record]) -> Option<Anomaly> {
     sort_by_key(&mut sends, content);
     log.iter().find_map(|&record| {
         let kind = match sends.binary_search_by_key(&(record.key, record.message), content) {
-            Ok(index) if sends[index].outcome == Outcome::Failed => AnomalyKind::AbortedRead(sends[index].id),
+            Ok(index) if sends[index].outcome == CompletionStatus::Failed => {
+                AnomalyKind::AbortedRead(sends[index].id)
+            }
             Ok(_) => return None,
             Err(_) => AnomalyKind::GarbageRead,
         };

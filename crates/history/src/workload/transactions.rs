@@ -10,7 +10,7 @@ mod write_order;
 
 use faultscope_core::collections::{VecMap, VecSet, sort, sort_by_key};
 
-use crate::Outcome;
+use crate::CompletionStatus;
 use crate::isolation::{self, Dependency, Edge, Graph};
 
 /// The largest number of dependencies that a check infers.
@@ -87,11 +87,11 @@ pub fn contradicted_access(accesses: &[Access], read: Access) -> Option<Access> 
 pub struct Transaction {
     /// The caller's id for the transaction, unique in the history.
     pub id: u64,
-    /// The completion status. A pending transaction is [`Outcome::Unknown`].
-    pub outcome: Outcome,
+    /// The completion status. A pending transaction is [`CompletionStatus::Unknown`].
+    pub outcome: CompletionStatus,
     /// The position of the invocation in real-time order.
     pub invoked: u64,
-    /// The position of the completion. It is ignored unless the outcome is [`Outcome::Ok`], and so are the reads.
+    /// The position of the completion. It is ignored unless the outcome is [`CompletionStatus::Ok`], and so are the reads.
     pub completed: u64,
     /// The reads and writes, in order.
     pub accesses: Vec<Access>,
@@ -254,10 +254,15 @@ fn add_edge(graph: &mut Dependencies, edge: Edge<Option<u64>>) -> Result<(), Too
 /// Orders each transaction after those that completed before it began, except where other such edges imply it.
 fn add_real_time_order(graph: &mut Dependencies, transactions: &[Transaction]) -> Result<(), TooLarge> {
     let mut events = Vec::new();
-    for (transaction, id) in transactions.iter().zip(0_u64..).filter(|(it, _)| it.outcome != Outcome::Failed)
+    for (transaction, id) in
+        transactions.iter().zip(0_u64..).filter(|(it, _)| it.outcome != CompletionStatus::Failed)
     {
         events.push((transaction.invoked, false, id));
-        events.extend((transaction.outcome == Outcome::Ok).then_some((transaction.completed, true, id)));
+        events.extend((transaction.outcome == CompletionStatus::Ok).then_some((
+            transaction.completed,
+            true,
+            id,
+        )));
     }
     sort(&mut events);
     // The position and id of each completion that no other is known to follow.
@@ -349,7 +354,7 @@ impl Versions {
     fn new(transactions: &[Transaction], lists: &[Vec<Access>], model: Model) -> Self {
         let mut versions = Self::default();
         for (&Transaction { outcome, ref accesses, .. }, id) in transactions.iter().zip(0..) {
-            versions.is_committed.push(outcome == Outcome::Ok);
+            versions.is_committed.push(outcome == CompletionStatus::Ok);
             let steps = || accesses.iter().copied().zip(0_u64..);
             let last_writes: VecMap<u64, u64> = steps()
                 .filter(|(access, _)| access.is_write)
@@ -360,7 +365,7 @@ impl Versions {
                 let site = Site {
                     access,
                     id,
-                    is_aborted: outcome == Outcome::Failed,
+                    is_aborted: outcome == CompletionStatus::Failed,
                     step,
                     previous: latest.insert(access.key, step).map(|step| accesses[step as usize]),
                     previous_write: latest_writes.get(&access.key).copied(),
@@ -369,7 +374,7 @@ impl Versions {
                 if access.is_write {
                     latest_writes.insert(access.key, step);
                     versions.writes.push(site);
-                } else if outcome == Outcome::Ok {
+                } else if outcome == CompletionStatus::Ok {
                     versions.reads.push(site);
                 }
             }

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use faultscope_history::{Call, DEFAULT_BUDGET, History, Operation, Outcome, Value, Verdict, check, read};
+use faultscope_history::{
+    Call, CompletionStatus, DEFAULT_BUDGET, History, Operation, Value, Verdict, check, read,
+};
 use faultscope_testing::by_tier;
 
 use crate::generate::{Shape, Timing, Workload, corrupt, valid};
@@ -13,9 +15,11 @@ const TIMINGS: [Timing; 3] = [Timing::AtInvocation, Timing::Anywhere, Timing::At
 /// Tries every order of one key's operations, as they stood after the event `end`.
 fn is_linearizable(history: &History, key: &Value, end: u32) -> bool {
     let is_relevant =
-        |op: &&Operation| op.key == *key && op.outcome != Outcome::Failed && op.invoked.order <= end;
+        |op: &&Operation| op.key == *key && op.outcome != CompletionStatus::Failed && op.invoked.order <= end;
     let deadline = |op: &Operation| {
-        op.completed.map(|event| event.order).filter(|&order| op.outcome == Outcome::Ok && order <= end)
+        op.completed
+            .map(|event| event.order)
+            .filter(|&order| op.outcome == CompletionStatus::Ok && order <= end)
     };
     let ops: Vec<&Operation> = history.operations.iter().filter(is_relevant).collect();
     let mut stack = vec![(0_u64, history.initial.clone())];
@@ -151,7 +155,8 @@ fn exhausted_budget_is_undecided_unless_another_key_is_refuted() {
     let mut history = valid(&shape, &mut Rng::with_seed(1));
     assert_eq!(check(&history, 1), Verdict::Undecided(vec![Value::Integer(0)]));
     let last = history.operations.last_mut().unwrap();
-    (last.key, last.call, last.outcome) = (Value::Integer(1), Call::Read(Value::Integer(9)), Outcome::Ok);
+    (last.key, last.call, last.outcome) =
+        (Value::Integer(1), Call::Read(Value::Integer(9)), CompletionStatus::Ok);
     let Verdict::NotLinearizable(violation) = check(&history, 1) else { panic!() };
     assert_eq!(violation.key, Value::Integer(1));
 }

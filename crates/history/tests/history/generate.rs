@@ -1,7 +1,7 @@
 //! Generates histories by running clients against a real register, optionally corrupting one result.
 
 use fastrand::Rng;
-use faultscope_history::{Call, Event, History, Operation, Outcome, Value};
+use faultscope_history::{Call, CompletionStatus, Event, History, Operation, Value};
 
 /// The operations that clients issue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,15 +51,15 @@ pub(crate) fn valid(shape: &Shape, rng: &mut Rng) -> History {
             (Call::Cas { from, .. }, value) if from != value && shape.reports_mismatches => {
                 operation.call = Call::Mismatch(from.clone());
             }
-            (Call::Cas { from, .. }, value) if from != value => return Outcome::Failed,
+            (Call::Cas { from, .. }, value) if from != value => return CompletionStatus::Failed,
             (Call::Write(to) | Call::Cas { to, .. }, value) => *value = to.clone(),
             (Call::Append(suffix), Value::Text(text)) => text.push_str(suffix),
             (Call::Append(_) | Call::Mismatch(_), _) => unreachable!("no client issues this"),
         }
-        Outcome::Ok
+        CompletionStatus::Ok
     };
     // Each client's open operation, with its outcome once it has taken effect.
-    let mut open: Vec<Option<(usize, Option<Outcome>)>> = vec![None; shape.clients];
+    let mut open: Vec<Option<(usize, Option<CompletionStatus>)>> = vec![None; shape.clients];
     let mut delayed: Vec<usize> = Vec::new();
     let mut order = 0;
     let mut event = || {
@@ -78,7 +78,7 @@ pub(crate) fn valid(shape: &Shape, rng: &mut Rng) -> History {
                     process: client.to_string(),
                     key: Value::Integer(rng.i64(0..shape.keys)),
                     call: random_call(shape.workload, operations.len(), rng),
-                    outcome: Outcome::Unknown,
+                    outcome: CompletionStatus::Unknown,
                     invoked: event(),
                     completed: None,
                 };
@@ -133,18 +133,18 @@ pub(crate) fn corrupt(history: &mut History, rng: &mut Rng) {
         let other = history.operations[rng.usize(..=index)].call.clone();
         let operation = &mut history.operations[index];
         match (&mut operation.call, operation.outcome, other) {
-            (Call::Read(result), Outcome::Ok, Call::Read(stale) | Call::Write(stale))
+            (Call::Read(result), CompletionStatus::Ok, Call::Read(stale) | Call::Write(stale))
                 if *result != stale && stale != Value::Nil =>
             {
                 *result = stale;
                 return;
             }
-            (Call::Mismatch(value), Outcome::Ok, Call::Write(written)) => {
+            (Call::Mismatch(value), CompletionStatus::Ok, Call::Write(written)) => {
                 *value = written;
                 return;
             }
-            (Call::Cas { .. }, Outcome::Failed, _) => {
-                operation.outcome = Outcome::Ok;
+            (Call::Cas { .. }, CompletionStatus::Failed, _) => {
+                operation.outcome = CompletionStatus::Ok;
                 return;
             }
             _ => {}

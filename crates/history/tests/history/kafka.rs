@@ -1,10 +1,17 @@
 //! Tests of the log checker on one history per anomaly, and on what it must accept.
 
-use faultscope_history::Outcome;
+use faultscope_history::CompletionStatus;
 use faultscope_history::workload::kafka::{AnomalyKind, Poll, Send, check, missing};
 
 fn send(message: i64, offset: i64) -> Send {
-    Send { id: message as u64, process: 0, key: 0, message, outcome: Outcome::Ok, offset: Some(offset) }
+    Send {
+        id: message as u64,
+        process: 0,
+        key: 0,
+        message,
+        outcome: CompletionStatus::Ok,
+        offset: Some(offset),
+    }
 }
 
 fn poll(after: Option<i64>, records: &[(i64, i64)]) -> Poll {
@@ -17,8 +24,8 @@ fn sends() -> [Send; 5] {
         send(1, 10),
         send(2, 20),
         send(3, 30),
-        unacknowledged(4, Outcome::Unknown),
-        unacknowledged(5, Outcome::Failed),
+        unacknowledged(4, CompletionStatus::Unknown),
+        unacknowledged(5, CompletionStatus::Failed),
     ]
 }
 

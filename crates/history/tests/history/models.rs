@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use fastrand::Rng;
-use faultscope_history::Outcome;
+use faultscope_history::CompletionStatus;
 use faultscope_history::stored::{AnomalyKind, Obstacle, StoredRun};
 use faultscope_history::workload::transactions::Model;
 use faultscope_testing::by_tier;
@@ -18,7 +18,7 @@ enum Access {
 }
 
 struct Transaction {
-    outcome: Outcome,
+    outcome: CompletionStatus,
     invoked: usize,
     completed: usize,
     accesses: Vec<(usize, Access)>,
@@ -52,8 +52,10 @@ fn random_history(rng: &mut Rng) -> Vec<Transaction> {
     }
     let (mut history, mut states, mut value) = (Vec::new(), vec![State::default()], 0);
     for times in times.chunks(2) {
-        let outcome =
-            [Outcome::Failed, Outcome::Unknown].get(rng.usize(..10)).copied().unwrap_or(Outcome::Ok);
+        let outcome = [CompletionStatus::Failed, CompletionStatus::Unknown]
+            .get(rng.usize(..10))
+            .copied()
+            .unwrap_or(CompletionStatus::Ok);
         let mut state = states.last().unwrap().clone();
         let mut view = if rng.bool() { state.clone() } else { rng.choice(&states).unwrap().clone() };
         let mut accesses = Vec::new();
@@ -68,7 +70,7 @@ fn random_history(rng: &mut Rng) -> Vec<Transaction> {
                 accesses.push((key, Access::Read(view[key].clone())));
             }
         }
-        states.extend((outcome == Outcome::Ok || rng.bool()).then_some(state));
+        states.extend((outcome == CompletionStatus::Ok || rng.bool()).then_some(state));
         let (invoked, completed) = (times[0].min(times[1]), times[0].max(times[1]));
         history.push(Transaction { outcome, invoked, completed, accesses });
     }
@@ -107,7 +109,7 @@ impl Oracle {
     /// Returns whether the successful ones among `pending`, and any of unknown outcome, can commit in some order.
     /// `states` has the state after each earlier commit.
     fn can_finish(&self, pending: &[&Transaction], states: &[State]) -> bool {
-        let successful = || pending.iter().filter(|it| it.outcome == Outcome::Ok);
+        let successful = || pending.iter().filter(|it| it.outcome == CompletionStatus::Ok);
         let can_be_next = |index: usize| {
             let mut others = pending.to_vec();
             let next = others.remove(index);
@@ -142,13 +144,13 @@ impl Oracle {
                         Model::ReadCommitted => states.iter().any(shows),
                         _ => shows(snapshot),
                     };
-                    if !is_possible && transaction.outcome == Outcome::Ok {
+                    if !is_possible && transaction.outcome == CompletionStatus::Ok {
                         return None;
                     }
                 }
             }
         }
-        (transaction.outcome != Outcome::Failed).then_some(after)
+        (transaction.outcome != CompletionStatus::Failed).then_some(after)
     }
 }
 
@@ -188,7 +190,7 @@ fn is_valid(history: &[Transaction], model: Model, has_lists: bool) -> bool {
     if model > Model::ReadUncommitted {
         return Oracle { model, has_lists }.can_finish(&Vec::from_iter(history), &[State::default()]);
     }
-    let successful = Vec::from_iter(history.iter().filter(|it| it.outcome == Outcome::Ok));
+    let successful = Vec::from_iter(history.iter().filter(|it| it.outcome == CompletionStatus::Ok));
     successful.iter().all(|it| reads_own_writes(it, has_lists))
         && can_write_in_turn(&[], &successful, has_lists)
 }
@@ -211,7 +213,7 @@ fn parse(text: &str) -> Vec<Transaction> {
         (usize::from(word.contains('y')), access)
     };
     let transaction = |(index, text): (usize, &str)| Transaction {
-        outcome: if text.ends_with('!') { Outcome::Failed } else { Outcome::Ok },
+        outcome: if text.ends_with('!') { CompletionStatus::Failed } else { CompletionStatus::Ok },
         invoked: 2 * index,
         completed: 2 * index + 1,
         accesses: text.split_whitespace().map(access).collect(),

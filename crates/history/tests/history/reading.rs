@@ -1,7 +1,7 @@
 //! Reads each format, and rejects malformed input with its line number.
 
 use faultscope_history::{
-    Call, DEFAULT_BUDGET, Outcome, ReadErrorKind, Reader, Value, Verdict, check, decompress, read,
+    Call, CompletionStatus, DEFAULT_BUDGET, ReadErrorKind, Reader, Value, Verdict, check, decompress, read,
 };
 
 /// Operations printed by Clojure 1.11.1.
@@ -14,8 +14,11 @@ fn passes(text: &str) -> bool {
 #[test]
 fn clojure_output_is_read() {
     let history = read(PRINTED).unwrap();
-    let outcomes: Vec<Outcome> = history.operations.iter().map(|op| op.outcome).collect();
-    assert_eq!(outcomes, [Outcome::Unknown, Outcome::Ok, Outcome::Ok, Outcome::Failed]);
+    let outcomes: Vec<CompletionStatus> = history.operations.iter().map(|op| op.outcome).collect();
+    assert_eq!(
+        outcomes,
+        [CompletionStatus::Unknown, CompletionStatus::Ok, CompletionStatus::Ok, CompletionStatus::Failed]
+    );
     assert!(history.operations.iter().all(|op| op.key == Value::Integer(7)));
     assert_eq!(history.operations[3].call, Call::Cas { from: Value::Integer(1), to: Value::Integer(2) });
     assert!(passes(PRINTED));

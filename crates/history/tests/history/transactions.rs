@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_history::Outcome;
+use faultscope_history::CompletionStatus;
 use faultscope_history::workload::transactions::{Access, Model, TooLarge, Transaction, check};
 use faultscope_testing::by_tier;
 
@@ -15,9 +15,9 @@ fn history(text: &str) -> Vec<Transaction> {
     };
     let transaction = |(text, id): (&str, u64)| {
         let outcome = match text.chars().last() {
-            Some('!') => Outcome::Failed,
-            Some('?') => Outcome::Unknown,
-            _ => Outcome::Ok,
+            Some('!') => CompletionStatus::Failed,
+            Some('?') => CompletionStatus::Unknown,
+            _ => CompletionStatus::Ok,
         };
         let accesses = text.split_whitespace().map(access).collect();
         Transaction { id, outcome, invoked: 2 * id, completed: 2 * id + 1, accesses }
@@ -99,8 +99,8 @@ fn snapshot_database(count: u64, lag: u64) -> Vec<Transaction> {
         let accesses = (0..4).map(access).collect();
         let commits = own.keys().all(|&key| versions.range((key, snapshot)..(key, id)).next().is_none());
         versions.extend(own.into_iter().filter(|_| commits).map(|(key, value)| ((key, id), value)));
-        let known = if commits { Outcome::Ok } else { Outcome::Failed };
-        let outcome = if random.u8(0..10) == 0 { Outcome::Unknown } else { known };
+        let known = if commits { CompletionStatus::Ok } else { CompletionStatus::Failed };
+        let outcome = if random.u8(0..10) == 0 { CompletionStatus::Unknown } else { known };
         Transaction { id, outcome, invoked: id, completed: id + random.u64(0..4), accesses }
     };
     (0..count).map(run).collect()

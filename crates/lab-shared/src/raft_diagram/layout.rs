@@ -38,7 +38,7 @@ const CLIENT_PLACES: [&[(f64, f64)]; 4] = [
 
 /// A server's place.
 #[derive(Clone, Copy)]
-pub(super) struct Place {
+pub(super) struct ServerLayout {
     pub(super) center: Point,
     /// The space for the role, tally and remark, which overlaps nothing else. It may be empty.
     pub(super) panel: Rect,
@@ -52,7 +52,7 @@ pub(super) struct Layout {
     pub(super) ellipse: Rect,
     /// The radius of each server, including its timer.
     pub(super) radius: f64,
-    pub(super) servers: Vec<Place>,
+    pub(super) servers: Vec<ServerLayout>,
     pub(super) clients: Vec<Rect>,
     /// The area of the table of logs, or `None` if no logs are shown.
     pub(super) table: Option<Rect>,
@@ -220,7 +220,7 @@ impl Contents {
         let half_height = max_y.min(max_x * if side > 0.0 { 1.04 } else { 1.12 }).max(1.0);
         let height = above + ((1.0 + reach_y) * half_height + radius + below).max(disc_radii * half_height);
         let middle = area.centered(area.width, height).at(0.5, 0.0) + Point::new(0.0, above + half_height);
-        let place = |direction: &Point| Place {
+        let place = |direction: &Point| ServerLayout {
             center: middle + Point::new(direction.x * half_width, direction.y * half_height),
             panel: Rect::default(),
             anchor: Anchor::Middle,

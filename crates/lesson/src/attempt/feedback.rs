@@ -7,7 +7,7 @@ use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText, fill, format_li
 use faultscope_lab::units::format_duration;
 use faultscope_sim::{Action, IndexEntry, ScheduledAction, Status, World};
 
-use super::forecast::{Outcome, Plan};
+use super::forecast::{Plan, StopReason};
 use super::{Attempt, AttemptState};
 use crate::exercise::Exercise;
 use crate::strings;
@@ -101,11 +101,11 @@ impl Feedback {
     /// since the last move, or since the learner let time pass after `waited_step`, are named.
     pub(super) fn new(exercise: &Exercise, plan: &Plan, waited_step: u64, session: &Session) -> Self {
         let (moves, run, outcome) = (exercise.moves(session), session.run(), plan.outcome);
-        let has_summary = !matches!(outcome, Outcome::Ready | Outcome::Solved | Outcome::Invalid);
+        let has_summary = !matches!(outcome, StopReason::Ready | StopReason::Solved | StopReason::Invalid);
         // A lesson's own `miss` says what happened, and an operator sees only the dashboard.
         let miss = match outcome {
-            Outcome::Missed | Outcome::Expired => exercise.explain_miss(session, true),
-            Outcome::Settled if plan.is_undecided => exercise.explain_miss(session, false),
+            StopReason::Missed | StopReason::Expired => exercise.explain_miss(session, true),
+            StopReason::Settled if plan.is_undecided => exercise.explain_miss(session, false),
             _ => None,
         };
         let is_move = |step: &u64| run.index().get(*step as usize - 1).is_some_and(IndexEntry::is_action);
@@ -113,7 +113,7 @@ impl Feedback {
             (exercise.start.step + 1..=session.step()).rfind(is_move).unwrap_or(exercise.start.step);
         let before = (has_summary && miss.is_none() && !exercise.hides_diagram)
             .then(|| run.state_after(moved_step.max(waited_step)).world);
-        let is_pending = outcome == Outcome::Turn
+        let is_pending = outcome == StopReason::Turn
             && moves.last().is_some_and(|last| {
                 matches!(last.action, Action::Command { .. })
                     && session.now_us()
@@ -168,26 +168,26 @@ const fn sentence_gap(lang: Lang) -> &'static str {
 
 fn describe_reason(
     exercise: &Exercise,
-    outcome: Outcome,
+    outcome: StopReason,
     miss: Option<&LocalizedString>,
     session: &Session,
     lang: Lang,
 ) -> String {
     let moves = exercise.moves(session);
     let verdict = match outcome {
-        Outcome::Ready => return String::new(),
-        Outcome::Solved => {
+        StopReason::Ready => return String::new(),
+        StopReason::Solved => {
             let explanation = exercise.goal.explanation.as_ref();
             return explanation
                 .map(|text| exercise.player.fill(text, lang, session, &[]))
                 .unwrap_or_default();
         }
-        Outcome::Turn | Outcome::Settled => exercise.advice(session, lang),
-        Outcome::Invalid => strings::INVALID_ATTEMPT.get(lang).to_owned(),
-        Outcome::Expired => {
+        StopReason::Turn | StopReason::Settled => exercise.advice(session, lang),
+        StopReason::Invalid => strings::INVALID_ATTEMPT.get(lang).to_owned(),
+        StopReason::Expired => {
             fill!(strings::TIME_IS_UP, lang, time = format_duration(exercise.goal.within_us))
         }
-        Outcome::Missed => match miss {
+        StopReason::Missed => match miss {
             _ if moves.is_empty() => strings::MOMENT_HAS_PASSED,
             _ if exercise.has_budget(moves, session.world()) => strings::NO_USEFUL_MOVE_LEFT,
             Some(miss) => return miss.get(lang).to_owned(),

@@ -19,7 +19,7 @@ const NAMED_WAIT_DIVISOR: u64 = 100;
 
 /// The reason why playback stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(super) enum StopReason {
     /// The exercise starts here.
     Ready,
     /// The stored solution acts at such a moment, or playing on would leave too little time.
@@ -35,7 +35,7 @@ pub(super) enum Outcome {
     Invalid,
 }
 
-impl Outcome {
+impl StopReason {
     pub(super) const fn is_miss(self) -> bool {
         matches!(self, Self::Missed | Self::Expired | Self::Invalid)
     }
@@ -46,7 +46,7 @@ pub(super) struct Plan {
     pub(super) stop: CursorPosition,
     /// The end of the animation. Only routine events follow it, and playback jumps over them.
     pub(super) last_shown: CursorPosition,
-    pub(super) outcome: Outcome,
+    pub(super) outcome: StopReason,
     /// The longest wait for a timer before the stop. Naming every wait would make the status flicker.
     pub(super) wait: Option<Wait>,
     /// Whether the attempt is open only because there were too many moves to try.
@@ -54,7 +54,7 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    pub(super) const fn new(stop: CursorPosition, outcome: Outcome) -> Self {
+    pub(super) const fn new(stop: CursorPosition, outcome: StopReason) -> Self {
         Self { stop, last_shown: stop, outcome, wait: None, is_undecided: false }
     }
 }
@@ -132,7 +132,7 @@ impl Forecast {
             self.decide(exercise, session, end_us)?
         };
         while let Some(stop) = self.earlier_stop(exercise, session, &plan) {
-            plan = Plan::new(stop, Outcome::Missed);
+            plan = Plan::new(stop, StopReason::Missed);
         }
         plan.wait = self.waits.iter().rfind(|wait| wait.end <= plan.stop).copied();
         Some(plan)
@@ -141,7 +141,7 @@ impl Forecast {
     /// Returns the middle of a miss that would play for long, if a dead end already explains it there.
     fn earlier_stop(&self, exercise: &Exercise, session: &Session, plan: &Plan) -> Option<CursorPosition> {
         let stop = self.position_at(self.from.now_us.midpoint(plan.last_shown.now_us));
-        let is_better = plan.outcome == Outcome::Missed
+        let is_better = plan.outcome == StopReason::Missed
             && stop.now_us > self.from.now_us
             && exercise.is_dead_end(session, &self.run, &self.run.state_after(stop.step))
             && CursorTransition::to_last_effect(session, plan.last_shown).moving_us() > LONG_US;
@@ -191,7 +191,7 @@ impl Forecast {
     /// Chooses the stop, or starts the search for further moves on which it depends.
     fn decide(&mut self, exercise: &Exercise, session: &Session, end_us: u64) -> Option<Plan> {
         if let Some(reached) = self.reached {
-            return Some(Plan::new(reached, Outcome::Solved));
+            return Some(Plan::new(reached, StopReason::Solved));
         }
         let has_next_move = self.cues.is_some();
         let cue = self.cues.take().and_then(|cues| cues.finish(self.run.len(), end_us));
@@ -201,12 +201,12 @@ impl Forecast {
         let pause = match &cue {
             // Without a known way to the goal, a command is still seen to start.
             Some((cue, _)) if *cue == self.from => {
-                Plan::new(self.departure(exercise, session, end_us).unwrap_or(*cue), Outcome::Turn)
+                Plan::new(self.departure(exercise, session, end_us).unwrap_or(*cue), StopReason::Turn)
             }
-            Some((cue, _)) => Plan::new(*cue, Outcome::Turn),
+            Some((cue, _)) => Plan::new(*cue, StopReason::Turn),
             None => self.pause(exercise, end_us),
         };
-        if pause.outcome == Outcome::Expired {
+        if pause.outcome == StopReason::Expired {
             return Some(pause);
         }
         // A wrong move gets as long as the right one needs, so that the feedback describes its full result.
@@ -217,7 +217,8 @@ impl Forecast {
             judged_us += solution.moves_us;
         }
         let judged = self.position_at(judged_us.min(end_us));
-        let miss = Plan { last_shown: settled, ..Plan::new(stop.max(settled).max(judged), Outcome::Missed) };
+        let miss =
+            Plan { last_shown: settled, ..Plan::new(stop.max(settled).max(judged), StopReason::Missed) };
         let world = self.run.state_after(stop.step).world;
         let search = if has_next_move || exercise.has_budget(exercise.moves(session), &world) {
             MoveSearch::of_all_moves(&self.run, stop, end_us)
@@ -233,7 +234,7 @@ impl Forecast {
         if let Some((_, action)) = cue {
             for turn in turns {
                 let search = MoveSearch::of_solution(&self.run, turn, end_us, action.clone());
-                self.searches.push((search, Plan::new(turn, Outcome::Turn)));
+                self.searches.push((search, Plan::new(turn, StopReason::Turn)));
             }
         }
         None
@@ -252,7 +253,7 @@ impl Forecast {
         if cue == self.from {
             turns.extend(self.departure(exercise, session, end_us));
             if turns.iter().all(|turn| *turn < self.settled)
-                && self.pause(exercise, end_us).outcome == Outcome::Settled
+                && self.pause(exercise, end_us).outcome == StopReason::Settled
                 && CursorTransition::to_last_effect(session, self.settled).moving_us() <= LONG_US
             {
                 turns.push(self.settled);
@@ -286,10 +287,10 @@ impl Forecast {
         };
         let pause_us = settled.now_us.min(latest_us).max(earliest_us);
         if self.has_waited && pause_us >= end_us {
-            return Plan::new(self.position_at(end_us), Outcome::Expired);
+            return Plan::new(self.position_at(end_us), StopReason::Expired);
         }
         let stop = if pause_us == settled.now_us { settled } else { self.position_at(pause_us) };
-        Plan::new(stop, if pause_us < settled.now_us { Outcome::Turn } else { Outcome::Settled })
+        Plan::new(stop, if pause_us < settled.now_us { StopReason::Turn } else { StopReason::Settled })
     }
 
     fn position_at(&self, now_us: u64) -> CursorPosition {

@@ -16,7 +16,7 @@ use super::error::{BlockError, Line};
 use super::lines::{Block, read_variants};
 use super::nodes::read_nodes;
 use super::parts::Omissions;
-use crate::moves::{Instruction, Place, Scope, needs_target};
+use crate::moves::{Instruction, InstructionContext, Scope, needs_target};
 use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, button_ids, control_ids, lab_controls};
 use crate::narrator::plan::{PlannedMove, actions_of, plan, plan_sequence};
 use crate::narrator::{Script, open_leniently};
@@ -104,7 +104,7 @@ impl Offer {
         let instructions = Instruction::parse_all(
             &line.value[..last + tail.len()],
             line.number,
-            Place::Button,
+            InstructionContext::Button,
             Scope::of(session),
         )?;
         if !instructions.last().is_some_and(Instruction::is_move) {
@@ -121,7 +121,7 @@ impl Offer {
     }
 
     fn parse(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
-        if Place::Button.verbs().contains(&line.inner().keyword) {
+        if InstructionContext::Button.verbs().contains(&line.inner().keyword) {
             return Self::parse_sequence(line, session);
         }
         let (text, label) = match line.value.split_once(" as ") {

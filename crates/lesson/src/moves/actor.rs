@@ -5,7 +5,7 @@ use faultscope_framework::run::predicate::{Predicate, PredicateMatcher};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, SimState};
 
-use super::Place;
+use super::InstructionContext;
 use crate::{LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US};
 
 /// The number of steps replayed at a time.
@@ -13,7 +13,7 @@ const CHUNK_STEPS: u64 = 256;
 
 /// A run in which moves are made: a lesson's session, the plan of a figure's button, or a simulated user's page.
 ///
-/// By default, it refuses the instructions that [`Place::Lesson`] lacks.
+/// By default, it refuses the instructions that [`InstructionContext::Lesson`] lacks.
 pub trait Actor {
     /// Returns the run, with its cursor at the present.
     fn session(&self) -> &Session;
@@ -36,7 +36,7 @@ pub trait Actor {
     /// # Errors
     /// Fails if there is no such button now.
     fn press(&mut self, _id: &str) -> Result<(), LessonErrorKind> {
-        Err(Place::Lesson.unknown_verb("press"))
+        Err(InstructionContext::Lesson.unknown_verb("press"))
     }
 
     /// Changes a setting, or the variant, to a value that is written as in a run spec.
@@ -44,7 +44,7 @@ pub trait Actor {
     /// # Errors
     /// Fails if the user could not make that change.
     fn set(&mut self, _key: &'static str, _value: &str) -> Result<(), LessonErrorKind> {
-        Err(Place::Lesson.unknown_verb("set"))
+        Err(InstructionContext::Lesson.unknown_verb("set"))
     }
 
     /// Plays until the narrator has told the effects of the latest move.

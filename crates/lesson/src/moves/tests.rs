@@ -4,7 +4,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::Action;
 use lab_ball::LAB;
 
-use super::{Instruction, Place, Scope};
+use super::{Instruction, InstructionContext, Scope};
 use crate::exercise::Exercise;
 use crate::{Lesson, Player};
 
@@ -20,35 +20,35 @@ fn open() -> Session {
 fn instructions_are_written_as_they_are_parsed() {
     let text = "until any.has_ball = true as H; do crash.$H cut.n2; drop Ball from $H to n2; press heal; \
                 set players 4; wait 0.5ms; wait";
-    let instructions = Instruction::parse_all(text, 1, Place::Play, Scope::default()).unwrap();
+    let instructions = Instruction::parse_all(text, 1, InstructionContext::Play, Scope::default()).unwrap();
     assert_eq!(Vec::from_iter(instructions.iter().map(ToString::to_string)).join("; "), text);
 }
 
 #[test]
 fn malformed_misplaced_and_misspelt_instructions_are_errors() {
-    for (place, text, expected) in [
-        (Place::Play, "untl idle", "did you mean “until”"),
-        (Place::Play, "do", "do ACTION"),
-        (Place::Play, "do crash.$L", "as L"),
-        (Place::Play, "drop Ball and idle", "drop TYPE"),
-        (Place::Play, "wait 61s", "60s"),
-        (Place::Play, "wait 1", "60s"),
-        (Place::Lesson, "wait", "60s"),
-        (Place::Lesson, "assert idle and not note caught", "until EVENT"),
-        (Place::Lesson, "press heal", "“press”"),
-        (Place::Button, "set players 4", "“set”"),
-        (Place::Play, "do crash.n1 crash.n9", "n9"),
-        (Place::Play, "drop Bal", "“Bal”"),
-        (Place::Play, "drop Ball to n9", "n9"),
-        (Place::Play, "until n1.has_bal = true", "“has_bal”"),
-        (Place::Play, "press Heal", "did you mean “heal”"),
-        (Place::Play, "set player 4", "“player”"),
-        (Place::Play, "set players many", "many"),
-        (Place::Play, "set variant twice", "twice"),
+    for (context, text, expected) in [
+        (InstructionContext::Play, "untl idle", "did you mean “until”"),
+        (InstructionContext::Play, "do", "do ACTION"),
+        (InstructionContext::Play, "do crash.$L", "as L"),
+        (InstructionContext::Play, "drop Ball and idle", "drop TYPE"),
+        (InstructionContext::Play, "wait 61s", "60s"),
+        (InstructionContext::Play, "wait 1", "60s"),
+        (InstructionContext::Lesson, "wait", "60s"),
+        (InstructionContext::Lesson, "assert idle and not note caught", "until EVENT"),
+        (InstructionContext::Lesson, "press heal", "“press”"),
+        (InstructionContext::Button, "set players 4", "“set”"),
+        (InstructionContext::Play, "do crash.n1 crash.n9", "n9"),
+        (InstructionContext::Play, "drop Bal", "“Bal”"),
+        (InstructionContext::Play, "drop Ball to n9", "n9"),
+        (InstructionContext::Play, "until n1.has_bal = true", "“has_bal”"),
+        (InstructionContext::Play, "press Heal", "did you mean “heal”"),
+        (InstructionContext::Play, "set player 4", "“player”"),
+        (InstructionContext::Play, "set players many", "many"),
+        (InstructionContext::Play, "set variant twice", "twice"),
     ] {
         let validate = |all: Vec<Instruction>| all[0].validate(&open(), &["heal".to_owned()]);
         let error =
-            Instruction::parse_all(text, 7, place, Scope::default()).and_then(validate).expect_err(text);
+            Instruction::parse_all(text, 7, context, Scope::default()).and_then(validate).expect_err(text);
         assert!(error.line == 7 && error.to_string().contains(expected), "{text}: {error}");
     }
 }
@@ -79,7 +79,10 @@ fn repair_depends_on_the_action_and_not_on_its_spelling() {
         ("do crash.z2", "restart.n1", false),
         ("until any.has_ball = true as H; do pause.$H", "resume.n3", true),
     ] {
-        let fault = Instruction::parse_all(text, 1, Place::Button, Scope::default()).unwrap().pop().unwrap();
+        let fault = Instruction::parse_all(text, 1, InstructionContext::Button, Scope::default())
+            .unwrap()
+            .pop()
+            .unwrap();
         assert_eq!(
             fault.is_repaired_by(&Action::parse(repair).unwrap(), open().world()),
             is_expected,

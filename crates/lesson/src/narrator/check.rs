@@ -21,7 +21,7 @@ use super::start::{open_leniently, set};
 use super::words::Words;
 use super::{Challenge, Remark, RemarkKind, Script, Story, body, numbers, random_moves, working_copy};
 use crate::condition::{BODY, Condition, Test};
-use crate::moves::{Actor, Instruction, InstructionKind, Place, Scope, find_button_id};
+use crate::moves::{Actor, Instruction, InstructionContext, InstructionKind, Scope, find_button_id};
 use crate::scope::{Bindings, PLACEHOLDER, PredicateTemplate};
 use crate::settings::{size_setting, unknown_setting};
 use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
@@ -719,8 +719,9 @@ pub fn try_moves(
     lang: Lang,
 ) -> Result<Vec<Report>, String> {
     let mut visitor = Visitor::new(lab, script, variant, lang)?;
-    let instructions = Instruction::parse_all(moves, 0, Place::Play, Scope::of(&visitor.session))
-        .map_err(|error| error.kind.message(Lang::En))?;
+    let instructions =
+        Instruction::parse_all(moves, 0, InstructionContext::Play, Scope::of(&visitor.session))
+            .map_err(|error| error.kind.message(Lang::En))?;
     visitor.follow_all(&instructions).map_err(|problem| problem.message)
 }
 

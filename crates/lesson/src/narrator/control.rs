@@ -5,7 +5,7 @@ use faultscope_i18n::Entry;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_sim::World;
 
-use crate::moves::{Instruction, Place, find_button_id};
+use crate::moves::{Instruction, InstructionContext, find_button_id};
 use crate::scope::{PredicateTemplate, Scope};
 use crate::syntax::{EntryExt, set_once};
 use crate::{LessonError, LessonErrorKind};
@@ -39,7 +39,7 @@ impl ControlRule {
         for entry in &block.children {
             const SYNTAX: &str = "before INSTRUCTION | until PREDICATE | after INSTRUCTION | traffic on";
             let argument = entry.expect_argument(SYNTAX)?;
-            let request = |scope| Instruction::parse(argument, entry.line, Place::Button, scope);
+            let request = |scope| Instruction::parse(argument, entry.line, InstructionContext::Button, scope);
             match entry.keyword {
                 "traffic" if argument == "on" => rule.needs_traffic = true,
                 "before" => rule.before.push(request(&mut before)?),

@@ -12,7 +12,7 @@ use super::condition::{Line, Role, parse_conditions};
 use super::control::ControlRule;
 use super::words::{self, Alternative, Words};
 use crate::condition::Condition;
-use crate::moves::{Instruction, Place};
+use crate::moves::{Instruction, InstructionContext};
 use crate::scope::Scope;
 use crate::syntax::{EntryExt, Translations, set_once};
 use crate::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
@@ -329,7 +329,12 @@ impl Challenge {
                 "try" => suggestions.push(Line::parse(entry, Role::Suggestion)?),
                 "solve" => {
                     let text = entry.expect_argument("solve INSTRUCTION")?;
-                    solution.push(Instruction::parse(text, entry.line, Place::Play, &mut scope)?);
+                    solution.push(Instruction::parse(
+                        text,
+                        entry.line,
+                        InstructionContext::Play,
+                        &mut scope,
+                    )?);
                 }
                 _ => return Err(entry.unknown_keyword(&["en:", "zh:", "reach", "try", "solve"])),
             }

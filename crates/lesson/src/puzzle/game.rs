@@ -95,7 +95,7 @@ impl Goal {
 
 /// How a game stands. It goes on unless it is won.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum GameStatus {
     /// The goal is not reached.
     Open,
     /// It is reached, but does not last once the clock resumes.
@@ -306,20 +306,20 @@ impl Game {
         targets.any(|(conditions, seen)| conditions.hold(*seen, &self.session, &position.state))
     }
 
-    pub(super) fn outcome(&self, position: &Position) -> Outcome {
+    pub(super) fn outcome(&self, position: &Position) -> GameStatus {
         if !self.is_reached(position) {
-            Outcome::Open
+            GameStatus::Open
         } else if !self.outlasts_clock(position) {
-            Outcome::Recovers
+            GameStatus::Recovers
         } else if self.real.as_ref().is_some_and(|real| real.is_won_by(&position.line)) {
-            Outcome::RealRuleToo
+            GameStatus::RealRuleToo
         } else {
-            Outcome::Won
+            GameStatus::Won
         }
     }
 
     pub(super) fn is_won(&self, position: &Position) -> bool {
-        self.outcome(position) == Outcome::Won
+        self.outcome(position) == GameStatus::Won
     }
 
     /// Returns whether every target has a `never` that has happened, so that no further move can win.

@@ -13,7 +13,7 @@ use faultscope_sim::{RunSpec, World};
 
 use super::conditions::Conditions;
 use super::epilogue::Epilogue;
-use super::game::{Allowance, Game, Goal, Outcome};
+use super::game::{Allowance, Game, GameStatus, Goal};
 use super::pattern::{Pattern, read_actions, read_move};
 use super::search::Line;
 use super::{ChangedRule, Puzzle, filled};
@@ -430,10 +430,10 @@ fn play_solutions(goal: Block<'_>, game: &Game) -> Result<(Vec<Line>, Option<Les
             break;
         }
         let reason = match game.outcome(&position) {
-            Outcome::Open => Some(strings::SOLVE_STOPS_SHORT),
-            Outcome::Recovers => Some(strings::OUTCOME_RECOVERS),
-            Outcome::RealRuleToo => Some(strings::OUTCOME_REAL_RULE_TOO),
-            Outcome::Won => None,
+            GameStatus::Open => Some(strings::SOLVE_STOPS_SHORT),
+            GameStatus::Recovers => Some(strings::OUTCOME_RECOVERS),
+            GameStatus::RealRuleToo => Some(strings::OUTCOME_REAL_RULE_TOO),
+            GameStatus::Won => None,
         };
         flaw = flaw.or_else(|| reason.map(|it| last.error(LessonErrorKind::WrongSolution(it))));
         solutions.push(position.line);

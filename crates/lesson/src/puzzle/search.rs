@@ -13,7 +13,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_sim::{Action, Status, World};
 
-use super::game::{Game, Outcome, Position};
+use super::game::{Game, GameStatus, Position};
 use super::pattern::NamedMove;
 use crate::moves::needs_target;
 use crate::stepping::Move;
@@ -206,13 +206,13 @@ impl<'a> Solver<'a> {
                         };
                         if index == vertices.len() {
                             match self.game.outcome(&position) {
-                                Outcome::Won => return Ok(position),
+                                GameStatus::Won => return Ok(position),
                                 // These depend on the order of the moves, of which only one is tried.
-                                Outcome::Recovers | Outcome::RealRuleToo => {
+                                GameStatus::Recovers | GameStatus::RealRuleToo => {
                                     queue.work += TEST_WORK;
                                     is_complete = false;
                                 }
-                                Outcome::Open => {}
+                                GameStatus::Open => {}
                             }
                             vertices.push(self.vertex(position));
                         }

@@ -19,7 +19,7 @@ use faultscope_lab::control::{ControlKind, SwitchOption};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::block::{Figure, ShownControl};
-use faultscope_lesson::moves::{Actor, Instruction, Place, find_button_id, first_match};
+use faultscope_lesson::moves::{Actor, Instruction, InstructionContext, find_button_id, first_match};
 use faultscope_lesson::{LessonError, LessonErrorKind};
 use faultscope_scene::{HitTarget, Point, Scene, Shape};
 use faultscope_sim::Action;
@@ -259,7 +259,7 @@ impl FigurePage {
     /// Follows an instruction of the language of moves.
     fn follow(&mut self, text: &str) -> Result<(), LessonError> {
         self.context.scope.update_names(&self.screen.page.session());
-        let instruction = Instruction::parse(text, 0, Place::Play, &mut self.context.scope)?;
+        let instruction = Instruction::parse(text, 0, InstructionContext::Play, &mut self.context.scope)?;
         let (session, mut bindings) = (self.screen.page.session().fork(), self.context.bindings.clone());
         instruction.validate(&session, &self.buttons().0)?;
         instruction.execute(&mut Reader { page: self, session }, &mut bindings)?;
@@ -360,7 +360,7 @@ impl Subject for FigurePage {
         if !matches!((verb, argument), ("until", _) | ("wait", "")) {
             self.sentences = Default::default();
         }
-        let verbs = Place::Play.verbs();
+        let verbs = InstructionContext::Play.verbs();
         match verb {
             "choose" => {
                 let mut entries = self.menu();

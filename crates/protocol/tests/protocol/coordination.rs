@@ -388,7 +388,7 @@ fn pong_from_before_pause_does_not_confirm_session() {
 }
 
 /// The verdict and activity counts of a random run.
-struct Outcome {
+struct RunSummary {
     is_violated: bool,
     answered: usize,
     epochs: u32,
@@ -406,7 +406,7 @@ const CHAOS_WEIGHTS: &[(u64, ChaosStep)] = &[
 const FAULT_FREE_WEIGHTS: &[(u64, ChaosStep)] = &[(90, ChaosStep::NextEvent), (10, ChaosStep::SubmitCommand)];
 
 /// Runs three clients that each create persistent sequential znodes with unique data, one at a time.
-fn random_run(seed: u64, wipes_disks: bool, without: DisabledRules) -> Outcome {
+fn random_run(seed: u64, wipes_disks: bool, without: DisabledRules) -> RunSummary {
     let mut cluster = Cluster::with_clients(3);
     cluster.params = Arc::new(Params { without, ..Params::clone(&cluster.params) });
     (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
@@ -450,7 +450,7 @@ fn random_run(seed: u64, wipes_disks: bool, without: DisabledRules) -> Outcome {
     let distinct: BTreeSet<&str> = values.iter().copied().collect();
     let lost =
         answered.iter().any(|(value, _, path)| last.znodes.get(path).map(|znode| &znode.data) != Some(value));
-    Outcome {
+    RunSummary {
         is_violated: cluster.oracle.is_violated || lost || distinct.len() != values.len(),
         answered: answered.len(),
         epochs: last.zxid.epoch,

@@ -4,7 +4,7 @@ use faultscope_wasi::{Instance, Module, State};
 
 use super::{Stop, diagnosis};
 use crate::effect::FailureKind;
-use crate::entry::{Entry, Input, LiveNode, Outcome};
+use crate::entry::{Entry, Input, InputResult, LiveNode};
 use crate::streams::Streams;
 use crate::wake_timer::WakeTimer;
 
@@ -21,10 +21,10 @@ pub(super) fn instantiate(module: &Module) -> Option<Box<dyn LiveNode>> {
 }
 
 impl LiveNode for BinaryNode {
-    fn execute(&mut self, entry: &Entry) -> Outcome {
+    fn execute(&mut self, entry: &Entry) -> InputResult {
         #[cfg(test)]
         super::tests::EXECUTIONS.set(super::tests::EXECUTIONS.get() + 1);
-        let mut outcome = Outcome {
+        let mut outcome = InputResult {
             effects: Vec::new(),
             input_bytes: 0,
             output_bytes: 0,
@@ -38,7 +38,7 @@ impl LiveNode for BinaryNode {
 
 impl BinaryNode {
     /// Passes on the input, and runs the program until it waits.
-    fn run(&mut self, entry: &Entry, outcome: &mut Outcome) -> Result<(), Stop> {
+    fn run(&mut self, entry: &Entry, outcome: &mut InputResult) -> Result<(), Stop> {
         let mut stdin = String::new();
         match &entry.input {
             Input::Boot { .. } => {

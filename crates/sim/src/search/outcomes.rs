@@ -20,7 +20,7 @@ pub(super) struct Outcomes {
 
 /// The effect of a transition, given the machine's choices.
 #[derive(Clone, Copy)]
-pub(super) struct Outcome {
+pub(super) struct TransitionEffect {
     pub(super) transition: Transition,
     /// The id of the node's next state, if the transition has a node.
     pub(super) node: u32,
@@ -31,7 +31,7 @@ pub(super) struct Outcome {
 }
 
 struct OutcomeRecord {
-    outcome: Outcome,
+    outcome: TransitionEffect,
     sent: Range<u32>,
     choices: Range<u32>,
 }
@@ -43,7 +43,13 @@ impl Outcomes {
 
     /// Stores an outcome with the ids of the messages that it sends, and the machine's choices, each with its number of
     /// alternatives. Returns its id.
-    pub(super) fn insert(&mut self, key: u64, outcome: Outcome, sent: &[u32], choices: &[(u32, u32)]) -> u32 {
+    pub(super) fn insert(
+        &mut self,
+        key: u64,
+        outcome: TransitionEffect,
+        sent: &[u32],
+        choices: &[(u32, u32)],
+    ) -> u32 {
         let id = self.records.len() as u32;
         self.ids.insert(key, id);
         let (sent, choices) = (append(&mut self.sent, sent), append(&mut self.choices, choices));
@@ -51,7 +57,7 @@ impl Outcomes {
         id
     }
 
-    pub(super) fn get(&self, id: u32) -> &Outcome {
+    pub(super) fn get(&self, id: u32) -> &TransitionEffect {
         &self.records[id as usize].outcome
     }
 

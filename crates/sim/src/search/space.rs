@@ -9,7 +9,7 @@ use super::bounds::Bounds;
 use super::compact::CompactState;
 use super::components::{Components, EnabledTransition, monitor_key_and_hash};
 use super::monitor_cache::MonitorCache;
-use super::outcomes::{Outcome, Outcomes};
+use super::outcomes::{Outcomes, TransitionEffect};
 use super::probe::{Probe, untimed_effects};
 use super::state::{State, TracedMonitor, TransitionDetails};
 use super::symmetry::Permutations;
@@ -346,10 +346,14 @@ fn describe(
     [before, after]: [&World; 2],
     details: &TransitionDetails,
     components: &mut Components,
-) -> (Outcome, Vec<u32>) {
+) -> (TransitionEffect, Vec<u32>) {
     let (transition, commands) = (enabled.transition, components.commands_id(after));
-    let mut outcome =
-        Outcome { transition, node: 0, commands, is_ignored: matches!(transition, Transition::Lose(_)) };
+    let mut outcome = TransitionEffect {
+        transition,
+        node: 0,
+        commands,
+        is_ignored: matches!(transition, Transition::Lose(_)),
+    };
     if let Some((node, index)) = transition.node().and_then(|id| after.node(id)).zip(enabled.node) {
         outcome.node = components.node_id(node, after);
         let sets_timer =

@@ -7,7 +7,7 @@ use crate::{Node, World};
 
 /// The result of an instance.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(super) enum InstanceResult {
     /// This many loyal generals do the same.
     Agreed(usize),
     /// A loyal lieutenant disobeys a loyal commander.
@@ -16,7 +16,7 @@ pub(super) enum Outcome {
     Split,
 }
 
-impl Outcome {
+impl InstanceResult {
     pub(super) const fn is_violation(self) -> bool {
         !matches!(self, Self::Agreed(_))
     }
@@ -136,16 +136,16 @@ impl<'a> Situation<'a> {
             .any(|to| self.sources(to).any(|from| is_due(from, to) && !has_arrived(from, to)))
     }
 
-    pub(super) fn outcome(self) -> Option<Outcome> {
+    pub(super) fn outcome(self) -> Option<InstanceResult> {
         if !self.is_over {
             return None;
         }
         let decisions = || self.generals().filter_map(|id| Some((id, self.decision(id)?)));
         let (first, expected) = decisions().next()?;
         Some(match decisions().find(|&(_, order)| order != expected) {
-            None => Outcome::Agreed(decisions().count()),
-            Some((id, _)) if first == COMMANDER => Outcome::Disobeyed(id),
-            Some(_) => Outcome::Split,
+            None => InstanceResult::Agreed(decisions().count()),
+            Some((id, _)) if first == COMMANDER => InstanceResult::Disobeyed(id),
+            Some(_) => InstanceResult::Split,
         })
     }
 }

@@ -9,7 +9,7 @@ use super::{parts, verdict};
 use crate::strings;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum TrianglePosition {
     Top,
     Left,
     Right,
@@ -23,19 +23,21 @@ struct Layout {
 }
 
 impl Layout {
-    fn place(&self, id: NodeId) -> Place {
+    fn place(&self, id: NodeId) -> TrianglePosition {
         let corners = (1..).map(NodeId::server).filter(|&other| !self.has_center || other != self.traitor);
-        let found = corners.zip([Place::Top, Place::Left, Place::Right]).find(|&(other, _)| other == id);
-        found.map_or(Place::Center, |(_, place)| place)
+        let found = corners
+            .zip([TrianglePosition::Top, TrianglePosition::Left, TrianglePosition::Right])
+            .find(|&(other, _)| other == id);
+        found.map_or(TrianglePosition::Center, |(_, place)| place)
     }
 
     fn body(&self, id: NodeId) -> Rect {
         let area = self.area;
         let center = match self.place(id) {
-            Place::Top => area.at(0.5, 0.0),
-            Place::Left => area.at(0.0, 1.0),
-            Place::Right => area.at(1.0, 1.0),
-            Place::Center => area.at(0.5, 0.57),
+            TrianglePosition::Top => area.at(0.5, 0.0),
+            TrianglePosition::Left => area.at(0.0, 1.0),
+            TrianglePosition::Right => area.at(1.0, 1.0),
+            TrianglePosition::Center => area.at(0.5, 0.57),
         };
         let tent = Rect::from_center(center, 0.27 * area.width, 0.35 * area.height).moved_into(area);
         if id == self.traitor { tent.centered(area.height / 8.0, area.height / 8.0) } else { tent }
@@ -45,7 +47,7 @@ impl Layout {
     fn wire(&self, from: NodeId, to: NodeId) -> ([Point; 4], Point) {
         let places = (self.place(from), self.place(to));
         // Positions are given for the left half, and mirrored for the right.
-        let is_mirrored = places.0 != Place::Left && places.1 != Place::Left;
+        let is_mirrored = places.0 != TrianglePosition::Left && places.1 != TrianglePosition::Left;
         let at = |rect: Rect, x: f64, y| rect.at(if is_mirrored { 1.0 - x } else { x }, y);
         let (one, other) = (self.body(from), self.body(to));
         let lane = if from == self.traitor {
@@ -56,13 +58,21 @@ impl Layout {
             0.91
         };
         let (start, bend, end) = match places {
-            (Place::Top, Place::Center) => (one.at(0.5, 1.0), self.area.at(0.5, 0.42), other.center()),
-            (Place::Center, Place::Top) => (one.center(), self.area.at(0.5, 0.44), other.at(0.5, 1.0)),
-            (Place::Top, _) => (at(one, 0.03, 0.6), at(self.area, 0.11, 0.29), at(other, 0.25, 0.22)),
-            (_, Place::Top) => (at(one, 0.75, 0.23), at(self.area, 0.23, 0.42), at(other, 0.02, 0.76)),
-            (Place::Center, _) => (one.center(), at(self.area, 0.39, 0.82), at(other, 0.98, 0.45)),
-            (_, Place::Center) => (at(one, 0.88, 0.28), at(self.area, 0.3, 0.62), other.center()),
-            (Place::Left, _) => (
+            (TrianglePosition::Top, TrianglePosition::Center) => {
+                (one.at(0.5, 1.0), self.area.at(0.5, 0.42), other.center())
+            }
+            (TrianglePosition::Center, TrianglePosition::Top) => {
+                (one.center(), self.area.at(0.5, 0.44), other.at(0.5, 1.0))
+            }
+            (TrianglePosition::Top, _) => {
+                (at(one, 0.03, 0.6), at(self.area, 0.11, 0.29), at(other, 0.25, 0.22))
+            }
+            (_, TrianglePosition::Top) => {
+                (at(one, 0.75, 0.23), at(self.area, 0.23, 0.42), at(other, 0.02, 0.76))
+            }
+            (TrianglePosition::Center, _) => (one.center(), at(self.area, 0.39, 0.82), at(other, 0.98, 0.45)),
+            (_, TrianglePosition::Center) => (at(one, 0.88, 0.28), at(self.area, 0.3, 0.62), other.center()),
+            (TrianglePosition::Left, _) => (
                 one.at(0.97, lane),
                 Point::new(self.area.center().x, one.at(0.0, lane).y),
                 other.at(0.02, lane),
@@ -78,7 +88,9 @@ impl Layout {
         };
         let (start, end) = (port(from, one, start), port(to, other, end));
         let label = match places {
-            (Place::Center, Place::Left | Place::Right) => at(self.area, 0.39, 0.72),
+            (TrianglePosition::Center, TrianglePosition::Left | TrianglePosition::Right) => {
+                at(self.area, 0.39, 0.72)
+            }
             _ => start.lerp(end, 0.5).lerp(bend, 0.5),
         };
         ([start, start.lerp(bend, 2.0 / 3.0), end.lerp(bend, 2.0 / 3.0), end], label)
@@ -152,8 +164,8 @@ fn draw_traitor(diagram: &mut Diagram<'_>, layout: &Layout, situation: Situation
     let beside = |x, y| Rect::from_center(body.center() + Point::new(x, y), 130.0, 36.0);
     let (across, down) = (body.width / 2.0 + 66.0, body.height / 2.0 + 22.0);
     let (mut caption, hint) = match layout.place(id) {
-        Place::Center => (beside(across, -12.0), beside(-across, -12.0)),
-        Place::Top => (beside(0.0, -down), beside(0.0, down + 6.0)),
+        TrianglePosition::Center => (beside(across, -12.0), beside(-across, -12.0)),
+        TrianglePosition::Top => (beside(0.0, -down), beside(0.0, down + 6.0)),
         _ => (beside(0.0, down), beside(-across, -24.0)),
     };
     diagram.panel(id, caption);
@@ -191,7 +203,8 @@ fn draw_wire(diagram: &mut Diagram<'_>, layout: &Layout, situation: Situation<'_
     let mut widgets = diagram.widgets(None).behind();
     widgets.pen().path(curve, Style::stroke(color, width));
     widgets.pen().arrowhead(back, end, 8.0 + width, 7.0 + width, Style::fill(color));
-    let has_room = from != layout.traitor && (layout.place(to) != Place::Center || from == COMMANDER);
+    let has_room =
+        from != layout.traitor && (layout.place(to) != TrianglePosition::Center || from == COMMANDER);
     if let Some(order) = situation.heard(from, to).and(situation.sent(from, to)).filter(|_| has_room) {
         let (rect, text) =
             (Rect::from_center(label, 74.0, area.height / 21.0), strings::order_name(&order, diagram.lang()));

@@ -5,7 +5,7 @@ use faultscope_protocol::byzantine::{COMMANDER, Order};
 
 use super::history::{Attempts, combination};
 use super::parts;
-use super::situation::{Outcome, Situation};
+use super::situation::{InstanceResult, Situation};
 use crate::strings::{self, setting};
 
 /// Draws a headline, the state of the instance and, given the height, how the traitor wins. Until the user
@@ -27,22 +27,24 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situati
         Some(_) if params.traitors.iter().any(|&id| situation.instance(id).is_none()) => strings::VIEW_PLAY,
         Some(_) if !params.traitors.iter().any(|&id| situation.has_lied(id)) => strings::VIEW_NO_LIE,
         // A crash may have erased the one decision that differed.
-        Some(Outcome::Agreed(count)) if count < loyal => strings::VIEW_PLAY,
-        Some(Outcome::Agreed(_)) => strings::VIEW_LIE_FAILED,
+        Some(InstanceResult::Agreed(count)) if count < loyal => strings::VIEW_PLAY,
+        Some(InstanceResult::Agreed(_)) => strings::VIEW_LIE_FAILED,
         Some(_) if situation.has_lost_orders() => strings::VIEW_ORDERS_LOST,
         Some(_) => strings::VIEW_LIE_WORKED,
     };
     let state = match outcome {
-        Some(Outcome::Agreed(count)) if count < loyal => {
+        Some(InstanceResult::Agreed(count)) if count < loyal => {
             fill!(strings::VIEW_SOME_DECIDED, lang, count, loyal)
         }
-        Some(Outcome::Agreed(..=2)) => strings::VIEW_AGREE.get(lang).to_owned(),
-        Some(Outcome::Agreed(count)) => fill!(strings::VIEW_ALL_AGREE, lang, count),
-        Some(Outcome::Disobeyed(id)) if situation.instance(id).is_none() => {
+        Some(InstanceResult::Agreed(..=2)) => strings::VIEW_AGREE.get(lang).to_owned(),
+        Some(InstanceResult::Agreed(count)) => fill!(strings::VIEW_ALL_AGREE, lang, count),
+        Some(InstanceResult::Disobeyed(id)) if situation.instance(id).is_none() => {
             fill!(strings::VIEW_UNAWARE, wording, letter = parts::letter(id))
         }
-        Some(Outcome::Disobeyed(id)) => fill!(strings::VIEW_DISOBEYS, wording, letter = parts::letter(id)),
-        Some(Outcome::Split) => strings::VIEW_SPLIT.get(lang).to_owned(),
+        Some(InstanceResult::Disobeyed(id)) => {
+            fill!(strings::VIEW_DISOBEYS, wording, letter = parts::letter(id))
+        }
+        Some(InstanceResult::Split) => strings::VIEW_SPLIT.get(lang).to_owned(),
         None if situation.latest.number == 0 && attempts.messages == 0 => {
             wording.text(strings::VIEW_NO_ORDER)
         }
@@ -69,7 +71,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situati
         return diagram.button(None, rect.take_top(40.0).take_left(180.0), label, true, Ok(hotspot));
     }
     let mut line = rect.take_top(22.0);
-    if let Some(outcome) = outcome.filter(|&it| it.is_violation() || it == Outcome::Agreed(loyal)) {
+    if let Some(outcome) = outcome.filter(|&it| it.is_violation() || it == InstanceResult::Agreed(loyal)) {
         let (icon, color) = if outcome.is_violation() {
             (Icon::Cross, ColorToken::Danger)
         } else {

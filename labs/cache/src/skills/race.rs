@@ -21,7 +21,7 @@ pub(super) struct Race {
 }
 
 /// The end of one order.
-pub(super) struct Outcome {
+pub(super) struct RaceResult {
     pub(super) cached: Option<Version>,
     /// The primary's version.
     pub(super) current: Version,
@@ -60,7 +60,7 @@ impl Race {
         Item::chip(label, tint)
     }
 
-    pub(super) fn play(&self, generator: &mut Generator, order: &[Move]) -> Result<Outcome, Rejection> {
+    pub(super) fn play(&self, generator: &mut Generator, order: &[Move]) -> Result<RaceResult, Rejection> {
         let Params { strategy, readers, writers, has_replica, .. } = self.params;
         let (variant, replica) = (strategy.id(), if has_replica { "on" } else { "off" });
         let spec = format!("{variant};readers={readers};writers={writers};replica={replica};automatic=off");
@@ -85,7 +85,7 @@ impl Race {
             return Err(Rejection::Invalid(format!("`{spec}` has no cache or no primary")));
         };
         let (cached, current) = (store.price(), primary.stable.version);
-        let mut outcome = Outcome { cached, current, explanation, replay: run.replay(start), run };
+        let mut outcome = RaceResult { cached, current, explanation, replay: run.replay(start), run };
         if outcome.is_stale() {
             outcome.explanation =
                 text!(strings::STALE, cause = outcome.explanation, current = price(current));
@@ -94,7 +94,7 @@ impl Race {
     }
 }
 
-impl Outcome {
+impl RaceResult {
     pub(super) fn is_stale(&self) -> bool {
         self.cached.is_some_and(|cached| cached < self.current)
     }

@@ -16,7 +16,7 @@ use faultscope_sim::RunSpec;
 
 use self::case::{Case, Member, key};
 use self::notation::{is_name, write_nodes};
-use self::outcome::Outcome;
+use self::outcome::ElectionResult;
 use crate::model::given_ids;
 
 /// The election lab's editors.
@@ -66,14 +66,14 @@ fn read_case(lab: &'static Lab, spec: &RunSpec) -> Result<Case, Text> {
 
 fn solve(lab: &'static Lab, case: Case) -> Result<ElectionSetup, Text> {
     let (_, spec) = outcome::start(lab, &case)?;
-    Ok(ElectionSetup { lab, outcome: Outcome::of(lab, case.clone())?, case, spec })
+    Ok(ElectionSetup { lab, outcome: ElectionResult::of(lab, case.clone())?, case, spec })
 }
 
 /// A case with its answers.
 struct ElectionSetup {
     lab: &'static Lab,
     case: Case,
-    outcome: Outcome,
+    outcome: ElectionResult,
     /// The run with every node, also those that a ring skips.
     spec: RunSpec,
 }
@@ -115,7 +115,7 @@ impl ElectionSetup {
 
     /// Gives the election's duration, and the messages that textbooks count differently.
     fn captions(&self) -> Vec<Text> {
-        let Outcome { winner: Some(_), delays, has_timeout, .. } = &self.outcome else {
+        let ElectionResult { winner: Some(_), delays, has_timeout, .. } = &self.outcome else {
             return Vec::new();
         };
         let duration = match has_timeout {

@@ -31,7 +31,7 @@ pub(super) struct Sent {
 }
 
 /// The result of an election.
-pub(super) struct Outcome {
+pub(super) struct ElectionResult {
     /// The leader, unless no running node starts.
     pub(super) winner: Option<Member>,
     /// Every message but the heartbeats, in order.
@@ -68,7 +68,7 @@ pub(super) fn start(lab: &'static Lab, case: &Case) -> Result<(Simulation<Electi
     Ok((simulation, spec))
 }
 
-impl Outcome {
+impl ElectionResult {
     pub(super) fn of(lab: &'static Lab, mut case: Case) -> Result<Self, Rejection> {
         // Chang and Roberts assume that no node fails, so exercises close the ring over those that have.
         if case.is_ring && case.members.iter().any(|it| !it.is_down) {

@@ -6,7 +6,7 @@ use faultscope_practice::{Text, text};
 use faultscope_scene::{HitTarget, Layer, Pen, Scene};
 
 use super::case::{Case, Member, key};
-use super::outcome::{KINDS, Outcome, Sent};
+use super::outcome::{ElectionResult, KINDS, Sent};
 use super::strings;
 
 const MAX_WIDTH: f64 = 640.0;
@@ -28,7 +28,13 @@ struct Picture {
 }
 
 /// Draws the nodes below the first of `remarks`, and above the others.
-pub(super) fn draw(case: &Case, outcome: &Outcome, remarks: &[Text], lang: Lang, width: f64) -> Drawing {
+pub(super) fn draw(
+    case: &Case,
+    outcome: &ElectionResult,
+    remarks: &[Text],
+    lang: Lang,
+    width: f64,
+) -> Drawing {
     let (scene, left) =
         (Scene::new(width, 0.0, strings::TITLE.get(lang)), (width - MAX_WIDTH).max(0.0) / 2.0);
     let drawing = Drawing { scene, description: Vec::new(), targets: Vec::new() };
@@ -56,7 +62,7 @@ pub(super) fn draw(case: &Case, outcome: &Outcome, remarks: &[Text], lang: Lang,
 }
 
 /// Lists a node's messages of one kind, if it sends any.
-fn messages(outcome: &Outcome, sender: &Member, kind: &str) -> Option<Text> {
+fn messages(outcome: &ElectionResult, sender: &Member, kind: &str) -> Option<Text> {
     let sent: Vec<&Sent> = outcome.sent.iter().filter(|it| it.from == sender.id && it.kind == kind).collect();
     let item = |it: &&Sent| it.carried.map_or_else(|| it.to.name.clone(), |id| id.to_string());
     let template = if sent.first()?.carried.is_some() { strings::CARRIES } else { strings::SENDS_TO };

@@ -10,7 +10,7 @@ pub(super) const SKILL: Skill =
     Skill { id: "locking", title: strings::LOCKING, lesson: "two-phase-locking", propose };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Outcome {
+enum LockDecision {
     Granted,
     Waits,
     Aborts,
@@ -34,7 +34,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
         Execution::new(Params { level: Level::TwoPhaseLocking, deadlocks, ..Params::DEFAULT });
     for _ in 0..generator.in_range(4..7) {
         let operation = generator.choose(&candidates(&execution))?;
-        require(matches!(execute(&mut execution, operation), Outcome::Granted | Outcome::Waits))?;
+        require(matches!(execute(&mut execution, operation), LockDecision::Granted | LockDecision::Waits))?;
     }
     let (session, statement) = generator.choose(&candidates(&execution))?;
     let locks = execution.engine.locks.iter().filter(|lock| lock.is_granted && lock.txn.session != session);
@@ -43,16 +43,16 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     require(!holders.is_empty())?;
     let outcome = execute(&mut execution, (session, statement));
     let reason = match (outcome, generator.case(5)) {
-        (Outcome::Granted, 0) => strings::COMPATIBLE,
-        (Outcome::Waits, 1 | 2) => waits,
-        (Outcome::Aborts | Outcome::AbortsHolder, 3 | 4) => aborts,
+        (LockDecision::Granted, 0) => strings::COMPATIBLE,
+        (LockDecision::Waits, 1 | 2) => waits,
+        (LockDecision::Aborts | LockDecision::AbortsHolder, 3 | 4) => aborts,
         _ => return Err(Rejection::Unsuitable),
     };
     let choices = [
-        (Outcome::Granted, strings::GRANTED, strings::INCOMPATIBLE),
-        (Outcome::Waits, strings::WAITS, reason),
-        (Outcome::Aborts, strings::ABORTS, reason),
-        (Outcome::AbortsHolder, strings::ABORTS_HOLDER, reason),
+        (LockDecision::Granted, strings::GRANTED, strings::INCOMPATIBLE),
+        (LockDecision::Waits, strings::WAITS, reason),
+        (LockDecision::Aborts, strings::ABORTS, reason),
+        (LockDecision::AbortsHolder, strings::ABORTS_HOLDER, reason),
     ];
     let choices = choices.map(|(choice, label, objection)| {
         let explanation = text!(if choice == outcome { reason } else { objection }, session, holders);
@@ -89,13 +89,13 @@ fn may_request(locks: &LockTable, session: u16, statement: &Statement) -> bool {
     })
 }
 
-fn execute(execution: &mut Execution, operation: Operation) -> Outcome {
+fn execute(execution: &mut Execution, operation: Operation) -> LockDecision {
     let session = operation.0;
     let outcome = |note: &Note| match note {
-        Note::Aborted { txn, .. } if txn.session == session => Some(Outcome::Aborts),
-        Note::Aborted { .. } => Some(Outcome::AbortsHolder),
-        Note::Waiting { .. } => Some(Outcome::Waits),
+        Note::Aborted { txn, .. } if txn.session == session => Some(LockDecision::Aborts),
+        Note::Aborted { .. } => Some(LockDecision::AbortsHolder),
+        Note::Waiting { .. } => Some(LockDecision::Waits),
         _ => None,
     };
-    execution.execute(operation).iter().find_map(outcome).unwrap_or(Outcome::Granted)
+    execution.execute(operation).iter().find_map(outcome).unwrap_or(LockDecision::Granted)
 }

@@ -6,7 +6,7 @@ use faultscope_protocol::isolation::{AbortReason, DATABASE, TxnId};
 
 use super::controls;
 use super::frame::Frame;
-use super::history::{Entry, Outcome};
+use super::history::{Entry, StatementResult};
 use super::story;
 use crate::strings::view as text;
 use crate::{Node, query};
@@ -75,7 +75,7 @@ fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, frame:
     let (session, story) = (node.id.number(), frame.story);
     let mut style = NodeStyle { tint: story::tint(session), ..diagram.node_style(node.id, NodeShape::Box) };
     // A session learns of an abort only from its next statement, but its column shows the abort at once.
-    if let Some(Outcome::Aborted(_)) =
+    if let Some(StatementResult::Aborted(_)) =
         query::session(node).and_then(|session| frame.round.end_of(session.txn))
     {
         (style.status, style.status_tint) = (text::ABORTED.get(story.wording.lang).to_owned(), Tint::Danger);
@@ -108,7 +108,7 @@ fn is_reply_blocked(entry: &Entry, frame: &Frame<'_>) -> bool {
     let id = entry.txn.node();
     let session = frame.world.node(id).and_then(query::session).filter(|it| it.txn == entry.txn);
     let step = session.and_then(|it| it.steps.iter().find(|step| step.statement == entry.statement));
-    matches!(entry.outcome, Outcome::Read(_))
+    matches!(entry.outcome, StatementResult::Read(_))
         && step.is_some_and(|it| it.response.is_none())
         && !frame.world.is_connected(id, DATABASE)
 }
@@ -117,9 +117,9 @@ fn is_reply_blocked(entry: &Entry, frame: &Frame<'_>) -> bool {
 fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, number: usize, entry: &Entry, frame: &Frame<'_>) {
     let story = frame.story;
     let tint = match entry.outcome {
-        Outcome::WaitsFor(_) => Tint::Warn,
-        Outcome::Aborted(AbortReason::Rollback) => Tint::Neutral,
-        Outcome::Aborted(_) => Tint::Danger,
+        StatementResult::WaitsFor(_) => Tint::Warn,
+        StatementResult::Aborted(AbortReason::Rollback) => Tint::Neutral,
+        StatementResult::Aborted(_) => Tint::Danger,
         _ => story::tint(entry.txn.session),
     };
     let style = Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.0);
@@ -130,7 +130,7 @@ fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, number: usize, entry: &Entr
     let notation =
         if frame.has_notation { entry.statement.notation(entry.txn.session) } else { keyword.to_owned() };
     let [mut full, brief] = story.outcome(&entry.outcome);
-    if let Outcome::Read(versions) = &entry.outcome
+    if let StatementResult::Read(versions) = &entry.outcome
         && versions.iter().any(|version| query::dirty_writer(entry.txn, version).is_some())
     {
         full = fill!(text::DIRTY_READ, story.wording.lang, detail = brief);
@@ -146,7 +146,7 @@ fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, number: usize, entry: &Entr
         let both = format!("{statement} {full}");
         let choices: &[&str] = match tint {
             Tint::Warn | Tint::Danger => &[&both, &full, &brief, failed, operation],
-            _ if matches!(entry.outcome, Outcome::Read(_)) => &[&full, &brief, statement, operation],
+            _ if matches!(entry.outcome, StatementResult::Read(_)) => &[&full, &brief, statement, operation],
             _ => &[&full, statement, operation],
         };
         widgets.first_fitting(inside, choices, font::CAPTION, ColorToken::Ink);

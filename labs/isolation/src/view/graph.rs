@@ -4,7 +4,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::TxnId;
 
 use super::frame::Frame;
-use super::history::Outcome;
+use super::history::StatementResult;
 use super::story::tint;
 use super::verdict::{Arrow, Verdict};
 use crate::query;
@@ -121,7 +121,7 @@ impl Graph<'_> {
     fn draw_node(&self, widgets: &mut WidgetPainter<'_>, txn: TxnId, at: Point, radius: f64) {
         let (tint, end) = (tint(txn.session), self.frame.round.end_of(txn));
         let style = match end {
-            Some(Outcome::Committed) => Style::fill(tint.fill()).with_stroke(tint.stroke(), 2.0),
+            Some(StatementResult::Committed) => Style::fill(tint.fill()).with_stroke(tint.stroke(), 2.0),
             Some(_) => Style::fill(ColorToken::Sunk).with_stroke(ColorToken::Control, 1.0),
             None => Style::fill(ColorToken::Sheet).with_stroke(tint.stroke(), 2.0).dashed(4.0, 3.0),
         };
@@ -134,7 +134,7 @@ impl Graph<'_> {
         let font = if radius >= 22.0 { font::TITLE } else { font::CAPTION };
         let names = [self.frame.story.name(txn), self.frame.story.wording.value(&TxnId::first(txn.session))];
         widgets.first_fitting(inside, &[&names[0], &names[1]], font.middle(), ColorToken::Ink);
-        if matches!(end, Some(Outcome::Aborted(_))) {
+        if matches!(end, Some(StatementResult::Aborted(_))) {
             widgets.badge(at.polar(radius + 3.0, 0.125), Icon::Cross, ColorToken::Danger);
         }
     }
@@ -153,7 +153,7 @@ impl Graph<'_> {
         let start = from.towards(from.lerp(to, 0.25) + offset, radius);
         let tip = to.towards(from.lerp(to, 0.75) + offset, radius + 2.0);
         let control = |fraction| from.towards(to, radius).lerp(to.towards(from, radius), fraction) + offset;
-        let is_committed = |txn| self.frame.round.end_of(txn) == Some(&Outcome::Committed);
+        let is_committed = |txn| self.frame.round.end_of(txn) == Some(&StatementResult::Committed);
         let mut style = Style::stroke(self.color(arrow), if arrow.is_in_cycle { 2.2 } else { 1.4 });
         if !(is_committed(arrow.from) && is_committed(arrow.to)) {
             style = style.dashed(6.0, 4.0);

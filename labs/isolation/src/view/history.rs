@@ -14,7 +14,7 @@ const MAX_ENTRIES: usize = 128;
 const MAX_TRANSACTIONS: usize = 9;
 
 #[derive(Clone, PartialEq)]
-pub(super) enum Outcome {
+pub(super) enum StatementResult {
     Read(Vec<Version>),
     Wrote(Version),
     WaitsFor(TxnId),
@@ -27,12 +27,12 @@ pub(super) enum Outcome {
 pub(super) struct Entry {
     pub(super) txn: TxnId,
     pub(super) statement: Statement,
-    pub(super) outcome: Outcome,
+    pub(super) outcome: StatementResult,
 }
 
 impl Entry {
     fn ends_transaction(&self) -> bool {
-        matches!(self.outcome, Outcome::Committed | Outcome::Aborted(_))
+        matches!(self.outcome, StatementResult::Committed | StatementResult::Aborted(_))
     }
 }
 
@@ -74,7 +74,7 @@ pub(crate) struct Round {
 
 impl Round {
     /// Returns how `txn` ended, if it has.
-    pub(super) fn end_of(&self, txn: TxnId) -> Option<&Outcome> {
+    pub(super) fn end_of(&self, txn: TxnId) -> Option<&StatementResult> {
         let last = self.entries.iter().rfind(|entry| entry.txn == txn)?;
         last.ends_transaction().then_some(&last.outcome)
     }
@@ -82,15 +82,16 @@ impl Round {
     /// Returns whether a statement waited or failed, so that what ran differs from what was asked for.
     pub(super) fn was_altered(&self) -> bool {
         self.entries.iter().any(|entry| match entry.outcome {
-            Outcome::Aborted(reason) => reason != AbortReason::Rollback,
-            _ => matches!(entry.outcome, Outcome::WaitsFor(_)),
+            StatementResult::Aborted(reason) => reason != AbortReason::Rollback,
+            _ => matches!(entry.outcome, StatementResult::WaitsFor(_)),
         })
     }
 
     /// Returns every version that was read, with its reader.
     pub(super) fn reads(&self) -> impl Iterator<Item = (TxnId, &Version)> {
         self.entries.iter().flat_map(|entry| {
-            let versions = if let Outcome::Read(versions) = &entry.outcome { &versions[..] } else { &[] };
+            let versions =
+                if let StatementResult::Read(versions) = &entry.outcome { &versions[..] } else { &[] };
             versions.iter().map(|version| (entry.txn, version))
         })
     }
@@ -101,15 +102,15 @@ impl Round {
         for (entry, step) in self.entries.iter().zip(1..) {
             let id = checker_id(entry.txn);
             match &entry.outcome {
-                Outcome::Read(versions) => {
+                StatementResult::Read(versions) => {
                     for version in versions {
                         history.read(id, version.key.index, version.writer.map(checker_id), step);
                     }
                 }
-                Outcome::Wrote(version) => history.write(id, version.key.index, step),
-                Outcome::WaitsFor(_) => {}
-                Outcome::Committed => history.commit(id),
-                Outcome::Aborted(_) => history.abort(id),
+                StatementResult::Wrote(version) => history.write(id, version.key.index, step),
+                StatementResult::WaitsFor(_) => {}
+                StatementResult::Committed => history.commit(id),
+                StatementResult::Aborted(_) => history.abort(id),
             }
         }
         history
@@ -119,7 +120,7 @@ impl Round {
         // A manual retry stays beside the failure that caused it.
         let is_repeat = |&earlier: &TxnId| {
             earlier.session == txn.session
-                && (query::repeats(world) || self.end_of(earlier) == Some(&Outcome::Committed))
+                && (query::repeats(world) || self.end_of(earlier) == Some(&StatementResult::Committed))
         };
         let is_quiescent = self.transactions.iter().all(|&other| self.end_of(other).is_some());
         if is_quiescent && self.transactions.iter().any(is_repeat) {
@@ -137,7 +138,7 @@ impl Round {
         self.entries.retain(|entry| entry.txn != txn);
     }
 
-    fn push(&mut self, txn: TxnId, statement: Statement, outcome: Outcome) {
+    fn push(&mut self, txn: TxnId, statement: Statement, outcome: StatementResult) {
         if self.transactions.contains(&txn) && self.end_of(txn).is_none() {
             self.entries.push(Entry { txn, statement, outcome });
         }
@@ -152,9 +153,9 @@ impl Round {
     fn recover(&mut self, committed: &[(TxnId, u64)]) {
         for txn in self.transactions.clone() {
             if committed.iter().any(|&(other, _)| other == txn) {
-                self.push(txn, Statement::Commit, Outcome::Committed);
+                self.push(txn, Statement::Commit, StatementResult::Committed);
             } else {
-                self.push(txn, Statement::Abort, Outcome::Aborted(AbortReason::Crash));
+                self.push(txn, Statement::Abort, StatementResult::Aborted(AbortReason::Crash));
             }
         }
     }
@@ -177,21 +178,29 @@ impl History<Isolation> for Round {
                 Note::Began { txn } if txn.session > 0 => self.begin(txn, world),
                 Note::Read { txn, ref versions } => {
                     let keys = versions.iter().map(|version| version.key).collect();
-                    self.push(txn, Statement::Read(keys), Outcome::Read(versions.clone()));
+                    self.push(txn, Statement::Read(keys), StatementResult::Read(versions.clone()));
                 }
                 Note::Wrote { txn, version } => {
-                    self.push(txn, Statement::Write(version.key, version.value), Outcome::Wrote(version));
+                    self.push(
+                        txn,
+                        Statement::Write(version.key, version.value),
+                        StatementResult::Wrote(version),
+                    );
                 }
                 Note::Waiting { txn, ref statement, blocker } => {
-                    self.push(txn, statement.clone(), Outcome::WaitsFor(blocker));
+                    self.push(txn, statement.clone(), StatementResult::WaitsFor(blocker));
                 }
                 Note::Committed { txn, .. } => {
                     self.commits.kept += 1;
                     self.deadlock.clear();
-                    self.push(txn, Statement::Commit, Outcome::Committed);
+                    self.push(txn, Statement::Commit, StatementResult::Committed);
                 }
                 Note::Aborted { txn, reason, ref statement } => {
-                    self.push(txn, statement.clone().unwrap_or(Statement::Abort), Outcome::Aborted(reason));
+                    self.push(
+                        txn,
+                        statement.clone().unwrap_or(Statement::Abort),
+                        StatementResult::Aborted(reason),
+                    );
                 }
                 Note::Deadlock { ref cycle } => self.deadlock.clone_from(cycle),
                 Note::Recovered { commit_ts, ref committed } => {

@@ -3,7 +3,7 @@
 use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{AbortReason, Engine, Key, Scenario, Statement, TxnId};
 
-use super::history::{Numbering, Outcome, Round};
+use super::history::{Numbering, Round, StatementResult};
 use crate::strings::{self, view as text};
 
 /// Returns the colour of a session and of everything that it writes.
@@ -97,24 +97,24 @@ impl Story<'_> {
     }
 
     /// Describes an outcome in full and in brief.
-    pub(super) fn outcome(self, outcome: &Outcome) -> [String; 2] {
+    pub(super) fn outcome(self, outcome: &StatementResult) -> [String; 2] {
         let (lang, is_doctors) = (self.wording.lang, self.scenario == Scenario::Doctors);
         let (full, brief) = match outcome {
-            Outcome::Read(versions) if is_doctors => {
+            StatementResult::Read(versions) if is_doctors => {
                 let count = versions.iter().filter(|version| version.value != 0).count();
                 let brief = fill!(text::COUNT_ON_CALL, lang, count);
                 (if count == 2 { text::MAY_LEAVE } else { text::READS }, brief)
             }
-            Outcome::Read(versions) => (text::READS, strings::assignments(versions)),
-            Outcome::Wrote(version) if is_doctors => (text::WRITES, self.value(version.value)),
-            Outcome::Wrote(version) => (text::WRITES, strings::assignments(&[*version])),
-            Outcome::WaitsFor(blocker) => {
+            StatementResult::Read(versions) => (text::READS, strings::assignments(versions)),
+            StatementResult::Wrote(version) if is_doctors => (text::WRITES, self.value(version.value)),
+            StatementResult::Wrote(version) => (text::WRITES, strings::assignments(&[*version])),
+            StatementResult::WaitsFor(blocker) => {
                 let full = fill!(text::WAITS_FOR, lang, name = self.actor(*blocker));
                 return [full, text::WAITING.get(lang).to_owned()];
             }
-            Outcome::Committed => (text::COMMITS, "✓".to_owned()),
-            Outcome::Aborted(AbortReason::Rollback) => (text::ROLLS_BACK, String::new()),
-            Outcome::Aborted(reason) => (text::FAILS, strings::abort_reason(reason, self.wording)),
+            StatementResult::Committed => (text::COMMITS, "✓".to_owned()),
+            StatementResult::Aborted(AbortReason::Rollback) => (text::ROLLS_BACK, String::new()),
+            StatementResult::Aborted(reason) => (text::FAILS, strings::abort_reason(reason, self.wording)),
         };
         [fill!(full, lang, detail = brief), brief]
     }

@@ -4,7 +4,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{AbortReason, Level, Note, Statement, TxnId};
 
 use super::frame::Frame;
-use super::history::Outcome;
+use super::history::StatementResult;
 use crate::checker::{Dependency, Edge, Scope};
 use crate::properties::schedule::Completion;
 use crate::query::{self, checker_id, txn_id};
@@ -55,7 +55,8 @@ impl Verdict {
         let (title, tint) =
             if cycle.is_empty() { (text::NO_DEADLOCK, Tint::Warn) } else { (text::DEADLOCK, Tint::Danger) };
         // The survivors may since have been aborted for other reasons.
-        let is_victim = |txn| matches!(round.end_of(txn), Some(Outcome::Aborted(AbortReason::Deadlock)));
+        let is_victim =
+            |txn| matches!(round.end_of(txn), Some(StatementResult::Aborted(AbortReason::Deadlock)));
         let detail = match cycle.iter().find(|&&txn| is_victim(txn)) {
             Some(victim) => fill!(text::VICTIM, lang, txn = frame.story.name(*victim)),
             None if cycle.is_empty() => arrows.first()?.meaning.clone(),

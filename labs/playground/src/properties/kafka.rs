@@ -1,7 +1,7 @@
 //! The properties of the `kafka` challenge.
 
 use faultscope_core::Reply as _;
-use faultscope_history::Outcome;
+use faultscope_history::CompletionStatus;
 use faultscope_history::workload::kafka::{self, Anomaly, AnomalyKind, Poll, Record, Send};
 use faultscope_lab::prelude::*;
 
@@ -39,7 +39,14 @@ impl Logs {
             let process = if self.pending.values().any(|&other| other == producer) { id } else { producer };
             let message = message_id(id) as i64;
             self.pending.insert(id, process);
-            self.sends.push(Send { id, process, key, message, outcome: Outcome::Unknown, offset: None });
+            self.sends.push(Send {
+                id,
+                process,
+                key,
+                message,
+                outcome: CompletionStatus::Unknown,
+                offset: None,
+            });
         }
         let Some(reply) = step.reply() else { return false };
         if let Some(send) =

@@ -207,11 +207,11 @@ const fn key_result(reply: &Reply) -> Option<KeyResult> {
     }
 }
 
-const fn history_outcome(outcome: Outcome) -> faultscope_history::Outcome {
+const fn history_outcome(outcome: Outcome) -> faultscope_history::CompletionStatus {
     match outcome {
-        Outcome::Ok => faultscope_history::Outcome::Ok,
-        Outcome::Fail => faultscope_history::Outcome::Failed,
-        Outcome::Info => faultscope_history::Outcome::Unknown,
+        Outcome::Ok => faultscope_history::CompletionStatus::Ok,
+        Outcome::Fail => faultscope_history::CompletionStatus::Failed,
+        Outcome::Info => faultscope_history::CompletionStatus::Unknown,
     }
 }
 

@@ -1,7 +1,7 @@
 //! The properties of the `txn-rw-register` challenge.
 
 use faultscope_core::Reply as _;
-use faultscope_history::Outcome;
+use faultscope_history::CompletionStatus;
 use faultscope_history::isolation::Anomaly as Isolation;
 use faultscope_history::workload::transactions::{
     Access, Anomaly, AnomalyKind, MAX_DEPENDENCIES, Model, Transaction, check, contradicted_access,
@@ -51,7 +51,7 @@ impl Transactions {
     pub(crate) fn record(&mut self, step: Step<'_>) -> bool {
         let Some(id) = step.op else { return false };
         if let Some(Request { operation: Operation::Transaction { plan }, .. }) = step.command() {
-            let (outcome, accesses) = (Outcome::Unknown, plan.request(message_id(id)));
+            let (outcome, accesses) = (CompletionStatus::Unknown, plan.request(message_id(id)));
             self.0.push(Transaction { id, outcome, invoked: step.number, completed: 0, accesses });
         }
         let Some(reply) = step.reply() else { return false };
@@ -73,7 +73,7 @@ impl Transactions {
     /// Formats a transaction, without its reads unless it succeeded.
     fn describe(&self, id: u64) -> Option<String> {
         let Transaction { mut accesses, outcome, .. } = self.0.iter().find(|it| it.id == id)?.clone();
-        accesses.retain(|access| access.is_write || outcome == Outcome::Ok);
+        accesses.retain(|access| access.is_write || outcome == CompletionStatus::Ok);
         Some(format!("[{}]", Accesses(accesses)))
     }
 

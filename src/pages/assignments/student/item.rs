@@ -1,6 +1,8 @@
 //! The item on which a student is working: a generated question, or a run on the lab page.
 
-use faultscope_assignment::{Answer, LoadedItem, Place, Points, Scorecard, Status, TaskKind, Visit};
+use faultscope_assignment::{
+    Answer, AssignmentRoute, LoadedItem, Points, Scorecard, Status, TaskKind, Visit,
+};
 use faultscope_controller::lesson::LessonState;
 use faultscope_practice::{Question, Response};
 use faultscope_sim::RunSpec;
@@ -102,7 +104,8 @@ impl OpenItem {
 
     pub(super) fn view(&self, ctx: &Context<Student>, card: &Scorecard) -> Html {
         let (page, item) = (&ctx.props().page, &card.list().items[self.item]);
-        let (back, title) = (Place::student(&card.work().assignment, &[]), item.title.get(page.lang));
+        let (back, title) =
+            (AssignmentRoute::student(&card.work().assignment, &[]), item.title.get(page.lang));
         match &self.content {
             Content::Question(question) => {
                 question_page(page, &back, title, self.question_view(ctx, card, question.clone()))

@@ -1,6 +1,6 @@
 //! A student's list of items, and the form that asks for a name.
 
-use faultscope_assignment::{ItemKind, LoadedItem, Place, Scorecard, Status};
+use faultscope_assignment::{AssignmentRoute, ItemKind, LoadedItem, Scorecard, Status};
 
 use super::{Msg, Student};
 use crate::pages::assignments::widgets::{alert, button, document, link, rules, score, section, text_form};
@@ -17,7 +17,7 @@ impl Student {
                 { rules(list.assignment.items(), lang) }
                 { files::progress_section(lang, self.imported.as_ref(), &ctx.link().callback(Msg::Imported)) }
                 if scorm::launch(&list.assignment).is_none() {
-                    <p>{ link("teacher-link", &Place::teacher(&list.assignment, &[]), strings::STUDENT_TO_GRADING.get(lang)) }</p>
+                    <p>{ link("teacher-link", &AssignmentRoute::teacher(&list.assignment, &[]), strings::STUDENT_TO_GRADING.get(lang)) }</p>
                 }
             </>
         };
@@ -87,7 +87,7 @@ fn item_view(card: &Scorecard, index: usize, item: &LoadedItem, lang: Lang) -> H
                 if statuses.contains(&Status::Unverified) { <p class="bad">{ strings::STUDENT_CHANGED.get(lang) }</p> }
             </div>
             <span>{ score(card.item_points(item), item.tasks.len(), lang) }</span>
-            { link(class, &Place::student(&card.work().assignment, &[index]), label.get(lang)) }
+            { link(class, &AssignmentRoute::student(&card.work().assignment, &[index]), label.get(lang)) }
         </li>
     }
 }

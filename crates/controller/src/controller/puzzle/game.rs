@@ -12,7 +12,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_framework::run::{buttons, link};
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::puzzle::{Hint, Outcome, Puzzle, Standing, format_moves};
+use faultscope_lesson::puzzle::{GameStatus, Hint, Puzzle, Standing, format_moves};
 use faultscope_lesson::stepping::{self, MadeMove, Move, Refusal};
 use faultscope_lesson::{LessonError, move_line};
 use faultscope_sim::{Action, InFlightMessage, RunSpec};
@@ -99,7 +99,7 @@ pub(super) fn allows(page: &Controller, interaction: &Interaction) -> bool {
     let game = page.stepping.game.as_ref().and_then(|it| it.downcast_ref::<Game>());
     let Some(Game { puzzle: Some(puzzle), standing: Some(standing), .. }) = game else { return true };
     match interaction {
-        _ if standing.outcome == Outcome::Won => false,
+        _ if standing.outcome == GameStatus::Won => false,
         Interaction::Act(actions) => puzzle.permits(standing, actions).is_ok(),
         other => matches!(other, Interaction::Select(_)),
     }
@@ -172,7 +172,7 @@ fn open_puzzle(page: &mut Controller, source: String, is_resumed: bool) -> Resul
 
 impl Game {
     fn is_won(&self) -> bool {
-        self.standing.as_ref().is_some_and(|it| it.outcome == Outcome::Won)
+        self.standing.as_ref().is_some_and(|it| it.outcome == GameStatus::Won)
     }
 
     fn is_replay(&self) -> bool {
@@ -490,7 +490,7 @@ impl Game {
             Some(_) if self.own_run.is_some() => {}
             Some(puzzle) => {
                 let (standing, spec) = (puzzle.standing(&session), puzzle.spec(&session));
-                page.stepping.solution = (standing.outcome == Outcome::Won).then(|| spec.clone());
+                page.stepping.solution = (standing.outcome == GameStatus::Won).then(|| spec.clone());
                 let moves = self.made[..self.position].iter().map(|(made, _)| made.actions.clone());
                 page.stepping.moves = format_moves(&Vec::from_iter(moves));
                 let panels = Vec::from_iter(page.lesson.state.url_param());

@@ -67,7 +67,7 @@ impl fmt::Display for Problem {
 }
 
 #[derive(Default)]
-pub(super) struct Outcome {
+pub(super) struct GameReport {
     pub(super) problems: Vec<Problem>,
     /// The number of moves.
     pub(super) made: usize,
@@ -95,19 +95,19 @@ pub(super) struct Game {
     headline: Option<Headline>,
     /// Whether the next move follows the last so closely that they form a burst.
     is_hasty: bool,
-    outcome: Outcome,
+    outcome: GameReport,
 }
 
 impl Game {
     /// Plays `moves` in the variant, the language and on the screen that `seed` selects.
-    pub(super) fn play(lab: &'static Lab, seed: u64, moves: &[Move]) -> Outcome {
+    pub(super) fn play(lab: &'static Lab, seed: u64, moves: &[Move]) -> GameReport {
         // Most users stay in the first variant, so it has a quarter of the games more.
         let drawn = Move::draw(seed, 0).pick("variant", lab.variants).filter(|_| seed % 16 >= 4);
         Self::play_variant(lab, drawn.unwrap_or(&lab.variants[0]).info().id, seed, moves)
     }
 
     /// Plays `moves` in a variant. Six consecutive seeds select every screen in each language.
-    pub(super) fn play_variant(lab: &'static Lab, variant: &str, seed: u64, moves: &[Move]) -> Outcome {
+    pub(super) fn play_variant(lab: &'static Lab, variant: &str, seed: u64, moves: &[Move]) -> GameReport {
         let (size, lang) = ([DESKTOP, PHONE, SHORT_PHONE][seed as usize % 3], Lang::ALL[seed as usize % 2]);
         let link = format!("{}:{variant}", lab.id);
         let (screen, script) = (Screen::open(&link, size, lang), script_of(lab));
@@ -119,7 +119,7 @@ impl Game {
             checked_view: Rc::default(),
             headline: None,
             is_hasty: false,
-            outcome: Outcome::default(),
+            outcome: GameReport::default(),
         };
         game.screen.page.frame_ms = FRAME_MS;
         let result = catch_unwind(AssertUnwindSafe(|| {

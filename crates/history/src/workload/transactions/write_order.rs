@@ -8,7 +8,7 @@
 use faultscope_core::collections::{VecSet, sort_by_key};
 
 use super::{Dependencies, Model, TooLarge, Transaction, Version};
-use crate::Outcome;
+use crate::CompletionStatus;
 use crate::isolation::{Dependency, Edge};
 
 /// The number of events and edges that every search may visit.
@@ -78,7 +78,11 @@ impl<'a> Search<'a> {
         let mut events: Vec<usize> = (0..count).collect();
         sort_by_key(&mut events, |event| {
             let transaction = &transactions[event / 2];
-            if transaction.outcome == Outcome::Ok { transaction.completed } else { transaction.invoked }
+            if transaction.outcome == CompletionStatus::Ok {
+                transaction.completed
+            } else {
+                transaction.invoked
+            }
         });
         let mut search = Self {
             transactions,
@@ -148,7 +152,7 @@ impl<'a> Search<'a> {
     /// Returns how far the dependencies of an order lead back in real time, or a negative number if none does.
     fn time_reversal(&self, [earlier, later]: Order<'_>) -> Option<i128> {
         let Transaction { outcome, completed, .. } = self.transactions[later.write.id as usize];
-        let end = if outcome == Outcome::Ok { completed } else { u64::MAX };
+        let end = if outcome == CompletionStatus::Ok { completed } else { u64::MAX };
         let starts =
             earlier.dependencies(later.write).map(|edge| self.transactions[edge.from as usize].invoked);
         Some(i128::from(starts.max()?) - i128::from(end))

@@ -4,7 +4,7 @@ use crate::{Assignment, Error};
 
 /// A page of one assignment: `[assignments/]ASSIGNMENT[/NUMBER…]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct AssignmentRoute {
     /// The assignment.
     pub assignment: Assignment,
     /// Whether it is the page on which hand-ins are graded.
@@ -13,7 +13,7 @@ pub struct Place {
     pub path: Vec<usize>,
 }
 
-impl Place {
+impl AssignmentRoute {
     /// The fragment of the page on which assignments are set.
     pub const INDEX: &str = "assignments";
 
