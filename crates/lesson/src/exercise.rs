@@ -16,6 +16,7 @@ use super::model::{Goal, Offer};
 use super::moves::{Actor, has_effect};
 use super::placeholders::{self, Placeholder};
 use super::player::Player;
+use super::progress::LessonProgress;
 use super::scope::{Bindings, parse_predicate};
 use crate::{LessonErrorKind, strings};
 
@@ -115,6 +116,13 @@ impl Button {
     /// Returns the names of the nodes that distinguish the button within its group. Empty for a single button.
     pub fn name(&self, session: &Session, lang: Lang) -> String {
         session.with_node_names(&self.targets, lang)
+    }
+}
+
+impl LessonProgress {
+    /// Prepares the current step's goal for attempts, if it has one. This simulates the stored solution.
+    pub fn exercise(&self, session: &Session) -> Option<Exercise> {
+        Exercise::new(self.player(), session)
     }
 }
 

@@ -5,75 +5,15 @@ use faultscope_framework::render::diagram;
 use faultscope_framework::render::diagram::SAMPLE_LAYOUT_SIZE;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
-use faultscope_lab::i18n::Lang;
 use faultscope_scene::{HitTarget, Layer, Mark, Scene, Shape, Style};
 
-use crate::PlayedBeat;
-use crate::narrator::Remark;
-use crate::progress::LessonProgress;
 use crate::sentence::{MarkedText, Role, Sentence, Span, SpanKind};
 
 /// The greatest height of the shape behind a datum's label, in pixels. A taller one is a panel or a node.
 const MAX_DATUM_HEIGHT_PX: f64 = 48.0;
 
-impl LessonProgress {
-    /// Returns the sentences of the current step's beats that have appeared. If any of them has a name,
-    /// this renders the diagram at the session's cursor.
-    pub fn sentences(&self, session: &Session, lang: Lang) -> Vec<Sentence> {
-        let (mut scene, beats) = (None, self.player().beats().iter().take(self.told_beats()));
-        let sentence = |beat: &PlayedBeat| {
-            let mut sentence = self.style(beat.marked_text(lang), &mut scene, session, lang);
-            if beat.has_result
-                && self.is_in_transition()
-                && let Some(result) = sentence.spans.last_mut()
-            {
-                result.kind = SpanKind::Withheld;
-            }
-            sentence
-        };
-        beats.map(sentence).collect()
-    }
-
-    /// Returns the text of the current step's question, with names as in [`Self::sentences`].
-    pub fn question_sentence(&self, session: &Session, lang: Lang) -> Option<Sentence> {
-        let text = self.player().marked_question(self.player().step()?.has_beats, lang)?;
-        Some(self.style(&text, &mut None, session, lang))
-    }
-
-    fn style(&self, text: &MarkedText, scene: &mut Option<Scene>, session: &Session, lang: Lang) -> Sentence {
-        let (masked_parts, is_dashboard) = (self.masked_parts(), self.is_diagram_hidden());
-        color_names(
-            text,
-            scene,
-            session,
-            RenderOptions { lang, masked_parts, is_dashboard, ..RenderOptions::default() },
-        )
-    }
-}
-
-impl PlayedBeat {
-    /// Returns the beat's sentence, with names as in [`LessonProgress::sentences`].
-    pub fn sentence(&self, session: &Session, lang: Lang) -> Sentence {
-        color_names(
-            self.marked_text(lang),
-            &mut None,
-            session,
-            RenderOptions { lang, ..RenderOptions::default() },
-        )
-    }
-}
-
-impl Remark {
-    /// Returns the narrator's sentences, with names as in [`LessonProgress::sentences`]. They share one rendering.
-    pub fn sentences(remarks: &[Self], session: &Session, lang: Lang) -> Vec<Sentence> {
-        let mut scene = None;
-        let options = || RenderOptions { lang, ..RenderOptions::default() };
-        remarks.iter().map(|remark| color_names(&remark.text, &mut scene, session, options())).collect()
-    }
-}
-
 /// Looks up the names of a text in `scene`, which is rendered at the cursor when it is first needed.
-fn color_names(
+pub(crate) fn color_names(
     text: &MarkedText,
     scene: &mut Option<Scene>,
     session: &Session,

@@ -32,6 +32,7 @@ use faultscope_framework::run::buttons;
 use faultscope_framework::run::focus::FocusNote;
 use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::{Lang, LocalizedString, fill};
 use faultscope_sim::{Action, SimState};
@@ -47,8 +48,9 @@ pub use self::retarget::retargeted_spec;
 pub use self::script::{Challenge, Script};
 pub use self::start::Traffic;
 pub(super) use self::start::open_leniently;
+use super::name_colors::color_names;
 use super::placeholders;
-use super::sentence::{self, MarkedText};
+use super::sentence::{self, MarkedText, Sentence};
 use crate::strings;
 
 /// The number of latest moves whose effects can meet a challenge.
@@ -143,6 +145,13 @@ impl Remark {
     /// Returns the sentence without its presentation.
     pub fn text(&self) -> String {
         self.text.text()
+    }
+
+    /// Returns the narrator's sentences, with names in their colours. They share one rendering of the diagram.
+    pub fn sentences(remarks: &[Self], session: &Session, lang: Lang) -> Vec<Sentence> {
+        let mut scene = None;
+        let options = || RenderOptions { lang, ..RenderOptions::default() };
+        remarks.iter().map(|remark| color_names(&remark.text, &mut scene, session, options())).collect()
     }
 }
 

@@ -4,6 +4,8 @@
 //! A lesson plays in the reader's session. Actions that the reader takes between steps are kept as a branch.
 //! Rendering is left to the page.
 
+mod sentences;
+
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::playback::{CursorTransition, Pace};
@@ -13,7 +15,6 @@ use faultscope_lab::diagram::parts;
 use faultscope_lab::i18n::{Lang, LocalizedString, format_list};
 use faultscope_sim::RunSpec;
 
-use crate::exercise::Exercise;
 use crate::{Goal, GoalStatus, Lesson, LessonError, Player, Question, Referee, strings};
 
 /// The prefix of the link token that names a lesson and step, as in `lesson_first-election_2`.
@@ -536,11 +537,6 @@ impl LessonProgress {
     /// Returns the current step's goal and its latest status.
     pub fn goal(&self) -> Option<(&Goal, &GoalStatus)> {
         self.player.goal().zip(self.goal_status.as_ref())
-    }
-
-    /// Prepares the current step's goal for attempts, if it has one. This simulates the stored solution.
-    pub fn exercise(&self, session: &Session) -> Option<Exercise> {
-        Exercise::new(&self.player, session)
     }
 
     /// Returns whether the diagram is hidden. It is hidden during the transition too, which contains the

@@ -15,12 +15,10 @@ use faultscope_sim::{
 };
 
 use crate::moves::has_effect;
-use crate::strings;
+use crate::{MAX_FOLLOW_UPS, strings};
 
 /// The virtual time between two moves, in microseconds.
 pub const MOVE_INTERVAL_US: u64 = 1_000;
-/// The maximum number of follow-ups of one move. Any others follow the next, unless a puzzle's `auto` line makes them.
-pub(crate) const MAX_FOLLOW_UPS: usize = 500;
 
 /// The actions that the user applies at once, such as a crash and a restart.
 pub type Move = Vec<Action>;

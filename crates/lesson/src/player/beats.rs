@@ -4,13 +4,15 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::pacing::BeatPlan;
 use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use super::check_placeholders;
 use crate::model::{Beat, LessonStep, Spotlight};
 use crate::moves::{Instruction, has_effect};
+use crate::name_colors::color_names;
 use crate::placeholders::Placeholder;
-use crate::sentence::{MarkedText, Role, append_sentence, reading_us};
+use crate::sentence::{MarkedText, Role, Sentence, append_sentence, reading_us};
 use crate::step_focus::Named;
 use crate::{LessonError, MAX_UNTIL_STEPS, placeholders};
 
@@ -43,6 +45,16 @@ impl PlayedBeat {
     /// Returns the sentence, without markup.
     pub fn text(&self, lang: Lang) -> String {
         self.marked_text(lang).text()
+    }
+
+    /// Returns the beat's sentence, with names in their colours. If it has any, this renders the diagram.
+    pub fn sentence(&self, session: &Session, lang: Lang) -> Sentence {
+        color_names(
+            self.marked_text(lang),
+            &mut None,
+            session,
+            RenderOptions { lang, ..RenderOptions::default() },
+        )
     }
 
     /// Returns the text with its markup.
@@ -215,6 +227,7 @@ impl StepRun<'_> {
 mod tests {
     use faultscope_framework::run::pacing::{BeatTiming, Subject};
     use faultscope_framework::run::session::Session;
+    use faultscope_lab::appearance::RenderOptions;
     use faultscope_lab::i18n::Lang;
     use lab_ball::LAB;
 

@@ -9,8 +9,8 @@ use faultscope_sim::{Action, Payload, ScheduledAction, SimState, Step, World, st
 
 use super::conditions::{Conditions, Moment, Seen};
 use super::pattern::{NamedMove, Pattern};
-use crate::MAX_UNTIL_STEPS;
-use crate::stepping::{self, MAX_FOLLOW_UPS, MOVE_INTERVAL_US, Move, Refusal};
+use crate::stepping::{self, MOVE_INTERVAL_US, Move, Refusal};
+use crate::{MAX_FOLLOW_UPS, MAX_UNTIL_STEPS};
 
 /// The maximum number of moves in a game, which bounds its link and the time to grade it.
 const MAX_MOVES: usize = 200;
