@@ -4,7 +4,7 @@
 
 use faultscope_controller::highlight::Highlight;
 use faultscope_framework::render::annotated_text::{TextSegment, is_long, name_colors, split_segments};
-use faultscope_lesson::sentence::{Sentence, Span, SpanKind};
+use faultscope_lesson::language::sentence::{Sentence, Span, SpanKind};
 use faultscope_scene::{Style, formulas};
 use web_sys::HtmlElement;
 

@@ -21,7 +21,7 @@ use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::diagram::surface::SurfaceEvent;
 use faultscope_controller::{Controller, Effect, Environment, Input};
 use faultscope_lab::appearance::ScreenClass;
-use faultscope_lesson::attempt::AttemptState;
+use faultscope_lesson::exercise::attempt::AttemptState;
 use figure::FigureProps;
 use gloo::render::AnimationFrame;
 use gloo::timers::callback::Timeout;

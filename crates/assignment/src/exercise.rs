@@ -7,7 +7,7 @@ use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::open_error::OpenError;
-use faultscope_lesson::grade::{Assignment as Goal, Grade, Rejection};
+use faultscope_lesson::exercise::grade::{Assignment as Goal, Grade, Rejection};
 use faultscope_lesson::puzzle::{GameStatus, Puzzle, parse_moves};
 use faultscope_lesson::{Lesson, Player};
 use faultscope_practice::{Text, text};

@@ -1,9 +1,9 @@
 //! The runs that the lab page shows for a task: to the student who does it, and to the teacher who reviews it.
 
 use faultscope_framework::run::session::Session;
-use faultscope_lesson::attempt::AttemptState;
-use faultscope_lesson::grade::{Assignment as Goal, Grade};
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::exercise::attempt::AttemptState;
+use faultscope_lesson::exercise::grade::{Assignment as Goal, Grade};
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_lesson::{Lesson, puzzle};
 use faultscope_practice::Text;
 use faultscope_program_check::{DEFAULT_DURATION_US, trials};

@@ -1,8 +1,8 @@
 //! `faultscope lesson --moves`: prints the feedback that a lesson's exercises give to right and wrong moves.
 
 use faultscope_lab::units::format_scaled;
-use faultscope_lesson::attempt::AttemptState;
-use faultscope_lesson::exercise_trials::{TrialResult, Trials};
+use faultscope_lesson::exercise::attempt::AttemptState;
+use faultscope_lesson::exercise::trials::{TrialResult, Trials};
 
 use crate::prelude::*;
 

@@ -5,7 +5,7 @@ use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun,
 use faultscope_lab::experiment::TrialSample;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::block::{SEED_KEY, TRIALS_KEY};
-use faultscope_lesson::settings::find_setting;
+use faultscope_lesson::language::settings::find_setting;
 use faultscope_scene::{ColorToken, SvgOptions, svg};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 

@@ -10,7 +10,7 @@ use faultscope_lab::Correctness;
 use faultscope_lab::i18n::unknown_name_message;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::search_scenario::SearchScenario;
-use faultscope_lesson::counterexample_lessons::objection;
+use faultscope_lesson::lesson::counterexample_lessons::objection;
 use faultscope_sim::{
     Bounds, DiskModel, IncompleteReason, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
 };

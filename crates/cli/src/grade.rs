@@ -10,10 +10,11 @@ use std::fs;
 use faultscope_assignment::exercise::candidate_seeds;
 use faultscope_catalogue::{LABS, lab_of};
 use faultscope_framework::run::link;
-use faultscope_lesson::grade::{Assignment, Grade, Rejection};
+use faultscope_lesson::exercise::grade::{Assignment, Grade, Rejection};
 use faultscope_lesson::import::{ImportError, check_size, link_for_lesson, resolve_link, spec_from_bytes};
+use faultscope_lesson::lesson::counterexample_lessons;
 use faultscope_lesson::puzzle::{Puzzle, is_puzzle};
-use faultscope_lesson::{Lesson, LessonError, counterexample_lessons};
+use faultscope_lesson::{Lesson, LessonError};
 use faultscope_sim::hash_text;
 use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 

@@ -8,10 +8,11 @@ mod puzzle;
 use faultscope_catalogue as catalogue;
 use faultscope_framework::analysis::assumptions;
 use faultscope_lab::units::format_seconds;
-use faultscope_lesson::exercise_trials::Trials;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::exercise::trials::Trials;
+use faultscope_lesson::lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::review;
 use faultscope_lesson::puzzle::is_puzzle;
-use faultscope_lesson::{Lesson, LessonError, Player, Question, review, unchecked_numerals};
+use faultscope_lesson::{Lesson, LessonError, Player, Question, unchecked_numerals};
 use faultscope_markdown::{self as markdown, BlockContent, FencedBlock};
 
 use crate::arguments::{LessonArgs, LessonFormat};

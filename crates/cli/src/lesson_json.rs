@@ -1,7 +1,8 @@
 //! `faultscope lesson --json`: describes a lesson's steps and beats.
 
 use faultscope_catalogue as catalogue;
-use faultscope_lesson::{Lesson, LessonError, Player, review, unchecked_numerals};
+use faultscope_lesson::lesson::review;
+use faultscope_lesson::{Lesson, LessonError, Player, unchecked_numerals};
 
 use crate::lesson_pacing::{lit_names, timings};
 use crate::prelude::*;

@@ -331,7 +331,7 @@ pub(crate) fn play(session: &mut Session, until_us: u64) -> (u64, bool) {
 
 /// Prints a line for each action without effect up to step `last`.
 pub(crate) fn warn_of_ignored_actions(session: &Session, last: u64) {
-    for warning in faultscope_lesson::ignored_actions::warnings(session.run(), 0, last, Lang::En) {
+    for warning in faultscope_lesson::language::ignored_actions::warnings(session.run(), 0, last, Lang::En) {
         eprintln!("faultscope: {warning}");
     }
 }

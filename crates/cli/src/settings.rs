@@ -4,7 +4,9 @@ use faultscope_lab::Variant;
 use faultscope_lab::schema::{Setting, SettingKind, Settings};
 use faultscope_lab::text_setting::COMMAS;
 use faultscope_lesson::block::SEED_KEY;
-use faultscope_lesson::settings::{SIZE_KEY, find_setting, read_value, read_value_for, size_setting};
+use faultscope_lesson::language::settings::{
+    SIZE_KEY, find_setting, read_value, read_value_for, size_setting,
+};
 
 use crate::prelude::*;
 

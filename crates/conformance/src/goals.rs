@@ -2,8 +2,8 @@
 
 use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::run::link;
-use faultscope_lesson::counterexample_lessons::{CHALLENGE_LESSON, lesson_text};
-use faultscope_lesson::grade::{Assignment, Grade};
+use faultscope_lesson::exercise::grade::{Assignment, Grade};
+use faultscope_lesson::lesson::counterexample_lessons::{CHALLENGE_LESSON, lesson_text};
 use faultscope_sim::{ActionTime, ScheduledAction};
 
 use crate::prelude::*;

@@ -5,7 +5,8 @@ use std::fs;
 use faultscope_framework::render::diagram::render;
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::LocalizedText;
-use faultscope_lesson::{PlayedBeat, review, unchecked_numerals};
+use faultscope_lesson::lesson::review;
+use faultscope_lesson::{PlayedBeat, unchecked_numerals};
 
 use super::has_workload;
 use super::layout::layout_problems;

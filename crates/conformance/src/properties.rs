@@ -10,7 +10,7 @@ use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult
 use faultscope_framework::analysis::{assumptions, counterexample, verdict};
 use faultscope_lab::config_builder::build_config;
 use faultscope_lab::liveness_timeout_us;
-use faultscope_lesson::counterexample_lessons;
+use faultscope_lesson::lesson::counterexample_lessons;
 use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run};
 
 use super::{has_workload, is_reference};

@@ -31,7 +31,7 @@ use faultscope_catalogue::places::Place;
 use faultscope_core::NodeId;
 use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_sim::RunSpec;
 use figure::FigureState;
 pub use lesson_code::ExerciseCode;

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::{Lang, LocalizedText};
-use faultscope_lesson::counterexample_lessons;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::counterexample_lessons;
+use faultscope_lesson::lesson::progress::LessonProgress;
 
 use crate::session_handle::SessionHandle;
 use crate::strings;

@@ -2,7 +2,7 @@
 
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedText};
-use faultscope_lesson::counterexample_lessons;
+use faultscope_lesson::lesson::counterexample_lessons;
 use faultscope_sim::Action;
 
 use crate::intent::{Intent, LessonIntent, Overlay};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::session::Session;
-use faultscope_lesson::move_line::message_of;
+use faultscope_lesson::puzzle::move_line::message_of;
 use faultscope_scene::HitTarget;
 
 use crate::intent::Intent;

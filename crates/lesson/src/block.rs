@@ -42,8 +42,8 @@ pub use self::kind::BlockKind;
 pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
 pub use self::run::{SEED_KEY, listed_servers, role_name};
 pub use self::writer::write_figure;
-use super::moves::{Actor, Instruction, InstructionContext, Scope, has_effect};
-use super::narrator::{Script, Story, plan};
+use crate::language::moves::{Actor, Instruction, InstructionContext, Scope, has_effect};
+use crate::narrator::{Script, Story, plan};
 use crate::{LessonErrorKind, strings};
 
 /// What a block shows.

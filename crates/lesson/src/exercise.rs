@@ -1,6 +1,11 @@
 //! The rules of an exercise: which moves it offers, on the diagram or as buttons, and what they cost.
 //!
-//! The menus, the buttons and the controller's check of every action all ask the same `Exercise`.
+//! The menus, the buttons and the controller's check of every action all ask the same [`Exercise`]. [`attempt`] judges a
+//! learner's moves as they are made, [`grade`] judges them by replay, and [`trials`] tries an exercise for its author.
+
+pub mod attempt;
+pub mod grade;
+pub mod trials;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::predicate::Predicate;
@@ -8,17 +13,16 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString, describe_action, fill};
 use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, World};
 
-use super::condition::{MOVED, Span};
-use super::goal_parser::targets;
-use super::is_free_action;
-use super::miss::Miss;
-use super::model::{Goal, Offer};
-use super::moves::{Actor, has_effect};
-use super::placeholders::{self, Placeholder};
-use super::player::Player;
-use super::progress::LessonProgress;
-use super::scope::{Bindings, parse_predicate};
-use crate::{LessonErrorKind, strings};
+use crate::language::condition::{MOVED, Span};
+use crate::language::moves::{Actor, has_effect};
+use crate::language::placeholders::{self, Placeholder};
+use crate::language::scope::{Bindings, parse_predicate};
+use crate::lesson::goal_parser::targets;
+use crate::lesson::miss::Miss;
+use crate::lesson::model::{Goal, Offer};
+use crate::lesson::player::Player;
+use crate::lesson::progress::LessonProgress;
+use crate::{LessonErrorKind, is_free_action, strings};
 
 /// The verbs of the actions that the menus of nodes and messages contain.
 const DIAGRAM_VERBS: [&str; 15] = [

@@ -48,9 +48,9 @@ pub use self::retarget::retargeted_spec;
 pub use self::script::{Challenge, Script};
 pub use self::start::Traffic;
 pub(super) use self::start::open_leniently;
-use super::name_colors::color_names;
-use super::placeholders;
-use super::sentence::{self, MarkedText, Sentence};
+use crate::language::name_colors::color_names;
+use crate::language::placeholders;
+use crate::language::sentence::{self, MarkedText, Sentence};
 use crate::strings;
 
 /// The number of latest moves whose effects can meet a challenge.

@@ -1,4 +1,4 @@
-//! Puzzles: goals that the player reaches [step by step](crate::stepping), often under a changed rule.
+//! Puzzles: goals that the player reaches [step by step](stepping), often under a changed rule.
 //!
 //! `docs/reference/puzzles.md` describes the file. A [`Puzzle`] never changes. A game is a [`Session`] that begins with
 //! [`Puzzle::start`], and its moves are those before the cursor, so going back is seeking.
@@ -7,10 +7,12 @@ mod changed_rule;
 mod conditions;
 mod epilogue;
 mod game;
+pub mod move_line;
 pub mod names;
 mod parser;
 mod pattern;
 mod search;
+pub mod stepping;
 mod trials;
 
 use std::fmt;
@@ -30,11 +32,11 @@ pub use self::parser::run_spec;
 use self::pattern::NamedMove;
 pub use self::pattern::write_move;
 use self::search::{Line, Solver};
+use self::stepping::{MadeMove, Move, Refusal, made_moves, split_moves};
 pub use self::trials::Prospect;
-use crate::grade::{Grade, Rejection};
-use crate::placeholders::{self, Placeholder};
-use crate::stepping::{MadeMove, Move, Refusal, made_moves, split_moves};
-use crate::{LessonError, LessonErrorKind, move_line, strings};
+use crate::exercise::grade::{Grade, Rejection};
+use crate::language::placeholders::{self, Placeholder};
+use crate::{LessonError, LessonErrorKind, strings};
 
 /// The work of a hint's search from the player's position: about 3,000 moves. An earlier position gets what the
 /// next one had, less two thirds of what that one used.

@@ -28,7 +28,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::{Lab, LessonSource};
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_lesson::puzzle::Puzzle;
 use faultscope_scene::{HitTarget, SvgOptions, Theme, svg};
 use faultscope_sim::RunSpec;

@@ -5,7 +5,7 @@ use faultscope_framework::analysis::assumptions;
 use faultscope_lab::experiment::ExperimentStrings;
 use faultscope_lab::i18n::fault_kind_label;
 use faultscope_lab::{CodeLine, Correctness, LessonSource};
-use faultscope_lesson::counterexample_lessons;
+use faultscope_lesson::lesson::counterexample_lessons;
 
 use super::PanelProps;
 use super::sheet::Sheet;

@@ -2,7 +2,7 @@
 
 use faultscope_controller::intent::{LessonIntent, Tool};
 use faultscope_controller::view::panels::exercise::{ExerciseView, MoveButton, MoveGroup};
-use faultscope_lesson::attempt::AttemptState;
+use faultscope_lesson::exercise::attempt::AttemptState;
 
 use crate::components::icons::icon;
 use crate::prelude::*;

@@ -8,9 +8,10 @@ use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::LocalizedString;
-use faultscope_lesson::progress::LessonProgress;
-use faultscope_lesson::sentence::Sentence;
-use faultscope_lesson::{Question, counterexample_lessons};
+use faultscope_lesson::Question;
+use faultscope_lesson::language::sentence::Sentence;
+use faultscope_lesson::lesson::counterexample_lessons;
+use faultscope_lesson::lesson::progress::LessonProgress;
 
 use super::direct_controls::DirectControls;
 use super::exercise::ExercisePanel;

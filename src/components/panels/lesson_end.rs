@@ -5,7 +5,7 @@ use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::LessonSource;
-use faultscope_lesson::progress::{LessonProgress, Prediction};
+use faultscope_lesson::lesson::progress::{LessonProgress, Prediction};
 
 use super::PanelProps;
 use super::copy_field::CopyField;

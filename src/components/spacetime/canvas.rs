@@ -12,7 +12,7 @@ use faultscope_framework::render::spacetime::{
     SpacetimeChart, TimeWindow, adjacent_step, describe_cone, draw_frontier, lane_rows, nearest_step,
     place_lanes, receiving_step, sending_step,
 };
-use faultscope_lesson::stepping::MOVE_INTERVAL_US;
+use faultscope_lesson::puzzle::stepping::MOVE_INTERVAL_US;
 use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape};
 use faultscope_sim::RunSpec;
 use wasm_bindgen::JsValue;

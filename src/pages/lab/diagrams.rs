@@ -8,7 +8,7 @@ use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Controller, Input};
 use faultscope_framework::run::pacing::Emphasis;
 use faultscope_lab::interaction::Hotspot;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_scene::HitTarget;
 use yew::Context;
 

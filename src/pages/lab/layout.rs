@@ -10,7 +10,7 @@ use faultscope_controller::notice::Notice;
 use faultscope_controller::view::violations::{self, ViolationLine};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::appearance::ScreenClass;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 
 use super::lazy_panels::LazyView;
 use super::{LabPage, Msg};

@@ -5,7 +5,7 @@ use faultscope_controller::ExerciseCode;
 use faultscope_controller::PuzzleCode;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_lab::appearance::ScreenClass;
-use faultscope_lesson::sentence::Sentence;
+use faultscope_lesson::language::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
 
 use super::LabPage;

@@ -4,8 +4,8 @@ use faultscope_assignment::{Answer, Assignment, ItemKind, Offer, Scorecard, Stat
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lesson::Player;
-use faultscope_lesson::attempt::AttemptState;
-use faultscope_lesson::progress::{LessonProgress, requested_lesson};
+use faultscope_lesson::exercise::attempt::AttemptState;
+use faultscope_lesson::lesson::progress::{LessonProgress, requested_lesson};
 use faultscope_lesson::puzzle::{Puzzle, format_moves};
 use faultscope_sim::RunSpec;
 

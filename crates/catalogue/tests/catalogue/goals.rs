@@ -2,8 +2,8 @@
 
 use faultscope_conformance::goals::{assignment, grade, last_goal};
 use faultscope_conformance::prelude::*;
-use faultscope_lesson::counterexample_lessons::{CHALLENGE_LESSON, lesson_text, referee};
-use faultscope_lesson::grade::{Assignment, Grade, Rejection};
+use faultscope_lesson::exercise::grade::{Assignment, Grade, Rejection};
+use faultscope_lesson::lesson::counterexample_lessons::{CHALLENGE_LESSON, lesson_text, referee};
 
 /// Each of these commands satisfies the goal's predicate without the technique that the lesson teaches.
 #[test]

@@ -3,8 +3,8 @@
 use faultscope_conformance::lesson_runs::{parse, played_runs};
 use faultscope_conformance::prelude::*;
 use faultscope_export::Timeline;
-use faultscope_lesson::grade::{Assignment, Grade};
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::exercise::grade::{Assignment, Grade};
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_lesson::{LessonClip, LessonErrorKind, unchecked_numerals};
 
 use crate::reference_lab;

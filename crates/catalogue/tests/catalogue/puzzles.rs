@@ -3,10 +3,10 @@
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
-use faultscope_lesson::grade::{Grade, Rejection};
+use faultscope_lesson::exercise::grade::{Grade, Rejection};
 use faultscope_lesson::puzzle::names::{self, Names};
+use faultscope_lesson::puzzle::stepping::{self, Move, Refusal};
 use faultscope_lesson::puzzle::{Divergence, GameStatus, Hint, Prospect, Puzzle, format_moves};
-use faultscope_lesson::stepping::{self, Move, Refusal};
 use faultscope_lesson::{LessonError, LessonErrorKind};
 use faultscope_sim::{Action, Node};
 

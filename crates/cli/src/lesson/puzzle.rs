@@ -1,8 +1,8 @@
 //! `faultscope lesson` for a puzzle: plays its solutions and, with `--moves`, looks for other ways to win.
 
-use faultscope_lesson::move_line::describe;
+use faultscope_lesson::puzzle::move_line::describe;
+use faultscope_lesson::puzzle::stepping::{Move, made_moves};
 use faultscope_lesson::puzzle::{Divergence, GameStatus, Prospect, Puzzle, run_spec, write_move};
-use faultscope_lesson::stepping::{Move, made_moves};
 
 use super::{input_error, report_failure};
 use crate::arguments::LessonArgs;

@@ -7,7 +7,7 @@ use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
 use faultscope_lab::i18n::{LocalizedString, fill};
 use faultscope_lesson::LessonClip;
-use faultscope_lesson::sentence::{Sentence, Span, SpanKind};
+use faultscope_lesson::language::sentence::{Sentence, Span, SpanKind};
 
 use super::Controller;
 use crate::lesson::LessonState;

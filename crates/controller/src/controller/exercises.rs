@@ -4,10 +4,10 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::attempt::{Attempt, AttemptState};
 use faultscope_lesson::exercise::Exercise;
+use faultscope_lesson::exercise::attempt::{Attempt, AttemptState};
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_lesson::narrator::{Remark, RemarkKind, Story, StoryKey};
-use faultscope_lesson::progress::LessonProgress;
 use faultscope_scene::HitTarget;
 use faultscope_sim::Action;
 

@@ -7,7 +7,7 @@ use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::diagram::MAX_SIZE;
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_sim::Action;
 
 use super::Controller;

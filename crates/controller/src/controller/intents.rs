@@ -2,7 +2,7 @@
 
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::Session;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 
 use super::Controller;
 use crate::effect::Effect;

@@ -5,7 +5,7 @@
 
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_sim::Action;
 
 use super::Controller;

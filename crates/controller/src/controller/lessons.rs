@@ -9,8 +9,9 @@ use faultscope_framework::run::session::{CursorPosition, Session, SessionEvent};
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::{LocalizedText, fill, unknown_name_message};
 use faultscope_lesson::block::exercise_step;
-use faultscope_lesson::progress::LessonProgress;
-use faultscope_lesson::{Lesson, LessonError, Player, counterexample_lessons, progress, puzzle};
+use faultscope_lesson::lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::{counterexample_lessons, progress};
+use faultscope_lesson::{Lesson, LessonError, Player, puzzle};
 use faultscope_sim::RunSpec;
 
 use super::Controller;

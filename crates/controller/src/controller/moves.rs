@@ -9,8 +9,8 @@ use faultscope_framework::run::pacing::{FastForward, TimeLimits};
 use faultscope_framework::run::session::{MAX_LINK_CURSOR, Session};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
+use faultscope_lesson::language::sentence::reading_us;
 use faultscope_lesson::narrator::{PlannedMove, RemarkKind, Script};
-use faultscope_lesson::sentence::reading_us;
 use faultscope_sim::{Action, RunSpec};
 
 use super::figure::{FigureState, MoveProgress};

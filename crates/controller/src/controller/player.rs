@@ -2,7 +2,7 @@
 
 use faultscope_framework::run::playback::{CursorTransition, Playback, PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
-use faultscope_lesson::ignored_actions;
+use faultscope_lesson::language::ignored_actions;
 
 use super::Controller;
 use super::publish::Cause;

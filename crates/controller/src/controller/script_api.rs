@@ -12,8 +12,8 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lesson::block::{Block, BlockKind, check_attributes};
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_lesson::node_style;
-use faultscope_lesson::progress::LessonProgress;
 use faultscope_sim::Property;
 use serde_json::{Value, json};
 

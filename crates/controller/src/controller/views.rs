@@ -1,7 +1,7 @@
 //! Decides what surrounds the diagram: the view mode and the *Inspect* drawer.
 
 use faultscope_framework::run::session::Session;
-use faultscope_lesson::progress;
+use faultscope_lesson::lesson::progress;
 use faultscope_sim::RunSpec;
 
 use super::Controller;

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use faultscope_framework::run::session::{DescribedViolation, Session};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::units::format_time;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_sim::{MonitorStatus, Property};
 
 use crate::strings;

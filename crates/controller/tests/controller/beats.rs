@@ -6,7 +6,7 @@ use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::focus::Focus;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lesson::import;
-use faultscope_lesson::sentence::{Sentence, SpanKind};
+use faultscope_lesson::language::sentence::{Sentence, SpanKind};
 use faultscope_scene::HitTarget;
 
 use crate::prelude::*;

@@ -6,8 +6,8 @@ use faultscope_controller::puzzle::PuzzleIntent;
 use faultscope_controller::view::diagram::surface::{FocusedItem, Pointer};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::move_line::message_of;
 use faultscope_lesson::puzzle::Puzzle;
+use faultscope_lesson::puzzle::move_line::message_of;
 use faultscope_scene::{
     ColorToken, HitTarget, Icon, Layer, Mark, MarkRole, Point, Rect, Scene, Shape, Style, SvgOptions, Theme,
     out_of_view, svg,

@@ -6,7 +6,7 @@ use faultscope_controller::shortcuts::{self, Modifiers};
 use faultscope_controller::url::{self, HistoryEntry, Route};
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lesson::block::Embed;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_lesson::{Lesson, import};
 use faultscope_scene::Theme;
 

@@ -3,9 +3,10 @@
 use faultscope_controller::intent::Tool;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
 use faultscope_lab::appearance::NodeAppearance;
-use faultscope_lesson::attempt::AttemptState;
-use faultscope_lesson::exercise_trials::{ExerciseFlaw, Trial, Trials};
-use faultscope_lesson::{Lesson, exercise_trials};
+use faultscope_lesson::Lesson;
+use faultscope_lesson::exercise::attempt::AttemptState;
+use faultscope_lesson::exercise::trials;
+use faultscope_lesson::exercise::trials::{ExerciseFlaw, Trial, Trials};
 use faultscope_sim::StepKind;
 use faultscope_testing::by_tier;
 
@@ -20,8 +21,8 @@ const RESPONSE_MS: f64 = 3_000.0;
 const VERDICT_MS: f64 = 1_000.0;
 
 /// Makes a move or lets time pass with one of the page's controls. Returns whether there is one for it.
-fn use_control(page: &mut Page, input: &exercise_trials::Input) -> bool {
-    use exercise_trials::Input::{Move, MoveEarly, Wait};
+fn use_control(page: &mut Page, input: &trials::Input) -> bool {
+    use trials::Input::{Move, MoveEarly, Wait};
 
     let view = page.controller.exercise_view().unwrap();
     let has_button = |intent: &Intent| {
@@ -134,7 +135,7 @@ fn watch(page: &mut Page) -> Result<(), String> {
 fn play(page: &mut Page, trial: &Trial, solution: &Trial) -> Result<AttemptState, String> {
     page.send_lesson(LessonIntent::Retry);
     for input in &trial.0 {
-        if !matches!(input, exercise_trials::Input::MoveEarly(_)) {
+        if !matches!(input, trials::Input::MoveEarly(_)) {
             watch(page)?;
         }
         if matches!(page.controller.attempt_state(), Some(AttemptState::Solved | AttemptState::Missed)) {
@@ -144,7 +145,7 @@ fn play(page: &mut Page, trial: &Trial, solution: &Trial) -> Result<AttemptState
     }
     watch(page)?;
     while page.controller.attempt_state() == Some(AttemptState::Turn) {
-        use_control(page, &exercise_trials::Input::Wait);
+        use_control(page, &trials::Input::Wait);
         watch(page)?;
     }
     let view = page.controller.exercise_view().unwrap();
@@ -173,7 +174,7 @@ fn play(page: &mut Page, trial: &Trial, solution: &Trial) -> Result<AttemptState
 /// Makes those moves of the trial and the solution that the budget still permits after a miss, and returns whether
 /// they reach the goal.
 fn is_solved_anyway(page: &mut Page, trial: &Trial, solution: &Trial) -> Result<bool, String> {
-    use exercise_trials::Input::{Move, MoveEarly};
+    use trials::Input::{Move, MoveEarly};
 
     for input in trial.0.iter().chain(&solution.0) {
         let (Move(action) | MoveEarly(action)) = input else { continue };

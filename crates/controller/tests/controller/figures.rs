@@ -7,8 +7,8 @@ use faultscope_framework::render::diagram;
 use faultscope_lab::appearance::{FigurePhase, RenderOptions};
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::language::settings::size_setting;
 use faultscope_lesson::narrator::{Script, check, control_ids};
-use faultscope_lesson::settings::size_setting;
 use faultscope_scene::{ColorToken, Scene, Shape, Style};
 
 use crate::prelude::*;

@@ -645,7 +645,7 @@ fn large_sentences(page: &mut Page, intent: Intent) -> Vec<String> {
     while !page.controller.narrator_view().is_finished && page.frame() {
         let last = texts.last().unwrap();
         if *last != text(page) {
-            let reading_ms = faultscope_lesson::sentence::reading_us(last) as f64 / 1_000.0;
+            let reading_ms = faultscope_lesson::language::sentence::reading_us(last) as f64 / 1_000.0;
             assert!(page.now_ms - since_ms >= reading_ms, "{last}");
             texts.push(text(page));
             since_ms = page.now_ms;

@@ -3,9 +3,9 @@
 use faultscope_framework::render::diagram::{self, Board, Frame, Motion};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_lesson::language::sentence::reading_us;
 use faultscope_lesson::puzzle::Puzzle;
-use faultscope_lesson::sentence::reading_us;
-use faultscope_lesson::{move_line, stepping};
+use faultscope_lesson::puzzle::{move_line, stepping};
 use faultscope_scene::{Scene, Theme};
 use faultscope_sim::Action;
 

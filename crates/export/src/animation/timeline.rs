@@ -11,7 +11,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::units::format_millis;
-use faultscope_lesson::sentence::reading_us;
+use faultscope_lesson::language::sentence::reading_us;
 use faultscope_lesson::{Lesson, MAX_UNTIL_STEPS, PlayedBeat, Player};
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, TextStyle};
 

@@ -5,7 +5,8 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::{Setting, SettingValue};
 pub(super) use faultscope_lab::text_setting::COMMAS;
 
-use crate::{LessonError, settings, strings};
+use crate::language::settings;
+use crate::{LessonError, strings};
 
 /// A mistake in a block.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

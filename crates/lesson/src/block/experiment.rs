@@ -7,7 +7,7 @@ use faultscope_lab::i18n::SYNTAX_DUPLICATE;
 use super::error::{BlockError, Line};
 use super::lines::Block;
 use super::run::SEED_KEY;
-use crate::settings::{find_setting, short_key};
+use crate::language::settings::{find_setting, short_key};
 use crate::strings;
 
 /// The key that sets the number of trials per series.

@@ -16,7 +16,7 @@ use super::error::{BlockError, Line};
 use super::lines::{Block, read_variants};
 use super::nodes::read_nodes;
 use super::parts::Omissions;
-use crate::moves::{Instruction, InstructionContext, Scope, needs_target};
+use crate::language::moves::{Instruction, InstructionContext, Scope, needs_target};
 use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, button_ids, control_ids, lab_controls};
 use crate::narrator::plan::{PlannedMove, actions_of, plan, plan_sequence};
 use crate::narrator::{Script, open_leniently};

@@ -12,7 +12,7 @@ use percent_encoding::percent_decode_str;
 use super::attributes::check_attributes;
 use super::error::{BlockError, Line};
 use super::kind::BlockKind;
-use crate::settings::SIZE_KEY;
+use crate::language::settings::SIZE_KEY;
 use crate::{is_lesson, strings};
 
 /// The attributes of `<fault-scope>` that only a block without steps may set.

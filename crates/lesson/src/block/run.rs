@@ -18,8 +18,8 @@ pub(super) use self::names::is_listable;
 pub use self::names::{listed_servers, role_name};
 use super::error::{BlockError, COMMAS, Line};
 use super::lines::{Block, given_names, read_variants};
+use crate::language::settings::{SIZE_KEY, find_setting, read_value_for, short_key, size_setting};
 use crate::narrator::Script;
-use crate::settings::{SIZE_KEY, find_setting, read_value_for, short_key, size_setting};
 use crate::strings;
 
 /// The key that sets the seed.

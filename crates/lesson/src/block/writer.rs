@@ -10,8 +10,8 @@ use super::error::BlockError;
 use super::figure::MAX_CONTROLS;
 use super::lines::Block;
 use super::run::{self, SEED_KEY, is_listable, listed_servers};
+use crate::language::settings::{short_key, write_value};
 use crate::narrator::{Script, control_ids};
-use crate::settings::{short_key, write_value};
 
 /// Returns a block with the session's variants, seed, settings, names and initial faults, and the lab's first controls. It omits
 /// whatever the lab's start implies.

@@ -8,7 +8,7 @@ use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText};
 
 use super::event::Event;
 use super::{Acknowledgement, Remark, RemarkKind, Script, Story, Voice, condition, is_brief};
-use crate::sentence::{Role, is_chinese};
+use crate::language::sentence::{Role, is_chinese};
 use crate::strings;
 
 /// The length of a sentence that fits a figure's bar, or three lines on a phone, in Latin characters.

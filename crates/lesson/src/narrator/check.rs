@@ -20,10 +20,12 @@ use super::script::Section;
 use super::start::{open_leniently, set};
 use super::words::Words;
 use super::{Challenge, Remark, RemarkKind, Script, Story, body, numbers, random_moves, working_copy};
-use crate::condition::{BODY, Condition, Test};
-use crate::moves::{Actor, Instruction, InstructionContext, InstructionKind, Scope, find_button_id};
-use crate::scope::{Bindings, PLACEHOLDER, PredicateTemplate};
-use crate::settings::{size_setting, unknown_setting};
+use crate::language::condition::{BODY, Condition, Test};
+use crate::language::moves::{
+    Actor, Instruction, InstructionContext, InstructionKind, Scope, find_button_id,
+};
+use crate::language::scope::{Bindings, PLACEHOLDER, PredicateTemplate};
+use crate::language::settings::{size_setting, unknown_setting};
 use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
 
 /// The number of challenges that every variant has.

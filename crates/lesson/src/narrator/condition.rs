@@ -12,11 +12,12 @@ use serde_json::{Map, Value};
 use super::evaluator::Evaluator;
 use super::quoted_setting;
 use super::words::{self, Alternative};
-use crate::condition::{BODY, Condition, MOVED, Test, Topic, split_first};
-use crate::placeholders::Placeholder;
-use crate::scope::{PredicateTemplate, Scope, substitute_bindings};
-use crate::syntax::EntryExt;
-use crate::{LessonError, LessonErrorKind, placeholders};
+use crate::language::condition::{BODY, Condition, MOVED, Test, Topic, split_first};
+use crate::language::placeholders;
+use crate::language::placeholders::Placeholder;
+use crate::language::scope::{PredicateTemplate, Scope, substitute_bindings};
+use crate::language::syntax::EntryExt;
+use crate::{LessonError, LessonErrorKind};
 
 /// The names of the node at which an event happens, and of the sender and the receiver of its message.
 pub(super) const EVENT_NODES: [&str; 3] = ["NODE", "FROM", "TO"];

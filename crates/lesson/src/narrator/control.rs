@@ -5,9 +5,9 @@ use faultscope_i18n::Entry;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_sim::World;
 
-use crate::moves::{Instruction, InstructionContext, find_button_id};
-use crate::scope::{PredicateTemplate, Scope};
-use crate::syntax::{EntryExt, set_once};
+use crate::language::moves::{Instruction, InstructionContext, find_button_id};
+use crate::language::scope::{PredicateTemplate, Scope};
+use crate::language::syntax::{EntryExt, set_once};
 use crate::{LessonError, LessonErrorKind};
 
 /// The id of a figure's `control crash NAME`.

@@ -11,7 +11,7 @@ use faultscope_lab::schema::Settings;
 use faultscope_sim::SimState;
 use serde_json::{Map, Value};
 
-use crate::scope::{PredicateTemplate, bind, substitute_bindings};
+use crate::language::scope::{PredicateTemplate, bind, substitute_bindings};
 
 type Summary = Rc<Map<String, Value>>;
 

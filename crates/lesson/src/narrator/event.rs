@@ -15,7 +15,8 @@ use super::evaluator::Evaluator;
 use super::forecast::{Forecast, is_repair, violation_step};
 use super::general;
 use super::script::Script;
-use crate::{placeholders, strings};
+use crate::language::placeholders;
+use crate::strings;
 
 /// The maximum number of events that are told after a move, besides its outcomes.
 const MAX_EVENTS: usize = 3;

@@ -10,8 +10,8 @@ use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::{Action, MonitorStatus, Payload, Property, ScheduledAction, SimState, Step, StepKind};
 
 use super::condition::moved_binding;
-use crate::condition::{Condition, Test};
-use crate::scope::bind;
+use crate::language::condition::{Condition, Test};
+use crate::language::scope::bind;
 
 /// The maximum number of steps for which effects are followed.
 const MAX_STEPS: u64 = 2_000;

@@ -15,7 +15,7 @@ use faultscope_sim::{Action, Property, ScheduledAction, Status, World};
 use super::control::lab_controls;
 use super::forecast::{Forecast, step_before};
 use super::script::Script;
-use crate::moves::has_effect;
+use crate::language::moves::has_effect;
 use crate::strings;
 
 /// The maximum number of actions that a sentence lists.

@@ -8,7 +8,7 @@ use faultscope_lab::i18n::Lang;
 use faultscope_scene::Shape;
 
 use super::{Remark, RemarkKind, general, quoted_setting};
-use crate::sentence::Role;
+use crate::language::sentence::Role;
 
 /// The size of the picture in *Play* on a phone, in pixels.
 const PHONE_SIZE: (f64, f64) = (390.0, 400.0);

@@ -14,7 +14,7 @@ use faultscope_sim::{Action, World};
 
 use super::control::{ControlRule, find_button, lab_controls};
 use super::{Script, Story, Traffic};
-use crate::moves::{Actor, Instruction, InstructionKind};
+use crate::language::moves::{Actor, Instruction, InstructionKind};
 use crate::{LessonError, LessonErrorKind};
 
 /// The most virtual time by which a move follows the step for which it has waited, in microseconds.

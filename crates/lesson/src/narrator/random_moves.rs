@@ -6,7 +6,7 @@ use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, KeyedRandom, Status};
 
-use crate::moves::{Instruction, InstructionKind, has_effect};
+use crate::language::moves::{Instruction, InstructionKind, has_effect};
 
 /// Returns the uses of the lab's controls: each button and option, and the ends of each slider.
 pub(super) fn control_moves(session: &Session) -> Vec<Instruction> {

@@ -11,10 +11,10 @@ use faultscope_sim::RunSpec;
 use super::condition::{Line, Role, parse_conditions};
 use super::control::ControlRule;
 use super::words::{self, Alternative, Words};
-use crate::condition::Condition;
-use crate::moves::{Instruction, InstructionContext};
-use crate::scope::Scope;
-use crate::syntax::{EntryExt, Translations, set_once};
+use crate::language::condition::Condition;
+use crate::language::moves::{Instruction, InstructionContext};
+use crate::language::scope::Scope;
+use crate::language::syntax::{EntryExt, Translations, set_once};
 use crate::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
 
 /// A lab's sentences and challenges. The default has none, which leaves the general sentences.

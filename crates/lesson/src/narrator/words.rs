@@ -4,7 +4,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
-use crate::syntax::EntryExt;
+use crate::language::syntax::EntryExt;
 use crate::{LessonError, LessonErrorKind};
 
 /// A `words` block.

@@ -58,7 +58,7 @@ impl Puzzle {
     /// It acts if the real rule would have made something else of the same move in the same position. If only a disk would
     /// differ, it acts when that node restarts.
     pub fn changed_rule_acts(&self, game: &Session) -> Vec<bool> {
-        let moves = crate::stepping::made_moves(game, self.start_step());
+        let moves = crate::puzzle::stepping::made_moves(game, self.start_step());
         let Some(real) = &self.game.real else { return vec![false; moves.len()] };
         let mut with_other_disk = VecSet::<NodeId>::new();
         let mut acts = Vec::new();

@@ -5,8 +5,8 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::{SimState, Step};
 
 use crate::LessonErrorKind;
-use crate::condition::{Condition, Test, Topic};
-use crate::scope::Scope;
+use crate::language::condition::{Condition, Test, Topic};
+use crate::language::scope::Scope;
 
 /// The conditions of one line.
 pub(super) struct Conditions(Vec<Clause>);

@@ -12,8 +12,8 @@ use faultscope_sim::{Action, KeyedRandom, World};
 
 use super::game::{Game, Position};
 use super::pattern::NamedMove;
+use super::stepping::{self, Move};
 use super::{extend, filled};
-use crate::stepping::{self, Move};
 
 /// The number of moves after which a schedule is given up.
 const MAX_MOVES: usize = 48;

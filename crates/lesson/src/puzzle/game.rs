@@ -9,7 +9,7 @@ use faultscope_sim::{Action, Payload, ScheduledAction, SimState, Step, World, st
 
 use super::conditions::{Conditions, Moment, Seen};
 use super::pattern::{NamedMove, Pattern};
-use crate::stepping::{self, MOVE_INTERVAL_US, Move, Refusal};
+use super::stepping::{self, MOVE_INTERVAL_US, Move, Refusal};
 use crate::{MAX_FOLLOW_UPS, MAX_UNTIL_STEPS};
 
 /// The maximum number of moves in a game, which bounds its link and the time to grade it.

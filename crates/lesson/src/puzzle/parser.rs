@@ -16,18 +16,17 @@ use super::epilogue::Epilogue;
 use super::game::{Allowance, Game, GameStatus, Goal};
 use super::pattern::{Pattern, read_actions, read_move};
 use super::search::Line;
+use super::stepping::{self, MOVE_INTERVAL_US, Refusal};
 use super::{ChangedRule, Puzzle, filled};
-use crate::beat_parser::parse_words;
-use crate::goal_parser::{parse_time_limit, targets};
-use crate::moves::Instruction;
-use crate::parser::{parse_run, queries};
-use crate::scope::Scope;
-use crate::step_focus::{Named, check_hidden};
-use crate::stepping::{self, MOVE_INTERVAL_US, Refusal};
-use crate::syntax::{EntryExt, Translations, parse_translations};
-use crate::{
-    LessonError, LessonErrorKind, LessonStep, MAX_LESSON_BYTES, MAX_UNTIL_STEPS, strings, unused_names,
-};
+use crate::language::moves::Instruction;
+use crate::language::scope::Scope;
+use crate::language::syntax::{EntryExt, Translations, parse_translations};
+use crate::language::unused_names;
+use crate::lesson::beat_parser::parse_words;
+use crate::lesson::goal_parser::{parse_time_limit, targets};
+use crate::lesson::parser::{parse_run, queries};
+use crate::lesson::step_focus::{Named, check_hidden};
+use crate::{LessonError, LessonErrorKind, LessonStep, MAX_LESSON_BYTES, MAX_UNTIL_STEPS, strings};
 
 const FILE_KEYWORDS: &[&str] = &["puzzle", "title", "run", "hide", "rule", "step"];
 const STEP_KEYWORDS: &[&str] =

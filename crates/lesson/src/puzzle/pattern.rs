@@ -11,10 +11,10 @@ use faultscope_lab::fields::FieldGroup;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_sim::{Action, Payload, World, stable_hash};
 
-use crate::goal_parser::targets;
+use super::stepping::{Move, scheduling_actions};
+use crate::language::scope::Scope;
+use crate::lesson::goal_parser::targets;
 use crate::narrator::body::check_message_field;
-use crate::scope::Scope;
-use crate::stepping::{Move, scheduling_actions};
 use crate::{LessonErrorKind, strings};
 
 const SYNTAX: LessonErrorKind = LessonErrorKind::Syntax(

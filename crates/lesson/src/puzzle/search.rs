@@ -15,8 +15,8 @@ use faultscope_sim::{Action, Status, World};
 
 use super::game::{Game, GameStatus, Position};
 use super::pattern::NamedMove;
-use crate::moves::needs_target;
-use crate::stepping::Move;
+use super::stepping::Move;
+use crate::language::moves::needs_target;
 
 /// The work of simulating a move, to which each of its actions adds a quarter. Queueing a task is the unit.
 const MOVE_WORK: usize = 40;

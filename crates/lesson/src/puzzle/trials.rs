@@ -4,8 +4,8 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, KeyedRandom};
 
 use super::game::Position;
+use super::stepping::Move;
 use super::{Puzzle, moves_of};
-use crate::stepping::Move;
 
 /// The length of a random game, as a multiple of the solution's.
 const GAME_LENGTH_FACTOR: usize = 3;

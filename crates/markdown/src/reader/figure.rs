@@ -19,7 +19,9 @@ use faultscope_lab::control::{ControlKind, SwitchOption};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::block::{Figure, ShownControl};
-use faultscope_lesson::moves::{Actor, Instruction, InstructionContext, find_button_id, first_match};
+use faultscope_lesson::language::moves::{
+    Actor, Instruction, InstructionContext, find_button_id, first_match,
+};
 use faultscope_lesson::{LessonError, LessonErrorKind};
 use faultscope_scene::{HitTarget, Point, Scene, Shape};
 use faultscope_sim::Action;

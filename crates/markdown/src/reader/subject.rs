@@ -3,8 +3,8 @@
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::LessonErrorKind;
-use faultscope_lesson::condition::{Condition, Span, Topic};
-use faultscope_lesson::moves::{Bindings, Scope};
+use faultscope_lesson::language::condition::{Condition, Span, Topic};
+use faultscope_lesson::language::moves::{Bindings, Scope};
 use faultscope_scene::{Scene, Shape};
 
 use super::marks;

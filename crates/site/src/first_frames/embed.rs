@@ -4,7 +4,7 @@
 //! image cannot use that page's CSS variables, so it defines its own: those of the dark theme if its URL ends in `#dark`.
 
 use faultscope_lab::i18n::Lang;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use serde_json::{Value, json};
 
 use crate::pictures::{DarkWhen, with_variables};

@@ -12,9 +12,10 @@ use faultscope_framework::run::session::Session;
 use faultscope_framework::run::{buttons, link};
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::interaction::Interaction;
+use faultscope_lesson::LessonError;
+use faultscope_lesson::puzzle::move_line;
+use faultscope_lesson::puzzle::stepping::{self, MadeMove, Move, Refusal};
 use faultscope_lesson::puzzle::{GameStatus, Hint, Puzzle, Standing, format_moves};
-use faultscope_lesson::stepping::{self, MadeMove, Move, Refusal};
-use faultscope_lesson::{LessonError, move_line};
 use faultscope_sim::{Action, InFlightMessage, RunSpec};
 
 use self::playout::Playout;

@@ -5,9 +5,9 @@ use std::rc::Rc;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_lab::units::format_duration;
-use faultscope_lesson::attempt::{Attempt, AttemptState, Report};
+use faultscope_lesson::exercise::attempt::{Attempt, AttemptState, Report};
 use faultscope_lesson::exercise::{ButtonGroup, Exercise};
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_scene::HitTarget;
 use faultscope_sim::{Action, ActiveFault};
 

@@ -13,8 +13,8 @@ use faultscope_sim::Action;
 use super::Builder;
 use crate::block::error::{BlockError, COMMAS, Line};
 use crate::block::lines::{given_names, parse_link};
+use crate::language::settings::{SIZE_KEY, as_server_count, read_value_for, size_setting};
 use crate::narrator::Script;
-use crate::settings::{SIZE_KEY, as_server_count, read_value_for, size_setting};
 use crate::strings;
 
 /// Returns the servers that a `names` line lists, in order.

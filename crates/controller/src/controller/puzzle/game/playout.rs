@@ -2,9 +2,9 @@
 
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::LocalizedString;
+use faultscope_lesson::language::sentence::reading_us;
+use faultscope_lesson::puzzle::stepping;
 use faultscope_lesson::puzzle::{Divergence, Puzzle};
-use faultscope_lesson::sentence::reading_us;
-use faultscope_lesson::stepping;
 
 /// The real time for which a move is shown that the player has already seen, in microseconds.
 const QUICK_US: u64 = 500_000;

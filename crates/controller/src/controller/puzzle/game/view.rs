@@ -6,9 +6,9 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::{Lang, LocalizedText, describe_action, fill};
 use faultscope_lab::interaction::{Hotspot, Interaction};
-use faultscope_lesson::move_line::{self, message_name, message_of};
+use faultscope_lesson::puzzle::move_line::{self, message_name, message_of};
+use faultscope_lesson::puzzle::stepping::{self, MOVE_INTERVAL_US, Move};
 use faultscope_lesson::puzzle::{Divergence, Puzzle};
-use faultscope_lesson::stepping::{self, MOVE_INTERVAL_US, Move};
 use faultscope_sim::Action;
 
 use super::playout::Playout;

@@ -1,0 +1,191 @@
+//! The keys and values of `set` lines, which have units, commas and spaces where a run spec has none.
+
+use faultscope_framework::run::names::NAMES_KEY;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::Variant;
+use faultscope_lab::i18n::{Lang, LocalizedString, excerpt, fill};
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings, Unit};
+use faultscope_lab::text_setting::{COMMAS, on_one_line};
+use faultscope_lab::units::{format_scaled, parse_duration_us, parse_scaled};
+
+use crate::{LessonErrorKind, strings};
+
+/// The key that stands for the number of any lab's main servers.
+pub const SIZE_KEY: &str = "servers";
+
+/// Returns the setting that `key` names, with or without its unit. `size` is the one that [`SIZE_KEY`] stands for.
+pub fn find_setting<'a>(schema: &'a [Setting], size: Option<&'a Setting>, key: &str) -> Option<&'a Setting> {
+    let key = key.replace('-', "_");
+    let exact = schema.iter().find(|it| it.key == key).or(size.filter(|_| key == SIZE_KEY));
+    exact.or_else(|| schema.iter().find(|it| short_key(it.key) == key))
+}
+
+/// Returns the setting that `servers` stands for: the one of that name, or else the largest count that adds servers.
+pub fn size_setting(variant: &dyn Variant, settings: &Settings) -> Option<Setting> {
+    let added_servers = |setting: &Setting| {
+        let SettingKind::Number { min, max, default } = setting.kind else { return None };
+        let count = |value: u64| {
+            let mut settings = settings.clone();
+            settings.set(setting.key, SettingValue::Number(value));
+            variant.cluster_spec(&settings).nodes.iter().filter(|node| !node.id.is_client()).count()
+        };
+        (setting.unit == Unit::Count && count(min) < count(max.min(default + 1)))
+            .then_some((default, *setting))
+    };
+    let schema = variant.settings();
+    let largest =
+        || schema.iter().rev().filter_map(added_servers).max_by_key(|(count, _)| *count).map(|(_, it)| it);
+    schema.iter().find(|it| it.key == SIZE_KEY).copied().or_else(largest)
+}
+
+/// Returns `size` with the range of the number of main servers, and by how much that exceeds its own value. For example,
+/// two standbys make three servers.
+pub(crate) fn as_server_count(variant: &dyn Variant, size: &Setting) -> (Setting, i64) {
+    let (SettingKind::Number { min, max, .. }, SettingValue::Number(value)) =
+        (size.kind, size.default_value())
+    else {
+        return (*size, 0);
+    };
+    let mut settings = Settings::defaults(&variant.settings());
+    settings.set(size.key, SettingValue::Number(value));
+    let excess = variant.cluster_spec(&settings).main_servers.len() as i64 - value as i64;
+    let [min, max, default] = [min, max, value].map(|it| it.saturating_add_signed(excess));
+    (Setting { kind: SettingKind::Number { min, max, default }, preset: None, ..*size }, excess)
+}
+
+/// Like [`read_value`], but after [`SIZE_KEY`] reads a number of the variant's main servers.
+///
+/// # Errors
+/// Returns a message with the setting's syntax.
+pub fn read_value_for(
+    variant: &dyn Variant,
+    setting: &Setting,
+    key: &str,
+    value: &str,
+) -> Result<SettingValue, LocalizedString> {
+    let (shown, excess) = if key == SIZE_KEY { as_server_count(variant, setting) } else { (*setting, 0) };
+    Ok(match read_value(&shown, key, value)? {
+        SettingValue::Number(count) => SettingValue::Number(count.saturating_add_signed(-excess)),
+        other => other,
+    })
+}
+
+/// Returns the error for a key that is none of the session's settings.
+pub(crate) fn unknown_setting(session: &Session, key: &str) -> LessonErrorKind {
+    LessonErrorKind::UnknownSetting(
+        key.to_owned(),
+        session.schema().iter().map(|setting| setting.key).collect(),
+    )
+}
+
+/// Returns a key without its unit, since the value has one.
+pub(crate) fn short_key(key: &str) -> &str {
+    key.strip_suffix("_us").or_else(|| key.strip_suffix("_ppm")).unwrap_or(key)
+}
+
+/// Reads a value as in the line `set KEY VALUE`.
+///
+/// # Errors
+/// Returns a message with the setting's syntax.
+pub fn read_value(setting: &Setting, key: &str, value: &str) -> Result<SettingValue, LocalizedString> {
+    let words = |text: &str, separator| Vec::from_iter(text.split_whitespace()).join(separator);
+    let lists = |inner, outer| {
+        Vec::from_iter(value.split_terminator(COMMAS).map(|item| words(item, inner))).join(outer)
+    };
+    let text = match setting.kind {
+        SettingKind::FreeText { .. } if setting.key == NAMES_KEY => setting.encode_text(&lists(" ", " ")),
+        SettingKind::FreeText { .. } => setting.encode_text(value),
+        SettingKind::Lists if may_have_thousands(value) => {
+            return Err(LocalizedString::from_fn(&|lang| strings::BLOCK_THOUSANDS.get(lang).to_owned()));
+        }
+        SettingKind::Lists => lists(".", "_"),
+        SettingKind::Rules { .. } => lists("+", "+"),
+        SettingKind::Number { .. } | SettingKind::Range { .. } => {
+            without_units(setting, key, value).unwrap_or_default()
+        }
+        SettingKind::Choice { .. } | SettingKind::Code => value.to_owned(),
+    };
+    setting.parse(&text).ok_or_else(|| {
+        LocalizedString::from_fn(&|lang| {
+            let expected = expected(setting, &text, lang);
+            fill!(strings::BLOCK_INVALID_VALUE, lang, key, value = excerpt(value), expected)
+        })
+    })
+}
+
+/// Returns whether a comma could separate thousands, as in `4,500`.
+fn may_have_thousands(list: &str) -> bool {
+    list.split(',').skip(1).any(|after| after.bytes().take_while(u8::is_ascii_digit).count() == 3)
+}
+
+/// Converts a number or a range, such as `0.5s` or `150-300ms`, to the setting's unit. One number can stand for a range.
+fn without_units(setting: &Setting, key: &str, value: &str) -> Option<String> {
+    let is_unit = |ch: char| ch.is_alphabetic() || ch == '%';
+    let last_unit = &value[value.trim_end_matches(is_unit).len()..];
+    let convert = |text: &str| {
+        let (number, unit) = text.find(is_unit).map_or((text, last_unit), |at| text.split_at(at));
+        let decimals = match (setting.unit, unit.trim()) {
+            // Nobody who writes `set timeout 150` means microseconds.
+            (unit, "") if unit == Unit::Count || key == setting.key || number == "0" => 0,
+            (Unit::Micros, unit) if !unit.is_empty() => {
+                return parse_duration_us(&[number.trim(), unit].concat());
+            }
+            (Unit::Ppm, "%") => 4,
+            _ => return None,
+        };
+        // A comma may separate thousands or decimals.
+        parse_scaled(number, decimals).filter(|_| !number.contains(','))
+    };
+    let SettingValue::Range(default_low, default_high) = setting.default_value() else {
+        return Some(convert(value)?.to_string());
+    };
+    if let Some((low, high)) = value.split_once(['-', '–']) {
+        return Some(format!("{}-{}", convert(low)?, convert(high)?));
+    }
+    // A product's manual gives one number for a timeout that it then randomises. Equal timeouts would never elect anyone.
+    let is_randomized = setting.key.ends_with("timeout_us") && default_low < default_high;
+    let low = convert(value)?;
+    Some(format!("{low}-{}", if is_randomized { low.checked_mul(2)? } else { low }))
+}
+
+fn expected(setting: &Setting, text: &str, lang: Lang) -> String {
+    match setting.kind {
+        SettingKind::Number { min, max, .. } | SettingKind::Range { min, max, .. } => {
+            let [min, max] = [min, max].map(|number| with_unit(number, setting.unit));
+            fill!(
+                strings::BLOCK_EXPECTED_NUMBER,
+                lang,
+                min,
+                max,
+                example = write_value(setting, setting.default_value())
+            )
+        }
+        SettingKind::Lists => strings::BLOCK_EXPECTED_LISTS.get(lang).to_owned(),
+        _ => setting.expected_for(text, lang),
+    }
+}
+
+/// Writes a value as [`read_value`] accepts it.
+pub(crate) fn write_value(setting: &Setting, value: SettingValue) -> String {
+    match value {
+        SettingValue::Range(low, high) => {
+            format!("{}-{}", with_unit(low, setting.unit), with_unit(high, setting.unit))
+        }
+        SettingValue::Number(number) => with_unit(number, setting.unit),
+        SettingValue::FreeText(text) => on_one_line(text),
+        SettingValue::Lists(list) if list.contains('.') && !list.contains('_') => {
+            list.replace('.', " ") + ","
+        }
+        SettingValue::Lists(lists) => lists.replace('.', " ").replace('_', ", "),
+        SettingValue::Choice(..) | SettingValue::Rules(..) | SettingValue::Code(_) => value.to_string(),
+    }
+}
+
+fn with_unit(number: u64, unit: Unit) -> String {
+    match unit {
+        Unit::Count => number.to_string(),
+        Unit::Ppm => format_scaled(number, 4) + "%",
+        Unit::Micros if number.is_multiple_of(1_000_000) => format!("{}s", number / 1_000_000),
+        Unit::Micros => format_scaled(number, 3) + "ms",
+    }
+}

@@ -1,0 +1,637 @@
+//! Plays a lesson in a session and evaluates its goals.
+
+mod beats;
+mod clip;
+
+use std::sync::Arc;
+
+pub use beats::PlayedBeat;
+use beats::StepRun;
+pub use clip::LessonClip;
+use faultscope_core::NodeId;
+use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::names::{NameError, resolve_arguments};
+use faultscope_framework::run::playback::{CursorTransition, Pace};
+use faultscope_framework::run::predicate::Predicate;
+use faultscope_framework::run::session::{CursorPosition, Session, authors_names, in_all_languages};
+use faultscope_lab::control::Control;
+use faultscope_lab::i18n::{Lang, LocalizedString};
+use faultscope_lab::{Lab, Variant};
+use faultscope_sim::{ActionTime, RunSpec, ScheduledAction};
+
+use super::model::{Goal, GoalStatus, Lesson, LessonStep, Question, Referee};
+use super::step_focus::{Named, check_hidden};
+use crate::language::moves::{Instruction, first_match};
+use crate::language::placeholders::{self, Placeholder};
+use crate::language::scope::resolve_node;
+use crate::language::sentence::{MarkedText, Role, append_sentence};
+use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, is_free_action};
+
+/// The state needed to return to a lesson step and replay the transition to it.
+#[derive(Clone)]
+struct Checkpoint {
+    run: RunSpec,
+    variant: &'static dyn Variant,
+    position: CursorPosition,
+    /// The earliest time for the reader's actions. Any position up to the end of booting counts as the start.
+    earliest_action: ActionTime,
+    bindings: Vec<(String, NodeId)>,
+    /// The text of each placeholder that has one here.
+    values: Vec<(String, LocalizedString)>,
+    beats: Vec<PlayedBeat>,
+    /// The focus at `position`.
+    focus: Focus,
+    /// The nodes and parts that are still hidden.
+    hidden: Named,
+}
+
+impl Checkpoint {
+    fn new(
+        lesson: &Lesson,
+        session: &Session,
+        bindings: Vec<(String, NodeId)>,
+        beats: Vec<PlayedBeat>,
+        hidden: Named,
+    ) -> Self {
+        let at_us = session.now_us();
+        let earliest_action = if session.step() <= session.boot_steps() {
+            ActionTime::default()
+        } else {
+            ActionTime { at_us, after_steps: session.world().steps_at(at_us) }
+        };
+        let value = |key: &String| {
+            let text = |lang| Placeholder::evaluate(key, session, &bindings, lang).into_text(lang);
+            Some((key.clone(), LocalizedString { en: text(Lang::En)?, zh: text(Lang::Zh)? }))
+        };
+        Self {
+            values: lesson.placeholders.iter().filter_map(value).collect(),
+            run: session.spec_without_cursor(),
+            variant: session.variant(),
+            position: session.cursor_position(),
+            earliest_action,
+            bindings,
+            beats,
+            focus: session.focus().clone(),
+            hidden,
+        }
+    }
+}
+
+/// A driver that moves a session through the steps of a lesson.
+#[derive(Clone)]
+pub struct Player {
+    lesson: Arc<Lesson>,
+    /// The start, followed by one checkpoint per step reached.
+    checkpoints: Vec<Checkpoint>,
+    /// The actions of the most recently shown solution.
+    solution_actions: Vec<ScheduledAction>,
+    referee: Option<Referee>,
+}
+
+impl Player {
+    /// Opens a lesson's run, positioned before the first step.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if a run cannot be opened or a step names something that it cannot have.
+    pub fn new(lab: &'static Lab, lesson: &Lesson) -> Result<(Session, Self), LessonError> {
+        let mut lesson = lesson.for_lab(lab)?;
+        let mut runs = vec![open_run(lab, &lesson, &lesson.run, lesson.run_line)?];
+        for step in &lesson.steps {
+            if let Some(run) = &step.run {
+                if run.lab != lab.id {
+                    return Err(LessonError::new(step.run_line, LessonErrorKind::StepRun));
+                }
+                runs.push(open_run(lab, &lesson, run, step.run_line)?);
+            }
+        }
+        let exists = |id: NodeId| {
+            runs.iter().any(|session| {
+                let config = session.run().config();
+                // A server that joins later is not among the nodes that boot.
+                config.servers.contains(&id)
+                    || config.nodes.iter().any(|node| node.id == id)
+                    || session.run().head().world.node(id).is_some()
+            })
+        };
+        let may_join = |id: NodeId| {
+            let instructions = lesson.steps.iter().flat_map(|step| &step.instructions);
+            instructions.flat_map(Instruction::actions).any(|action| action.as_str() == format!("join.{id}"))
+        };
+        if let Some(unknown) = lesson.node_names.iter().find(|it| !exists(it.node) && !may_join(it.node)) {
+            return Err(LessonError::new(
+                unknown.line,
+                LessonErrorKind::Name(NameError::no_node(&unknown.node)),
+            ));
+        }
+        let mut run_index = 0;
+        for step in &lesson.steps {
+            run_index += usize::from(step.run.is_some());
+            let session = &runs[run_index];
+            check_instructions(step, session)?;
+            check_controls(step, session)?;
+            step.check_names(session)?;
+        }
+        check_hidden(&lesson.hidden, &runs)?;
+        let session = runs.swap_remove(0);
+        if lesson.title == LocalizedString::default() {
+            let [en, zh] = [Lang::En, Lang::Zh].map(|lang| lab.title.get(lang).to_owned());
+            lesson.title = LocalizedString { en, zh };
+        }
+        let hidden = Named::resolve(&lesson.hidden, &session, &[]);
+        let start = Checkpoint::new(&lesson, &session, Vec::new(), Vec::new(), hidden);
+        Ok((
+            session,
+            Self {
+                lesson: Arc::new(lesson),
+                checkpoints: vec![start],
+                solution_actions: Vec::new(),
+                referee: None,
+            },
+        ))
+    }
+
+    /// Returns the lesson being played.
+    pub fn lesson(&self) -> &Lesson {
+        &self.lesson
+    }
+
+    /// Returns the zero-based index of the current step, or `None` before the first.
+    pub fn position(&self) -> Option<usize> {
+        self.checkpoints.len().checked_sub(2)
+    }
+
+    /// Returns the current step, or `None` before the first.
+    pub fn step(&self) -> Option<&LessonStep> {
+        self.lesson.steps.get(self.position()?)
+    }
+
+    /// Returns whether another step follows.
+    pub fn has_next(&self) -> bool {
+        self.checkpoints.len() <= self.lesson.steps.len()
+    }
+
+    /// Restores the current step and plays to the next. Returns whether there was one. If that step starts a run,
+    /// the session is replaced.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if an instruction fails. The session is left at the point of failure.
+    pub fn next(&mut self, session: &mut Session) -> Result<bool, LessonError> {
+        let lesson = self.lesson.clone();
+        let Some(step) = lesson.steps.get(self.checkpoints.len() - 1) else { return Ok(false) };
+        let (bindings, hidden) = if let Some(run) = &step.run {
+            *session = open_run(session.lab(), &lesson, run, step.run_line)?;
+            (Vec::new(), Some(Named::resolve(&lesson.hidden, session, &[])))
+        } else {
+            self.restore(session)?;
+            (self.bindings().to_vec(), self.checkpoints.last().map(|it| it.hidden.clone()))
+        };
+        let mut hidden = hidden.unwrap_or_default();
+        if step.goal.is_some() {
+            // A move may concern any node, but a later step may have yet to introduce a part.
+            hidden.nodes.clear();
+            if self.checkpoints.len() == lesson.steps.len() {
+                hidden.parts.clear();
+            }
+        }
+        let mut run = StepRun { step, session: &mut *session, bindings, hidden };
+        let mut beats = run.play()?;
+        let mut focus = beats.last().map(|beat| beat.focus.clone()).unwrap_or_default();
+        if let Some(question) = &step.question {
+            check_placeholders(&question.texts(), step.line, run.session, &run.bindings)?;
+            // The answer may depend on more than the last beat lights.
+            focus.undim();
+            focus = run.light(focus, &question.spotlight)?;
+        } else {
+            focus.rest();
+        }
+        let StepRun { bindings, hidden, .. } = run;
+        if step.goal.is_some() {
+            focus = Focus { hidden_parts: hidden.parts.clone(), ..step.focus(session, &bindings) };
+            // The exercise begins as soon as a task without an event appears.
+            if let Some(task) = beats.last_mut().filter(|last| last.start == last.end) {
+                task.focus = focus.clone();
+            }
+        }
+        session.set_focus(focus);
+        self.checkpoints.push(Checkpoint::new(&lesson, session, bindings, beats, hidden));
+        Ok(true)
+    }
+
+    /// Moves to the previous step. Returns whether there was one.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the run cannot be reopened.
+    pub fn back(&mut self, session: &mut Session) -> Result<bool, LessonError> {
+        if self.checkpoints.len() <= 1 {
+            return Ok(false);
+        }
+        let is_lesson_run = self.is_lesson_run(session);
+        self.checkpoints.pop();
+        self.restore_checkpoint(session, is_lesson_run)?;
+        Ok(true)
+    }
+
+    /// Restores the session to the current step. The reader's later actions are kept as a branch.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the run cannot be reopened.
+    pub fn restore(&self, session: &mut Session) -> Result<(), LessonError> {
+        self.restore_checkpoint(session, self.is_lesson_run(session))
+    }
+
+    /// Returns whether the session's run is one that the lesson itself produced.
+    fn is_lesson_run(&self, session: &Session) -> bool {
+        let actions = session.run().actions();
+        self.solution_actions == actions
+            || self.checkpoints.iter().any(|checkpoint| checkpoint.run.actions == actions)
+    }
+
+    fn restore_checkpoint(&self, session: &mut Session, is_lesson_run: bool) -> Result<(), LessonError> {
+        let Some(checkpoint) = self.checkpoints.last() else { return Ok(()) };
+        let spec = session.spec_without_cursor();
+        if (RunSpec { actions: checkpoint.run.actions.clone(), ..spec }) == checkpoint.run {
+            session.switch_to_actions(&checkpoint.run.actions, !is_lesson_run);
+        } else {
+            *session = open_run(session.lab(), &self.lesson, &checkpoint.run, self.lesson.run_line)?;
+        }
+        session.set_custom_names(self.lesson.node_names.clone());
+        session.set_focus(checkpoint.focus.clone());
+        session.go_to(checkpoint.position, MAX_UNTIL_STEPS);
+        Ok(())
+    }
+
+    /// Returns the last simulation step that belongs to an earlier lesson step, or 0 in the first of a run.
+    pub fn previous_cursor(&self) -> u64 {
+        match &self.checkpoints[..] {
+            [_, .., before, _] if self.step().is_some_and(|step| step.run.is_none()) => before.position.step,
+            _ => 0,
+        }
+    }
+
+    /// Returns the beats of the current step. A step that is written without `beat` has one.
+    pub fn beats(&self) -> &[PlayedBeat] {
+        self.checkpoints.last().map_or(&[], |checkpoint| &checkpoint.beats)
+    }
+
+    /// Rewinds a session from the end of the current lesson step to its start, discards later simulation steps
+    /// and returns the transition forward. It has no time for reading until it is given a
+    /// [lead-in](CursorTransition::with_lead_in).
+    pub fn transition(&self, session: &mut Session) -> CursorTransition {
+        let (Some(step), Some(first)) = (self.step(), self.beats().first()) else {
+            session.discard_future();
+            return CursorTransition::new(session, session.cursor_position(), &[], Pace::Instant);
+        };
+        let transition = if step.has_beats {
+            let mut plans: Vec<_> = self.beats().iter().map(PlayedBeat::plan).collect();
+            // A task stays on the screen, so the reader's moves and controls need not wait for it.
+            let is_task = step.question.is_none() && (step.goal.is_some() || !step.controls.is_empty());
+            if let Some(last) = plans.last_mut().filter(|_| is_task) {
+                last.reading_us = [0; 2];
+            }
+            let end_focus = self.checkpoints.last().map_or(Focus::NONE, |checkpoint| &checkpoint.focus);
+            CursorTransition::of_beats(session, &plans, end_focus, step.hides_diagram)
+        } else if step.hides_diagram && !first.waypoints.is_empty() {
+            CursorTransition::on_dashboard(session, first.start, first.end, step.pace)
+        } else {
+            CursorTransition::continuing(session, first.start, &first.waypoints, step.pace)
+        };
+        let note = first.focus.note.clone().filter(|_| first.start == first.end);
+        session.set_focus(Focus { note, ..first.focus.clone() });
+        rewind(session, first.start);
+        transition
+    }
+
+    /// Returns the focus that suits the session once the current step has played, unless it has a goal. Dimming and
+    /// notes apply only at the step's end, and nothing stays hidden once the reader has acted.
+    pub(crate) fn focus_at(&self, session: &Session) -> Option<Focus> {
+        let (step, here) = self.step().filter(|step| step.goal.is_none()).zip(self.checkpoints.last())?;
+        let has_acted = session.run().actions() != here.run.actions;
+        if !has_acted && session.now_us() == here.position.now_us {
+            return Some(here.focus.clone());
+        }
+        let hidden = if has_acted { Named::default() } else { here.hidden.clone() };
+        let focus = step.focus(session, &here.bindings);
+        Some(Focus { hidden_nodes: hidden.nodes, hidden_parts: hidden.parts, ..focus })
+    }
+
+    /// Returns whether the session is where the current step left it.
+    pub(crate) fn is_at_end_of_step(&self, session: &Session) -> bool {
+        let Some(here) = self.checkpoints.last() else { return false };
+        session.cursor_position() == here.position && session.spec_without_cursor() == here.run
+    }
+
+    /// Returns the position to go back to if the cursor has moved on from `previous` to beyond the current step.
+    pub(crate) fn overshoot(&self, session: &Session, previous: CursorPosition) -> Option<CursorPosition> {
+        let here = self.checkpoints.last()?;
+        let limit = here.position.max(previous);
+        if session.cursor_position() > limit && session.spec_without_cursor() == here.run {
+            return Some(limit);
+        }
+        // The steps of another run cannot be compared with the lesson's.
+        (session.now_us() > here.position.now_us.max(previous.now_us)).then_some(previous)
+    }
+
+    /// Returns the sentences of the current step, or the title before the first step.
+    pub fn narration(&self, lang: Lang) -> String {
+        if self.step().is_none() {
+            return self.interpolate(&self.lesson.title, lang);
+        }
+        let mut narration = String::new();
+        self.beats().iter().for_each(|beat| append_sentence(&mut narration, &beat.text(lang)));
+        narration
+    }
+
+    /// Fills the placeholders in one of the lesson's texts from the state at the end of the current step.
+    pub fn interpolate(&self, text: &LocalizedString, lang: Lang) -> String {
+        placeholders::fill(text.get(lang), &|key| self.value(key, lang))
+    }
+
+    /// Returns the text of the current question. With `marks_nodes`, the names of nodes are marked.
+    pub(crate) fn marked_question(&self, marks_nodes: bool, lang: Lang) -> Option<MarkedText> {
+        let text = self.question()?.text.get(lang);
+        let names = authors_names(&self.lesson.node_names, &self.checkpoints.last()?.run);
+        let node = |key: &str| {
+            placeholders::named_node(key, self.bindings())
+                .or_else(|| names.node(key))
+                .filter(|_| marks_nodes)
+                .map(Role::Node)
+        };
+        Some(MarkedText::plain(text).fill(&|key| self.value(key, lang), &node))
+    }
+
+    fn value(&self, key: &str, lang: Lang) -> Option<String> {
+        let (_, value) = self.checkpoints.last()?.values.iter().find(|(known, _)| known == key)?;
+        Some(value.get(lang).to_owned())
+    }
+
+    /// Fills the placeholders in `text` from the state at the session's cursor. `extra_bindings` adds names for
+    /// nodes. A field that a crashed node has lost reads "unknown", and one that does not exist stays as written.
+    pub fn fill(
+        &self,
+        text: &LocalizedString,
+        lang: Lang,
+        session: &Session,
+        extra_bindings: &[(String, NodeId)],
+    ) -> String {
+        let bindings = [self.bindings(), extra_bindings].concat();
+        let value = |key: &str| Placeholder::evaluate(key, session, &bindings, lang).into_text(lang);
+        placeholders::fill(text.get(lang), &value)
+    }
+
+    /// Returns the nodes whose labels would reveal the answer to the current question.
+    pub fn masked_nodes(&self) -> Vec<NodeId> {
+        let masked = self.step().into_iter().flat_map(|step| &step.masked);
+        masked.filter_map(|(line, name)| resolve_node(name, self.bindings(), *line).ok()).collect()
+    }
+
+    /// Returns the [parts](faultscope_lab::diagram::parts) that would reveal the answer to the current question.
+    pub fn masked_parts(&self) -> Vec<String> {
+        self.step()
+            .filter(|step| step.question.is_some())
+            .zip(self.checkpoints.last())
+            .map_or_else(Vec::new, |(step, here)| step.masked_parts(here.variant))
+    }
+
+    /// Returns the nodes that the current step lists under `highlight`.
+    pub fn highlighted_nodes(&self) -> Vec<NodeId> {
+        self.beats().first().map_or_else(Vec::new, |beat| beat.focus.highlighted_nodes.clone())
+    }
+
+    /// Returns the current step's question.
+    pub fn question(&self) -> Option<&Question> {
+        self.step()?.question.as_ref()
+    }
+
+    /// Returns the current step's goal.
+    pub fn goal(&self) -> Option<&Goal> {
+        self.step()?.goal.as_ref()
+    }
+
+    /// Returns the verbs that the current step's goal has a budget for, or `None` if it has no goal.
+    pub fn exercise_verbs(&self) -> Option<Vec<String>> {
+        let allowed = self.goal()?.allowed.iter().filter(|(_, count)| *count > 0);
+        Some(allowed.map(|(verb, _)| verb.clone()).collect())
+    }
+
+    /// Returns whether the run matches the lesson's up to the current step, with all other actions coming
+    /// later.
+    pub(crate) fn has_lesson_prefix(&self, session: &Session) -> bool {
+        self.checkpoints.last().is_none_or(|checkpoint| {
+            let reader_actions = session.run().actions().strip_prefix(&checkpoint.run.actions[..]);
+            reader_actions.is_some_and(|reader_actions| {
+                reader_actions.iter().all(|scheduled| scheduled.time >= checkpoint.earliest_action)
+            })
+        })
+    }
+
+    /// Evaluates the current goal, if any, from the lesson's position up to the session's cursor.
+    pub fn evaluate_goal(&self, session: &Session) -> Option<GoalStatus> {
+        self.evaluate_goal_from(session, 0)
+    }
+
+    /// Evaluates the goal, skipping steps before `checked_until`, which were already checked. Rechecking long
+    /// runs is slow.
+    pub(crate) fn evaluate_goal_from(&self, session: &Session, checked_until: u64) -> Option<GoalStatus> {
+        let (goal, checkpoint) = (self.goal()?, self.checkpoints.last()?);
+        let condition = self.goal_condition()?;
+        let usage = self.goal_usage(session);
+        // Stop at the cursor so that the status does not reveal the future.
+        let until_us = checkpoint.position.now_us.saturating_add(goal.within_us);
+        let last = session.run().steps_until(until_us).min(session.step());
+        let from = checkpoint.position.step.max(checked_until.min(last));
+        let reached = first_match(session, &condition, from, last).map(|(step, _)| step);
+        let is_expired = session.now_us() > until_us;
+        let has_altered_start = !self.has_lesson_prefix(session);
+        let objection = reached
+            .filter(|_| self.referee.is_some())
+            .and_then(|step| self.objection(session, session.run().state_after(step).world.now_us()));
+        Some(GoalStatus { reached, is_expired, has_altered_start, objection, usage })
+    }
+
+    /// Sets the referee, who may disqualify a run that reaches a goal.
+    pub(crate) fn set_referee(&mut self, referee: Option<Referee>) {
+        self.referee = referee;
+    }
+
+    /// Returns the referee's objection to a run that reached the current goal at `at_us`.
+    pub(crate) fn objection(&self, session: &Session, at_us: u64) -> Option<LocalizedString> {
+        self.referee?(session, self.goal_condition()?.properties().next()?, at_us)
+    }
+
+    /// Returns the condition that reaches the current goal, if there is one.
+    pub(crate) fn goal_condition(&self) -> Option<Predicate> {
+        self.goal()?.condition.resolve(self.bindings()).ok()
+    }
+
+    /// Returns each verb that the current goal allows or the reader has used, with its used and allowed counts.
+    pub(crate) fn goal_usage(&self, session: &Session) -> Vec<(String, u32, u32)> {
+        let Some((goal, checkpoint)) = self.goal().zip(self.checkpoints.last()) else { return Vec::new() };
+        let actions = session.run().actions().iter().skip(checkpoint.run.actions.len());
+        let mut usage: Vec<(String, u32, u32)> =
+            goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
+        for scheduled in actions {
+            let (verb, cost) =
+                (scheduled.action.verb(), goal.cost(&scheduled.action, session.run().config()));
+            match usage.iter_mut().find(|(listed, ..)| *listed == verb) {
+                Some((_, count, _)) => *count += cost,
+                None if is_free_action(verb) => {}
+                None => usage.push((verb.to_owned(), cost, 0)),
+            }
+        }
+        usage
+    }
+
+    /// Verifies a lesson by playing every step and every goal's solution.
+    ///
+    /// # Errors
+    /// Returns the first failure.
+    pub fn verify(lab: &'static Lab, lesson: &Lesson) -> Result<(), LessonError> {
+        let (mut session, mut player) = Self::new(lab, lesson)?;
+        while player.next(&mut session)? {
+            player.verify_goal(&session)?;
+        }
+        Ok(())
+    }
+
+    /// Verifies the current goal, if any, on copies of the session.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the solution misses the goal, or the goal is reached without any action.
+    pub fn verify_goal(&self, session: &Session) -> Result<(), LessonError> {
+        let Some(goal) = self.goal() else { return Ok(()) };
+        self.verify_goal_needs_action(session)?;
+        let until_us = session.now_us().saturating_add(goal.within_us);
+        let mut solved = session.fork();
+        self.play_solution(goal, &mut solved)?;
+        solved.advance(until_us, MAX_UNTIL_STEPS);
+        if self.evaluate_goal(&solved).is_some_and(|status| status.is_achieved()) {
+            Ok(())
+        } else {
+            Err(LessonError::new(goal.line, LessonErrorKind::SolutionFails))
+        }
+    }
+
+    /// Verifies on a copy of the session that the goal requires an action.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the step has no goal, or the goal is reached without any action.
+    pub fn verify_goal_needs_action(&self, session: &Session) -> Result<(), LessonError> {
+        let line = self.step().map_or(self.lesson.run_line, |step| step.line);
+        let goal = self.goal().ok_or(LessonError::new(line, LessonErrorKind::Missing("goal")))?;
+        let mut idle = session.fork();
+        idle.advance(session.now_us().saturating_add(goal.within_us), MAX_UNTIL_STEPS);
+        if self.evaluate_goal(&idle).is_some_and(|status| status.is_achieved()) {
+            return Err(LessonError::new(goal.line, LessonErrorKind::TrivialGoal));
+        }
+        Ok(())
+    }
+
+    /// Applies the stored solution from the current step and returns its transition, or `None` if there is no
+    /// goal. The reader's attempt is kept as a branch.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the solution fails.
+    pub fn solve(&mut self, session: &mut Session) -> Result<Option<CursorTransition>, LessonError> {
+        let Some(goal) = self.goal() else { return Ok(None) };
+        self.restore(session)?;
+        let from = session.cursor_position();
+        let waypoints = self.play_solution(goal, session)?;
+        self.solution_actions = session.run().actions().to_vec();
+        let transition = CursorTransition::new(session, from, &waypoints, Pace::Slow);
+        rewind(session, from);
+        Ok(Some(transition))
+    }
+
+    /// Returns a copy of the session in which the current goal's solution, if there is a goal, has reached it.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the solution fails.
+    pub fn solved_session(&self, session: &Session) -> Result<Session, LessonError> {
+        let mut solved = session.fork();
+        self.restore(&mut solved)?;
+        if let Some(goal) = self.goal() {
+            self.play_solution(goal, &mut solved)?;
+        }
+        Ok(solved)
+    }
+
+    /// Plays the solution until the goal is reached, and returns the waypoints.
+    fn play_solution(&self, goal: &Goal, session: &mut Session) -> Result<Vec<CursorPosition>, LessonError> {
+        let (mut bindings, mut waypoints) = (self.bindings().to_vec(), Vec::new());
+        let start = session.step();
+        for instruction in &goal.solution {
+            instruction.execute(session, &mut bindings)?;
+            waypoints.push(session.cursor_position());
+        }
+        // The goal may be an event that has already happened, such as the last move itself.
+        let condition =
+            goal.condition.resolve(&bindings).map_err(|kind| LessonError::new(goal.reach_line, kind))?;
+        if first_match(session, &condition, start, session.step()).is_none() {
+            goal.wait().execute(session, &mut bindings)?;
+            waypoints.push(session.cursor_position());
+        }
+        Ok(waypoints)
+    }
+
+    pub(crate) fn bindings(&self) -> &[(String, NodeId)] {
+        self.checkpoints.last().map_or(&[], |checkpoint| &checkpoint.bindings)
+    }
+}
+
+/// Opens one of a lesson's runs, with the author's names for nodes. An error is reported at `line`.
+fn open_run(lab: &'static Lab, lesson: &Lesson, run: &RunSpec, line: usize) -> Result<Session, LessonError> {
+    let run = resolve_arguments(lab, run, &in_all_languages(&lesson.node_names));
+    let mut session =
+        Session::open(lab, &run).map_err(|error| LessonError::new(line, LessonErrorKind::Run(error)))?;
+    session.set_custom_names(lesson.node_names.clone());
+    Ok(session)
+}
+
+/// Rewinds the session to `from`, and discards the later steps so that the timeline does not reveal them.
+fn rewind(session: &mut Session, from: CursorPosition) {
+    session.go_to(from, MAX_UNTIL_STEPS);
+    session.discard_future();
+}
+
+/// Rejects a name in the step's instructions or goal that the run does not have.
+fn check_instructions(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
+    step.instructions.iter().try_for_each(|instruction| instruction.validate(session, &[]))?;
+    let Some(goal) = &step.goal else { return Ok(()) };
+    goal.condition.validate(session).map_err(|kind| LessonError::new(goal.reach_line, kind))?;
+    for offer in &goal.offers {
+        let result = offer.actions.iter().try_for_each(|action| action.validate(session));
+        result.map_err(|kind| LessonError::new(offer.line, kind))?;
+    }
+    goal.misses.iter().try_for_each(|miss| miss.validate(session))?;
+    goal.solution.iter().try_for_each(|instruction| instruction.validate(session, &[]))
+}
+
+/// Rejects a `control` for which the lab has no slider or text field.
+fn check_controls(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
+    for key in &step.controls {
+        let controls = session.variant().controls(session.world(), session.settings());
+        let known: Vec<&'static str> = controls.iter().filter_map(Control::setting_key).collect();
+        if !known.contains(&key.as_str()) {
+            return Err(LessonError::new(step.line, LessonErrorKind::UnknownControl(key.clone(), known)));
+        }
+    }
+    Ok(())
+}
+
+/// Rejects a placeholder in the texts of a `line` that has no value at the session's cursor.
+fn check_placeholders(
+    texts: &[&LocalizedString],
+    line: usize,
+    session: &Session,
+    bindings: &[(String, NodeId)],
+) -> Result<(), LessonError> {
+    for key in texts.iter().flat_map(|text| [&text.en, &text.zh]).flat_map(|it| placeholders::keys(it)) {
+        if matches!(
+            Placeholder::evaluate(key, session, bindings, Lang::En),
+            Placeholder::Lost(_) | Placeholder::Unknown
+        ) {
+            return Err(LessonError::new(line, LessonErrorKind::NoValue(key.to_owned())));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,215 @@
+//! Resolves the names in a lesson's `watch`, `ignore`, `highlight`, `focus`, `note`, `hide` and `mask` lines, and
+//! derives the [`Focus`] of steps and beats from them.
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::focus::{Focus, FocusNote, spells_type};
+use faultscope_framework::run::names::NameError;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::Variant;
+use faultscope_lab::diagram::parts;
+use faultscope_lab::i18n::{LocalizedString, LocalizedText};
+
+use super::beat_parser::NOTE_SYNTAX;
+use super::model::{LessonStep, Spotlight, Word};
+use crate::language::moves::{Instruction, InstructionKind};
+use crate::language::placeholders::check_literal;
+use crate::language::scope::resolve_node;
+use crate::{LessonError, LessonErrorKind, strings};
+
+/// The word for a `mask` that hides nothing.
+const NO_MASK: &str = "none";
+/// The word for a `mask` that hides [whatever may be an answer](faultscope_lab::Variant::answer_parts).
+const ANSWERS: &str = "answers";
+
+/// The things that a line names.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Named {
+    pub(crate) nodes: Vec<NodeId>,
+    pub(crate) parts: Vec<String>,
+    pub(crate) types: Vec<String>,
+}
+
+impl Named {
+    /// Resolves words that have been [checked](LessonStep::check_names). A name that is not bound yet is left out.
+    pub(crate) fn resolve(words: &[Word], session: &Session, bindings: &[(String, NodeId)]) -> Self {
+        let (mut named, parts) = (Self::default(), session.variant().parts());
+        for (line, word) in words {
+            if is_node(word) {
+                named.nodes.extend(resolve_node(word, bindings, *line).ok());
+            } else if parts.contains(&word.as_str()) {
+                named.parts.push(word.clone());
+            } else {
+                named.types.push(word.clone());
+            }
+        }
+        named
+    }
+}
+
+fn is_node(word: &str) -> bool {
+    word.starts_with('$') || word.parse::<NodeId>().is_ok()
+}
+
+impl Spotlight {
+    /// Applies the lines to a focus. What they light is no longer hidden or ignored. `fill` fills the note's
+    /// placeholders.
+    pub(crate) fn apply(
+        &self,
+        focus: &mut Focus,
+        session: &Session,
+        bindings: &[(String, NodeId)],
+        fill: &dyn Fn(&LocalizedString) -> LocalizedString,
+    ) {
+        if !self.lit.is_empty() {
+            let Named { nodes, parts, types } = Named::resolve(&self.lit, session, bindings);
+            focus.hidden_nodes.retain(|node| !nodes.contains(node));
+            focus.ignored_nodes.retain(|node| !nodes.contains(node));
+            focus.hidden_parts.retain(|part| !parts.contains(part));
+            focus.ignored_types.retain(|name| !types.contains(name));
+            (focus.lit_nodes, focus.lit_parts, focus.lit_types, focus.note) = (nodes, parts, types, None);
+        }
+        if let Some((anchor, text)) = &self.note {
+            let Named { mut nodes, mut parts, .. } = Named::resolve(anchor, session, bindings);
+            focus.note =
+                Some(FocusNote { node: nodes.pop(), part: parts.pop(), text: fill(text), is_label: false });
+        }
+    }
+}
+
+impl LessonStep {
+    /// Returns the focus of the whole step, which dims and hides nothing, given the names bound at its end.
+    pub(crate) fn focus(&self, session: &Session, bindings: &[(String, NodeId)]) -> Focus {
+        let mut focus = self.foreground(&self.instructions, bindings);
+        let known = session.lab().kinds.iter().map(|kind| kind.name);
+        let spelt = known.filter(|name| spells_type(&self.narration.en, name));
+        focus.watched_types.extend(spelt.map(str::to_owned));
+        focus
+    }
+
+    /// Returns the focus that the step's own lines give to the time in which `instructions` play.
+    pub(crate) fn foreground(&self, instructions: &[Instruction], bindings: &[(String, NodeId)]) -> Focus {
+        let nodes = |names: &[Word]| {
+            names.iter().filter_map(|(line, name)| resolve_node(name, bindings, *line).ok()).collect()
+        };
+        let names = |types: &[Word]| types.iter().map(|(_, name)| name.clone()).collect();
+        let mut watched_types: Vec<String> = names(&self.watched_types);
+        for instruction in instructions {
+            if let InstructionKind::Until(awaited) | InstructionKind::Drop(awaited) = &instruction.kind
+                && let Ok(predicate) = awaited.resolve(bindings)
+            {
+                watched_types.extend(predicate.message_types().map(str::to_owned));
+            }
+        }
+        Focus {
+            watched_types,
+            ignored_types: names(&self.ignored_types),
+            ignored_nodes: nodes(&self.ignored_nodes),
+            highlighted_nodes: nodes(&self.highlighted_nodes),
+            ..Focus::default()
+        }
+    }
+
+    /// Returns the parts that the step's `mask` lines name and that only the diagram shows, each with its line number.
+    pub(crate) fn named_masks(&self) -> impl Iterator<Item = (usize, &str)> {
+        let words = self.masked.iter().map(|(line, word)| (*line, word.as_str()));
+        words.filter(|(_, word)| !is_node(word) && ![NO_MASK, ANSWERS, parts::VERDICTS].contains(word))
+    }
+
+    /// Returns the parts that the step's question hides.
+    pub(super) fn masked_parts(&self, variant: &dyn Variant) -> Vec<String> {
+        let words = self.masked.iter().map(|(_, word)| word);
+        let mut masked: Vec<String> = words.filter(|word| !is_node(word)).cloned().collect();
+        // Lessons from before there were parts rely on this.
+        if (masked.is_empty() && !self.has_beats) || masked.iter().any(|part| part == ANSWERS) {
+            masked.extend(variant.answer_parts());
+        }
+        masked.retain(|part| part != NO_MASK && part != ANSWERS);
+        masked
+    }
+}
+
+/// Rejects the first word that is neither a node nor `known`, with an error that says `text`.
+fn check(words: &[Word], known: &[&str], text: LocalizedText, session: &Session) -> Result<(), LessonError> {
+    let Some((line, word)) = words.iter().find(|(_, word)| !is_node(word) && !known.contains(&word.as_str()))
+    else {
+        return Ok(());
+    };
+    let names = session.authors_names();
+    at_line(*line, Err(NameError::unknown(text, word, &[&names.all()[..], known].concat())))
+}
+
+fn at_line(line: usize, result: Result<(), NameError>) -> Result<(), LessonError> {
+    result.map_err(|error| LessonError::new(line, LessonErrorKind::Name(error)))
+}
+
+/// Rejects the first id of a node that none of the runs can have.
+fn check_nodes(words: &[Word], runs: &[Session]) -> Result<(), LessonError> {
+    for (line, word) in words {
+        if word.parse().is_ok_and(|node| runs.iter().all(|run| run.check_node(node).is_err())) {
+            return at_line(*line, Err(NameError::no_node(word)));
+        }
+    }
+    Ok(())
+}
+
+/// Rejects the first node or part under `hide` that none of the lesson's runs has.
+pub(crate) fn check_hidden(hidden: &[Word], runs: &[Session]) -> Result<(), LessonError> {
+    let mut parts = Vec::new();
+    for session in runs {
+        for part in session.variant().parts() {
+            if !parts.contains(&part) {
+                parts.push(part);
+            }
+        }
+    }
+    check_nodes(hidden, runs)?;
+    check(hidden, &parts, strings::LESSON_UNKNOWN_PART, &runs[0])
+}
+
+impl LessonStep {
+    /// Rejects the first node, part, message type or placeholder that the step's run does not have.
+    pub(crate) fn check_names(&self, session: &Session) -> Result<(), LessonError> {
+        let parts = session.variant().parts();
+        let types: Vec<&'static str> = session.lab().kinds.iter().map(|kind| kind.name).collect();
+        // The message types of a user's program are not known in advance.
+        let has_known_types = !session.traits().is_untested;
+        let maskable = [&parts[..], &[parts::VERDICTS, parts::COUNTS, ANSWERS, NO_MASK]].concat();
+        let focusable = [&parts[..], &types].concat();
+        check(&self.masked, &maskable, strings::LESSON_UNKNOWN_PART, session)?;
+        let names = session.authors_names();
+        for (line, word) in self.ignored_types.iter().filter(|(_, word)| names.resembles(word)) {
+            at_line(
+                *line,
+                session.check_message_type(word).map_err(|_| NameError::unknown_node(word, &names)),
+            )?;
+        }
+        for (line, name) in self.watched_types.iter().chain(&self.ignored_types) {
+            at_line(*line, session.check_message_type(name))?;
+        }
+        for (line, query) in &self.queries {
+            match query {
+                Ok(query) => at_line(*line, session.check_query(query))?,
+                Err(text) => at_line(*line, check_literal(text, session))?,
+            }
+        }
+        let runs = std::slice::from_ref(session);
+        for words in [&self.masked, &self.ignored_nodes, &self.highlighted_nodes] {
+            check_nodes(words, runs)?;
+        }
+        let of_question = self.question.iter().map(|question| &question.spotlight);
+        for spotlight in self.beats.iter().map(|beat| &beat.spotlight).chain(of_question) {
+            if has_known_types {
+                check(&spotlight.lit, &focusable, strings::LESSON_UNKNOWN_FOCUS, session)?;
+            }
+            check_nodes(&spotlight.lit, runs)?;
+            let Some((anchor, _)) = &spotlight.note else { continue };
+            check_nodes(anchor, runs)?;
+            check(anchor, &parts, strings::LESSON_UNKNOWN_PART, session)?;
+            let node_count = anchor.iter().filter(|(_, word)| is_node(word)).count();
+            if node_count > 1 || anchor.len() - node_count > 1 {
+                return Err(LessonError::new(anchor[0].0, LessonErrorKind::Syntax(NOTE_SYNTAX)));
+            }
+        }
+        Ok(())
+    }
+}
