@@ -32,6 +32,18 @@ impl Member {
     pub(super) fn new(id: u64, name: Option<String>) -> Self {
         Self { id, name: name.unwrap_or_else(|| format!("P{id}")), starts: false, is_down: false }
     }
+
+    /// Applies a tap: a running node becomes a starter, a starter goes down, and a node that is down runs again.
+    fn cycle_role(&mut self) {
+        if self.starts {
+            self.starts = false;
+            self.is_down = true;
+        } else if self.is_down {
+            self.is_down = false;
+        } else {
+            self.starts = true;
+        }
+    }
 }
 
 /// An election, without its answers.
@@ -42,7 +54,7 @@ pub(super) struct Case {
     pub(super) members: Vec<Member>,
     /// The lists of starters and of crashed nodes as they were typed, by key. Each edit reads them again.
     pub(super) typed: VecMap<&'static str, String>,
-    /// The first of those that no longer suits the ids, and why.
+    /// The key of the first typed list that no longer suits the ids, and why.
     pub(super) mistake: Option<(&'static str, Text)>,
 }
 
@@ -60,11 +72,14 @@ impl Case {
     fn find(&self, word: &str) -> Result<usize, Text> {
         let is_meant = |it: &Member| it.name.eq_ignore_ascii_case(word) || word.parse() == Ok(it.id);
         let found = self.members.iter().position(is_meant);
-        // As in `P1=5, P2=1`.
+        // In `P1=5, P2=1`, the word `1` could mean the node named P1, or the node whose id is 1.
         let numbered =
             self.members.iter().position(|it| it.name.trim_start_matches(char::is_alphabetic) == word);
-        if let Some((one, other)) = found.zip(numbered).filter(|(one, other)| one != other) {
-            let (one, other) = (&self.members[one].name, &self.members[other].name);
+        if let (Some(found), Some(numbered)) = (found, numbered)
+            && found != numbered
+        {
+            let one = &self.members[found].name;
+            let other = &self.members[numbered].name;
             return Err(text!(strings::NAME_OR_ID, word, one, other));
         }
         found.ok_or_else(|| text!(strings::UNKNOWN_NODE, word = excerpt(word), names = self.names(|_| true)))
@@ -72,16 +87,14 @@ impl Case {
 
     /// Returns the indexes of the nodes that a text lists. Among starters, `all` omits those that are down.
     fn find_all(&self, text: &str, are_starters: bool) -> Result<Vec<usize>, Text> {
-        let says = |word: LocalizedText| is_among(text.trim(), word);
-        if says(strings::EVERYONE) {
-            return Ok((0..self.members.len())
-                .filter(|&it| !(are_starters && self.members[it].is_down))
-                .collect());
+        if is_among(text.trim(), strings::EVERYONE) {
+            let is_included = |index: &usize| !are_starters || !self.members[*index].is_down;
+            return Ok((0..self.members.len()).filter(is_included).collect());
+        }
+        if is_among(text.trim(), strings::NOBODY) {
+            return Ok(Vec::new());
         }
         let mut found = Vec::new();
-        if says(strings::NOBODY) {
-            return Ok(found);
-        }
         for word in ids_in(text)?.iter().filter(|word| !Token::Word(word).is_noun()) {
             if let Some(range) = read_range(word) {
                 for id in range {
@@ -94,17 +107,19 @@ impl Case {
         Ok(found)
     }
 
-    /// Replaces the nodes. Those that keep their ids also keep their parts, but a crash lasts only through an edit of one id: another
-    /// list is another question, in which the example's crash would go unnoticed.
+    /// Replaces the nodes. Those that keep their ids also keep their roles.
+    ///
+    /// A node stays down only if at most one id changes. A user who replaces `1 2 3 4 5` with `3 5 8 9` is entering
+    /// another exercise, and could overlook that the example had crashed node 5.
     fn read_members(&mut self, text: &str) -> Result<(), Text> {
         let mut members: Vec<Member> =
-            read_nodes(text)?.into_iter().map(|(id, name)| Member::new(id, name)).collect();
-        let is_kept = |member: &&Member| self.members.iter().any(|old| old.id == member.id);
-        let is_edit = members.iter().filter(is_kept).count() + 1 >= members.len().max(self.members.len());
+            read_nodes(text)?.into_iter().map(|node| Member::new(node.id, node.name)).collect();
+        let kept_count = members.iter().filter(|new| self.members.iter().any(|old| old.id == new.id)).count();
+        let is_small_edit = kept_count + 1 >= members.len().max(self.members.len());
         for member in &mut members {
             if let Some(old) = self.members.iter().find(|old| old.id == member.id) {
                 member.starts = old.starts;
-                member.is_down = old.is_down && is_edit;
+                member.is_down = old.is_down && is_small_edit;
             }
         }
         self.members = members;
@@ -113,18 +128,35 @@ impl Case {
 
     /// Checks that the ids and the names tell the nodes apart.
     pub(super) fn check(&self) -> Result<(), Text> {
-        check_ids(&Vec::from_iter(self.members.iter().map(|it| it.id)))?;
-        let repeated = self.members.iter().enumerate().find(|(index, it)| self.find(&it.name) != Ok(*index));
-        repeated.map_or(Ok(()), |(_, it)| Err(text!(strings::REPEATED_NAME, name = it.name)))
+        let ids: Vec<u64> = self.members.iter().map(|it| it.id).collect();
+        check_ids(&ids)?;
+        for (index, member) in self.members.iter().enumerate() {
+            if self.find(&member.name) != Ok(index) {
+                return Err(text!(strings::REPEATED_NAME, name = member.name));
+            }
+        }
+        Ok(())
     }
 
-    /// Gives the nodes the parts that a typed list states.
+    /// Applies the typed lists, up to the first that no longer suits the ids. Returns that list's key, and why.
+    fn read_lists(&mut self) -> Result<(), (&'static str, Text)> {
+        // The crashes come first, because `all` among the starters omits the nodes that are down.
+        for list in [key::DOWN, key::STARTERS] {
+            self.read_list(list).map_err(|reason| (list, reason))?;
+        }
+        Ok(())
+    }
+
+    /// Gives the nodes the roles that a typed list states.
     fn read_list(&mut self, list: &'static str) -> Result<(), Text> {
         let Some(text) = self.typed.get(&list) else { return Ok(()) };
         let listed = self.find_all(text, list == key::STARTERS)?;
         for (index, member) in self.members.iter_mut().enumerate() {
-            let part = if list == key::DOWN { &mut member.is_down } else { &mut member.starts };
-            *part = listed.contains(&index);
+            if list == key::DOWN {
+                member.is_down = listed.contains(&index);
+            } else {
+                member.starts = listed.contains(&index);
+            }
         }
         Ok(())
     }
@@ -133,14 +165,14 @@ impl Case {
     pub(super) fn edited(mut self, edit: &Edit) -> Result<Self, Text> {
         match edit.key {
             key::IDS => self.read_members(&edit.text)?,
-            key::ALGORITHM if ["ring", "bully"].contains(&edit.text.as_str()) => {
-                self.is_ring = edit.text == "ring";
-            }
-            key::ALGORITHM => return Err(text!(strings::ONLY_CLASSIC)),
+            key::ALGORITHM => match edit.text.as_str() {
+                "ring" => self.is_ring = true,
+                "bully" => self.is_ring = false,
+                _ => return Err(text!(strings::ONLY_CLASSIC)),
+            },
             key::NODE => {
                 let index = self.find(&edit.text)?;
-                let member = &mut self.members[index];
-                (member.starts, member.is_down) = (!member.starts && !member.is_down, member.starts);
+                self.members[index].cycle_role();
                 self.typed = VecMap::new();
             }
             list => {
@@ -148,8 +180,7 @@ impl Case {
                 self.typed.insert(list, edit.text.clone());
             }
         }
-        self.mistake =
-            [key::DOWN, key::STARTERS].into_iter().find_map(|list| Some((list, self.read_list(list).err()?)));
+        self.mistake = self.read_lists().err();
         Ok(self)
     }
 }

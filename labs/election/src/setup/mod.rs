@@ -31,12 +31,14 @@ const BULLY: &str = "election:bully;r1;s1;ids=1_2_3_4_5;@0crash.n5;@1000do.n2.el
 const RING: &str = "election:ring;r1;s1;ids=7_2_19_4_11;@1000do.n4.elect";
 
 fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
-    Ok(Box::new(solve(lab, read_case(lab, spec)?)?))
+    let case = read_case(lab, spec)?;
+    Ok(Box::new(solve(lab, case)?))
 }
 
 /// Reads a run's ids. The nodes that crash at time 0 are down, and those that get the earliest commands start.
 fn read_case(lab: &'static Lab, spec: &RunSpec) -> Result<Case, Text> {
-    let (settings, is_ring) = (resolve(lab, spec)?.settings, spec.variant == "ring");
+    let settings = resolve(lab, spec)?.settings;
+    let is_ring = spec.variant == "ring";
     let ids = given_ids(&settings);
     if ids.is_empty() {
         let default = if is_ring { RING } else { BULLY };
@@ -45,15 +47,16 @@ fn read_case(lab: &'static Lab, spec: &RunSpec) -> Result<Case, Text> {
     if settings.disabled_rules().next().is_some() {
         return Err(text!(strings::ONLY_CLASSIC));
     }
-    let start_us =
-        spec.actions.iter().find(|it| matches!(it.action, Action::Command { .. })).map(|it| it.time.at_us);
+    let first_command = spec.actions.iter().find(|it| matches!(it.action, Action::Command { .. }));
+    let start_us = first_command.map(|it| it.time.at_us);
     let mut members = Vec::new();
     for (node, id) in (1..).map(NodeId::server).zip(ids) {
         let mut member = Member::new(id, name_in(spec, node).filter(|name| is_name(name)));
         for scheduled in spec.actions.iter().filter(|it| it.action.node() == Some(node)) {
+            let at_us = scheduled.time.at_us;
             match scheduled.action {
-                Action::Crash { .. } => member.is_down |= scheduled.time.at_us == 0,
-                Action::Command { .. } => member.starts |= Some(scheduled.time.at_us) == start_us,
+                Action::Crash { .. } if at_us == 0 => member.is_down = true,
+                Action::Command { .. } if Some(at_us) == start_us => member.starts = true,
                 _ => {}
             }
         }
@@ -66,7 +69,8 @@ fn read_case(lab: &'static Lab, spec: &RunSpec) -> Result<Case, Text> {
 
 fn solve(lab: &'static Lab, case: Case) -> Result<ElectionSetup, Text> {
     let (_, spec) = outcome::start(lab, &case)?;
-    Ok(ElectionSetup { lab, outcome: Outcome::of(lab, case.clone())?, case, spec })
+    let outcome = Outcome::of(lab, case.clone())?;
+    Ok(ElectionSetup { lab, case, outcome, spec })
 }
 
 /// A case with its answers.
@@ -80,61 +84,110 @@ struct ElectionSetup {
 
 impl ElectionSetup {
     fn answer(&self) -> Text {
-        let Some(Member { name, .. }) = &self.outcome.winner else { return text!(strings::NOBODY_STARTS) };
-        let (total, down) = (self.outcome.sent.len(), self.case.names(|it| it.is_down));
-        let answer = match total {
-            0 => text!(strings::WINS_ALONE, name),
-            _ => text!(strings::ANSWER, name, total, counts = self.outcome.counts(&|_| true)),
+        let Some(winner) = &self.outcome.winner else { return text!(strings::NOBODY_STARTS) };
+        let starters = self.case.names(|it| it.starts);
+        let down = self.case.names(|it| it.is_down);
+        let running_count = self.case.members.len() - down.len();
+
+        // Each of the following templates quotes the answer so far, and adds to it.
+        let mut answer = self.winner_and_messages(winner);
+        answer = if starters.len() == running_count {
+            text!(strings::ALL_START, answer)
+        } else {
+            text!(strings::STARTED_BY, answer, starters)
         };
-        let told = || self.outcome.sent.iter().filter(|it| it.kind == "COORDINATOR").map(|it| it.to.id);
-        let answer = match told().count() - VecSet::from_iter(told()).len() {
+        if self.case.is_ring {
+            // Some textbooks teach a ring algorithm that discards no message: each starter's two messages visit
+            // every running node.
+            let count = starters.len() * running_count;
+            answer = text!(strings::OTHER_RING, answer, count, total = 2 * count);
+        }
+        if !down.is_empty() {
+            let template = if self.case.is_ring { strings::IF_SKIPPED } else { strings::WHILE_DOWN };
+            answer = text!(template, answer, down);
+        }
+        answer
+    }
+
+    /// Says who wins, and with how many messages.
+    fn winner_and_messages(&self, winner: &Member) -> Text {
+        let total = self.outcome.sent.len();
+        if total == 0 {
+            return text!(strings::WINS_ALONE, name = winner.name);
+        }
+        let counts = self.outcome.counts(&|_| true);
+        let answer = text!(strings::ANSWER, name = winner.name, total, counts);
+        match self.outcome.repeated_announcements() {
             0 => answer,
             count => text!(strings::REPEATS, answer, count, total = total - count),
-        };
-        let answer = match self.case.names(|it| it.starts) {
-            starters if starters.len() + down.len() == self.case.members.len() => {
-                text!(strings::ALL_START, answer)
-            }
-            starters => text!(strings::STARTED_BY, answer, starters),
-        };
-        let answer = match self.case.is_ring {
-            true => {
-                // That algorithm discards nothing: each starter's two messages visit every running node.
-                let (starters, nodes) =
-                    (self.case.names(|it| it.starts).len(), self.case.members.len() - down.len());
-                text!(strings::OTHER_RING, answer, count = starters * nodes, total = 2 * starters * nodes)
-            }
-            false => answer,
-        };
-        match self.case.is_ring {
-            _ if down.is_empty() => answer,
-            true => text!(strings::IF_SKIPPED, answer, down),
-            false => text!(strings::WHILE_DOWN, answer, down),
         }
     }
 
     /// Gives the election's duration, and the messages that textbooks count differently.
     fn captions(&self) -> Vec<Text> {
-        let Outcome { winner: Some(_), delays, has_timeout, .. } = &self.outcome else {
+        if self.outcome.winner.is_none() {
             return Vec::new();
-        };
-        let duration = match has_timeout {
-            _ if self.case.is_ring => strings::RING_DURATION,
-            true => strings::DURATION_WITH_TIMEOUT,
-            false => strings::DURATION,
-        };
-        let mut remarks = vec![text!(duration, delays)];
-        let counts = self.outcome.counts(&|it| it.to.is_down);
-        remarks.extend((!counts.is_empty()).then(|| text!(strings::TO_DOWN, counts)));
-        let running = self.case.members.iter().filter(|it| self.case.is_ring && !it.is_down);
-        let mut lists = Vec::new();
-        for (index, starter) in running.clone().enumerate().filter(|(_, it)| it.starts) {
-            let ids =
-                running.clone().skip(index).chain(running.clone().take(index)).map(|it| it.id.to_string());
-            lists.push(text!(strings::COLLECTED, name = starter.name, ids = Vec::from_iter(ids).join(", ")));
         }
-        remarks.extend((!lists.is_empty()).then(|| text!(strings::COLLECTS, lists)));
-        remarks
+        let duration = if self.case.is_ring {
+            strings::RING_DURATION
+        } else if self.outcome.has_timeout {
+            strings::DURATION_WITH_TIMEOUT
+        } else {
+            strings::DURATION
+        };
+        let mut captions = vec![text!(duration, delays = self.outcome.delays)];
+        let counts = self.outcome.counts(&|it| it.to.is_down);
+        if !counts.is_empty() {
+            captions.push(text!(strings::TO_DOWN, counts));
+        }
+        if self.case.is_ring {
+            let lists = self.collected_ids();
+            if !lists.is_empty() {
+                captions.push(text!(strings::COLLECTS, lists));
+            }
+        }
+        captions
+    }
+
+    /// Lists, for each starter, the ids that its message would collect on one trip around the ring.
+    fn collected_ids(&self) -> Vec<Text> {
+        let running: Vec<&Member> = self.case.members.iter().filter(|it| !it.is_down).collect();
+        let mut lists = Vec::new();
+        for (index, member) in running.iter().enumerate() {
+            if member.starts {
+                let visited = running[index..].iter().chain(&running[..index]);
+                let ids: Vec<String> = visited.map(|it| it.id.to_string()).collect();
+                lists.push(text!(strings::COLLECTED, name = member.name, ids = ids.join(", ")));
+            }
+        }
+        lists
+    }
+
+    fn ids_field(&self) -> Field {
+        let members = &self.case.members;
+        let label = if self.case.is_ring { strings::RING_IDS } else { strings::IDS };
+        let readings = members.iter().map(|it| text!(strings::READ_ID, name = it.name, id = it.id)).collect();
+        Field::line(key::IDS, label.to_text(), write_nodes(members), strings::IDS_HELP, listed(readings))
+    }
+
+    fn algorithm_field(&self) -> Field {
+        let options =
+            vec![("bully".to_owned(), text!(strings::BULLY)), ("ring".to_owned(), text!(strings::RING))];
+        Field::menu(key::ALGORITHM, text!(strings::ALGORITHM), self.case.variant().to_owned(), options)
+    }
+
+    /// Returns the field that lists the starters, or the nodes that are down. It keeps the text as it was typed.
+    fn list_field(
+        &self,
+        key: &'static str,
+        label: LocalizedText,
+        reading: LocalizedText,
+        is_listed: fn(&Member) -> bool,
+    ) -> Field {
+        let names = self.case.names(is_listed);
+        let value = self.case.typed.get(&key).cloned().unwrap_or_else(|| names.join(" "));
+        let reading = if names.is_empty() { Text::default() } else { text!(reading, names) };
+        Field::line(key, label.to_text(), value, strings::NODES_HELP, reading)
     }
 }
 
@@ -148,25 +201,14 @@ impl Setup for ElectionSetup {
     }
 
     fn panel(&self) -> Panel {
-        let case = &self.case;
-        let list = |key: &'static str, label: LocalizedText, reading: LocalizedText, names: Vec<String>| {
-            let value = case.typed.get(&key).cloned().unwrap_or_else(|| names.join(" "));
-            let reading = if names.is_empty() { Text::default() } else { text!(reading, names) };
-            Field::line(key, label.to_text(), value, strings::NODES_HELP, reading)
-        };
-        let algorithms =
-            vec![("bully".to_owned(), text!(strings::BULLY)), ("ring".to_owned(), text!(strings::RING))];
-        let ids_label = if case.is_ring { strings::RING_IDS } else { strings::IDS };
-        let nodes: Vec<(u64, &str)> = case.members.iter().map(|it| (it.id, it.name.as_str())).collect();
-        let ids = listed(nodes.iter().map(|(id, name)| text!(strings::READ_ID, name, id)).collect());
         Panel {
             answer: self.answer(),
             play: self.outcome.winner.as_ref().map(|_| (text!(strings::RUN), self.outcome.spec.clone())),
             fields: vec![
-                Field::line(key::IDS, ids_label.to_text(), write_nodes(&nodes), strings::IDS_HELP, ids),
-                Field::menu(key::ALGORITHM, text!(strings::ALGORITHM), case.variant().to_owned(), algorithms),
-                list(key::STARTERS, strings::STARTERS, strings::READ_STARTERS, case.names(|it| it.starts)),
-                list(key::DOWN, strings::DOWN, strings::READ_DOWN, case.names(|it| it.is_down)),
+                self.ids_field(),
+                self.algorithm_field(),
+                self.list_field(key::STARTERS, strings::STARTERS, strings::READ_STARTERS, |it| it.starts),
+                self.list_field(key::DOWN, strings::DOWN, strings::READ_DOWN, |it| it.is_down),
             ],
             hint: text!(strings::HINT),
         }
@@ -190,6 +232,7 @@ impl Setup for ElectionSetup {
     }
 
     fn edit(&self, edit: &Edit) -> SetupResult {
-        Ok(Box::new(solve(self.lab, self.case.clone().edited(edit)?)?))
+        let case = self.case.clone().edited(edit)?;
+        Ok(Box::new(solve(self.lab, case)?))
     }
 }

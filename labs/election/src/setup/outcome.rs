@@ -48,7 +48,8 @@ pub(super) struct Outcome {
 
 /// Boots the nodes, crashes those that are down, and starts the election. Also returns the spec of that run.
 pub(super) fn start(lab: &'static Lab, case: &Case) -> Result<(Simulation<Election>, RunSpec), Rejection> {
-    let ids = number_lists::encode(&Vec::from_iter(case.members.iter().map(|it| vec![it.id])));
+    let id_lists: Vec<Vec<u64>> = case.members.iter().map(|it| vec![it.id]).collect();
+    let ids = number_lists::encode(&id_lists);
     let settings = format!("ids={ids};start=idle;latency_us={LATENCY_US}-{LATENCY_US};disk_us=0-0");
     let mut simulation = Simulation::boot(lab, &format!("{}:{};r1;s1;{settings}", lab.id, case.variant()))?;
     let nodes = || (1..).map(NodeId::server).zip(&case.members);
@@ -58,19 +59,20 @@ pub(super) fn start(lab: &'static Lab, case: &Case) -> Result<(Simulation<Electi
     simulation.run_for(START_US)?;
     let before = simulation.position();
     // Messages that arrive together keep this order, so the count does not depend on the order of typing.
-    let mut starters = Vec::from_iter(nodes().filter(|(_, it)| it.starts));
+    let mut starters: Vec<(NodeId, &Member)> = nodes().filter(|(_, it)| it.starts).collect();
     sort_by_key(&mut starters, |(_, it)| it.id);
     for (node, _) in starters {
         simulation.act(Action::command(node, "elect"))?;
     }
     let mut spec = simulation.replay(before).spec;
-    set_node_names(&mut spec, &Vec::from_iter(nodes().map(|(node, it)| (node, it.name.clone()))));
+    let names: Vec<(NodeId, String)> = nodes().map(|(node, it)| (node, it.name.clone())).collect();
+    set_node_names(&mut spec, &names);
     Ok((simulation, spec))
 }
 
 impl Outcome {
     pub(super) fn of(lab: &'static Lab, mut case: Case) -> Result<Self, Rejection> {
-        // Chang and Roberts assume that no node fails, so exercises close the ring over those that have.
+        // Chang and Roberts assume that no node fails, so exercises leave crashed nodes out of the ring.
         if case.is_ring && case.members.iter().any(|it| !it.is_down) {
             case.members.retain(|it| !it.is_down);
         }
@@ -78,7 +80,10 @@ impl Outcome {
         let started_step = simulation.position().step;
         simulation.run_for(ELECTION_US)?;
         let member = |node: NodeId| &case.members[usize::from(node.number()) - 1];
-        let (mut winner, mut sent, mut end_us, mut has_timeout) = (None, Vec::new(), START_US, false);
+        let mut winner = None;
+        let mut sent = Vec::new();
+        let mut end_us = START_US;
+        let mut has_timeout = false;
         simulation.steps_since(CursorPosition { step: 0, now_us: 0 }, |_, step| {
             for message in step.sent() {
                 let carried = match *message.body {
@@ -86,8 +91,12 @@ impl Outcome {
                     Message::Election { id, .. } | Message::Elected { id, .. } if case.is_ring => Some(id),
                     _ => None,
                 };
-                let (kind, to) = (faultscope_core::Message::name(message.body), member(message.to).clone());
-                sent.push(Sent { kind, from: member(message.from).id, to, carried });
+                sent.push(Sent {
+                    kind: faultscope_core::Message::name(message.body),
+                    from: member(message.from).id,
+                    to: member(message.to).clone(),
+                    carried,
+                });
             }
             let wins =
                 step.notes().any(|note| matches!(note, Note::Highest { .. } | Note::CameAround { .. }));
@@ -100,16 +109,28 @@ impl Outcome {
                 end_us = step.at_us;
             }
         });
-        let delays = (end_us - START_US - u64::from(has_timeout) * Params::DEFAULT.answer_us) / LATENCY_US;
+        let timeout_us = if has_timeout { Params::DEFAULT.answer_us } else { 0 };
+        let delays = (end_us - START_US - timeout_us) / LATENCY_US;
         Ok(Self { winner, sent, delays, has_timeout, spec, started_step })
     }
 
     /// Counts the messages of each kind that pass a test, as in "9 ELECTION". Omits kinds that have none.
     pub(super) fn counts(&self, is_counted: &dyn Fn(&Sent) -> bool) -> Vec<Text> {
-        let count = |kind: &str| {
+        let mut counts = Vec::new();
+        for kind in KINDS {
             let count = self.sent.iter().filter(|it| it.kind == kind && is_counted(it)).count();
-            (count > 0).then(|| text!(strings::COUNT, count, kind))
-        };
-        KINDS.into_iter().filter_map(count).collect()
+            if count > 0 {
+                counts.push(text!(strings::COUNT, count, kind));
+            }
+        }
+        counts
+    }
+
+    /// Counts the `COORDINATOR` messages to nodes that had already been sent one.
+    pub(super) fn repeated_announcements(&self) -> usize {
+        let receivers: Vec<u64> =
+            self.sent.iter().filter(|it| it.kind == "COORDINATOR").map(|it| it.to.id).collect();
+        let distinct: VecSet<u64> = receivers.iter().copied().collect();
+        receivers.len() - distinct.len()
     }
 }
