@@ -31,33 +31,27 @@ impl SetupRequest {
     }
 
     pub(super) fn next(self, challenge: Challenge) -> Option<Self> {
-        (self == Self::Init && challenge == Challenge::Broadcast).then_some(Self::Topology)
+        match (self, challenge) {
+            (Self::Init, Challenge::Broadcast) => Some(Self::Topology),
+            _ => None,
+        }
     }
 
     /// Returns the request. `init` carries the JSON value that the server has `stored`, if there is one.
     pub(super) fn body(self, params: &Params, id: NodeId, stored: Option<&str>) -> Arc<str> {
-        let (node_ids, msg_id) = (server_names(params), self as u64);
         match self {
-            Self::Init => {
-                let mut body = json!({"type": "init", "node_id": params.name_of(id), "node_ids": node_ids, "msg_id": msg_id});
-                if params.challenge == Challenge::Raft && params.part == RaftPart::Snapshots {
-                    body["snapshot_interval"] = SNAPSHOT_INTERVAL.into();
-                }
-                let body = body.to_string();
-                // Parsing the value would round its large numbers.
-                match stored.zip(body.strip_suffix('}')) {
-                    Some((stored, fields)) => format!(r#"{fields},"stored":{stored}}}"#).into(),
-                    None => body.into(),
-                }
-            }
-            Self::Topology => grid_topology(&node_ids, msg_id).into(),
+            Self::Init => init_body(params, id, stored).into(),
+            Self::Topology => grid_topology(&server_names(params), self as u64).into(),
         }
     }
 
     /// Returns whether a message to the setup client reports success, or `None` if it is no reply to this request.
     pub(super) fn has_succeeded(self, body: &str) -> Option<bool> {
         let reply: Value = serde_json::from_str(body).ok()?;
-        (reply["in_reply_to"] == self as u64).then(|| reply["type"] == format!("{}_ok", self.kind()))
+        if reply["in_reply_to"] != self as u64 {
+            return None;
+        }
+        Some(reply["type"] == format!("{}_ok", self.kind()))
     }
 }
 
@@ -77,7 +71,7 @@ pub(super) struct Setup {
 impl Setup {
     /// Returns whether the program gets a message at once, because it may be waiting for it.
     pub(super) const fn admits(&self, from: NodeId, message: &Message) -> bool {
-        !from.is_client() && (self.needs_peers || self.has_sent && message.is_reply)
+        !from.is_client() && (self.needs_peers || (self.has_sent && message.is_reply))
     }
 }
 
@@ -85,16 +79,39 @@ pub(super) fn server_names(params: &Params) -> Vec<String> {
     params.server_ids().map(|id| params.name_of(id)).collect()
 }
 
+/// Returns the `init` request for server `id`.
+fn init_body(params: &Params, id: NodeId, stored: Option<&str>) -> String {
+    let mut body = json!({
+        "type": "init",
+        "node_id": params.name_of(id),
+        "node_ids": server_names(params),
+        "msg_id": SetupRequest::Init as u64,
+    });
+    if params.challenge == Challenge::Raft && params.part == RaftPart::Snapshots {
+        body["snapshot_interval"] = SNAPSHOT_INTERVAL.into();
+    }
+    let body = body.to_string();
+    // The stored value is inserted as text, because parsing it would round its large numbers.
+    if let Some(stored) = stored
+        && let Some(fields) = body.strip_suffix('}')
+    {
+        return format!(r#"{fields},"stored":{stored}}}"#);
+    }
+    body
+}
+
 /// Returns the `topology` request for a square grid, which is Maelstrom's default.
 pub(super) fn grid_topology(node_ids: &[String], msg_id: u64) -> String {
     let side = (1..).find(|side| side * side >= node_ids.len()).unwrap_or(1);
     let distance =
         |one: usize, other: usize| (one / side).abs_diff(other / side) + (one % side).abs_diff(other % side);
-    let neighbors = |index| {
-        let adjacent = node_ids.iter().enumerate().filter(move |(other, _)| distance(index, *other) == 1);
-        adjacent.map(|(_, id)| id.as_str()).collect()
-    };
-    let topology: Map<_, _> =
-        node_ids.iter().enumerate().map(|(index, id)| (id.clone(), neighbors(index))).collect();
+    let mut topology = Map::new();
+    for (index, id) in node_ids.iter().enumerate() {
+        let neighbors: Value = (0..node_ids.len())
+            .filter(|&other| distance(index, other) == 1)
+            .map(|other| node_ids[other].as_str())
+            .collect();
+        topology.insert(id.clone(), neighbors);
+    }
     json!({ "type": "topology", "topology": topology, "msg_id": msg_id }).to_string()
 }
