@@ -22,7 +22,7 @@ use crate::{Rejection, Text, strings, text};
 /// The start of a setup's URL fragment. A run spec, a lab's id or `LAB/EDITOR` follows.
 pub const LINK_PREFIX: &str = "setup:";
 
-/// The key of the edit of a [`Target`] that can also be [dragged](Setup::drag).
+/// The [key](Edit::key) that marks a [`Target`] as one that can be [dragged](Setup::drag) as well as tapped.
 pub const DRAGGABLE: &str = "draggable";
 
 /// A setup, or a sentence that says what is wrong, where, and what to do.
@@ -72,7 +72,7 @@ pub trait Setup {
         &[]
     }
 
-    /// Returns the sentences that stand beside the answer. They must name each typed value on which it does not depend.
+    /// Returns the sentences shown beside the answer. If the answer ignores a value that was typed, they must say so.
     fn remarks(&self) -> Vec<Text> {
         Vec::new()
     }
@@ -146,7 +146,7 @@ pub struct Edit {
     pub text: String,
 }
 
-/// What stands beside a setup's picture.
+/// The answer and the controls, which are shown beside a setup's picture.
 #[derive(Clone, Debug)]
 pub struct Panel {
     /// The answer, in one or two sentences.
@@ -218,7 +218,8 @@ impl Field {
     }
 }
 
-/// Writes the items of a [reading](Notation::reading) as a list. A long one has only its ends, and its length.
+/// Writes the items of a [reading](Notation::reading) as a list. A long list is shortened to its first two items,
+/// its last item and its length.
 pub fn listed(items: Vec<Text>) -> Text {
     const MAX_ITEMS: usize = 12;
     match &items[..] {

@@ -84,15 +84,19 @@ impl Token<'_> {
 /// Splits a phrase into tokens, without any brackets around all of it. Chinese has no spaces, so its words end at any of the
 /// `keywords` or nouns. The bars of a table, and a degree sign, count as spaces.
 pub fn tokens<'a>(phrase: &'a str, keywords: &[LocalizedText]) -> Vec<Token<'a>> {
-    let lists = keywords.iter().chain([&strings::SERVER_NOUNS]);
-    let chinese: Vec<&str> =
-        lists.flat_map(|list| words(list.get(Lang::Zh))).filter(|it| !it.is_ascii()).collect();
-    let is_blank = |ch: char| ch.is_whitespace() || "|°".contains(ch);
+    let chinese_keywords: Vec<&str> = keywords
+        .iter()
+        .chain([&strings::SERVER_NOUNS])
+        .flat_map(|list| words(list.get(Lang::Zh)))
+        .filter(|word| !word.is_ascii())
+        .collect();
+    let is_blank = |ch: char| ch.is_whitespace() || matches!(ch, '|' | '°');
     let mut found = Vec::new();
     let mut rest = phrase.trim_start_matches(is_blank);
     while let Some(first) = rest.chars().next() {
-        let follows_term = phrase[..phrase.len() - rest.len()].ends_with(char::is_alphanumeric);
-        let (token, len) = first_token(rest, first, follows_term, &chinese);
+        let consumed = &phrase[..phrase.len() - rest.len()];
+        let follows_term = consumed.ends_with(char::is_alphanumeric);
+        let (token, len) = first_token(rest, first, follows_term, &chinese_keywords);
         found.push(token);
         rest = rest[len..].trim_start_matches(is_blank);
     }
@@ -102,7 +106,10 @@ pub fn tokens<'a>(phrase: &'a str, keywords: &[LocalizedText]) -> Vec<Token<'a>>
     }
 }
 
-/// Returns the token at the start of `text`, and its length in bytes.
+/// Returns the token at the start of `text`, whose first character is `first`, and its length in bytes.
+///
+/// `follows_term` says whether a letter or digit directly precedes `text`. It tells the dash of `3-7` from the minus
+/// sign of `3 -7`.
 fn first_token<'a>(text: &'a str, first: char, follows_term: bool, keywords: &[&str]) -> (Token<'a>, usize) {
     let after = &text[first.len_utf8()..];
     let starts_with_digit = after.starts_with(|ch: char| ch.is_ascii_digit());
@@ -113,12 +120,14 @@ fn first_token<'a>(text: &'a str, first: char, follows_term: bool, keywords: &[&
         let len = word_len(text, keywords);
         return (Token::Word(&text[..len]), len);
     }
-    if first.is_ascii_digit() || ("-−".contains(first) && starts_with_digit && !follows_term) {
-        let is_part = |ch: char| ch.is_ascii_alphanumeric() || ".^µμ".contains(ch);
+    let is_minus_sign = matches!(first, '-' | '−') && starts_with_digit && !follows_term;
+    if first.is_ascii_digit() || is_minus_sign {
+        // The micro sign and the Greek letter mu look alike, and either may be typed in `5µs`.
+        let is_part = |ch: char| ch.is_ascii_alphanumeric() || matches!(ch, '.' | '^' | '\u{b5}' | '\u{3bc}');
         let len = text.len() - after.trim_start_matches(is_part).len();
         return (Token::Number(&text[..len]), len);
     }
-    // As in `Server #2`.
+    // The `#` of `Server #2` is skipped.
     if first == '#' && starts_with_digit {
         let (token, len) = first_token(after, char::from(after.as_bytes()[0]), false, keywords);
         return (token, len + 1);
@@ -141,41 +150,57 @@ fn first_token<'a>(text: &'a str, first: char, follows_term: bool, keywords: &[&
 
 /// Returns the length in bytes of the word at the start of `text`. A hyphen belongs to `cache-1`, but not to `A-B` or `S1-S3`.
 fn word_len(text: &str, keywords: &[&str]) -> usize {
-    let mut letters = 0;
+    let mut letters_in_a_row = 0;
     for (at, ch) in text.char_indices() {
-        let continues = text[at + ch.len_utf8()..].starts_with(char::is_alphanumeric);
-        let is_part = ch.is_alphanumeric()
-            || "_'".contains(ch)
-            || (continues && (ch == '#' || ch == '-' && letters >= 2));
-        if !is_part || (at > 0 && keywords.iter().any(|it| text[at..].starts_with(it))) {
+        let precedes_alphanumeric = text[at + ch.len_utf8()..].starts_with(char::is_alphanumeric);
+        let is_part = match ch {
+            '_' | '\'' => true,
+            '#' => precedes_alphanumeric,
+            '-' => precedes_alphanumeric && letters_in_a_row >= 2,
+            _ => ch.is_alphanumeric(),
+        };
+        let starts_keyword = at > 0 && keywords.iter().any(|keyword| text[at..].starts_with(keyword));
+        if !is_part || starts_keyword {
             return at;
         }
-        letters = if ch.is_alphabetic() { letters + 1 } else { 0 };
+        letters_in_a_row = if ch.is_alphabetic() { letters_in_a_row + 1 } else { 0 };
     }
     text.len()
 }
 
 /// Removes a heading such as `Nodes:` or `server IDs =` from the start of a list.
 pub fn without_heading(text: &str) -> &str {
-    let is_heading = |heading: &str| {
-        let found = tokens(heading, &[strings::LIST_HEADINGS]);
-        let is_chinese = !heading.is_ascii();
-        matches!(&found[..], [nouns @ .., last]
-            if nouns.iter().all(|it| it.is_noun()) && (last.is(strings::LIST_HEADINGS) || (is_chinese && last.is_noun())))
-    };
     let text = text.trim();
-    let marked = text.split_once([':', '=', '：']).filter(|(heading, _)| is_heading(heading));
-    let unmarked = || text.split_once(char::is_whitespace).filter(|(it, _)| it.is_ascii() && is_heading(it));
-    marked.or_else(unmarked).map_or(text, |(_, list)| list)
+    if let Some((heading, list)) = text.split_once([':', '=', '：'])
+        && is_heading(heading)
+    {
+        return list;
+    }
+    // An English heading needs no colon, as in `peers 1, 2`. A Chinese one does, because `节点 1` names a single node.
+    if let Some((heading, list)) = text.split_once(char::is_whitespace)
+        && heading.is_ascii()
+        && is_heading(heading)
+    {
+        return list;
+    }
+    text
+}
+
+/// Returns whether `text` is a heading such as `Nodes` or `server IDs`.
+fn is_heading(text: &str) -> bool {
+    let found = tokens(text, &[strings::LIST_HEADINGS]);
+    let [nouns @ .., last] = &found[..] else { return false };
+    // Chinese nouns have no plural form, so the word for one node also heads a list.
+    let is_chinese_noun = !text.is_ascii() && last.is_noun();
+    nouns.iter().all(|token| token.is_noun()) && (last.is(strings::LIST_HEADINGS) || is_chinese_noun)
 }
 
 /// Returns whether a name is an ordinary word, unlike `A`, `S1`, `(b)` or `Leader`.
 pub fn is_ordinary_word(name: &str) -> bool {
-    let is_word = |word: &str| {
-        word.chars().filter(|ch| ch.is_alphabetic()).count() > 1
-            && !word.contains(|ch: char| ch.is_ascii_digit())
-    };
-    matches!(tokens(name, &[])[..], [token @ Token::Word(word)] if is_word(word) && !token.is_noun())
+    let [token @ Token::Word(word)] = tokens(name, &[])[..] else { return false };
+    let letter_count = word.chars().filter(|ch| ch.is_alphabetic()).count();
+    let has_digit = word.contains(|ch: char| ch.is_ascii_digit());
+    letter_count > 1 && !has_digit && !token.is_noun()
 }
 
 /// Checks that either all names of a list or none are [ordinary words](is_ordinary_word). A word among names such as `A` and `S1`
@@ -185,9 +210,10 @@ pub fn is_ordinary_word(name: &str) -> bool {
 /// Returns a sentence that quotes the word.
 pub fn check_alike(names: &[&str]) -> Result<(), Text> {
     let word = names.iter().find(|name| is_ordinary_word(name));
-    match word.zip(names.iter().find(|name| !is_ordinary_word(name))) {
-        Some((word, other)) => Err(unlike_names(word, other)),
-        None => Ok(()),
+    let other = names.iter().find(|name| !is_ordinary_word(name));
+    match (word, other) {
+        (Some(word), Some(other)) => Err(unlike_names(word, other)),
+        _ => Ok(()),
     }
 }
 
