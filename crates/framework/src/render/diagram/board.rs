@@ -17,14 +17,17 @@ use faultscope_lab::diagram::Diagram;
 use faultscope_lab::interaction::Hotspot;
 use faultscope_scene::{HitTarget, Layer, Point, Rect, Shape, Style};
 
-use self::layout::{Fits, Layout, Spot};
+use self::cards::Stack;
+use self::layout::{Card, Fits, Layout, Spot};
 use self::space::Space;
 use super::motion::dropped_marker;
 use crate::run::focus::Focus;
 
-/// The number of timers above which each node shows only one clock, in a narrow and in a wide diagram. The selected node
-/// shows one of each kind.
-const MAX_TIMERS: [usize; 2] = [3, 5];
+/// The number of timers above which each node of a narrow diagram shows only one clock. The selected node shows one of
+/// each kind.
+const MAX_NARROW_TIMERS: usize = 3;
+/// The same for a wide diagram.
+const MAX_WIDE_TIMERS: usize = 5;
 
 /// What a diagram offers while the user schedules the run step by step.
 ///
@@ -48,12 +51,44 @@ pub struct Board {
 /// Where the cards were drawn.
 #[derive(Debug, Default)]
 struct Places {
-    /// The viewport and the run's fingerprint in the latest frame.
-    frame: (Rect, u64),
+    /// The viewport of the latest frame.
+    view: Rect,
+    /// The run's fingerprint in the latest frame.
+    fingerprint: u64,
+    /// The places in the latest frame.
     latest: Vec<Spot>,
-    /// Those of the previous position, for the messages that still wait.
+    /// The places before the latest move, for the messages that still wait.
     earlier: Vec<Spot>,
     fits: Fits,
+}
+
+impl Places {
+    /// Starts a frame. After a move, the latest places become the earlier ones. After a resize, all are forgotten.
+    fn start_frame(&mut self, view: Rect, fingerprint: u64, stacks: &[Stack<'_>]) {
+        if self.view == view && self.fingerprint == fingerprint {
+            return;
+        }
+        self.earlier = std::mem::take(&mut self.latest);
+        if self.view == view {
+            self.earlier.retain(|spot| stacks.iter().any(|stack| stack.has(Some(spot.message))));
+        } else {
+            self.earlier.clear();
+        }
+        self.view = view;
+        self.fingerprint = fingerprint;
+        self.fits = Fits::default();
+    }
+
+    /// Records where `layout` has the card of each message.
+    fn record(&mut self, layout: &Layout<'_>) {
+        self.latest.clear();
+        for &Card { bounds, stack, form } in &layout.cards {
+            let center = bounds.center();
+            let arrow = layout.arrows.iter().find(|(_, other)| other.link() == stack.link());
+            let bend = arrow.map_or(0.0, |(arrow, _)| arrow.bend);
+            self.latest.extend(stack.ids.iter().map(|&message| Spot { message, center, form, bend }));
+        }
+    }
 }
 
 /// A button beside a node.
@@ -104,33 +139,29 @@ fn draw(board: &Board, diagram: &mut Diagram<'_>, variant: &dyn Variant, focus: 
     let mut space = Space::new(diagram, &focus.hidden_nodes);
     let later = draw_timers(board, diagram, &mut space, focus);
     let stacks = cards::stacks(board, diagram, variant, focus);
-    let (world, view, places) =
-        (diagram.source.world, diagram.scene.viewport(), &mut *board.places.borrow_mut());
-    if places.frame != (view, world.fingerprint()) {
-        places
-            .latest
-            .retain(|it| places.frame.0 == view && stacks.iter().any(|stack| stack.has(Some(it.message))));
-        (places.frame, places.earlier) = ((view, world.fingerprint()), std::mem::take(&mut places.latest));
-        places.fits = Fits::default();
-    }
+    let world = diagram.source.world;
+    let places = &mut *board.places.borrow_mut();
+    places.start_frame(diagram.scene.viewport(), world.fingerprint(), &stacks);
     let layout = Layout::new(diagram, &mut space, &stacks, &places.earlier, &mut places.fits);
-    places.latest.clear();
+    places.record(&layout);
     for (arrow, stack) in &layout.arrows {
         arrow.draw(&mut diagram.scene, stack.link(), stack.color());
     }
-    for (bounds, stack, form) in &layout.cards {
-        stack.draw(diagram, *bounds, form);
-        let center = bounds.center();
-        let bend = layout.arrows.iter().find(|it| it.1.link() == stack.link()).map_or(0.0, |it| it.0.bend);
-        places.latest.extend(stack.ids.iter().map(|&message| Spot { message, center, form, bend }));
+    for card in &layout.cards {
+        card.stack.draw(diagram, card.bounds, card.form);
     }
-    layout.envelopes.iter().for_each(|envelope| envelope.draw(diagram));
-    // What a tap or a hint adds comes after the cards, so that it displaces none.
+    for envelope in &layout.envelopes {
+        envelope.draw(diagram);
+    }
+    // Buttons that appear on a tap or a hint are placed after the cards, so that no card moves to make room for them.
     for button in later {
         buttons::draw_anywhere(diagram, &mut space, button);
     }
-    layout.envelopes.iter().for_each(|envelope| envelope.draw_contents(diagram));
-    // If the card of one of these disappears, it must not travel to its recipient.
+    for envelope in &layout.envelopes {
+        envelope.draw_contents(diagram);
+    }
+    // A card also disappears when its message is lost or moves into an envelope. An invisible marker tells `Motion` that
+    // such a message was not delivered, so that its card does not travel to the recipient.
     for message in world.recently_dropped().map(|lost| &lost.message).chain(world.messages_in_flight()) {
         let mut pen = diagram.scene.pen(Layer::Messages, HitTarget::None);
         pen.identify(dropped_marker(HitTarget::Message(message.id)));
@@ -146,15 +177,17 @@ fn draw_timers<'a>(
     space: &mut Space,
     focus: &Focus,
 ) -> Vec<&'a MoveButton> {
-    let is_crowded = board.buttons.iter().filter(|button| button.is_timer).count()
-        > MAX_TIMERS[usize::from(diagram.is_wide())];
+    let max_timers = if diagram.is_wide() { MAX_WIDE_TIMERS } else { MAX_NARROW_TIMERS };
+    let is_crowded = board.buttons.iter().filter(|button| button.is_timer).count() > max_timers;
     let mut later = Vec::new();
-    for (index, button) in
-        board.buttons.iter().enumerate().filter(|(_, it)| !focus.hidden_nodes.contains(&it.node))
-    {
+    for (index, button) in board.buttons.iter().enumerate() {
+        if focus.hidden_nodes.contains(&button.node) {
+            continue;
+        }
         let is_sibling = |other: &&MoveButton| other.is_timer && other.node == button.node;
         let mut earlier = board.buttons[..index].iter().filter(is_sibling);
-        let is_standing = button.is_timer && (!is_crowded || earlier.clone().next().is_none());
+        let is_first_timer = earlier.clone().next().is_none();
+        let is_standing = button.is_timer && (!is_crowded || is_first_timer);
         let is_alone = is_crowded || board.buttons.iter().filter(is_sibling).count() == 1;
         let has_choice =
             is_crowded && board.buttons.iter().filter(is_sibling).any(|it| it.text != button.text);

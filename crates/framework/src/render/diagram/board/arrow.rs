@@ -20,8 +20,10 @@ const PIECES: usize = 12;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Arrow {
     route: Route,
-    /// The fractions of the route at which the arrow starts and ends.
-    extent: (f64, f64),
+    /// The fraction of the route at which the arrow starts.
+    start: f64,
+    /// The fraction of the route at which it ends.
+    end: f64,
     points: [Point; PIECES + 1],
     pub(super) bounds: Rect,
     /// The distance of its middle from that of the direct arrow, in pixels.
@@ -38,11 +40,12 @@ impl Arrow {
                 && ![from, to].contains(&it.id)
                 && !diagram.source.hidden_nodes.contains(&it.id)
         });
-        boxes
-            .all(|it| {
-                (1..40).all(|step| !it.bounds.inflated(-4.0).contains(arrow.route.at(f64::from(step) / 40.0)))
-            })
-            .then_some(arrow)
+        if boxes.any(|it| arrow.enters(it.bounds.inflated(-4.0))) { None } else { Some(arrow) }
+    }
+
+    /// Returns whether any part of the whole route lies in `rect`.
+    fn enters(&self, rect: Rect) -> bool {
+        sample_fractions().any(|fraction| rect.contains(self.route.at(fraction)))
     }
 
     /// Returns the arrow whose middle lies `distance` pixels further to its [side](Self::side).
@@ -53,17 +56,18 @@ impl Arrow {
     fn along(diagram: &Diagram<'_>, route: Route) -> Option<Self> {
         let is_clear =
             |&fraction: &f64| diagram.is_uncovered(Rect::from_center(route.at(fraction), 6.0, 6.0));
-        let mut clear = (1..40).map(|step| f64::from(step) / 40.0).filter(is_clear);
-        let (start, end) = clear.next().zip(clear.next_back())?;
+        let mut clear = sample_fractions().filter(is_clear);
+        let start = clear.next()?;
+        let end = clear.next_back()?;
         let points: [Point; PIECES + 1] =
             std::array::from_fn(|index| route.at(start + (end - start) * index as f64 / PIECES as f64));
         let bounds = points.iter().map(|&at| Rect::from_center(at, 1.0, 1.0)).reduce(Rect::union)?;
-        Some(Self { route, extent: (start, end), points, bounds, bend: 0.0 })
+        Some(Self { route, start, end, points, bounds, bend: 0.0 })
     }
 
     /// Returns the point at a fraction of the whole route.
     pub(super) fn at(&self, fraction: f64) -> Point {
-        self.route.at(fraction.max(self.extent.0).min(self.extent.1))
+        self.route.at(fraction.max(self.start).min(self.end))
     }
 
     /// Returns the unit vector that points away from the opposite arrow.
@@ -84,11 +88,12 @@ impl Arrow {
 
     pub(super) fn draw(&self, scene: &mut Scene, (from, to): (NodeId, NodeId), color: ColorToken) {
         let mut pen = scene.pen(Layer::Links, HitTarget::Link(from.code(), to.code()));
-        self.route.draw(
-            &mut pen,
-            self.extent.0..self.extent.1,
-            Style::stroke(color, 1.6).dashed(1.5, 5.0).rounded(),
-        );
+        self.route.draw(&mut pen, self.start..self.end, Style::stroke(color, 1.6).dashed(1.5, 5.0).rounded());
         pen.arrowhead(self.points[PIECES - 1], self.points[PIECES], HEAD_SIZE, HEAD_SIZE, Style::fill(color));
     }
+}
+
+/// Returns the fractions at which a route is tested for obstacles.
+fn sample_fractions() -> impl DoubleEndedIterator<Item = f64> {
+    (1..40).map(|step| f64::from(step) / 40.0)
 }

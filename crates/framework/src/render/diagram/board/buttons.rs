@@ -11,7 +11,7 @@ const SIZE: f64 = 28.0;
 /// The width that an icon adds to a text, in pixels.
 const ICON_WIDTH: f64 = 16.0;
 
-/// Returns the wish of a button of this width: the outer side of its node, where few messages pass.
+/// Returns the preferred place of a button of this width: the outer side of its node, where few messages pass.
 fn wish(diagram: &Diagram<'_>, node: &NodePlacement, width: f64) -> Wish {
     let body = node.bounds;
     let outwards = body.center() - diagram.middle_of_nodes();
@@ -20,18 +20,20 @@ fn wish(diagram: &Diagram<'_>, node: &NodePlacement, width: f64) -> Wish {
     let mut others = diagram.placements.iter().filter(|other| other.id != node.id);
     let is_beside =
         node.is_round || others.all(|it| it.bounds.y > body.bottom() || it.bounds.bottom() < body.y);
-    let (offset, along) = match is_beside {
-        _ if node.has_roof => (Point::new(body.width - width, -body.height) * 0.5, Point::new(1.0, 0.0)),
-        true => (Point::new(side * (body.width + width), 0.0), Point::default()),
-        false => (Point::new(0.0, 6.0_f64.copysign(outwards.y)), Point::new(0.0, 1.0)),
+    let (offset, along) = if node.has_roof {
+        (Point::new(body.width - width, -body.height) * 0.5, Point::new(1.0, 0.0))
+    } else if is_beside {
+        (Point::new(side * (body.width + width), 0.0), Point::default())
+    } else {
+        (Point::new(0.0, 6.0_f64.copysign(outwards.y)), Point::new(0.0, 1.0))
     };
     Wish { bounds: Rect::from_center(body.center() + offset, width, SIZE), along }
 }
 
 fn full_width(button: &MoveButton) -> f64 {
-    font::CAPTION.width_of(&button.text).max(SIZE / 1.5)
-        + 12.0
-        + if button.is_timer { ICON_WIDTH } else { 0.0 }
+    let text_width = font::CAPTION.width_of(&button.text).max(SIZE / 1.5);
+    let icon_width = if button.is_timer { ICON_WIDTH } else { 0.0 };
+    text_width + 12.0 + icon_width
 }
 
 /// Draws a button beside its node. Returns whether there was room.
@@ -42,11 +44,13 @@ pub(super) fn draw_beside(
     may_omit_text: bool,
 ) -> bool {
     let Some(node) = diagram.placement(button.node) else { return false };
-    let widths =
-        [(diagram.is_wide() || !may_omit_text).then(|| full_width(button)), may_omit_text.then_some(SIZE)];
-    let place =
-        widths.into_iter().flatten().find_map(|width| space.beside(&node, wish(diagram, &node, width)));
-    let place = place.or_else(|| clock_place(diagram, space, &node).filter(|_| may_omit_text));
+    let mut place = None;
+    if diagram.is_wide() || !may_omit_text {
+        place = space.beside(&node, wish(diagram, &node, full_width(button)));
+    }
+    if place.is_none() && may_omit_text {
+        place = clock_place(diagram, space, &node);
+    }
     let Some(place) = place else { return false };
     draw(diagram, space, button, node.bounds, place);
     true
@@ -55,8 +59,12 @@ pub(super) fn draw_beside(
 /// Returns a place for a clock beside its node, or else near enough to be joined to it by a line.
 fn clock_place(diagram: &Diagram<'_>, space: &Space, node: &NodePlacement) -> Option<Rect> {
     let wish = wish(diagram, node, SIZE);
-    let is_near = |place: &Rect| space.is_free(*place) && place.intersects(node.bounds.inflated(2.0 * SIZE));
-    space.beside(node, wish).or_else(|| Some(space.anywhere(wish)).filter(is_near))
+    if let Some(place) = space.beside(node, wish) {
+        return Some(place);
+    }
+    let place = space.anywhere(wish);
+    let is_near = place.intersects(node.bounds.inflated(2.0 * SIZE));
+    (is_near && space.is_free(place)).then_some(place)
 }
 
 /// Draws one clock for a node's different timers. A tap selects the node, whose menu names them.
@@ -70,22 +78,26 @@ pub(super) fn draw_menu_clock(diagram: &mut Diagram<'_>, space: &mut Space, firs
 
 /// Draws a button in the menu of its node if that is selected, and otherwise as near to it as possible.
 pub(super) fn draw_anywhere(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveButton) {
-    let (width, Some(node)) = (full_width(button), diagram.placement(button.node)) else { return };
+    let Some(node) = diagram.placement(button.node) else { return };
+    let width = full_width(button);
     let place = if diagram.options.selected == Some(node.id) {
-        // The first goes to the left of the node's lower edge, and the second to the right.
-        let [left, right] = [-0.5, 0.5].map(|side| {
-            let center = node.bounds.at(0.5, 1.0) + Point::new(side * (width + 4.0), 4.0);
-            Wish { bounds: Rect::from_center(center, width, SIZE), along: Point::new(1.0, 0.0) }
-        });
-        let wish = if space.cover(left) == space.ideal(left) { left } else { right };
-        // A card may push it up, onto the node's own text.
-        Some(space.cover(wish))
-            .filter(|it| it.y >= space.ideal(wish).y)
-            .unwrap_or_else(|| space.anywhere(wish))
+        menu_place(space, &node, width)
     } else {
         space.anywhere(wish(diagram, &node, width))
     };
     draw(diagram, space, button, node.bounds, place);
+}
+
+/// Returns the place of the next button in a node's menu: on the left of its lower edge, or else on the right.
+fn menu_place(space: &Space, node: &NodePlacement, width: f64) -> Rect {
+    let [left, right] = [-0.5, 0.5].map(|side| {
+        let center = node.bounds.at(0.5, 1.0) + Point::new(side * (width + 4.0), 4.0);
+        Wish { bounds: Rect::from_center(center, width, SIZE), along: Point::new(1.0, 0.0) }
+    });
+    let wish = if space.cover(left) == space.ideal(left) { left } else { right };
+    let place = space.cover(wish);
+    // If a card has pushed the button up, it would cover the node's own text.
+    if place.y >= space.ideal(wish).y { place } else { space.anywhere(wish) }
 }
 
 /// Draws a button at `rect`. One with an empty text makes no move, but is a part of its node.
@@ -100,10 +112,12 @@ fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveButton, body:
         HitTarget::None
     };
 
-    let (fill, ink) = match button.is_lit {
-        true => (ColorToken::Accent, ColorToken::OnAccent),
-        false if diagram.is_hovered(rect) => (ColorToken::WashStrong, ColorToken::Ink),
-        false => (ColorToken::Wash, ColorToken::Ink),
+    let (fill, ink) = if button.is_lit {
+        (ColorToken::Accent, ColorToken::OnAccent)
+    } else if diagram.is_hovered(rect) {
+        (ColorToken::WashStrong, ColorToken::Ink)
+    } else {
+        (ColorToken::Wash, ColorToken::Ink)
     };
     if !rect.intersects(body.inflated(REACH)) {
         let style = Style::stroke(ColorToken::Accent, 1.0).faded(0.5);
@@ -111,7 +125,7 @@ fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveButton, body:
     }
     let mut pen = diagram.scene.pen(Layer::Labels, target);
     pen.identify(Identity::named((button.node, &button.text)));
-    // A wash is translucent.
+    // The fill may be translucent, so it needs an opaque background.
     pen.rect(rect, 6.0, Style::fill(ColorToken::Sheet));
     pen.rect(rect, 6.0, Style::fill(fill).with_stroke(ColorToken::Accent, 1.0));
     if button.is_lit {

@@ -51,6 +51,13 @@ pub(super) const SMALL: Form = Form {
 };
 pub(super) const NARROW: Form = Form { has_ends: false, max_line_width: 60.0, ..SMALL };
 
+/// The style of a card's body, and the colours of its two lines.
+struct CardStyle {
+    body: Style,
+    title: ColorToken,
+    detail: ColorToken,
+}
+
 /// The equal messages on one link, which share a card.
 pub(super) struct Stack<'a> {
     pub(super) oldest: &'a InFlightMessage,
@@ -64,13 +71,14 @@ pub(super) struct Stack<'a> {
 }
 
 impl Stack<'_> {
-    /// Returns the stack that a hint lights, or else the last that matters, or else the last.
+    /// Returns the stack that a hint lights, or else the last that is not idle, or else the last.
     pub(super) fn foremost<'a>(stacks: &[&'a Self]) -> Option<&'a Self> {
         let lit = stacks.iter().find(|it| it.is_lit);
         lit.or_else(|| stacks.iter().rfind(|it| !it.is_idle)).or(stacks.last()).copied()
     }
 
-    /// Returns whether delivering the messages would hardly matter. A hint does not change that, so it moves no card.
+    /// Returns whether the recipient would ignore the messages. Unlike [`Self::is_dimmed`], this does not depend on a
+    /// hint, so that showing one moves no card.
     pub(super) const fn is_idle(&self) -> bool {
         self.is_idle
     }
@@ -119,6 +127,19 @@ impl Stack<'_> {
         }
     }
 
+    /// Returns the end of the title: "×3" for three equal messages, after "(2)" if an older stack looks the same.
+    fn count_text(&self) -> String {
+        let mut parts = Vec::new();
+        if self.lookalikes > 0 {
+            parts.push(format!("({})", self.lookalikes + 1));
+        }
+        if self.ids.len() > 1 {
+            parts.push(format!("×{}", self.ids.len()));
+        }
+        parts.join(" ")
+    }
+
+    /// Returns the title and the line below it. If the card is too wide, a part of one moves to the other.
     fn lines(&self, diagram: &Diagram<'_>, form: &Form) -> [String; 2] {
         let style = &self.style;
         let label = style.label.as_str();
@@ -128,14 +149,10 @@ impl Stack<'_> {
             _ => "",
         };
         let label = if label.is_empty() && !name.eq_ignore_ascii_case(payload) { name } else { label };
-        let count = if self.ids.len() > 1 { format!("×{}", self.ids.len()) } else { String::new() };
-        let count = if self.lookalikes > 0 {
-            join(&[&format!("({})", self.lookalikes + 1), &count], " ")
-        } else {
-            count
-        };
+        let count = self.count_text();
         let title = join(&[label, payload, &count], " ");
-        let detail = &style.details[usize::from(form.has_short_details)];
+        let [long_detail, short_detail] = &style.details;
+        let detail = if form.has_short_details { short_detail } else { long_detail };
         let detail = diagram.with_custom_names(detail, font::CAPTION, form.max_line_width);
         let [from, to] = [self.oldest.from, self.oldest.to].map(|id| node_name(diagram, id, form));
         let ends = if form.has_ends || detail.is_empty() { format!("{from}→{to}") } else { String::new() };
@@ -145,7 +162,8 @@ impl Stack<'_> {
         }
         let mut lines = [title.clone(), join(&[&detail, &ends], separator)];
         let payload_below = [join(&[label, &count], " "), join(&[payload, &detail, &ends], separator)];
-        for other in [payload_below, [join(&[&title, &ends], " "), detail]] {
+        let ends_above = [join(&[&title, &ends], " "), detail];
+        for other in [payload_below, ends_above] {
             let width = self.width(&lines, form);
             if width > form.max_line_width + form.padding && self.width(&other, form) < width {
                 lines = other;
@@ -154,29 +172,37 @@ impl Stack<'_> {
         lines
     }
 
-    pub(super) fn draw(&self, diagram: &mut Diagram<'_>, bounds: Rect, form: &Form) {
-        let (world, options, InFlightMessage { id, from, to, .. }) =
-            (diagram.source.world, diagram.options, self.oldest);
+    fn card_style(&self, diagram: &Diagram<'_>) -> CardStyle {
+        let world = diagram.source.world;
+        let options = diagram.options;
+        let (from, to) = self.link();
         let is_blocked =
-            world.is_partitioned(*from, *to) || world.node(*to).is_none_or(|it| it.status != Status::Up);
+            world.is_partitioned(from, to) || world.node(to).is_none_or(|it| it.status != Status::Up);
         let is_pointed = self.has(options.hovered_message) || self.has(options.selected_message);
         let outline = Style::stroke(self.color(), if is_pointed { 3.0 } else { 1.5 });
-        let (body, inks) = if self.is_lit {
-            (outline.with_fill(ColorToken::Accent), [ColorToken::OnAccent; 2])
+        if self.is_lit {
+            let body = outline.with_fill(ColorToken::Accent);
+            CardStyle { body, title: ColorToken::OnAccent, detail: ColorToken::OnAccent }
         } else if is_blocked {
-            (
-                Style::stroke(ColorToken::Control, 1.0).dashed(4.0, 3.0).with_fill(ColorToken::Sunk),
-                [ColorToken::InkSoft; 2],
-            )
+            let body = Style::stroke(ColorToken::Control, 1.0).dashed(4.0, 3.0).with_fill(ColorToken::Sunk);
+            CardStyle { body, title: ColorToken::InkSoft, detail: ColorToken::InkSoft }
         } else if self.is_idle {
-            (outline.with_fill(ColorToken::Sheet), [ColorToken::Quiet; 2])
+            let body = outline.with_fill(ColorToken::Sheet);
+            CardStyle { body, title: ColorToken::Quiet, detail: ColorToken::Quiet }
         } else {
-            (outline.with_fill(ColorToken::Sheet), [ColorToken::Ink, ColorToken::InkSoft])
-        };
+            let body = outline.with_fill(ColorToken::Sheet);
+            CardStyle { body, title: ColorToken::Ink, detail: ColorToken::InkSoft }
+        }
+    }
+
+    pub(super) fn draw(&self, diagram: &mut Diagram<'_>, bounds: Rect, form: &Form) {
+        let InFlightMessage { id, from, to, .. } = self.oldest;
+        let card_style = self.card_style(diagram);
         diagram.occupied.push((bounds, None));
         let [title, detail] = self.lines(diagram, form);
         let fit = |text: &str, font| elide(text, font, bounds.width).unwrap_or_default();
-        let (title, detail) = (fit(&title, form.title_font), fit(&detail, font::CAPTION));
+        let title = fit(&title, form.title_font);
+        let detail = fit(&detail, font::CAPTION);
         let corner = (form.padding + 5.0).min(bounds.height / 2.0);
         if self.is_lit {
             let halo = Style::fill(ColorToken::Accent).faded(0.25);
@@ -186,14 +212,14 @@ impl Stack<'_> {
         let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(*id));
         let datum = self.style.payload.as_ref().map_or(0, Chip::digest);
         pen.identify(Identity { name: digest(id), datum, role: MarkRole::Message(from.code(), to.code()) });
-        pen.rect(bounds, corner, body);
+        pen.rect(bounds, corner, card_style.body);
         let line = |offset: f64| bounds.center() + Point::new(0.0, offset);
         let title_font =
             if self.is_dimmed() { TextStyle::sans(form.title_font.size) } else { form.title_font };
-        pen.text(line(-2.5), title, title_font.middle(), Style::fill(inks[0]));
+        pen.text(line(-2.5), title, title_font.middle(), Style::fill(card_style.title));
         let detail_at = line(5.5 + form.height / 6.0) - Point::new(self.entry_width() / 2.0, 0.0);
         let detail_end = detail_at.x + font::CAPTION.width_of(&detail) / 2.0;
-        pen.text(detail_at, detail, font::CAPTION.middle(), Style::fill(inks[1]));
+        pen.text(detail_at, detail, font::CAPTION.middle(), Style::fill(card_style.detail));
         if let Some(CardEntry { chip, .. }) = &self.style.entry {
             let top = detail_at.y - ENTRY_ASCENT;
             chip.draw_as_entry(
@@ -206,7 +232,8 @@ impl Stack<'_> {
 
 /// Joins the parts that are not empty.
 fn join(parts: &[&str], separator: &str) -> String {
-    Vec::from_iter(parts.iter().copied().filter(|part| !part.is_empty())).join(separator)
+    let parts: Vec<&str> = parts.iter().copied().filter(|part| !part.is_empty()).collect();
+    parts.join(separator)
 }
 
 /// Returns a node's name. A small card shortens "Bank A" to "A" and "Coordinator" to "Coord.", unless that is ambiguous.
@@ -241,7 +268,8 @@ pub(super) fn stacks<'a>(
     sort_by_key(&mut messages, |message| message.id);
     let mut stacks: Vec<Stack<'a>> = Vec::new();
     for message in messages {
-        let (from, to, is_lit) = (message.from, message.to, board.lit_message == Some(message.id));
+        let InFlightMessage { from, to, .. } = *message;
+        let is_lit = board.lit_message == Some(message.id);
         let is_equal = |stack: &&mut Stack<'_>| {
             stack.link() == (from, to) && stack.oldest.body.content_hash() == message.body.content_hash()
         };

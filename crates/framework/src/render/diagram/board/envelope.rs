@@ -85,10 +85,12 @@ pub(super) fn shortest_label(stacks: &[&Stack<'_>]) -> String {
 impl Envelope<'_> {
     /// Draws the closed envelope. A tap opens it at the message that a hint lights, if any.
     pub(super) fn draw(&self, diagram: &mut Diagram<'_>) {
-        let (bounds, Some(foremost)) = (self.bounds, Stack::foremost(&self.stacks)) else { return };
+        let Some(foremost) = Stack::foremost(&self.stacks) else { return };
+        let bounds = self.bounds;
         let count = message_count(&self.stacks);
-        let first = if foremost.is_lit { foremost } else { self.stacks[0] }.oldest;
-        let (from, to) = (diagram.name(first.from), diagram.name(first.to));
+        let first = if foremost.is_lit { foremost.oldest } else { self.stacks[0].oldest };
+        let from = diagram.name(first.from);
+        let to = diagram.name(first.to);
         let label = fill!(strings::BOARD_OPEN, diagram.wording(), count, from, to);
         diagram.hotspot(None, bounds, Hotspot::new(label, Interaction::SelectMessage(first.id)));
         remove_texts(diagram, bounds);
@@ -114,46 +116,55 @@ impl Envelope<'_> {
         else {
             return;
         };
-        let (view, count) = (diagram.scene.viewport().inflated(-GAP), self.stacks.len());
+        let view = diagram.scene.viewport().inflated(-GAP);
+        let count = self.stacks.len();
         let widest =
             self.stacks.iter().map(|it| it.size(diagram, &LARGE).width).fold(MIN_CARD_WIDTH, f64::max);
         let pitch = Point::new((widest + PADDING).min(view.width - PADDING), LARGE.height + PADDING);
-        let columns = (((view.width - PADDING) / pitch.x) as usize).min(count.div_ceil(MAX_ROWS)).max(1);
+        let max_columns = ((view.width - PADDING) / pitch.x) as usize;
+        let columns = max_columns.min(count.div_ceil(MAX_ROWS)).max(1);
         let rows = count.div_ceil(columns).min(MAX_ROWS);
-        let (page, pages) = (selected / (rows * columns), count.div_ceil(rows * columns));
-        let height = HEADING_HEIGHT + (rows + usize::from(pages > 1)) as f64 * pitch.y;
-        let frame = Rect::from_center(self.bounds.center(), columns as f64 * pitch.x + PADDING, height)
-            .moved_into(view);
+        let page_len = rows * columns;
+        let page = selected / page_len;
+        let pages = count.div_ceil(page_len);
+
+        // The button that turns the page takes a row of its own.
+        let all_rows = if pages > 1 { rows + 1 } else { rows };
+        let width = columns as f64 * pitch.x + PADDING;
+        let height = HEADING_HEIGHT + all_rows as f64 * pitch.y;
+        let frame = Rect::from_center(self.bounds.center(), width, height).moved_into(view);
         let mut grid = draw_frame(diagram, frame);
         if pages > 1 {
-            let next = self.stacks[(page + 1) % pages * rows * columns].oldest.id;
+            let next_page = (page + 1) % pages;
             let text = fill!(strings::BOARD_MORE, diagram.lang(), page = page + 1, pages);
-            let button = grid.take_bottom(pitch.y);
-            let (at, ink) = (button.at(0.5, 0.65), Style::fill(ColorToken::Accent));
-            diagram.scene.pen(Layer::Labels, HitTarget::None).text(
-                at,
-                text.clone(),
-                font::TITLE.middle(),
-                ink,
-            );
-            diagram.hotspot(None, button, Hotspot::new(text, Interaction::SelectMessage(next)));
-        }
-        for (index, stack) in self.stacks[page * rows * columns..].iter().take(rows * columns).enumerate() {
-            stack.draw(
+            draw_page_button(
                 diagram,
-                grid.column(index / rows, columns, PADDING).row(index % rows, rows, PADDING),
-                &LARGE,
+                grid.take_bottom(pitch.y),
+                text,
+                self.stacks[next_page * page_len].oldest.id,
             );
+        }
+        for (index, stack) in self.stacks[page * page_len..].iter().take(page_len).enumerate() {
+            let bounds = grid.column(index / rows, columns, PADDING).row(index % rows, rows, PADDING);
+            stack.draw(diagram, bounds, &LARGE);
         }
     }
+}
+
+/// Draws a button that turns to another page by selecting `message`, which is on it.
+fn draw_page_button(diagram: &mut Diagram<'_>, bounds: Rect, text: String, message: u64) {
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::None);
+    pen.text(bounds.at(0.5, 0.65), text.clone(), font::TITLE.middle(), Style::fill(ColorToken::Accent));
+    diagram.hotspot(None, bounds, Hotspot::new(text, Interaction::SelectMessage(message)));
 }
 
 /// Draws the background and heading of an open envelope, and returns the area below the heading.
 fn draw_frame(diagram: &mut Diagram<'_>, frame: Rect) -> Rect {
     remove_texts(diagram, frame);
     diagram.hotspots.clear();
-    let (view, title) = (diagram.scene.viewport(), diagram.localize(strings::BOARD_WAITING));
-    // The veil takes every tap that misses the cards. That selects nothing, and so closes the envelope.
+    let view = diagram.scene.viewport();
+    let title = diagram.localize(strings::BOARD_WAITING);
+    // The backdrop receives every tap that misses the cards. That selects nothing, and so closes the envelope.
     let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Key(0));
     pen.identify(Identity::EXACT).rect(view, 0.0, Style::fill(ColorToken::Sheet).faded(0.5));
     pen.rect(frame, 10.0, Style::fill(ColorToken::Paper).with_stroke(ColorToken::Control, 1.0));

@@ -5,9 +5,10 @@
 //! recipient, or else in a corner of the picture. A broadcast has a single envelope, at its sender.
 //!
 //! A card keeps its place from one move to the next, unless the lab or a timer needs it. New cards and arrows give way.
-//! If a message that matters then lacks room, the idle ones go into envelopes. Next, the cards become narrow, and at last an old
-//! one may go into an envelope in favour of the newest.
+//! A message is *idle* if its recipient would ignore it. If one that is not idle lacks room, the idle ones go into
+//! envelopes. Next, the cards become narrow, and at last an old one may go into an envelope in favour of the newest.
 
+use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_lab::diagram::Diagram;
 use faultscope_scene::{Point, Rect};
@@ -39,8 +40,15 @@ const STEPS: u32 = 32;
 pub(super) struct Layout<'a> {
     /// Each arrow, with the stack whose colour it has.
     pub(super) arrows: Vec<(Arrow, &'a Stack<'a>)>,
-    pub(super) cards: Vec<(Rect, &'a Stack<'a>, &'static Form)>,
+    pub(super) cards: Vec<Card<'a>>,
     pub(super) envelopes: Vec<Envelope<'a>>,
+}
+
+/// A stack that has a card of its own.
+pub(super) struct Card<'a> {
+    pub(super) bounds: Rect,
+    pub(super) stack: &'a Stack<'a>,
+    pub(super) form: &'static Form,
 }
 
 /// The messages from one node to another.
@@ -87,7 +95,7 @@ struct Saving {
 
 impl Saving {
     fn folds(self, stack: &Stack<'_>) -> bool {
-        self.folds_idle && stack.is_idle() || stack.has(self.folded)
+        (self.folds_idle && stack.is_idle()) || stack.has(self.folded)
     }
 }
 
@@ -157,11 +165,8 @@ impl<'a> Layout<'a> {
                 break;
             }
             let mut fits = Fits { saving, ..Fits::default() };
-            let cards = Self::on_arrows(diagram, &mut space.clone(), stacks, earlier, &mut fits).0.cards;
-            let missing = live
-                .iter()
-                .copied()
-                .filter(|it| cards.iter().all(|(_, stack, _)| stack.oldest.id != it.oldest.id));
+            let (layout, _) = Self::on_arrows(diagram, &mut space.clone(), stacks, earlier, &mut fits);
+            let missing = live.iter().copied().filter(|stack| !layout.has_card(stack));
             let shortfall =
                 Shortfall { newest: missing.clone().filter(is_newest).count(), live: missing.count() };
             if shortfall < least {
@@ -172,6 +177,10 @@ impl<'a> Layout<'a> {
         best
     }
 
+    fn has_card(&self, stack: &Stack<'_>) -> bool {
+        self.cards.iter().any(|card| card.stack.oldest.id == stack.oldest.id)
+    }
+
     /// Places the arrows and what lies on them. Also returns the stacks that have no room there.
     fn on_arrows(
         diagram: &Diagram<'_>,
@@ -180,51 +189,73 @@ impl<'a> Layout<'a> {
         earlier: &[Spot],
         fits: &mut Fits,
     ) -> (Self, Vec<&'a Stack<'a>>) {
-        let (mut layout, mut links, mut rest, saving) =
-            (Self::default(), links(stacks), Vec::new(), fits.saving);
+        let mut layout = Self::default();
+        let mut links = links(stacks);
+        let mut rest = Vec::new();
+        let saving = fits.saving;
         for index in 0..links.len() {
             layout.keep_cards(diagram, space, &mut links, index, earlier, saving);
         }
         let has_arrows = links.len() <= MAX_ARROWS;
-        for link in links.iter_mut().filter(|it| has_arrows && it.arrow.is_none()) {
-            let straightest = link.arrows(diagram, space).next();
-            link.arrow = straightest;
+        if has_arrows {
+            for link in links.iter_mut().filter(|it| it.arrow.is_none()) {
+                let straightest = link.arrows(diagram, space).next();
+                link.arrow = straightest;
+            }
         }
         for index in 0..links.len() {
-            let (arrow, link) = (links[index].arrow.take(), &links[index]);
-            let (stacks, (from, to)) = (&link.unplaced, link.stacks[0].link());
-            if index == fits.by_link.len() {
-                let reply = arrow.and_then(|_| Arrow::of(diagram, (to, from)));
-                let search = Search { diagram, space, links: &links, earlier, saving, reply };
-                fits.by_link.push(arrow.filter(|_| !stacks.is_empty()).and_then(|_| search.best(link)));
+            // Cards avoid the arrows of all links, so this link's own is removed during the search.
+            let arrow = links[index].arrow.take();
+            let link = &links[index];
+            let is_cached = index < fits.by_link.len();
+            if !is_cached {
+                let fit = if arrow.is_some() && !link.unplaced.is_empty() {
+                    let (from, to) = link.ends();
+                    let reply = Arrow::of(diagram, (to, from));
+                    Search { diagram, space, links: &links, earlier, saving, reply }.best(link)
+                } else {
+                    None
+                };
+                fits.by_link.push(fit);
             }
-            let Some(Fit { arrow, form, folded, mut places }) = fits.by_link[index].clone() else {
-                rest.extend_from_slice(stacks);
-                links[index].arrow = arrow.filter(|_| !link.kept.is_empty());
-                continue;
-            };
-            places.iter().for_each(|place| space.take_for_message(*place));
-            if folded > 0 {
-                let stacks = stacks[..folded].to_vec();
-                let label = shortest_label(&stacks);
-                layout.envelopes.push(Envelope {
-                    bounds: places.remove(0),
-                    label,
-                    is_on_arrow: true,
-                    stacks,
-                });
+            if let Some(fit) = &fits.by_link[index] {
+                layout.add_fit(space, fit, &link.unplaced);
+                links[index].arrow = Some(fit.arrow);
+            } else {
+                rest.extend_from_slice(&link.unplaced);
+                if !link.kept.is_empty() {
+                    links[index].arrow = arrow;
+                }
             }
-            for (place, stack) in places.into_iter().zip(&stacks[folded..]) {
-                layout.cards.push((place, stack, form));
-            }
-            links[index].arrow = Some(arrow);
         }
         for link in links.iter().filter(|it| has_arrows || it.arrow.is_some()) {
             // A link whose messages wait at their recipient still has an arrow, if one can avoid all cards.
             let arrow = link.arrow.or_else(|| link.arrows(diagram, space).next());
-            layout.arrows.extend(arrow.zip(Stack::foremost(&link.stacks)));
+            if let Some(arrow) = arrow
+                && let Some(stack) = Stack::foremost(&link.stacks)
+            {
+                layout.arrows.push((arrow, stack));
+            }
         }
         (layout, rest)
+    }
+
+    /// Adds the envelope and the cards that `fit` has for the unplaced `stacks` of a link.
+    fn add_fit(&mut self, space: &mut Space, fit: &Fit, stacks: &[&'a Stack<'a>]) {
+        for &place in &fit.places {
+            space.take_for_message(place);
+        }
+        let (folded, unfolded) = stacks.split_at(fit.folded);
+        let mut places = fit.places.iter().copied();
+        if !folded.is_empty()
+            && let Some(bounds) = places.next()
+        {
+            let label = shortest_label(folded);
+            self.envelopes.push(Envelope { bounds, label, is_on_arrow: true, stacks: folded.to_vec() });
+        }
+        for (bounds, &stack) in places.zip(unfolded) {
+            self.cards.push(Card { bounds, stack, form: fit.form });
+        }
     }
 
     /// Widens the envelopes on arrows to name their messages in full, where there is room.
@@ -269,28 +300,15 @@ impl<'a> Layout<'a> {
     ) {
         let mut kept_arrow = None;
         for stack in links[index].stacks.clone() {
-            let spot = earlier.iter().find(|it| stack.has(Some(it.message)) && !saving.folds(stack));
-            let kept = spot.and_then(|spot| {
-                let direct = Arrow::of(diagram, stack.link())?;
-                let arrow = direct
-                    .bent(diagram, spot.bend)
-                    .filter(|it| space.allows(it, &direct, &links[index].kept))?;
-                let search = Search { diagram, space, links, earlier, saving, reply: None };
-                let forms = if saving.is_narrow { [&NARROW, spot.form] } else { [spot.form, &NARROW] };
-                forms.into_iter().find_map(|form| {
-                    let size = stack.size(diagram, form);
-                    let place = Rect::from_center(spot.center, size.width, size.height);
-                    search.is_clear(place, &arrow, &[]).then_some((arrow, place, form))
-                })
-            });
-            let Some((arrow, place, form)) = kept else {
+            let search = Search { diagram, space, links, earlier, saving, reply: None };
+            let Some((arrow, card)) = search.earlier_card(&links[index], stack) else {
                 links[index].unplaced.push(stack);
                 continue;
             };
             kept_arrow = Some(arrow);
-            space.take_for_message(place);
-            links[index].kept.push(place);
-            self.cards.push((place, stack, form));
+            space.take_for_message(card.bounds);
+            links[index].kept.push(card.bounds);
+            self.cards.push(card);
         }
         links[index].arrow = kept_arrow;
     }
@@ -307,15 +325,16 @@ impl<'a> Layout<'a> {
         let is_alike = |it: &&Stack<'_>| it.oldest.from == model.oldest.from && it.kind() == model.kind();
         let is_replaced = |it: &Envelope<'_>| it.is_on_arrow && it.stacks.iter().all(is_alike);
         let folded = self.envelopes.iter().filter(|it| is_replaced(it)).flat_map(|it| &it.stacks);
-        let stacks = Vec::from_iter(folded.chain(&*rest).copied().filter(is_alike));
+        let stacks: Vec<_> = folded.chain(&*rest).copied().filter(is_alike).collect();
         let recipients =
             diagram.placements.iter().filter(|node| stacks.iter().any(|it| it.oldest.to == node.id));
-        let Some(sender) =
-            diagram.placement(model.oldest.from).filter(|_| recipients.count() >= MIN_BROADCAST)
-        else {
+        if recipients.count() < MIN_BROADCAST {
             return;
-        };
-        let (taken, label) = (space.taken.clone(), format!("{} ×{}", model.kind(), message_count(&stacks)));
+        }
+        let Some(sender) = diagram.placement(model.oldest.from) else { return };
+        let label = format!("{} ×{}", model.kind(), message_count(&stacks));
+        // The new envelope may use the room of those that it replaces. If it still has none, they keep theirs.
+        let taken = space.taken.clone();
         space.taken.retain(|area| {
             !self.envelopes.iter().any(|it| is_replaced(it) && it.bounds.inflated(GAP) == *area)
         });
@@ -332,7 +351,7 @@ impl<'a> Layout<'a> {
     /// Puts `rest` into envelopes that touch their recipients. Those without room for one share the last.
     fn add_inboxes(&mut self, diagram: &Diagram<'_>, space: &mut Space, mut rest: Vec<&'a Stack<'a>>) {
         for node in &diagram.placements {
-            let stacks = Vec::from_iter(rest.iter().copied().filter(|it| it.oldest.to == node.id));
+            let stacks: Vec<_> = rest.iter().copied().filter(|it| it.oldest.to == node.id).collect();
             let Some(newest) = stacks.last() else { continue };
             let entrance =
                 Arrow::of(diagram, newest.link()).map_or(node.bounds.at(1.0, 0.0), |it| it.at(1.0));
@@ -355,9 +374,14 @@ impl<'a> Layout<'a> {
 }
 
 impl Link<'_> {
+    /// Returns the sender and the recipient.
+    fn ends(&self) -> (NodeId, NodeId) {
+        self.stacks[0].link()
+    }
+
     /// Returns the arrows that the link can have, the straightest first.
     fn arrows(&self, diagram: &Diagram<'_>, space: &Space) -> impl Iterator<Item = Arrow> {
-        let direct = Arrow::of(diagram, self.stacks[0].link());
+        let direct = Arrow::of(diagram, self.ends());
         BENDS.into_iter().filter_map(move |bend| {
             let direct = direct.as_ref()?;
             direct.bent(diagram, bend).filter(|it| space.allows(it, direct, &self.kept))
@@ -369,7 +393,7 @@ impl Link<'_> {
 fn links<'a>(stacks: &'a [Stack<'a>]) -> Vec<Link<'a>> {
     let mut links: Vec<Link<'a>> = Vec::new();
     for stack in stacks {
-        match links.iter_mut().find(|link| link.stacks[0].link() == stack.link()) {
+        match links.iter_mut().find(|link| link.ends() == stack.link()) {
             Some(link) => link.stacks.push(stack),
             None => {
                 links.push(Link { stacks: vec![stack], arrow: None, kept: Vec::new(), unplaced: Vec::new() });
@@ -397,30 +421,76 @@ struct Search<'a, 'd> {
     reply: Option<Arrow>,
 }
 
+/// An envelope or card that needs a place on an arrow.
+#[derive(Clone, Copy)]
+struct Item {
+    /// Only the width and height matter.
+    size: Rect,
+    /// The id of a card's oldest message, or `None` for an envelope.
+    message: Option<u64>,
+}
+
 impl Search<'_, '_> {
+    /// Returns the card of `stack` in its earlier place, and its arrow, if both are still clear.
+    fn earlier_card<'s>(&self, link: &Link<'_>, stack: &'s Stack<'s>) -> Option<(Arrow, Card<'s>)> {
+        if self.saving.folds(stack) {
+            return None;
+        }
+        let spot = self.earlier.iter().find(|it| stack.has(Some(it.message)))?;
+        let direct = Arrow::of(self.diagram, stack.link())?;
+        let arrow = direct.bent(self.diagram, spot.bend)?;
+        if !self.space.allows(&arrow, &direct, &link.kept) {
+            return None;
+        }
+        let forms = if self.saving.is_narrow { [&NARROW, spot.form] } else { [spot.form, &NARROW] };
+        for form in forms {
+            let size = stack.size(self.diagram, form);
+            let bounds = Rect::from_center(spot.center, size.width, size.height);
+            if self.is_clear(bounds, &arrow, &[]) {
+                return Some((arrow, Card { bounds, stack, form }));
+            }
+        }
+        None
+    }
+
     /// Returns the fit with the most cards, or `None` if not even an envelope has room.
     fn best(&self, link: &Link<'_>) -> Option<Fit> {
-        let (stacks, (from, to)) = (&link.unplaced, link.stacks[0].link());
-        let is_two_way = self.links.iter().any(|it| it.arrow.is_some() && it.stacks[0].link() == (to, from));
-        let arrows =
-            Vec::from_iter(link.arrows(self.diagram, self.space).filter(|it| it.bend >= 0.0 || !is_two_way));
-        let least = stacks.iter().rposition(|it| self.saving.folds(it)).map_or(0, |index| index + 1);
-        (least..=stacks.len()).rev().map_while(|folded| self.fit(&arrows, stacks, folded)).last()
+        let stacks = &link.unplaced;
+        let (from, to) = link.ends();
+        let is_two_way = self.links.iter().any(|it| it.arrow.is_some() && it.ends() == (to, from));
+        let arrows: Vec<Arrow> =
+            link.arrows(self.diagram, self.space).filter(|it| it.bend >= 0.0 || !is_two_way).collect();
+        let min_folded = stacks.iter().rposition(|it| self.saving.folds(it)).map_or(0, |index| index + 1);
+        // Start with all stacks in the envelope, and take out one after another for as long as they fit.
+        let mut best = None;
+        for folded in (min_folded..=stacks.len()).rev() {
+            let Some(fit) = self.fit(&arrows, stacks, folded) else { break };
+            best = Some(fit);
+        }
+        best
+    }
+
+    /// Returns the forms that cards may have, the largest first.
+    fn forms(&self) -> &'static [&'static Form] {
+        if self.saving.is_narrow {
+            &[&NARROW]
+        } else if self.diagram.is_wide() {
+            &[&LARGE, &SMALL, &NARROW]
+        } else {
+            &[&SMALL, &NARROW]
+        }
     }
 
     /// Finds the largest cards, and then the straightest arrow, with which all but `folded` stacks have a card.
     fn fit(&self, arrows: &[Arrow], stacks: &[&Stack<'_>], folded: usize) -> Option<Fit> {
-        for form in [&LARGE, &SMALL, &NARROW].into_iter().skip(if self.saving.is_narrow {
-            2
-        } else {
-            usize::from(!self.diagram.is_wide())
-        }) {
+        for &form in self.forms() {
             let mut items = Vec::new();
             if folded > 0 {
-                items.push((wish(Point::default(), &shortest_label(&stacks[..folded])).bounds, None));
+                let label = shortest_label(&stacks[..folded]);
+                items.push(Item { size: wish(Point::default(), &label).bounds, message: None });
             }
             for stack in &stacks[folded..] {
-                items.push((stack.size(self.diagram, form), Some(stack.oldest.id)));
+                items.push(Item { size: stack.size(self.diagram, form), message: Some(stack.oldest.id) });
             }
             let ends: &[_] = if items.len() > 1 { &[Some(1.0), Some(0.0), None] } else { &[None] };
             for arrow in arrows {
@@ -432,38 +502,67 @@ impl Search<'_, '_> {
         None
     }
 
-    /// Places rectangles on an arrow, each with its message unless it is an envelope. They are packed towards the fraction
-    /// `end`, if any, and otherwise stay near their earlier places or [`RESTING_FRACTION`].
-    fn line_up(&self, arrow: &Arrow, items: &[(Rect, Option<u64>)], end: Option<f64>) -> Option<Vec<Rect>> {
+    /// Places `items` on an arrow. They are packed towards the fraction `end`, if any, and otherwise stay near their
+    /// earlier places or [`RESTING_FRACTION`].
+    fn line_up(&self, arrow: &Arrow, items: &[Item], end: Option<f64>) -> Option<Vec<Rect>> {
         let mut places: Vec<Rect> = Vec::new();
-        let stops = Vec::from_iter((1..STEPS).map(|step| arrow.at(f64::from(step) / f64::from(STEPS))));
-        for &(size, id) in items {
-            let own = self.earlier.iter().find(|it| Some(it.message) == id && end.is_none());
-            let ideal = own.map_or(arrow.at(end.unwrap_or(RESTING_FRACTION)), |it| it.center);
-            let (side, mut best, mut best_distance) = (arrow.side(), None, f64::INFINITY);
-            let leeway =
-                Point::new(side.x * (size.width / 2.0 - MIN_INSET), side.y * (size.height / 2.0 - MIN_INSET));
-            for shift in [0.0, 0.5, -0.5, 1.0, -1.0] {
-                for center in stops.iter().map(|&stop| stop + leeway * shift) {
-                    let (place, distance) =
-                        (Rect::from_center(center, size.width, size.height), center.distance(ideal));
-                    let blocks_reply = distance < best_distance
-                        && self.reply.is_some_and(|it| it.crosses(place.inflated(GAP)));
-                    let distance = distance + if blocks_reply { REPLY_DETOUR } else { 0.0 };
-                    let displaces = |it: &Spot| {
-                        id.is_some_and(|id| id != it.message) && place.inflated(CLEARANCE).contains(it.center)
-                    };
-                    if distance < best_distance
-                        && !self.earlier.iter().any(displaces)
-                        && self.is_clear(place, arrow, &places)
-                    {
-                        (best, best_distance) = (Some(place), distance);
-                    }
-                }
-            }
-            places.push(best?);
+        let stops: Vec<Point> = (1..STEPS).map(|step| arrow.at(f64::from(step) / f64::from(STEPS))).collect();
+        for &item in items {
+            let earlier = self.earlier.iter().find(|it| Some(it.message) == item.message);
+            let ideal = match (end, earlier) {
+                (Some(end), _) => arrow.at(end),
+                (None, Some(spot)) => spot.center,
+                (None, None) => arrow.at(RESTING_FRACTION),
+            };
+            places.push(self.nearest_place(arrow, &stops, item, ideal, &places)?);
         }
         Some(places)
+    }
+
+    /// Returns the clear place for `item` that is nearest to `ideal`, on or beside one of the arrow's `stops`.
+    fn nearest_place(
+        &self,
+        arrow: &Arrow,
+        stops: &[Point],
+        item: Item,
+        ideal: Point,
+        siblings: &[Rect],
+    ) -> Option<Rect> {
+        let Rect { width, height, .. } = item.size;
+        let side = arrow.side();
+        let leeway = Point::new(side.x * (width / 2.0 - MIN_INSET), side.y * (height / 2.0 - MIN_INSET));
+        let mut best = None;
+        let mut best_distance = f64::INFINITY;
+        for shift in [0.0, 0.5, -0.5, 1.0, -1.0] {
+            for &stop in stops {
+                let center = stop + leeway * shift;
+                let place = Rect::from_center(center, width, height);
+                let mut distance = center.distance(ideal);
+                if distance < best_distance && self.blocks_reply(place) {
+                    distance += REPLY_DETOUR;
+                }
+                if distance < best_distance
+                    && !self.displaces_other_card(item, place)
+                    && self.is_clear(place, arrow, siblings)
+                {
+                    best = Some(place);
+                    best_distance = distance;
+                }
+            }
+        }
+        best
+    }
+
+    fn blocks_reply(&self, place: Rect) -> bool {
+        self.reply.is_some_and(|reply| reply.crosses(place.inflated(GAP)))
+    }
+
+    /// Returns whether a card at `place` would receive a tap that was aimed at another card before the latest move.
+    fn displaces_other_card(&self, item: Item, place: Rect) -> bool {
+        let Some(message) = item.message else { return false };
+        self.earlier
+            .iter()
+            .any(|spot| spot.message != message && place.inflated(CLEARANCE).contains(spot.center))
     }
 
     fn is_clear(&self, place: Rect, arrow: &Arrow, siblings: &[Rect]) -> bool {

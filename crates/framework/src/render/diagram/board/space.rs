@@ -30,7 +30,7 @@ pub(super) struct Space {
     messages: Vec<Rect>,
 }
 
-/// The place that an envelope or button would like.
+/// The preferred place of an envelope or button.
 #[derive(Clone, Copy)]
 pub(super) struct Wish {
     /// The ideal bounds.
@@ -43,18 +43,20 @@ impl Wish {
     /// Returns how far `place` is from the ideal, in pixels.
     fn distance(self, place: Rect) -> f64 {
         let offset = place.center() - self.bounds.center();
-        (offset - self.along * (0.5 * (offset.x * self.along.x + offset.y * self.along.y))).length()
+        let distance_along = offset.x * self.along.x + offset.y * self.along.y;
+        (offset - self.along * (0.5 * distance_along)).length()
     }
 }
 
 impl Space {
     pub(super) fn new(diagram: &Diagram<'_>, hidden: &[NodeId]) -> Self {
-        let mut taken = Vec::from_iter(diagram.occupied.iter().map(|(rect, _)| rect.inflated(1.0)));
+        let mut taken: Vec<Rect> = diagram.occupied.iter().map(|(rect, _)| rect.inflated(1.0)).collect();
         // A hotspot would take the taps of a card on top of it.
         let hotspots = diagram.hotspots.iter();
         let hotspots = hotspots.filter(|it| matches!(it.kind, HotspotKind::Control | HotspotKind::Gesture));
         taken.extend(hotspots.map(|it| it.bounds));
-        let nodes = Vec::from_iter(diagram.placements.iter().copied().filter(|it| !hidden.contains(&it.id)));
+        let nodes: Vec<NodePlacement> =
+            diagram.placements.iter().copied().filter(|it| !hidden.contains(&it.id)).collect();
         let mut borders = Vec::new();
         for mark in diagram.scene.marks().filter(|mark| mark.style.is_visible()) {
             let bounds = mark.bounds();
@@ -66,11 +68,10 @@ impl Space {
                 }
                 _ => false,
             };
-            if !is_content
-                && mark.hit_target == HitTarget::None
+            let is_outline = mark.hit_target == HitTarget::None
                 && mark.style.stroke.is_some()
-                && matches!(mark.shape, Shape::Rect { .. })
-            {
+                && matches!(mark.shape, Shape::Rect { .. });
+            if !is_content && is_outline {
                 let [a, b, c, d] = bounds.corners();
                 borders.extend(
                     [(a, b), (b, c), (c, d), (d, a)]
@@ -120,11 +121,14 @@ impl Space {
             width + 2.0 * wish.bounds.width,
             height + 2.0 * wish.bounds.height,
         );
-        let (area, mut obstacles) = (area.intersection(self.view)?, self.taken.clone());
+        let area = area.intersection(self.view)?;
+        let mut obstacles = self.taken.clone();
         obstacles.extend(self.nodes.iter().filter(|it| it.id != node.id).map(|it| it.bounds.inflated(REACH)));
         obstacles.retain(|it| it.intersects(area));
         let touching = nearest(wish, area, &obstacles)?;
-        obstacles.extend((!node.is_round && !node.has_roof).then(|| node.bounds.inflated(2.0)));
+        if !node.is_round && !node.has_roof {
+            obstacles.push(node.bounds.inflated(2.0));
+        }
         nearest(wish, area, &obstacles).or(Some(touching))
     }
 
@@ -161,8 +165,10 @@ impl Space {
 ///
 /// Tries rows ever further above and below the wish. In each, the best place is the ideal one or touches an obstacle.
 fn nearest(wish: Wish, area: Rect, taken: &[Rect]) -> Option<Rect> {
-    let (ideal, view) = (wish.bounds.moved_into(area), area.inflated(0.01));
-    let (mut best, mut best_distance) = (None, f64::INFINITY);
+    let ideal = wish.bounds.moved_into(area);
+    let view = area.inflated(0.01);
+    let mut best = None;
+    let mut best_distance = f64::INFINITY;
     let mut obstacles: Vec<Rect> = Vec::new();
     for index in 1..(2.0 * view.height / ROW_PITCH) as u32 {
         let shift = f64::from(index / 2) * ROW_PITCH;
@@ -179,7 +185,8 @@ fn nearest(wish: Wish, area: Rect, taken: &[Rect]) -> Option<Rect> {
                 && view.contains_rect(place)
                 && !obstacles.iter().any(|it| it.x < place.right() && place.x < it.right())
             {
-                (best, best_distance) = (Some(place), distance);
+                best = Some(place);
+                best_distance = distance;
             }
         }
     }
