@@ -20,6 +20,7 @@
 //! or a seek, and under reduced motion. Hit testing always uses the true frame.
 
 mod captions;
+mod departures;
 mod dimming;
 mod emphasis;
 mod entrances;
@@ -34,18 +35,19 @@ mod track;
 
 use std::borrow::Cow;
 
-use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Rect, Scene, Shape, digest};
+use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Rect, Scene, digest};
 
 use self::captions::CaptionTrack;
+use self::departures::Departures;
 use self::dimming::Dimming;
 use self::emphasis::ShownEmphasis;
 use self::entrances::{Journey, MessagePart};
-use self::object::{Approach, Object, TrackedFrame};
+use self::object::{Object, TrackedFrame};
 use self::overprinting::Precedence;
-use self::pairing::{Fate, Pairing};
+use self::pairing::Pairing;
 use self::sweep::Sweep;
 use self::tokens::{Absorption, TokenTrack};
-use self::track::{Change, FADE, Track};
+use self::track::{Change, Track};
 use crate::run::pacing::Emphasis;
 use crate::run::session::CursorPosition;
 
@@ -102,7 +104,7 @@ impl Motion {
             *viewport == scene.viewport() && before.step <= position.step && before.now_us <= position.now_us
         });
         let mut old = std::mem::replace(&mut self.frame, TrackedFrame::of(scene, &is_exact));
-        let mut arrived = std::mem::replace(&mut self.messages, MessagePart::all_of(scene));
+        let old_messages = std::mem::replace(&mut self.messages, MessagePart::all_of(scene));
         let old_tokens = std::mem::replace(&mut self.tokens, TokenTrack::all_of(scene));
         let old_captions = std::mem::replace(&mut self.captions, CaptionTrack::all_of(scene));
         let old_dimming = std::mem::replace(&mut self.dimming, Dimming::of(scene));
@@ -125,23 +127,19 @@ impl Motion {
         for caption in &mut self.captions {
             caption.continue_from(&old_captions, scene, position == before, elapsed);
         }
-        let goes_on = |remaining: &mut f64| {
-            *remaining -= elapsed;
-            *remaining > 0.0
-        };
-        self.journeys.retain_mut(|journey| goes_on(&mut journey.remaining));
-        self.withheld_messages.retain_mut(|(_, remaining)| position == before && goes_on(remaining));
-        let mut sent = Vec::new();
-        for part in &self.messages {
-            if !arrived.iter().any(|other| other.message == part.message) {
-                sent.push((part.message, part.sender));
-            }
-        }
-        arrived.retain(|part| !self.messages.iter().any(|other| other.message == part.message));
-        arrived.retain(|part| {
-            let marker = dropped_marker(part.message);
-            scene.marks().all(|mark| mark.identity != marker)
+        self.journeys.retain_mut(|journey| {
+            journey.remaining -= elapsed;
+            journey.remaining > 0.0
         });
+        if position == before {
+            self.withheld_messages.retain_mut(|(_, remaining)| {
+                *remaining -= elapsed;
+                *remaining > 0.0
+            });
+        } else {
+            self.withheld_messages.clear();
+        }
+        let arrived = self.arrivals(&old_messages, scene);
         let change = match steps {
             0 if position.now_us == before.now_us => Change::Redraw,
             0 => Change::Time,
@@ -153,10 +151,7 @@ impl Motion {
             self.absorb(&old_tokens, &arrived, earlier_journeys);
         }
         self.absorptions.retain_mut(|absorption| absorption.age(elapsed));
-        for (message, sender) in sent {
-            let vote = self.journeys.iter().rfind(|journey| journey.is_vote && journey.owner == sender);
-            self.withheld_messages.extend(vote.map(|vote| (message, vote.remaining)));
-        }
+        self.withhold_messages_after_votes(&old_messages);
         if self.is_moving() { Cow::Owned(self.compose(scene)) } else { Cow::Borrowed(scene) }
     }
 
@@ -172,14 +167,40 @@ impl Motion {
             || self.emphasis.is_active()
     }
 
+    /// Returns those of `old_messages` that are no longer in flight, and were not dropped.
+    fn arrivals(&self, old_messages: &[MessagePart], scene: &Scene) -> Vec<MessagePart> {
+        let is_in_flight =
+            |part: &MessagePart| self.messages.iter().any(|other| other.message == part.message);
+        let is_dropped = |part: &MessagePart| {
+            let marker = dropped_marker(part.message);
+            scene.marks().any(|mark| mark.identity == marker)
+        };
+        old_messages.iter().filter(|part| !is_in_flight(part) && !is_dropped(part)).copied().collect()
+    }
+
+    /// Hides each new message until the latest vote for its sender has reached its seat.
+    fn withhold_messages_after_votes(&mut self, old_messages: &[MessagePart]) {
+        for part in &self.messages {
+            if old_messages.iter().any(|other| other.message == part.message) {
+                continue;
+            }
+            let vote = self.journeys.iter().rfind(|journey| journey.is_vote && journey.owner == part.sender);
+            if let Some(vote) = vote {
+                self.withheld_messages.push((part.message, vote.remaining));
+            }
+        }
+    }
+
     /// Starts to absorb the tokens that have `arrived`, except where a journey after the first `earlier_journeys`
     /// continues them.
     fn absorb(&mut self, old_tokens: &[TokenTrack], arrived: &[MessagePart], earlier_journeys: usize) {
         for token in old_tokens {
             let Some(part) = arrived.iter().find(|part| part.message == token.message()) else { continue };
             let continues = |journey: &Journey| [part.recipient, HitTarget::None].contains(&journey.owner);
-            if !self.journeys[earlier_journeys..].iter().any(continues) {
-                self.absorptions.extend(token.absorb());
+            if !self.journeys[earlier_journeys..].iter().any(continues)
+                && let Some(absorption) = token.absorb()
+            {
+                self.absorptions.push(absorption);
             }
         }
     }
@@ -196,15 +217,17 @@ impl Motion {
         let arriving = new.objects.iter().filter(|object| object.is_arriving());
         let destinations: Vec<Rect> = arriving.map(|object| object.body.bounds()).collect();
         pairing.add_indistinguishable(&old, new);
-        // A node's changes wait for all that is on its way to it. Shared marks wait for what set out in the same frame.
         let sweeps = Sweep::all_of(new, &pairing);
+        // A node's changes wait for all that is on its way to it. Shared marks wait for what set out in the same frame.
         let wait_of = |mark: &Mark| {
             let target = mark.hit_target;
             let is_shared = !matches!(target, HitTarget::Node(_));
             let mut wait = sweeps.iter().map(|sweep| sweep.time_to_reach(mark)).fold(0.0, f64::max);
-            for (index, journey) in self.journeys.iter().enumerate().filter(|_| change == Change::Step) {
-                if journey.owner == target || is_shared && index >= earlier_journeys {
-                    wait = wait.max(journey.remaining);
+            if change == Change::Step {
+                for (index, journey) in self.journeys.iter().enumerate() {
+                    if journey.owner == target || (is_shared && index >= earlier_journeys) {
+                        wait = wait.max(journey.remaining);
+                    }
                 }
             }
             wait
@@ -216,59 +239,19 @@ impl Motion {
         } else {
             entrances::start_in_place(new, &old, &mut pairing, &wait_of);
         }
-        // A leaving mark is painted directly above the mark that preceded it.
-        let (mut leaving, mut order) = (Vec::new(), 0);
-        for (mut track, fate) in old.tracks.into_iter().zip(pairing.fates) {
-            let is_drawn = match fate {
-                Fate::Stays(successor) => {
-                    order = new.tracks[successor].order + 1;
-                    false
-                }
-                _ if track.is_leaving() => true,
-                Fate::Vanishes => false,
-                _ if change == Change::Time || track.follows_time => false,
-                Fate::Fades | Fate::GivesWay => {
-                    // The marks of an object leave together, from where it is drawn.
-                    let (mut place, mut is_whole_object) = (track.mark.bounds(), false);
-                    if let Some(index) = track.object.take() {
-                        let object = &old.objects[index];
-                        object.displace(&mut track.mark, track.is_body);
-                        (place, is_whole_object) =
-                            (object.shown_body().bounds(), object.is_named && !pairing.is_kept[index]);
-                    }
-                    let Mark { hit_target, identity, .. } = track.mark;
-                    let wait = wait_of(&track.mark);
-                    let is_at_destination = destinations.iter().any(|body| body.intersects(place));
-                    let (wait, duration) = match identity.role {
-                        MarkRole::Message(_, to) => {
-                            let is_delivered = arrived.iter().any(|part| part.message == hit_target);
-                            if let Some(recipient) = new.center_of(to).filter(|_| is_delivered) {
-                                track.exit = recipient - place.center();
-                            }
-                            (0.0, if is_whole_object { Approach::Delivery.duration() } else { 0.0 })
-                        }
-                        // An arc stays until its successor has swept over it.
-                        MarkRole::Extent if matches!(track.mark.shape, Shape::Arc { .. }) => {
-                            (Approach::Sweep.duration() - FADE / 2.0, FADE)
-                        }
-                        MarkRole::Extent | MarkRole::Coin if fate == Fate::Fades => (wait, 1.0),
-                        // What scrolls out of a list is gone before the next item reaches its place.
-                        _ if is_whole_object && new.time_to_clear(hit_target) > 0.0 => (0.0, FADE / 2.0),
-                        _ if fate == Fate::GivesWay => (wait, 0.0),
-                        // A placeholder stays until what replaces it has arrived.
-                        role if is_at_destination && role != MarkRole::Plain => (0.0, 1.0),
-                        _ => (wait, FADE),
-                    };
-                    track.leave(wait, duration)
-                }
-            };
-            if is_drawn {
-                track.order = order;
-                leaving.push(track);
-            }
-        }
+        let departures = Departures {
+            old_objects: &old.objects,
+            new,
+            pairing: &pairing,
+            arrived,
+            destinations: &destinations,
+            wait_of: &wait_of,
+        };
+        let leaving = departures.start(old.tracks, change);
         for track in leaving.into_iter().take(MAX_TRACKS) {
-            let is_below = |other: &Track| (other.order, !other.is_leaving()) <= (track.order, false);
+            let is_below = |other: &Track| {
+                other.order < track.order || (other.order == track.order && other.is_leaving())
+            };
             new.tracks.insert(new.tracks.partition_point(is_below), track);
         }
     }
@@ -278,7 +261,8 @@ impl Motion {
         let TrackedFrame { tracks, objects } = &self.frame;
         let moving_nodes: Vec<&Object> =
             objects.iter().filter(|object| object.is_node() && object.is_displaced()).collect();
-        let (mut marks, mut raised) = (Vec::with_capacity(scene.len()), Vec::new());
+        let mut marks = Vec::with_capacity(scene.len());
+        let mut raised = Vec::new();
         let mut tracks = tracks.iter().peekable();
         // The last round has no mark of the scene, and adds the leaving marks that are painted above all others.
         for (order, mark) in scene.marks().map(Some).chain([None]).enumerate() {
@@ -309,14 +293,20 @@ impl Motion {
             if let Some(node) = moving_nodes.iter().find(|node| node.carries(mark)) {
                 node.displace(&mut shown, false);
             }
-            self.tokens.iter().for_each(|token| token.displace(&mut shown, order));
-            self.captions.iter().for_each(|caption| caption.displace(&mut shown));
+            for token in &self.tokens {
+                token.displace(&mut shown, order);
+            }
+            for caption in &self.captions {
+                caption.displace(&mut shown);
+            }
             self.dimming.apply(&mut shown);
             let precedence = if shown.shape == mark.shape { Precedence::InPlace } else { Precedence::Moving };
             marks.push((shown, precedence));
         }
         marks.append(&mut raised);
-        marks.iter_mut().for_each(|(mark, _)| self.emphasis.apply(mark));
+        for (mark, _) in &mut marks {
+            self.emphasis.apply(mark);
+        }
         marks.extend(self.absorptions.iter().map(|absorption| (absorption.shown(), Precedence::Leaving)));
         let mut picture = Scene::new(scene.width, scene.height, scene.label.clone());
         overprinting::paint_legibly(marks, &mut picture);

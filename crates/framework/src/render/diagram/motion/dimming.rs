@@ -10,9 +10,18 @@ use super::track::FADE;
 /// What the marks have in common that are dimmed together: a hit target, groups, a layer, and whether they are text.
 type Class = (HitTarget, u32, Layer, bool);
 
-/// How far each class of marks is dimmed in the true frame and in the picture, from 0 to 1.
+/// How far a class of marks is dimmed, from 0 to 1.
+#[derive(Clone, Copy)]
+struct Level {
+    /// In the true frame.
+    target: f32,
+    /// In the picture.
+    shown: f32,
+}
+
+/// The dimming of each class of marks.
 #[derive(Default)]
-pub(super) struct Dimming(VecMap<Class, (f32, f32)>);
+pub(super) struct Dimming(VecMap<Class, Level>);
 
 fn class_of(mark: &Mark) -> Class {
     (mark.hit_target, mark.groups, mark.layer, matches!(mark.shape, Shape::Text(_)))
@@ -21,11 +30,14 @@ fn class_of(mark: &Mark) -> Class {
 impl Dimming {
     /// Returns the dimming of `scene`, at rest.
     pub(super) fn of(scene: &Scene) -> Self {
-        let (mut levels, mut previous) = (VecMap::new(), None);
+        let mut levels = VecMap::new();
+        let mut previous = None;
         for mark in scene.marks() {
             let class = class_of(mark);
             if previous.replace(class) != Some(class) {
-                levels.entry(class).or_insert((mark.style.dimming, mark.style.dimming));
+                levels
+                    .entry(class)
+                    .or_insert(Level { target: mark.style.dimming, shown: mark.style.dimming });
             }
         }
         Self(levels)
@@ -34,20 +46,20 @@ impl Dimming {
     /// Takes over from the previous frame, which was `elapsed` durations of a movement ago.
     pub(super) fn continue_from(&mut self, old: &Self, elapsed: f64) {
         let limit = (elapsed / FADE) as f32;
-        for (class, (_, shown)) in &mut self.0 {
-            if let Some(&(old_target, old_shown)) = old.0.get(class) {
-                *shown = old_target.max(old_shown - limit).min(old_shown + limit);
+        for (class, level) in &mut self.0 {
+            if let Some(before) = old.0.get(class) {
+                level.shown = before.target.max(before.shown - limit).min(before.shown + limit);
             }
         }
     }
 
     pub(super) fn is_changing(&self) -> bool {
-        self.0.values().any(|(target, shown)| target != shown)
+        self.0.values().any(|level| level.target != level.shown)
     }
 
     /// Gives a mark the dimming with which it is drawn now.
     pub(super) fn apply(&self, mark: &mut Mark) {
-        if let Some(&(target, shown)) = self.0.get(&class_of(mark))
+        if let Some(&Level { target, shown }) = self.0.get(&class_of(mark))
             && target == mark.style.dimming
         {
             mark.style.dimming = shown;

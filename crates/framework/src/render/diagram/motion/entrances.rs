@@ -22,6 +22,7 @@ const COIN_INTERVAL: f64 = 0.12;
 const MAX_LONG_DELAY: f64 = 2.0 - Approach::Sweep.duration();
 
 /// The body or payload of a message in flight.
+#[derive(Clone, Copy)]
 pub(super) struct MessagePart {
     pub(super) message: HitTarget,
     pub(super) sender: HitTarget,
@@ -84,11 +85,13 @@ pub(super) fn start_journeys(
         });
     }
     let mut claimed: Vec<HitTarget> = Vec::new();
-    // Votes and data with the same key as a payload claim their messages, before log entries share the others.
+    // In the first pass, each vote, and each datum that equals a payload, claims its message. In the second, new log
+    // entries share the unclaimed messages, because one message may have delivered several of them.
     for is_sharing in [false, true] {
-        for (index, object) in new.objects.iter_mut().enumerate() {
-            let (datum, role, owner) =
-                (object.body.identity.datum, object.body.identity.role, object.body.hit_target);
+        for index in 0..new.objects.len() {
+            let object = &mut new.objects[index];
+            let Identity { datum, role, .. } = object.body.identity;
+            let owner = object.body.hit_target;
             if datum == 0 || role == MarkRole::Coin || !pairing.is_new[index] {
                 continue;
             }
@@ -101,7 +104,9 @@ pub(super) fn start_journeys(
             };
             let from = match arrived.iter().rfind(has_delivered) {
                 Some(part) => {
-                    claimed.extend((!is_sharing).then_some(part.message));
+                    if !is_sharing {
+                        claimed.push(part.message);
+                    }
                     Some((part.bounds, Approach::Delivery))
                 }
                 None if role == MarkRole::Datum && is_sharing => {
@@ -113,10 +118,7 @@ pub(super) fn start_journeys(
             journeys.push(Journey { owner, is_vote: role == MarkRole::Vote, remaining: approach.duration() });
             let scale = (from.height / object.body.bounds().height.max(1.0)).clamp(INITIAL_SCALE, 1.25);
             start_scaled(object, from.center(), scale, approach, 0.0);
-            pairing.is_new[index] = false;
-            for (track, is_explained) in new.tracks.iter().zip(&mut pairing.is_explained) {
-                *is_explained |= track.object == Some(index);
-            }
+            pairing.explain(new, index);
         }
     }
     journeys
@@ -133,7 +135,7 @@ pub(super) fn start_crossings(new: &mut TrackedFrame, old: &TrackedFrame, pairin
         }
         let is_same = |&other: &usize| {
             let identity = new.objects[other].body.identity;
-            pairing.is_new[other] && (identity.role, identity.datum) == (role, datum)
+            pairing.is_new[other] && identity.role == role && identity.datum == datum
         };
         let Some(successor) = (0..new.objects.len()).find(is_same) else { continue };
         let wait = if coin.is_displaced() { 0.0 } else { delay };
@@ -154,7 +156,9 @@ fn take_from_old_place(
 ) -> Option<Rect> {
     let is_given_up = |&index: &usize| {
         let Mark { identity, hit_target, .. } = old.objects[index].body;
-        (identity.role, identity.datum, hit_target) == (MarkRole::Datum, datum, owner)
+        identity.role == MarkRole::Datum
+            && identity.datum == datum
+            && hit_target == owner
             && !pairing.is_kept[index]
     };
     let given_up = (0..old.objects.len()).find(is_given_up)?;
@@ -165,6 +169,17 @@ fn take_from_old_place(
 /// Starts the entrance of everything that is still unexplained. `wait_of` returns the time for which the changes of
 /// a mark wait, in durations of a movement.
 pub(super) fn start_in_place(
+    new: &mut TrackedFrame,
+    old: &TrackedFrame,
+    pairing: &mut Pairing,
+    wait_of: &dyn Fn(&Mark) -> f64,
+) {
+    fade_in_marks(new, old, pairing, wait_of);
+    enter_objects(new, pairing, wait_of);
+}
+
+/// Makes each unexplained mark fade in, or appear at once if it replaces a text or follows virtual time.
+fn fade_in_marks(
     new: &mut TrackedFrame,
     old: &TrackedFrame,
     pairing: &mut Pairing,
@@ -182,12 +197,17 @@ pub(super) fn start_in_place(
         let is_sudden = track.follows_time || replaces_text(track, old, pairing);
         let delay = if track.follows_time { 0.0 } else { wait_of(&track.mark) };
         track.fade_in = FadeIn { delay, remaining: if is_sudden { 0.0 } else { FADE } };
-        if let Some(object) =
-            track.object.filter(|_| is_sudden && track.mark.identity.role != MarkRole::Stamp)
+        if is_sudden
+            && track.mark.identity.role != MarkRole::Stamp
+            && let Some(object) = track.object
         {
             pairing.is_new[object] = false;
         }
     }
+}
+
+/// Starts the entrance of each object that is still new.
+fn enter_objects(new: &mut TrackedFrame, pairing: &Pairing, wait_of: &dyn Fn(&Mark) -> f64) {
     for index in (0..new.objects.len()).filter(|&index| pairing.is_new[index]) {
         let Object { body, is_named, .. } = &new.objects[index];
         let mut delay = wait_of(body);
@@ -265,7 +285,8 @@ fn replaces_drifting_mark(track: &Track, old: &TrackedFrame, pairing: &Pairing) 
 /// So do the old icons and thin bars that it would be printed on.
 fn replaces_text(track: &Track, old: &TrackedFrame, pairing: &mut Pairing) -> bool {
     let Shape::Text(text) = &track.mark.shape else { return false };
-    let (bounds, mut replaces) = (text.bounds(), false);
+    let bounds = text.bounds();
+    let mut replaces = false;
     for (index, other) in old.tracks.iter().enumerate() {
         let is_text = match other.mark.shape {
             Shape::Text(_) => true,

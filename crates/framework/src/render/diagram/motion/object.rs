@@ -110,7 +110,8 @@ fn key_of(identity: Identity, target: HitTarget) -> u32 {
 
 /// Returns whether `mark` lies on the widget that `previous` is part of. Only a new widget has a second body.
 fn continues_widget(previous: &Mark, mark: &Mark) -> bool {
-    (previous.identity, previous.hit_target) == (mark.identity, mark.hit_target)
+    previous.identity == mark.identity
+        && previous.hit_target == mark.hit_target
         && matches!(mark.shape, Shape::Circle { .. } | Shape::Text(_) | Shape::Glyph { .. })
 }
 
@@ -124,7 +125,8 @@ impl TrackedFrame {
         // Nodes come first, because their marks can be below their bodies.
         for index in 0..frame.tracks.len() {
             let Mark { identity, hit_target, layer, .. } = frame.tracks[index].mark;
-            if (identity, layer) == (Identity::default(), Layer::Nodes)
+            if identity == Identity::default()
+                && layer == Layer::Nodes
                 && matches!(hit_target, HitTarget::Node(_))
             {
                 indices.entry(key_of(identity, hit_target)).or_insert_with(|| frame.add_object(index));
@@ -198,10 +200,11 @@ impl TrackedFrame {
     pub(super) fn age(&mut self, elapsed: f64) {
         self.tracks.retain_mut(|track| track.age(elapsed));
         for object in &mut self.objects {
-            object.movement.take_if(|movement| {
-                movement.progress += elapsed / movement.approach.duration();
-                movement.progress >= 1.0
-            });
+            let Some(movement) = &mut object.movement else { continue };
+            movement.progress += elapsed / movement.approach.duration();
+            if movement.progress >= 1.0 {
+                object.movement = None;
+            }
         }
     }
 }
@@ -268,9 +271,9 @@ impl Object {
         } else if !self.follows_time {
             let origin = old.shown_body();
             let is_chip = matches!(self.body.identity.role, MarkRole::Chip | MarkRole::Datum);
+            let is_far = center.distance(extent(&origin).center()) > MAX_SHIFT;
             self.movement = Some(Movement {
-                is_raised: old.is_raised()
-                    || is_chip && center.distance(extent(&origin).center()) > MAX_SHIFT,
+                is_raised: old.is_raised() || (is_chip && is_far),
                 origin,
                 scale: old.movement.as_ref().map_or(1.0, Movement::scale),
                 approach: if old.is_displaced() { Approach::Redirect } else { Approach::Slide },
@@ -305,10 +308,12 @@ impl Object {
             mark.shape = self.shown_body();
             return;
         }
-        let (body, center) = (extent(&self.body.shape), extent(&mark.shape).center());
+        let body = extent(&self.body.shape);
+        let center = extent(&mark.shape).center();
         let fraction =
             |offset: f64, length: f64| if length > 0.0 { (offset / length).clamp(0.0, 1.0) } else { 0.5 };
-        let (x, y) = (fraction(center.x - body.x, body.width), fraction(center.y - body.y, body.height));
+        let x = fraction(center.x - body.x, body.width);
+        let y = fraction(center.y - body.y, body.height);
         let shown = center + (extent(&self.shown_body()).at(x, y) - body.at(x, y));
         mark.transform(movement.scale(), shown - center * movement.scale());
     }

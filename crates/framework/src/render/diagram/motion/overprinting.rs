@@ -31,7 +31,9 @@ pub(super) fn paint_legibly(marks: Vec<(Mark, Precedence)>, picture: &mut Scene)
             };
             // The texts of a true frame do not overlap.
             is_hidden[index] = precedence != Precedence::InPlace && taken.iter().any(collides);
-            taken.extend((!is_hidden[index]).then_some((index, bounds)));
+            if !is_hidden[index] {
+                taken.push((index, bounds));
+            }
         }
     }
     for ((mark, _), is_hidden) in marks.into_iter().zip(is_hidden) {
@@ -43,9 +45,13 @@ pub(super) fn paint_legibly(marks: Vec<(Mark, Precedence)>, picture: &mut Scene)
 
 /// Returns whether the upper of two texts stands on an opaque body that is painted over the lower one.
 fn is_one_covered(marks: &[(Mark, Precedence)], one: usize, other: usize) -> bool {
-    let depth = |index: usize| (marks[index].0.layer, index);
+    let mark = |index: usize| {
+        let (mark, _) = &marks[index];
+        mark
+    };
+    let depth = |index: usize| (mark(index).layer, index);
     let (lower, upper) = if depth(one) < depth(other) { (one, other) } else { (other, one) };
-    let center = marks[upper].0.bounds().center();
+    let center = mark(upper).bounds().center();
     marks.iter().enumerate().any(|(index, (body, _))| {
         (depth(lower)..depth(upper)).contains(&depth(index))
             && matches!(body.shape, Shape::Rect { .. } | Shape::Circle { .. })

@@ -48,46 +48,73 @@ impl Pairing {
             is_new: vec![true; new.objects.len()],
         };
         pairing.add_unchanged(old, new, true);
+        let moved = pairing.pair_objects(old, new, change);
+        pairing.replace_marks_of_objects(old, new, &moved);
+        pairing
+    }
+
+    /// Continues each old object as the new one with its key. Returns the new index of each old object, if it moves.
+    fn pair_objects(
+        &mut self,
+        old: &TrackedFrame,
+        new: &mut TrackedFrame,
+        change: Change,
+    ) -> Vec<Option<usize>> {
         let mut indices: VecMap<u32, usize> = VecMap::new();
         for (index, object) in old.objects.iter().enumerate() {
             indices.insert(object.key, index);
         }
-        // For each old object that moves, its index in the new frame.
         let mut moved = vec![None; old.objects.len()];
         for (index, object) in new.objects.iter_mut().enumerate() {
             let Some(&before) = indices.get(&object.key) else { continue };
             if object.can_follow(&old.objects[before]) {
-                // An object moves as one piece, or not at all.
-                let may_move = pairing.is_new[index];
-                (pairing.is_kept[before], pairing.is_new[index]) = (true, false);
-                moved[before] = object.continue_from(&old.objects[before], change, may_move).then_some(index);
+                // An object moves as one piece, so it stays if any of its marks is unchanged.
+                let may_move = self.is_new[index];
+                self.is_kept[before] = true;
+                self.is_new[index] = false;
+                let is_moving = object.continue_from(&old.objects[before], change, may_move);
+                moved[before] = is_moving.then_some(index);
             }
         }
+        moved
+    }
 
-        // An object that moves shows its new marks at once, as far as its body has appeared.
+    /// Decides which old marks go without fading. An object that has `moved` shows its new marks at once, as far as its
+    /// body has appeared.
+    fn replace_marks_of_objects(
+        &mut self,
+        old: &TrackedFrame,
+        new: &mut TrackedFrame,
+        moved: &[Option<usize>],
+    ) {
         let mut fade_ins: Vec<Option<FadeIn>> = vec![None; new.objects.len()];
-        for (track, fate) in old.tracks.iter().zip(&mut pairing.fates) {
+        for (track, fate) in old.tracks.iter().zip(&mut self.fates) {
             let moved_to = track.object.and_then(|object| moved[object]);
-            if let Some(object) = moved_to.filter(|_| track.is_body) {
+            if track.is_body
+                && let Some(object) = moved_to
+            {
                 fade_ins[object] = Some(track.fade_in);
             }
+            if *fate != Fate::Fades {
+                continue;
+            }
             let is_text = matches!(track.mark.shape, Shape::Text(_));
-            *fate = match *fate {
-                Fate::Fades if moved_to.is_some() => Fate::Vanishes,
-                // A statement that is no longer true does not linger. A label leaves together with its object.
-                Fate::Fades if is_text && track.object.is_none_or(|object| pairing.is_kept[object]) => {
-                    Fate::GivesWay
-                }
-                other => other,
-            };
-        }
-        for (track, is_explained) in new.tracks.iter_mut().zip(&mut pairing.is_explained) {
-            if let Some(fade_in) = track.object.and_then(|object| fade_ins[object]).filter(|_| !*is_explained)
-            {
-                (track.fade_in, *is_explained) = (fade_in, true);
+            if moved_to.is_some() {
+                *fate = Fate::Vanishes;
+            } else if is_text && track.object.is_none_or(|object| self.is_kept[object]) {
+                // A text such as "Leader" must go as soon as it is false. Only the label of a leaving object fades.
+                *fate = Fate::GivesWay;
             }
         }
-        pairing
+        for (track, is_explained) in new.tracks.iter_mut().zip(&mut self.is_explained) {
+            if !*is_explained
+                && let Some(object) = track.object
+                && let Some(fade_in) = fade_ins[object]
+            {
+                track.fade_in = fade_in;
+                *is_explained = true;
+            }
+        }
     }
 
     /// Lets the marks stay whose identity has changed, but that look as they did in the same place.
@@ -127,20 +154,20 @@ impl Pairing {
             }
             let is_same = |&before: &usize| {
                 let other = &old.tracks[before];
-                let may_pair = match needs_identity {
-                    true => {
-                        (other.mark.identity, other.mark.hit_target)
-                            == (track.mark.identity, track.mark.hit_target)
-                    }
+                let may_pair = if needs_identity {
+                    other.mark.identity == track.mark.identity
+                        && other.mark.hit_target == track.mark.hit_target
+                } else {
                     // A reply often takes the place of its request, but is another message.
-                    false if matches!(track.mark.hit_target, HitTarget::Message(_)) => false,
-                    false => other.object.is_none_or(|object| !old.objects[object].is_displaced()),
+                    let is_message = matches!(track.mark.hit_target, HitTarget::Message(_));
+                    !is_message && other.object.is_none_or(|object| !old.objects[object].is_displaced())
                 };
                 may_pair && self.is_left_over(old, before) && look_alike(&other.mark, &track.mark)
             };
             let Some(before) = (next..old.tracks.len()).chain(0..next).find(is_same) else { continue };
             next = before + 1;
-            (self.fates[before], self.is_explained[index]) = (Fate::Stays(index), true);
+            self.fates[before] = Fate::Stays(index);
+            self.is_explained[index] = true;
             track.fade_in = old.tracks[before].fade_in;
             track.follows_time = old.tracks[before].follows_time;
             if let Some(object) = track.object {

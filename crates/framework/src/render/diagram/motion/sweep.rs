@@ -8,8 +8,10 @@ use super::track::FADE;
 
 /// The shortest arc whose sweep is waited for, in turns. A ring of virtual nodes has hundreds of shorter ones.
 const MIN_SWEEP: f64 = 0.02;
-/// The distances inside and outside an arc within which a mark lies along it, in pixels.
-const REACH_PX: (f64, f64) = (10.0, 100.0);
+/// The distance inside an arc within which a mark lies along it, in pixels.
+const INNER_REACH_PX: f64 = 10.0;
+/// The same distance outside it.
+const OUTER_REACH_PX: f64 = 100.0;
 
 /// An arc that has just begun to extend from its clockwise end. Angles are in turns.
 pub(super) struct Sweep {
@@ -43,7 +45,7 @@ impl Sweep {
         }
         let at = mark.shape.bounds().center();
         let share = (self.end - self.center.turn_to(at)).rem_euclid(1.0) / self.extent;
-        let is_along = (-REACH_PX.0..REACH_PX.1).contains(&(at.distance(self.center) - self.radius));
+        let is_along = (-INNER_REACH_PX..OUTER_REACH_PX).contains(&(at.distance(self.center) - self.radius));
         if is_along && share <= 1.0 { share * (Approach::Sweep.duration() - FADE / 2.0) } else { 0.0 }
     }
 }

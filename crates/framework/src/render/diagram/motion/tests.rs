@@ -250,7 +250,8 @@ fn text_that_is_no_longer_true_does_not_linger() {
 #[test]
 fn link_swings_to_its_new_end() {
     let link = |from, to: u16| {
-        let (mut scene, end) = (frame(&|_| {}), Point::new(100.0 * f64::from(to), 100.0));
+        let mut scene = frame(&|_| {});
+        let end = Point::new(100.0 * f64::from(to), 100.0);
         let mut pen = scene.pen(Layer::Links, HitTarget::Link(from, to));
         pen.identify(Identity { role: MarkRole::Line, ..Identity::named(from) }).line(
             Point::default(),
@@ -342,7 +343,8 @@ fn new_color_extends_over_an_arc_from_its_end() {
 fn keys_change_color_as_the_sweep_reaches_them() {
     let center = Point::new(100.0, 100.0);
     let ring = |tint| {
-        let (mut scene, mut occupied) = (Scene::new(400.0, 200.0, ""), Vec::new());
+        let mut scene = Scene::new(400.0, 200.0, "");
+        let mut occupied = Vec::new();
         let mut widgets = WidgetPainter::new(&mut scene, &mut occupied, None);
         widgets.hash_ring(
             center,
@@ -366,7 +368,8 @@ fn keys_change_color_as_the_sweep_reaches_them() {
 #[test]
 fn coin_with_a_serial_crosses_to_another_owner_at_the_lower_level() {
     let coin = |owner, x, y| {
-        let (mut scene, mut occupied) = (Scene::new(400.0, 200.0, ""), Vec::new());
+        let mut scene = Scene::new(400.0, 200.0, "");
+        let mut occupied = Vec::new();
         let stack = CoinStack::new(Rect::new(x, y, 40.0, 60.0), 100).unwrap();
         WidgetPainter::new(&mut scene, &mut occupied, Some(owner)).coin(&stack, 0, CoinState::Present, 7);
         scene
@@ -432,7 +435,8 @@ fn widgets_with_one_identity_do_not_move() {
 fn timeline(first: u32) -> Scene {
     frame(&|widgets| {
         for id in first..first + 3 {
-            let (mut event, rect) = (widgets.nested(id), cell(80.0 * f64::from(id - first)));
+            let mut event = widgets.nested(id);
+            let rect = cell(80.0 * f64::from(id - first));
             for (rect, content) in [(rect, id.to_string()), (Rect { y: 40.0, ..rect }, "5".to_owned())] {
                 event.pen().rect(rect, 3.0, Style::fill(ColorToken::Sheet));
                 event.text(rect, &content, font::BODY.middle(), ColorToken::Ink);
@@ -478,7 +482,8 @@ fn scrolling_bubbles_never_cover_each_other() {
 fn node_carries_its_text() {
     let node = |x: f64, role: &'static str| {
         let mut scene = frame(&|_| {});
-        let (at, ink) = (Point::new(x, 100.0), Style::fill(ColorToken::Ink));
+        let at = Point::new(x, 100.0);
+        let ink = Style::fill(ColorToken::Ink);
         let mut pen = scene.pen(Layer::Nodes, HitTarget::Node(HOLDER.code()));
         pen.circle(at, 30.0, Style::fill(ColorToken::Sheet)).text(at, role, font::BODY.middle(), ink);
         scene

@@ -127,7 +127,8 @@ impl Absorption {
 
     /// Returns what is left of the token.
     pub(super) fn shown(&self) -> Mark {
-        let (center, scale) = (self.body.bounds().center(), 1.0 - self.progress);
+        let center = self.body.bounds().center();
+        let scale = 1.0 - self.progress;
         let mut mark = self.body.clone();
         mark.transform(scale, center + self.exit * self.progress - center * scale);
         mark

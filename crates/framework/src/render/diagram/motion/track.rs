@@ -93,7 +93,8 @@ impl Track {
 
     /// Makes the mark fade out within `duration`, after `wait`. Returns whether it is still to be drawn.
     pub(super) fn leave(&mut self, wait: f64, duration: f64) -> bool {
-        (self.left, self.leaving_time) = (Some(-wait), duration);
+        self.left = Some(-wait);
+        self.leaving_time = duration;
         if self.fade_in.delay > 0.0 {
             // A mark that is out of date before it has appeared is only shown if there will be time to see it.
             return self.fade_in.delay < wait;
@@ -103,7 +104,7 @@ impl Track {
 
     /// Returns the mark as far as it has faded, unless it cannot be seen.
     pub(super) fn shown(&self) -> Option<Mark> {
-        // A mark and its successor together are more than opaque, so that the background does not show through.
+        // Halfway through a cross-fade, both marks have 75% opacity. At 50%, the background would show through.
         let mut opacity = ease_out(1.0 - self.fade_in.remaining / FADE);
         let mut mark = self.mark.clone();
         if let Some(left) = self.left.filter(|&left| left > 0.0) {
