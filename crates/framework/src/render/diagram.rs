@@ -80,8 +80,10 @@ pub const SAMPLE_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
 
 /// The factor that enlarges the smallest font to 13 px.
 const LEGIBLE_ZOOM: f64 = 1.182;
-/// The smallest sizes to which a wide and a narrow layout are reduced for the sake of larger text.
-const ROOMY_SIZES: [(f64, f64); 2] = [(730.0, 520.0), (MIN_SIZE.0, 400.0)];
+/// The smallest size to which a wide layout is reduced for the sake of larger text.
+const ROOMY_WIDE_SIZE: (f64, f64) = (730.0, 520.0);
+/// The same for a narrow layout.
+const ROOMY_NARROW_SIZE: (f64, f64) = (MIN_SIZE.0, 400.0);
 
 /// The distance from a node or message to the middle of its outline, in pixels.
 const OUTLINE_OFFSET_PX: f64 = 4.0;
@@ -108,17 +110,14 @@ pub fn render_with_hotspots(
     options: &RenderOptions,
 ) -> (Scene, Vec<PlacedHotspot>) {
     let Frame { lab, variant, settings, state, custom_names, focus, board } = frame;
-    let (world, lang, zoom) = (&state.world, options.lang, zoom(options));
-    let layout = RenderOptions {
-        width: options.width / zoom,
-        height: options.height / zoom,
-        hovered: options.hovered.map(|at| at * (1.0 / zoom)),
-        pointer: options.pointer.map(|at| at * (1.0 / zoom)),
-        is_step_by_step: options.is_step_by_step || board.is_some(),
-        ..options.clone()
-    };
+    let world = &state.world;
+    let lang = options.lang;
+    let zoom = zoom(options);
+    let mut layout = before_zoom(options, zoom);
+    layout.is_step_by_step |= board.is_some();
     scene.clear();
-    (scene.width, scene.height) = (layout.width, layout.height);
+    scene.width = layout.width;
+    scene.height = layout.height;
     scene.label = format!("{}, {}", lab.title.get(lang), variant.info().id);
     let names = names::Names::new(variant, world, custom_names, options);
     let wording = Wording { names: names.as_ref().map(|names| names as &dyn Naming), ..lang.into() };
@@ -172,13 +171,32 @@ pub fn render_with_hotspots(
     let Diagram { mut scene, mut hotspots, .. } = diagram;
     scene.remove_overlapping_texts();
     if zoom != 1.0 {
-        scene.marks_mut().for_each(|mark| mark.transform(zoom, Point::default()));
-        (scene.width, scene.height) = (options.width, options.height);
-        for PlacedHotspot { bounds, .. } in &mut hotspots {
-            *bounds = Rect::from_center(bounds.center() * zoom, bounds.width * zoom, bounds.height * zoom);
-        }
+        apply_zoom(&mut scene, &mut hotspots, zoom);
+        scene.width = options.width;
+        scene.height = options.height;
     }
     (scene, hotspots)
+}
+
+/// Converts `options` to the coordinates in which the diagram is laid out, before it is scaled by `zoom`.
+fn before_zoom(options: &RenderOptions, zoom: f64) -> RenderOptions {
+    RenderOptions {
+        width: options.width / zoom,
+        height: options.height / zoom,
+        hovered: options.hovered.map(|at| at * (1.0 / zoom)),
+        pointer: options.pointer.map(|at| at * (1.0 / zoom)),
+        ..options.clone()
+    }
+}
+
+/// Scales all marks and hotspots by `zoom`.
+fn apply_zoom(scene: &mut Scene, hotspots: &mut [PlacedHotspot], zoom: f64) {
+    for mark in scene.marks_mut() {
+        mark.transform(zoom, Point::default());
+    }
+    for PlacedHotspot { bounds, .. } in hotspots {
+        *bounds = Rect::from_center(bounds.center() * zoom, bounds.width * zoom, bounds.height * zoom);
+    }
 }
 
 /// Highlights a node or message of a rendered diagram with an outline. Does nothing if it is not drawn.
@@ -192,8 +210,8 @@ pub fn outline(scene: &mut Scene, target: HitTarget) {
             body = body.union(Rect::from_center(center, 2.0 * radius, 2.0 * radius));
         }
     }
-    let is_box = scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == target);
-    let is_box = is_box.is_some_and(|mark| !matches!(mark.shape, Shape::Circle { .. }));
+    let first_mark = scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == target);
+    let is_box = first_mark.is_some_and(|mark| !matches!(mark.shape, Shape::Circle { .. }));
     let outline = body.inflated(OUTLINE_OFFSET_PX);
     let corner = if is_box { 2.0 * OUTLINE_OFFSET_PX } else { outline.height / 2.0 };
     let identity =
@@ -216,8 +234,10 @@ pub fn node_body_style(session: &Session, id: NodeId) -> Option<Style> {
 /// Returns the factor by which the picture is scaled after layout.
 fn zoom(options: &RenderOptions) -> f64 {
     let ratio = |(width, height): (f64, f64)| (options.width / width).min(options.height / height).max(0.01);
-    let legible = ratio(ROOMY_SIZES[usize::from(options.width < MIN_WIDE_WIDTH)]).clamp(1.0, LEGIBLE_ZOOM);
-    ratio(if options.is_dashboard { MIN_DASHBOARD_SIZE } else { MIN_SIZE }).min(ratio(MAX_SIZE).max(legible))
+    let roomy_size = if options.width < MIN_WIDE_WIDTH { ROOMY_NARROW_SIZE } else { ROOMY_WIDE_SIZE };
+    let min_size = if options.is_dashboard { MIN_DASHBOARD_SIZE } else { MIN_SIZE };
+    let legible = ratio(roomy_size).clamp(1.0, LEGIBLE_ZOOM);
+    ratio(min_size).min(ratio(MAX_SIZE).max(legible))
 }
 
 /// Draws brackets at the corners of the selected node.

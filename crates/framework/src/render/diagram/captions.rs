@@ -78,8 +78,12 @@ fn find_place(diagram: &Diagram<'_>, sender: Rect, size: (f64, f64)) -> Option<R
         !others
             .any(|other| touches(sender.center(), other.bounds.center(), place.inflated(PATH_CLEARANCE_PX)))
     };
-    let mut free = within(MAX_CLEAR_DISTANCE).filter(|place| diagram.is_free(*place));
-    let nearest = free.next();
-    let clear = nearest.into_iter().chain(free).find(is_off_paths).or(nearest);
-    clear.or_else(|| within(MAX_DISTANCE).find(|place| diagram.is_uncovered(*place)))
+    let mut nearest = None;
+    for place in within(MAX_CLEAR_DISTANCE).filter(|place| diagram.is_free(*place)) {
+        if is_off_paths(&place) {
+            return Some(place);
+        }
+        nearest.get_or_insert(place);
+    }
+    nearest.or_else(|| within(MAX_DISTANCE).find(|place| diagram.is_uncovered(*place)))
 }

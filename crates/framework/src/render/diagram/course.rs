@@ -39,6 +39,23 @@ struct Barrier {
     progress_at_cut: Option<f64>,
 }
 
+impl Barrier {
+    /// Returns the barrier on the route of `message`, if a partition drops it.
+    fn of(message: &InFlightMessage, route: &Route, partitions: &[PartitionShape]) -> Option<Self> {
+        if message.outcome != DeliveryOutcome::Partitioned {
+            return None;
+        }
+        let Some(partition) = partitions.iter().find(|partition| partition.blocks(message.from, message.to))
+        else {
+            // The cross of a lost message may outlast its partition.
+            return Some(Self { crossing: 0.5, progress_at_cut: None });
+        };
+        let since_us = partition.since_us();
+        let progress_at_cut = (since_us >= message.sent_us).then(|| progress_at(message, since_us));
+        Some(Self { crossing: partition.crossing(route), progress_at_cut })
+    }
+}
+
 /// The way of one token. Distances are in pixels along the route, from its start.
 pub(super) struct Course {
     pub(super) route: Route,
@@ -72,17 +89,7 @@ impl Course {
             let length = if route.is_straight { straight_px } else { at(piece).distance(at(piece + 1)) };
             distances[piece + 1] = distances[piece] + length;
         }
-        let barrier = (message.outcome == DeliveryOutcome::Partitioned).then(|| {
-            match partitions.iter().find(|partition| partition.blocks(message.from, message.to)) {
-                Some(partition) => Barrier {
-                    crossing: partition.crossing(&route),
-                    progress_at_cut: (partition.since_us() >= message.sent_us)
-                        .then(|| progress_at(message, partition.since_us())),
-                },
-                // The cross of a lost message may outlast its partition.
-                None => Barrier { crossing: 0.5, progress_at_cut: None },
-            }
-        });
+        let barrier = Barrier::of(message, &route, partitions);
         Self { route, distances, size, queue, barrier }
     }
 
@@ -101,7 +108,8 @@ impl Course {
         };
         let (short_start, stop) = self.ends_before(crossing);
         let at_cut = self.distance_at(crossing);
-        // A token that was already on its way continues from where it was. One of the same instant does if it has room.
+        // A token that was in flight when the partition began continues from where it was, so that it does not jump.
+        // One that was sent at that very instant does so only if it has room before the cut.
         let (from, progress_at_cut) = match progress_at_cut {
             Some(progress) if progress > 0.0 || start + MIN_WAY_PX <= at_cut => {
                 (unhindered(progress), progress)
@@ -157,7 +165,8 @@ impl Course {
             return (piece as f64 + share) / PIECES as f64;
         }
         // A curve's points are not evenly spaced, least of all near an end that has its control point close by.
-        let (mut before, mut after) = (piece as f64 / PIECES as f64, (piece + 1) as f64 / PIECES as f64);
+        let mut before = piece as f64 / PIECES as f64;
+        let mut after = (piece + 1) as f64 / PIECES as f64;
         let start = self.route.at(before);
         for _ in 0..BISECTIONS {
             let middle = before.midpoint(after);

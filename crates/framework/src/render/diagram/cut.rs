@@ -37,7 +37,8 @@ impl HalfPlane {
         let mut clipped = Vec::new();
         for (index, &from) in corners.iter().enumerate() {
             let to = corners[(index + 1) % corners.len()];
-            let (from_depth, to_depth) = (self.depth(from), self.depth(to));
+            let from_depth = self.depth(from);
+            let to_depth = self.depth(to);
             if from_depth > 0.0 {
                 clipped.push(from);
             }
@@ -59,6 +60,18 @@ struct Direction {
 }
 
 impl Direction {
+    /// Measures the gaps in the direction with this index, which is less than [`DIRECTIONS`].
+    fn new(index: usize, inside: &[Footprint], outside: &[Footprint]) -> Self {
+        let normal = unit_vector(index as f64 / DIRECTIONS as f64);
+        let offset = inside.iter().map(|it| it.reach(normal)).fold(f64::NEG_INFINITY, f64::max);
+        let gaps = outside.iter().map(|it| -it.reach(normal * -1.0) - offset).collect();
+        Self {
+            tangent: HalfPlane { normal, offset },
+            gaps,
+            is_slanting: !index.is_multiple_of(DIRECTIONS / 4),
+        }
+    }
+
     fn narrowest_gap(&self) -> f64 {
         self.gaps.iter().copied().fold(f64::INFINITY, f64::min)
     }
@@ -91,17 +104,8 @@ impl Cut {
         if inside.is_empty() || outside.is_empty() {
             return None;
         }
-        let direction = |index: usize| {
-            let normal = unit_vector(index as f64 / DIRECTIONS as f64);
-            let offset = inside.iter().map(|it| it.reach(normal)).fold(f64::NEG_INFINITY, f64::max);
-            let gaps = outside.iter().map(|it| -it.reach(normal * -1.0) - offset).collect();
-            Direction {
-                tangent: HalfPlane { normal, offset },
-                gaps,
-                is_slanting: !index.is_multiple_of(DIRECTIONS / 4),
-            }
-        };
-        let directions: Vec<Direction> = (0..DIRECTIONS).map(direction).collect();
+        let directions: Vec<Direction> =
+            (0..DIRECTIONS).map(|index| Direction::new(index, inside, outside)).collect();
         let straight = find_straight(&directions, frame);
         let straight_gap = straight.as_ref().map_or(0.0, |(gap, _)| *gap);
         let straight = straight.map(|(_, cut)| cut);
@@ -154,9 +158,10 @@ impl Cut {
     }
 }
 
-/// Returns the best straight line, after the width of its gap in pixels.
+/// Returns the width of the best straight line's gap, in pixels, and that line.
 fn find_straight(directions: &[Direction], frame: Rect) -> Option<(f64, Cut)> {
-    let (mut best, mut best_score) = (None, 0.0);
+    let mut best = None;
+    let mut best_score = 0.0;
     for direction in directions {
         let gap = direction.narrowest_gap();
         let score = direction.score(gap);
@@ -193,7 +198,8 @@ fn find_bent<'a, const PIECES: usize>(
     min_gap: f64,
     frame: Rect,
 ) -> Option<Cut> {
-    let (mut best, mut best_score) = (None, 0.0);
+    let mut best = None;
+    let mut best_score = 0.0;
     for pieces in lines {
         let gaps = pieces.map(|piece| piece.narrowest_gap_beside(&pieces));
         let narrowest = gaps.into_iter().fold(f64::INFINITY, f64::min);

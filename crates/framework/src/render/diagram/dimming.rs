@@ -41,7 +41,7 @@ pub(super) fn is_background(mark: &Mark) -> bool {
 fn is_fault(mark: &Mark) -> bool {
     [mark.style.fill, mark.style.stroke].contains(&Some(ColorToken::Danger))
         || matches!(mark.hit_target, HitTarget::Partition(_))
-        || (mark.layer, mark.style.stroke) == (Layer::Labels, Some(ColorToken::Warn))
+        || (mark.layer == Layer::Labels && mark.style.stroke == Some(ColorToken::Warn))
 }
 
 /// Returns whether each end of a link is among `nodes`. Any other mark has no ends.
@@ -52,7 +52,8 @@ fn ends_among(mark: &Mark, nodes: &[NodeId]) -> [bool; 2] {
 
 /// Removes hidden nodes, hidden and masked parts, and the texts of masked nodes' data.
 pub(super) fn conceal(diagram: &mut Diagram<'_>, focus: &Focus) {
-    let (concealed, options) = (diagram.concealed_parts(), diagram.options);
+    let concealed = diagram.concealed_parts();
+    let options = diagram.options;
     if concealed == 0 && focus.hidden_nodes.is_empty() && options.masked_nodes.is_empty() {
         return;
     }
@@ -85,9 +86,10 @@ pub(super) fn dim(diagram: &mut Diagram<'_>, focus: &Focus) {
             None => is_in_lit_part || ends_among(mark, &focus.lit_nodes) == [true; 2],
         }
     };
-    for mark in
-        diagram.scene.marks_mut().filter(|mark| !(is_lit(mark) || is_fault(mark) || is_background(mark)))
-    {
+    for mark in diagram.scene.marks_mut() {
+        if is_lit(mark) || is_fault(mark) || is_background(mark) {
+            continue;
+        }
         match &mut mark.shape {
             Shape::Text(text) => {
                 text.text_style.weight = Weight::Regular;

@@ -22,11 +22,18 @@ const TOLERANCE: f64 = 0.15;
 const CACHE_SIZE: usize = 6;
 
 thread_local! {
-    /// The latest areas, each with the footprints inside and outside it, its margin and its frame.
+    /// The latest areas, the newest first.
     static CACHE: RefCell<Vec<(CacheKey, Rc<Enclosure>)>> = const { RefCell::new(Vec::new()) };
 }
 
-type CacheKey = ([Vec<Footprint>; 2], f64, Rect);
+/// The arguments of [`Enclosure::new`].
+#[derive(PartialEq)]
+struct CacheKey {
+    inside: Vec<Footprint>,
+    outside: Vec<Footprint>,
+    margin: f64,
+    frame: Rect,
+}
 
 /// The space that a node or a panel takes: all points within `radius` pixels of `core`.
 #[derive(Clone, Copy, PartialEq)]
@@ -37,7 +44,8 @@ pub(super) struct Footprint {
 
 impl Footprint {
     pub(super) fn new(bounds: Rect, is_round: bool) -> Self {
-        let radius = (bounds.width.min(bounds.height) / 2.0).min(if is_round { f64::MAX } else { 8.0 });
+        let max_radius = bounds.width.min(bounds.height) / 2.0;
+        let radius = if is_round { max_radius } else { max_radius.min(8.0) };
         Self { core: bounds.inflated(-radius), radius }
     }
 
@@ -55,7 +63,8 @@ impl Footprint {
 
     /// Returns the largest dot product of one of its points with a unit vector.
     pub(super) fn reach(&self, normal: Point) -> f64 {
-        let corner = self.core.at(f64::from(normal.x > 0.0), f64::from(normal.y > 0.0));
+        let far_end = |component: f64| if component > 0.0 { 1.0 } else { 0.0 };
+        let corner = self.core.at(far_end(normal.x), far_end(normal.y));
         dot(corner, normal) + self.radius
     }
 }
@@ -63,6 +72,18 @@ impl Footprint {
 pub(super) fn dot(a: Point, b: Point) -> f64 {
     a.x * b.x + a.y * b.y
 }
+
+/// A side of a sample within an area, beyond which the next sample lies outside.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Edge {
+    /// The index of the sample.
+    sample: usize,
+    /// The side, numbered clockwise from [`LEFT`].
+    side: usize,
+}
+
+/// The first of a sample's four sides.
+const LEFT: usize = 0;
 
 /// An area, which may have holes and several pieces.
 pub(super) struct Enclosure {
@@ -83,12 +104,12 @@ impl Enclosure {
         margin: f64,
         frame: Rect,
     ) -> Rc<Self> {
-        let key = ([inside, outside], margin, frame);
+        let key = CacheKey { inside, outside, margin, frame };
         CACHE.with_borrow_mut(|cache| {
             if let Some((_, area)) = cache.iter().find(|(known, _)| *known == key) {
                 return Rc::clone(area);
             }
-            let area = Rc::new(Self::new(&key.0[0], &key.0[1], margin, frame));
+            let area = Rc::new(Self::new(&key.inside, &key.outside, margin, frame));
             cache.insert(0, (key, Rc::clone(&area)));
             cache.truncate(CACHE_SIZE);
             area
@@ -103,12 +124,15 @@ impl Enclosure {
         let [columns, rows] = [bounds.width, bounds.height].map(|length| (length / pitch) as usize + 3);
         let origin = bounds.inflated(pitch / 2.0).at(0.0, 0.0);
         let mut area = Self { origin, pitch, columns, depths: vec![0.0; columns * rows] };
-        let hull = Vec::from_iter((0..HULL_SIDES).map(|side| {
+        let mut hull = Vec::new();
+        for side in 0..HULL_SIDES {
             let normal = unit_vector(f64::from(side) / f64::from(HULL_SIDES));
             let reach = inside.iter().map(|it| it.reach(normal)).fold(f64::MIN, f64::max);
-            (normal, (reach + margin).min(Footprint::new(bounds, false).reach(normal)))
-        }));
-        let (to_inside, to_outside) = (area.distances(inside), area.distances(outside));
+            let max_reach = Footprint::new(bounds, false).reach(normal);
+            hull.push((normal, (reach + margin).min(max_reach)));
+        }
+        let to_inside = area.distances(inside);
+        let to_outside = area.distances(outside);
         let mut in_hull = 0.0_f64;
         for (index, (own, other)) in to_inside.into_iter().zip(to_outside).enumerate() {
             // The depth changes by at most one pitch from sample to sample, so most need not be measured.
@@ -140,7 +164,8 @@ impl Enclosure {
         let mut distances = vec![limit; self.depths.len()];
         for footprint in footprints {
             let near = footprint.bounds().inflated(limit);
-            let ((left, top), (right, bottom)) = (self.cell(near.at(0.0, 0.0)), self.cell(near.at(1.0, 1.0)));
+            let (left, top) = self.cell(near.at(0.0, 0.0));
+            let (right, bottom) = self.cell(near.at(1.0, 1.0));
             for row in top..=bottom {
                 for column in left..=right {
                     let index = row * self.columns + column;
@@ -158,32 +183,24 @@ impl Enclosure {
 
     /// Returns the border as closed polylines. Those of holes run the other way round, so that it can be filled.
     pub(super) fn border(&self) -> Vec<Segment> {
-        let is_inside = |index: usize| self.depths[index] > 0.0;
-        // The sides of a sample are numbered clockwise from the left.
-        let beside = |index: usize, side: usize| {
-            [index - 1, index - self.columns, index + 1, index + self.columns][side]
-        };
-        let crossing = |(inner, side): (usize, usize)| {
-            let (outer, depth) = (beside(inner, side), self.depths[inner]);
-            self.point(inner).lerp(self.point(outer), depth / (depth - self.depths[outer]))
-        };
-        let following = |(inner, side): (usize, usize)| match beside(inner, (side + 1) % 4) {
-            ahead if !is_inside(ahead) => (inner, (side + 1) % 4),
-            ahead if !is_inside(beside(ahead, side)) => (ahead, side),
-            ahead => (beside(ahead, side), (side + 3) % 4),
-        };
-        let (mut segments, mut is_traced) = (Vec::new(), vec![false; self.depths.len()]);
-        for start in (1..self.depths.len()).filter(|&index| is_inside(index) && !is_inside(index - 1)) {
-            if is_traced[start] {
+        let mut segments = Vec::new();
+        // Every loop of the border includes the left side of some sample, so only those are recorded.
+        let mut is_traced = vec![false; self.depths.len()];
+        for sample in 1..self.depths.len() {
+            if is_traced[sample] || !self.is_inside(sample) || self.is_inside(sample - 1) {
                 continue;
             }
-            let (mut corner, mut edge) = (crossing((start, 0)), following((start, 0)));
+            let start = Edge { sample, side: LEFT };
+            let mut corner = self.crossing(start);
+            let mut edge = self.next_edge(start);
             segments.push(Segment::Move(corner));
-            while edge != (start, 0) {
-                is_traced[edge.0] |= edge.1 == 0;
-                let at = crossing(edge);
-                edge = following(edge);
-                if edge_distance(corner, crossing(edge), at) > TOLERANCE {
+            while edge != start {
+                if edge.side == LEFT {
+                    is_traced[edge.sample] = true;
+                }
+                let at = self.crossing(edge);
+                edge = self.next_edge(edge);
+                if edge_distance(corner, self.crossing(edge), at) > TOLERANCE {
                     corner = at;
                     segments.push(Segment::Line(at));
                 }
@@ -191,6 +208,36 @@ impl Enclosure {
             segments.push(Segment::Close);
         }
         segments
+    }
+
+    fn is_inside(&self, sample: usize) -> bool {
+        self.depths[sample] > 0.0
+    }
+
+    fn neighbor(&self, sample: usize, side: usize) -> usize {
+        [sample - 1, sample - self.columns, sample + 1, sample + self.columns][side]
+    }
+
+    /// Returns the point between the two samples of `edge` at which the depth is zero.
+    fn crossing(&self, edge: Edge) -> Point {
+        let outer = self.neighbor(edge.sample, edge.side);
+        let depth = self.depths[edge.sample];
+        self.point(edge.sample).lerp(self.point(outer), depth / (depth - self.depths[outer]))
+    }
+
+    /// Follows the border clockwise. It turns right, goes straight on, or turns left.
+    fn next_edge(&self, Edge { sample, side }: Edge) -> Edge {
+        let next_side = (side + 1) % 4;
+        let ahead = self.neighbor(sample, next_side);
+        if !self.is_inside(ahead) {
+            return Edge { sample, side: next_side };
+        }
+        let diagonal = self.neighbor(ahead, side);
+        if self.is_inside(diagonal) {
+            Edge { sample: diagonal, side: (side + 3) % 4 }
+        } else {
+            Edge { sample: ahead, side }
+        }
     }
 }
 

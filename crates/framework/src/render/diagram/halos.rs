@@ -4,7 +4,31 @@
 use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Point, Rect, Scene, Shape, flatten};
 
 pub(super) fn add(scene: &mut Scene) {
-    let mut edges: Vec<(Point, Point)> = Vec::new();
+    let edges = line_edges(scene);
+    if edges.is_empty() {
+        return;
+    }
+    let halos: Vec<Option<ColorToken>> = scene.marks().map(|mark| halo_of(scene, mark, &edges)).collect();
+    let mut halos = halos.into_iter();
+    // A text in the layer of the links moves up, or else a line could be painted over its halo.
+    let mut raised = Vec::new();
+    scene.retain_mut(&mut |mark| {
+        let Some(color) = halos.next().flatten() else { return true };
+        mark.style.halo = Some(color);
+        if mark.layer != Layer::Links {
+            return true;
+        }
+        raised.push(Mark { layer: Layer::Strips, ..mark.clone() });
+        false
+    });
+    for mark in raised {
+        scene.push(mark);
+    }
+}
+
+/// Returns the ends of the straight pieces of all links, partitions and guides.
+fn line_edges(scene: &Scene) -> Vec<(Point, Point)> {
+    let mut edges = Vec::new();
     let is_line = |mark: &&Mark| match mark.hit_target {
         HitTarget::Partition(_) | HitTarget::Link(..) => true,
         // An arrow or guide that a lab draws behind its nodes.
@@ -16,37 +40,32 @@ pub(super) fn add(scene: &mut Scene) {
             Shape::Line { from, to } => edges.push((*from, *to)),
             Shape::Path(segments) => flatten(segments, |from, to| edges.push((from, to))),
             Shape::Rect { rect, .. } => {
-                edges.extend(rect.corners().into_iter().zip(rect.corners().into_iter().cycle().skip(1)));
+                let [a, b, c, d] = rect.corners();
+                edges.extend([(a, b), (b, c), (c, d), (d, a)]);
             }
             _ => {}
         }
     }
-    if edges.is_empty() {
-        return;
+    edges
+}
+
+/// Returns the colour behind `mark`, if it is a text that one of `edges` would strike out.
+fn halo_of(scene: &Scene, mark: &Mark, edges: &[(Point, Point)]) -> Option<ColorToken> {
+    let Shape::Text(text) = &mark.shape else { return None };
+    let bounds = text.bounds();
+    if !edges.iter().any(|&(from, to)| touches(from, to, bounds)) {
+        return None;
     }
-    let is_opaque = |mark: &&Mark| {
-        mark.style.fill.is_some() && mark.style.opacity >= 1.0 && !matches!(mark.shape, Shape::Text(_))
+    let is_opaque = |other: &&Mark| {
+        other.style.fill.is_some() && other.style.opacity >= 1.0 && !matches!(other.shape, Shape::Text(_))
     };
-    let halo = |mark: &Mark| {
-        let Shape::Text(text) = &mark.shape else { return None };
-        let bounds = text.bounds();
-        edges.iter().find(|&&(from, to)| touches(from, to, bounds))?;
-        let is_under = |other: &&Mark| [0.1, 0.9].iter().all(|&x| other.distance(bounds.at(x, 0.5)) == 0.0);
-        match scene.marks().filter(is_opaque).rfind(is_under) {
-            // A node or chip already covers the line.
-            Some(backdrop) => backdrop.style.fill.filter(|_| backdrop.layer == Layer::Links),
-            None => Some(ColorToken::Sheet),
-        }
-    };
-    let mut halos = Vec::from_iter(scene.marks().map(halo)).into_iter();
-    let mut raised = Vec::new();
-    scene.retain_mut(&mut |mark| {
-        let Some(color) = halos.next().flatten() else { return true };
-        mark.style.halo = Some(color);
-        raised.extend((mark.layer == Layer::Links).then(|| Mark { layer: Layer::Strips, ..mark.clone() }));
-        mark.layer != Layer::Links
-    });
-    raised.into_iter().for_each(|mark| scene.push(mark));
+    let is_under = |other: &&Mark| [0.1, 0.9].iter().all(|&x| other.distance(bounds.at(x, 0.5)) == 0.0);
+    match scene.marks().filter(is_opaque).rfind(is_under) {
+        Some(backdrop) if backdrop.layer == Layer::Links => backdrop.style.fill,
+        // A node or chip already covers the line.
+        Some(_) => None,
+        None => Some(ColorToken::Sheet),
+    }
 }
 
 /// Returns whether a straight line passes through a rectangle.

@@ -9,7 +9,7 @@ use faultscope_lab::diagram::{
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::schema::Settings;
 use faultscope_lab::{Lab, Variant};
-use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Scene};
 use faultscope_sim::Status;
 
 use super::tokens::Look;
@@ -26,7 +26,8 @@ pub struct LegendEntry {
 }
 
 /// The width and height of a sample, in pixels.
-const SAMPLE_SIZE: (f64, f64) = (64.0, 44.0);
+const SAMPLE_WIDTH: f64 = 64.0;
+const SAMPLE_HEIGHT: f64 = 44.0;
 /// The epoch that tints the samples.
 const SAMPLE_EPOCH: u64 = 2;
 
@@ -64,9 +65,12 @@ pub fn legend(lab: &Lab, variant: &dyn Variant, settings: &Settings, lang: Lang)
 }
 
 fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
-    let (mut scene, mut occupied) = (Scene::new(SAMPLE_SIZE.0, SAMPLE_SIZE.1, ""), Vec::new());
-    let (area, tint) = (scene.viewport().inset(4.0, 4.0), Tint::Epoch(SAMPLE_EPOCH));
-    let (center, row) = (area.center(), area.centered(area.width, 16.0));
+    let mut scene = Scene::new(SAMPLE_WIDTH, SAMPLE_HEIGHT, "");
+    let mut occupied = Vec::new();
+    let area = scene.viewport().inset(4.0, 4.0);
+    let tint = Tint::Epoch(SAMPLE_EPOCH);
+    let center = area.center();
+    let row = area.centered(area.width, 16.0);
     let mut widgets = WidgetPainter::new(&mut scene, &mut occupied, None);
     let mut disc = |center: Point, tint: Tint, outline: Outline| {
         draw_disc(
@@ -140,7 +144,9 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
             };
             widgets.hash_ring(center, 15.0, 5.0, &[0, 1, 2].map(arc));
         }
-        LegendSymbol::Zone => _ = widgets.zone(area, "", Tint::owner(1)),
+        LegendSymbol::Zone => {
+            widgets.zone(area, "", Tint::owner(1));
+        }
         LegendSymbol::Lock => widgets.icon(area.inset(8.0, 8.0), Icon::Lock, ColorToken::Ink),
         LegendSymbol::Key => widgets.icon(area.inset(4.0, 4.0), Icon::Key, ColorToken::Ink),
     }
@@ -148,42 +154,42 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
 }
 
 fn draw_common_symbol(common: CommonSymbol) -> Scene {
-    let mut scene = Scene::new(SAMPLE_SIZE.0, SAMPLE_SIZE.1, "");
+    let mut scene = Scene::new(SAMPLE_WIDTH, SAMPLE_HEIGHT, "");
     let area = scene.viewport().inset(6.0, 4.0);
-    let mut pen = scene.pen(Layer::Nodes, HitTarget::None);
-    let (left, center) = (area.at(0.0, 0.5), area.center());
-    let (status, icon, color) = match common {
-        CommonSymbol::Message => {
-            for (row, is_reply) in [(0, false), (1, true)] {
-                let (row, look) =
-                    (area.row(row, 2, 4.0).inset(6.0, 4.0), Look { tint: Tint::Neutral, is_reply });
-                let head = if is_reply { 0.0 } else { 1.0 };
-                pen.polyline(
-                    &[row.at(1.0 - head, 0.5), row.at(head, 0.0), row.at(head, 1.0)],
-                    true,
-                    look.tail(),
-                );
-                pen.circle(row.at(head, 0.5), 6.0, look.body(look.color()));
-            }
-            return scene;
-        }
+    let pen = &mut scene.pen(Layer::Nodes, HitTarget::None);
+    match common {
+        CommonSymbol::Message => draw_request_and_reply(pen, area),
         CommonSymbol::Lost => {
             let tail = Look { tint: Tint::Neutral, is_reply: false }.tail();
-            pen.polyline(&[left, area.at(0.65, 0.38), area.at(0.65, 0.62)], true, tail);
-            messages::paint_cross(&mut pen, area.at(0.65, 0.5), 1.0);
-            return scene;
+            pen.polyline(&[area.at(0.0, 0.5), area.at(0.65, 0.38), area.at(0.65, 0.62)], true, tail);
+            messages::paint_cross(pen, area.at(0.65, 0.5), 1.0);
         }
         CommonSymbol::Partition => {
-            let (top, bottom) = (area.at(0.6, 0.0), area.at(0.4, 1.0));
+            let top = area.at(0.6, 0.0);
+            let bottom = area.at(0.4, 1.0);
             pen.polyline(&[area.at(0.0, 0.0), top, bottom, area.at(0.0, 1.0)], true, partitions::wash());
             pen.line(top, bottom, partitions::stroke());
-            return scene;
         }
-        CommonSymbol::Down => (Status::Down, Icon::Cross, ColorToken::Danger),
-        CommonSymbol::Paused => (Status::Paused, Icon::Frozen, ColorToken::Warn),
-        CommonSymbol::Disk => (Status::Up, Icon::Cylinder, ColorToken::InkSoft),
-    };
-    draw_disc(&mut pen, center, 13.0, status, &NodeStyle::default());
-    draw_badge(&mut pen, center.polar(15.0, 0.125), icon, color);
+        CommonSymbol::Down => draw_badged_node(pen, area, Status::Down, Icon::Cross, ColorToken::Danger),
+        CommonSymbol::Paused => draw_badged_node(pen, area, Status::Paused, Icon::Frozen, ColorToken::Warn),
+        CommonSymbol::Disk => draw_badged_node(pen, area, Status::Up, Icon::Cylinder, ColorToken::InkSoft),
+    }
     scene
+}
+
+/// Draws a request that travels to the right, and below it a reply that travels to the left.
+fn draw_request_and_reply(pen: &mut Pen<'_>, area: Rect) {
+    for (index, is_reply) in [(0, false), (1, true)] {
+        let row = area.row(index, 2, 4.0).inset(6.0, 4.0);
+        let look = Look { tint: Tint::Neutral, is_reply };
+        let head = if is_reply { 0.0 } else { 1.0 };
+        pen.polyline(&[row.at(1.0 - head, 0.5), row.at(head, 0.0), row.at(head, 1.0)], true, look.tail());
+        pen.circle(row.at(head, 0.5), 6.0, look.body(look.color()));
+    }
+}
+
+fn draw_badged_node(pen: &mut Pen<'_>, area: Rect, status: Status, icon: Icon, color: ColorToken) {
+    let center = area.center();
+    draw_disc(pen, center, 13.0, status, &NodeStyle::default());
+    draw_badge(pen, center.polar(15.0, 0.125), icon, color);
 }

@@ -17,7 +17,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World, barriers: &[Partiti
     let mut links = std::mem::take(&mut diagram.links);
     for node in world.nodes() {
         for to in overridden(world, node) {
-            if !links.iter().any(|link| [(node.id, to), (to, node.id)].contains(&(link.0, link.1))) {
+            let directions = [(node.id, to), (to, node.id)];
+            if !links.iter().any(|&(one, other, ..)| directions.contains(&(one, other))) {
                 links.push((node.id, to, altered, 0));
             }
         }
@@ -27,11 +28,13 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World, barriers: &[Partiti
         let is_line = style.width < MIN_STREAM_WIDTH;
         diagram.scene.groups = groups;
         let mut pen = diagram.scene.pen(Layer::Links, HitTarget::Link(from.code(), to.code()));
-        // A node's only line, and its only stream, swing over when their other end changes.
+        // The identity leaves out `to`. If a client switches servers, its only line then moves to the new one instead of
+        // fading out and in. So does its only stream.
         let identity = Identity { role: MarkRole::Line, ..Identity::named((from, is_line)) };
         let style = if is_line && is_altered(world, from, to) { altered } else { style };
         let barrier = barriers.iter().find(|barrier| barrier.blocks(from, to) && style.dash.is_none());
-        route.draw(pen.identify(identity), 0.0..barrier.map_or(1.0, |it| it.crossing(&route)), style);
+        let end = barrier.map_or(1.0, |barrier| barrier.crossing(&route));
+        route.draw(pen.identify(identity), 0.0..end, style);
     }
     diagram.scene.groups = 0;
 }

@@ -9,7 +9,7 @@
 
 use std::borrow::Cow;
 
-use faultscope_core::collections::{sort, sort_by_key};
+use faultscope_core::collections::sort_by_key;
 use faultscope_lab::Variant;
 use faultscope_lab::appearance::FigurePhase;
 use faultscope_lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
@@ -73,7 +73,7 @@ impl StyledMessage<'_> {
 
     /// Returns the token, unless the message is a dot.
     fn token(&self) -> Option<Token<'_>> {
-        (!self.is_faint && !self.style.is_background).then(|| Token::of(&self.style))
+        if self.is_faint || self.style.is_background { None } else { Some(Token::of(&self.style)) }
     }
 
     /// Returns whether a dot is of the smallest size. A request with a payload is larger, so that a stream shows each.
@@ -114,7 +114,10 @@ impl Traveler<'_> {
 
     fn caption(&self) -> Option<Caption<'_>> {
         let StyledMessage { message, style, .. } = self.styled;
-        (self.is_prominent() && self.token.as_ref()?.needs_caption()).then(|| Caption {
+        if !self.is_prominent() || !self.token.as_ref()?.needs_caption() {
+            return None;
+        }
+        Some(Caption {
             message,
             label: &style.label,
             color: self.styled.look().tint.text(),
@@ -130,7 +133,8 @@ pub(super) fn draw(
     world: &World,
     barriers: &[PartitionShape],
 ) {
-    let (wording, now_us) = (diagram.wording(), diagram.now_us());
+    let wording = diagram.wording();
+    let now_us = diagram.now_us();
     let fit_names = diagram.source.fit_names;
     let style_of = |message: &InFlightMessage| {
         names::in_message(focus.message_style(variant, world, message, wording), fit_names)
@@ -147,14 +151,9 @@ pub(super) fn draw(
         focus.hidden_nodes.iter().any(|id| [message.from, message.to].contains(id))
     };
     let current: Vec<_> = world.messages_in_flight().map(|message| as_of(world, message, now_us)).collect();
-    for (from, to) in std::mem::take(&mut diagram.unanswered) {
-        // Requests across a partition end at its line, which needs no further mark.
-        let is_shown = !world.is_partitioned(from, to) && !focus.hidden_nodes.contains(&to);
-        let Some(route) = Route::between(diagram, from, to).filter(|_| is_shown) else { continue };
-        let at = cross_place(diagram, &route, 1.0);
-        paint_cross(&mut diagram.scene.pen(Layer::Labels, HitTarget::None), at, 1.0);
-    }
-    // Losses fade in virtual time, which stops with a figure. It cannot wait for the last, because retries may never end.
+    draw_unanswered(diagram, focus, world);
+    // Crosses fade in virtual time, so those in a figure that has stopped would stay for good. The figure cannot play on
+    // until the last has faded, because retries may be lost without end.
     let shows_losses = diagram.options.figure != Some(FigurePhase::AtRest);
     let mut latest_loss = None;
     for lost in world.recently_dropped().filter(|lost| now_us < lost.lost_us.saturating_add(FADE_US)) {
@@ -194,6 +193,19 @@ pub(super) fn draw(
     }
 }
 
+/// Draws a cross at the recipient of each request that the lab has marked as unanswered.
+fn draw_unanswered(diagram: &mut Diagram<'_>, focus: &Focus, world: &World) {
+    for (from, to) in std::mem::take(&mut diagram.unanswered) {
+        // Requests across a partition end at its line, which needs no further mark.
+        if world.is_partitioned(from, to) || focus.hidden_nodes.contains(&to) {
+            continue;
+        }
+        let Some(route) = Route::between(diagram, from, to) else { continue };
+        let at = cross_place(diagram, &route, 1.0);
+        paint_cross(&mut diagram.scene.pen(Layer::Labels, HitTarget::None), at, 1.0);
+    }
+}
+
 /// Marks a message as waiting if it has reached a frozen or slow node by `now_us`. That takes no step, so whether the world
 /// knows it depends on how the cursor was reached.
 fn as_of<'a>(world: &World, message: &'a InFlightMessage, now_us: u64) -> Cow<'a, InFlightMessage> {
@@ -230,9 +242,10 @@ fn route_of(diagram: &Diagram<'_>, message: &InFlightMessage, size: (f64, f64)) 
 
 /// Returns whether two messages would hide each other for as long as both are in flight.
 fn coincide(world: &World, one: &InFlightMessage, other: &InFlightMessage) -> bool {
-    let are_simultaneous = (one.sent_us, one.arrives_us) == (other.sent_us, other.arrives_us);
-    (one.from, one.to) == (other.from, other.to)
-        && (world.is_manual() || are_simultaneous || one.waiting && other.waiting || one.held && other.held)
+    let share_link = one.from == other.from && one.to == other.to;
+    let are_simultaneous = one.sent_us == other.sent_us && one.arrives_us == other.arrives_us;
+    let are_stopped = (one.waiting && other.waiting) || (one.held && other.held);
+    share_link && (world.is_manual() || are_simultaneous || are_stopped)
 }
 
 /// Places the messages, which are sorted by id, on their routes. One that a partition has overtaken becomes a cross.
@@ -313,13 +326,15 @@ fn add_hold_hotspot(
     message: &InFlightMessage,
     bounds: Rect,
 ) {
-    let (text, action) = match message.held {
-        true => (strings::HOTSPOT_RELEASE, Action::Release(message.message_id())),
-        false => (strings::HOTSPOT_HOLD, Action::Hold(message.message_id())),
+    let (text, action) = if message.held {
+        (strings::HOTSPOT_RELEASE, Action::Release(message.message_id()))
+    } else {
+        (strings::HOTSPOT_HOLD, Action::Hold(message.message_id()))
     };
     let name = |id| node_name(variant, diagram.source.world, id, diagram.lang());
     let wording = Wording { world: Some(diagram.source.world), ..diagram.wording() };
-    let (number, content) = (message.id, variant.describe_message(&message.body, false, wording));
+    let number = message.id;
+    let content = variant.describe_message(&message.body, false, wording);
     let label =
         fill!(text, wording, from = name(message.from), to = name(message.to); number, message = content);
     let hotspot = Hotspot::new(label, Interaction::Act(vec![action])).keeping_selection();
@@ -332,7 +347,9 @@ fn role_of(message: &InFlightMessage) -> MarkRole {
 
 fn draw_dot(diagram: &mut Diagram<'_>, styled: &StyledMessage<'_>, at: Point) {
     let mut look = styled.look();
-    look.is_reply &= !styled.is_faint;
+    if styled.is_faint {
+        look.is_reply = false;
+    }
     let is_grey = styled.is_small_dot() && look.tint == Tint::Neutral;
     let body = look.body(if is_grey { ColorToken::Dot } else { look.color() });
     let datum = styled.style.payload.as_ref().map_or(0, Chip::digest);
@@ -350,10 +367,15 @@ fn label_pointed(diagram: &mut Diagram<'_>, styled: &StyledMessage<'_>) {
     if is_drawn_in_full && !styled.style.label.is_empty() && token.is_some_and(|it| !it.needs_caption()) {
         return;
     }
-    let payload = styled.style.payload.as_ref().filter(|chip| !is_drawn_in_full && !chip.label.is_empty());
+    let payload = if is_drawn_in_full {
+        None
+    } else {
+        styled.style.payload.as_ref().filter(|chip| !chip.label.is_empty())
+    };
     let label = Token::labeled(name_of(styled), payload);
-    let (view, size) = (diagram.scene.viewport(), label.size());
-    let offset = Point::new(0.0, body.height.midpoint(size.1) + 8.0);
+    let view = diagram.scene.viewport();
+    let size @ (_, height) = label.size();
+    let offset = Point::new(0.0, body.height.midpoint(height) + 8.0);
     let above = places::at(body.center() - offset, size, view);
     let bounds = if above.intersects(body) { places::at(body.center() + offset, size, view) } else { above };
     label.paint(
@@ -366,12 +388,9 @@ fn label_pointed(diagram: &mut Diagram<'_>, styled: &StyledMessage<'_>) {
 
 fn draw_selection(diagram: &mut Diagram<'_>, message: &InFlightMessage, bounds: Rect) {
     if diagram.options.selected_message == Some(message.id) {
-        let (ring, style) = (bounds.inflated(4.0), Style::stroke(ColorToken::Accent, 2.0));
-        diagram.scene.pen(Layer::Selection, HitTarget::Message(message.id)).rect(
-            ring,
-            ring.height / 2.0,
-            style,
-        );
+        let ring = bounds.inflated(4.0);
+        let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::Message(message.id));
+        pen.rect(ring, ring.height / 2.0, Style::stroke(ColorToken::Accent, 2.0));
     }
 }
 
@@ -382,11 +401,9 @@ fn draw_batched(
     in_flight: &[&InFlightMessage],
     barriers: &[PartitionShape],
 ) {
-    let mut order: Vec<(bool, usize)> =
-        in_flight.iter().map(|message| message.body.is_reply()).zip(0..).collect();
-    sort(&mut order);
-    for (is_reply, index) in order {
-        let message = in_flight[index];
+    let requests = in_flight.iter().filter(|message| !message.body.is_reply());
+    let replies = in_flight.iter().filter(|message| message.body.is_reply());
+    for &message in requests.chain(replies) {
         let Some(route) = Route::of_message(diagram, message) else { continue };
         let progress = shown_progress(message, diagram.now_us());
         // Planning a course for each of thousands of dots would cost more than drawing them.
@@ -397,10 +414,12 @@ fn draw_batched(
             _ => Some(progress),
         };
         let Some(at) = fraction.map(|fraction| route.at(fraction)) else { continue };
-        let color = match is_reply {
-            _ if is_unlit(focus, message) => ColorToken::Rule,
-            true => ColorToken::Dot,
-            false => ColorToken::InkSoft,
+        let color = if is_unlit(focus, message) {
+            ColorToken::Rule
+        } else if message.body.is_reply() {
+            ColorToken::Dot
+        } else {
+            ColorToken::InkSoft
         };
         let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
         pen.circle(at, BATCHED_RADIUS_PX, Style::fill(color));
@@ -449,7 +468,8 @@ fn draw_cross(diagram: &mut Diagram<'_>, message: &InFlightMessage, at: Point, o
 fn label_lost(diagram: &mut Diagram<'_>, name: &str, cross: Point) {
     let text = strings::LOST_MESSAGE.fill(diagram.lang(), &[("message", name)]);
     let font = font::CAPTION.bold().middle();
-    let (cross, size) = (Rect::from_center(cross, 14.0, 14.0), (font.width_of(&text) + 8.0, 16.0));
+    let cross = Rect::from_center(cross, 14.0, 14.0);
+    let size = (font.width_of(&text) + 8.0, 16.0);
     let within = |distance| {
         places::around(cross, size, diagram.scene.viewport(), 0.0, 4..distance)
             .filter(move |place| !place.intersects(cross))

@@ -15,6 +15,8 @@ use crate::run::session::NodeName;
 
 /// The greatest length of each abbreviation of a name, in characters.
 const ABBREVIATION_CHARS: [usize; 5] = [10, 6, 3, 2, 1];
+/// The number of ways in which a name is abbreviated to each length.
+const RULES: usize = 7;
 /// The characters between the words of a name.
 const SEPARATORS: [char; 4] = [' ', '-', '_', '.'];
 /// The characters between the numbers of an IPv4 address with a port.
@@ -40,15 +42,21 @@ impl Names {
         names: &[NodeName],
         options: &RenderOptions,
     ) -> Option<Self> {
-        names.first()?;
-        let full = Vec::from_iter(names.iter().map(|it| (it.node, it.name.get(options.lang).to_owned())));
+        if names.is_empty() {
+            return None;
+        }
+        let full: Vec<(NodeId, String)> =
+            names.iter().map(|it| (it.node, it.name.get(options.lang).to_owned())).collect();
         let renamer = Renamer::new(variant, world, &full, options.lang);
-        let plain = Vec::from_iter(full.iter().map(|(_, name)| name.clone()));
-        let forms = match options.is_text_view {
-            true => vec![plain, (FIRST_STAND_IN..).take(names.len()).map(String::from).collect()],
-            false => abbreviate(plain, &|form| {
-                form.parse::<NodeId>().is_err() && renamer.replace(form, &|_| "") == form
-            }),
+        let plain: Vec<String> = full.iter().map(|(_, name)| name.clone()).collect();
+        let forms = if options.is_text_view {
+            let stand_ins = (FIRST_STAND_IN..).take(names.len()).map(String::from).collect();
+            vec![plain, stand_ins]
+        } else {
+            // An abbreviation must not read as a node's id or default name.
+            let is_allowed =
+                |form: &str| form.parse::<NodeId>().is_err() && renamer.replace(form, &|_| "") == form;
+            abbreviate(plain, &is_allowed)
         };
         let mut custom = Vec::new();
         for (id, plain) in full {
@@ -78,7 +86,8 @@ impl Naming for Names {
         values: &[(&str, &dyn Display)],
         verbatim: &[(&str, &dyn Display)],
     ) -> String {
-        let (mut template, mut texts) = (template.to_owned(), Vec::new());
+        let mut template = template.to_owned();
+        let mut texts = Vec::new();
         for &(key, value) in values {
             let value = value.to_string();
             // An id forms one mention with the role before it, as in "client {client}".
@@ -87,7 +96,8 @@ impl Naming for Names {
             }
             texts.push(self.renamer.with_mentions(&value, false));
         }
-        let values = Vec::from_iter(values.iter().zip(&texts).map(|(it, text)| (it.0, text as &dyn Display)));
+        let values: Vec<_> =
+            values.iter().zip(&texts).map(|(&(key, _), text)| (key, text as &dyn Display)).collect();
         Wording::default().fill_with_verbatim(&self.renamer.with_mentions(&template, true), &values, verbatim)
     }
 }
@@ -110,8 +120,9 @@ pub(super) fn in_message(mut style: MessageStyle, fit: Option<NameFitter<'_>>) -
     let filled = |text: &str| fit(text, font::BODY, font::BODY.width_of(text) + MAX_LABEL_GROWTH);
     style.label = filled(&style.label);
     if let Some(chip) = &mut style.payload {
-        // The payload must remain the datum that its recipient stores.
-        (chip.datum, chip.label) = (Some(chip.digest()), filled(&chip.label));
+        // `Motion` matches a payload with the chip that its recipient stores by digest, so renaming must not change that.
+        chip.datum = Some(chip.digest());
+        chip.label = filled(&chip.label);
     }
     style
 }
@@ -119,46 +130,33 @@ pub(super) fn in_message(mut style: MessageStyle, fit: Option<NameFitter<'_>>) -
 /// Returns `names`, and then their abbreviations at each length. Every one `is_allowed`, and stands for only one name.
 fn abbreviate(names: Vec<String>, is_allowed: &dyn Fn(&str) -> bool) -> Vec<Vec<String>> {
     let mut levels = vec![names.clone()];
-    let stems = Vec::from_iter(names.iter().map(|name| without_domain(name, &names, is_allowed).to_owned()));
+    let stems: Vec<String> =
+        names.iter().map(|name| without_domain(name, &names, is_allowed).to_owned()).collect();
     let mut forms = stems.clone();
     let ends = address_ends(&names);
     for max_chars in ABBREVIATION_CHARS {
-        let all = Vec::from_iter(stems.iter().map(|stem| candidates(stem, &stems, max_chars)));
+        let all: Vec<_> = stems.iter().map(|stem| candidates(stem, &stems, max_chars)).collect();
         for (index, own) in all.iter().enumerate() {
-            let is_distinct = |&(rule, form): &(usize, &String)| {
-                let start = form.trim_end_matches('…');
-                let is_excerpt = start.len() > 1 && names[index].contains(start);
-                // The words before the form, if that is the last word.
-                let family = stems[index].strip_suffix(form.as_str()).filter(|it| it.ends_with(SEPARATORS));
-                let is_number = max_chars > 1 && form.bytes().all(|it| it.is_ascii_digit());
-                let is_used_by = |other: usize| {
-                    let is_sibling = family.is_some_and(|it| stems[other].starts_with(it));
-                    let is_numbered = stems[other].ends_with(|it: char| it.is_ascii_digit());
-                    all[other][rule] == *form
-                        || (is_number && is_numbered && family.is_some() && !is_sibling)
-                        || forms[other] == *form
-                        || (names[other].starts_with(form) && !is_sibling)
-                        || names[other]
-                            .split(SEPARATORS)
-                            .any(|word| word == form || (is_excerpt && word.starts_with(start)))
-                        || levels.iter().any(|level| level[other] == *form)
-                };
-                !(0..names.len()).any(|other| other != index && is_used_by(other))
-                    && !form.is_empty()
-                    && is_allowed(form)
-            };
             if let Some(end) = ends[index] {
-                let bare = end.trim_start_matches(ADDRESS_SEPARATORS);
-                // Addresses such as 10.0.1.11 and 10.0.2.11 differ only in their subnets.
-                let first = bare.split(ADDRESS_SEPARATORS).next().unwrap_or(bare);
-                let is_rest_shared = ends.iter().flatten().all(|other| other.ends_with(&bare[first.len()..]));
-                let bare = if is_rest_shared { first } else { bare };
+                let bare = bare_address(end, &ends);
                 let is_bare = max_chars == 1 && !forms.iter().any(|form| form == bare);
-                forms[index] = if is_bare { bare } else { end }.to_owned();
-            } else if forms[index].chars().count() > max_chars
-                && let Some((_, form)) = own.iter().enumerate().find(is_distinct)
-            {
-                forms[index].clone_from(form);
+                let form = if is_bare { bare } else { end };
+                form.clone_into(&mut forms[index]);
+            } else if forms[index].chars().count() > max_chars {
+                let round = Round {
+                    max_chars,
+                    names: &names,
+                    stems: &stems,
+                    candidates: &all,
+                    forms: &forms,
+                    levels: &levels,
+                };
+                let is_usable = |&rule: &usize| {
+                    !round.is_ambiguous(index, rule) && !own[rule].is_empty() && is_allowed(&own[rule])
+                };
+                if let Some(rule) = (0..RULES).find(is_usable) {
+                    forms[index].clone_from(&own[rule]);
+                }
             }
         }
         levels.push(forms.clone());
@@ -166,18 +164,65 @@ fn abbreviate(names: Vec<String>, is_allowed: &dyn Fn(&str) -> bool) -> Vec<Vec<
     levels
 }
 
+/// The state of [`abbreviate`] at one length. Each slice but `levels` has one item for each name.
+struct Round<'a> {
+    max_chars: usize,
+    names: &'a [String],
+    /// The names without their domains.
+    stems: &'a [String],
+    /// The abbreviations to this length, by rule.
+    candidates: &'a [[String; RULES]],
+    /// The shortest forms so far.
+    forms: &'a [String],
+    /// The forms of all names at each greater length.
+    levels: &'a [Vec<String>],
+}
+
+impl Round<'_> {
+    /// Returns whether the abbreviation by `rule` of the name at `index` could be taken for another name.
+    fn is_ambiguous(&self, index: usize, rule: usize) -> bool {
+        let Self { max_chars, names, stems, candidates, forms, levels } = *self;
+        let form = candidates[index][rule].as_str();
+        let start = form.trim_end_matches('…');
+        let is_excerpt = start.len() > 1 && names[index].contains(start);
+        // The words before the form, if that is the last word: "web-" for the form "1" of "web-1".
+        let family = stems[index].strip_suffix(form).filter(|it| it.ends_with(SEPARATORS));
+        let is_number = max_chars > 1 && form.bytes().all(|it| it.is_ascii_digit());
+        let is_like_word = |word: &str| word == form || (is_excerpt && word.starts_with(start));
+        let is_used_by = |other: usize| {
+            let is_sibling = family.is_some_and(|it| stems[other].starts_with(it));
+            let is_numbered = stems[other].ends_with(|it: char| it.is_ascii_digit());
+            candidates[other][rule] == form
+                || (is_number && is_numbered && family.is_some() && !is_sibling)
+                || forms[other] == form
+                || (names[other].starts_with(form) && !is_sibling)
+                || names[other].split(SEPARATORS).any(is_like_word)
+                || levels.iter().any(|level| level[other] == form)
+        };
+        (0..names.len()).any(|other| other != index && is_used_by(other))
+    }
+}
+
+/// Returns the `end` of an address without its first separator, and without a suffix that all `ends` share.
+fn bare_address<'a>(end: &'a str, ends: &[Option<&str>]) -> &'a str {
+    let bare = end.trim_start_matches(ADDRESS_SEPARATORS);
+    // Addresses such as 10.0.1.11 and 10.0.2.11 differ only in their subnets.
+    let first = bare.split(ADDRESS_SEPARATORS).next().unwrap_or(bare);
+    let rest = &bare[first.len()..];
+    if ends.iter().flatten().all(|other| other.ends_with(rest)) { first } else { bare }
+}
+
 /// Returns the first labels of a host name with which no other name starts. Any other name is returned whole.
 fn without_domain<'a>(name: &'a str, names: &[String], is_allowed: &dyn Fn(&str) -> bool) -> &'a str {
     let is_host = !name.contains(' ') && name.starts_with(char::is_alphabetic);
+    if !is_host {
+        return name;
+    }
     let is_own = |stem: &&str| {
         let rests = names.iter().filter_map(|other| other.strip_prefix(*stem));
         rests.filter(|rest| rest.is_empty() || rest.starts_with('.')).count() == 1 && is_allowed(stem)
     };
-    name.char_indices()
-        .filter(|it| is_host && it.1 == '.')
-        .map(|(at, _)| &name[..at])
-        .find(is_own)
-        .unwrap_or(name)
+    name.char_indices().filter(|&(_, ch)| ch == '.').map(|(at, _)| &name[..at]).find(is_own).unwrap_or(name)
 }
 
 /// Returns, for each name that is an IPv4 address, the last numbers that tell all addresses apart, such as ".2" or ":7001".
@@ -189,9 +234,12 @@ fn address_ends(names: &[String]) -> Vec<Option<&str>> {
             let host = name.split(':').next().unwrap_or(name);
             let is_address =
                 host.split('.').count() == 4 && host.bytes().all(|it| it == b'.' || it.is_ascii_digit());
+            if !is_address {
+                ends.push(None);
+                continue;
+            }
             let text = if keeps_port { name.as_str() } else { host };
-            let mut separators =
-                text.char_indices().filter(|it| is_address && ADDRESS_SEPARATORS.contains(&it.1));
+            let mut separators = text.char_indices().filter(|(_, ch)| ADDRESS_SEPARATORS.contains(ch));
             ends.push(separators.nth_back(count - 1).map(|(at, _)| &text[at..]));
         }
         if ends.iter().enumerate().all(|(index, end)| end.is_none() || !ends[..index].contains(end)) {
@@ -202,7 +250,7 @@ fn address_ends(names: &[String]) -> Vec<Option<&str>> {
 }
 
 /// Returns the abbreviations of `name` to `max_chars` characters, the most readable first.
-fn candidates(name: &str, names: &[String], max_chars: usize) -> [String; 7] {
+fn candidates(name: &str, names: &[String], max_chars: usize) -> [String; RULES] {
     let shared_len = |other: &String| -> usize {
         name.chars()
             .zip(other.chars())
@@ -211,9 +259,13 @@ fn candidates(name: &str, names: &[String], max_chars: usize) -> [String; 7] {
             .sum()
     };
     let last = name.char_indices().next_back().map_or(0, |(at, _)| at);
-    let shared_lens = Vec::from_iter(names.iter().filter(|other| *other != name).map(shared_len));
-    let difference = shared_lens.iter().copied().max().unwrap_or(0);
-    let difference = (difference + usize::from(name[difference..].starts_with(SEPARATORS))).min(last);
+    let shared_lens: Vec<usize> = names.iter().filter(|other| *other != name).map(shared_len).collect();
+    // The first position at which the name differs from all others, or the next if that is a separator.
+    let mut difference = shared_lens.iter().copied().max().unwrap_or(0);
+    if name[difference..].starts_with(SEPARATORS) {
+        difference += 1;
+    }
+    let difference = difference.min(last);
     // Words that another name shares are dropped from the start until the rest fits.
     let mut word = 0;
     while name[word..].chars().count() > max_chars
@@ -222,18 +274,18 @@ fn candidates(name: &str, names: &[String], max_chars: usize) -> [String; 7] {
         word += len + 1;
     }
     let ellipsis = if max_chars > 3 { "…" } else { "" };
-    let start = |text: &str, count: usize| String::from_iter(text.chars().take(count));
     let kept = max_chars - ellipsis.chars().count();
     let from = |at: usize| match &name[at..] {
         rest if rest.chars().count() <= max_chars => rest.to_owned(),
-        rest => start(rest, kept).trim_end_matches(SEPARATORS).to_owned() + ellipsis,
+        rest => first_chars(rest, kept).trim_end_matches(SEPARATORS).to_owned() + ellipsis,
     };
-    let ending_with = |at: usize| match name.contains('.') && ellipsis.is_empty() {
+    let ending_with = |at: usize| {
         // "pgp" could be "pg1.prod" or "pg2.prod".
-        true => String::new(),
-        false => {
-            start(name, kept - 1).trim_end_matches(SEPARATORS).to_owned() + ellipsis + &start(&name[at..], 1)
+        if name.contains('.') && ellipsis.is_empty() {
+            return String::new();
         }
+        let start = first_chars(name, kept - 1);
+        start.trim_end_matches(SEPARATORS).to_owned() + ellipsis + &first_chars(&name[at..], 1)
     };
     // Names such as "db-eu-west", "db-eu-east" and "db-us-west" differ in two words.
     let is_separator = |ch: char| !ch.is_alphanumeric();
@@ -241,18 +293,8 @@ fn candidates(name: &str, names: &[String], max_chars: usize) -> [String; 7] {
         name[..word].trim_end_matches(is_separator).trim_end_matches(char::is_alphanumeric).len();
     let is_difference = |&(at, _): &(usize, char)| shared_lens.contains(&at);
     let differences = name.char_indices().filter(is_difference).map(|(_, ch)| ch).take(max_chars).collect();
-    // "dc1-rack2" must not become "dc2", which would name another site.
-    let numbered_word = match name.rsplit_once(SEPARATORS) {
-        Some((_, end))
-            if end.starts_with(char::is_alphabetic) && end.ends_with(|ch: char| ch.is_ascii_digit()) =>
-        {
-            let (letters, digits) = end.split_at(end.trim_end_matches(|ch: char| ch.is_ascii_digit()).len());
-            max_chars.checked_sub(digits.len()).map(|count| start(letters, count) + digits)
-        }
-        _ => None,
-    };
     [
-        numbered_word.unwrap_or_default(),
+        numbered_last_word(name, max_chars).unwrap_or_default(),
         from(word),
         ending_with(difference),
         ending_with(last),
@@ -260,6 +302,22 @@ fn candidates(name: &str, names: &[String], max_chars: usize) -> [String; 7] {
         from(earlier_word),
         differences,
     ]
+}
+
+/// Abbreviates a last word that ends in a number. "dc1-rack2" becomes "ra2", because "dc2" would name another site.
+fn numbered_last_word(name: &str, max_chars: usize) -> Option<String> {
+    let (_, word) = name.rsplit_once(SEPARATORS)?;
+    let letters = word.trim_end_matches(|ch: char| ch.is_ascii_digit());
+    let digits = &word[letters.len()..];
+    if !word.starts_with(char::is_alphabetic) || digits.is_empty() {
+        return None;
+    }
+    let letter_count = max_chars.checked_sub(digits.len())?;
+    Some(first_chars(letters, letter_count) + digits)
+}
+
+fn first_chars(text: &str, count: usize) -> String {
+    text.chars().take(count).collect()
 }
 
 #[cfg(test)]

@@ -5,7 +5,9 @@
 use std::ops::Range;
 
 use faultscope_lab::diagram::{Diagram, font, parts};
-use faultscope_scene::{Anchor, ColorToken, HitTarget, Layer, Mark, Point, Rect, Segment, Shape, Style};
+use faultscope_scene::{
+    Anchor, ColorToken, HitTarget, Layer, Mark, Point, Rect, Scene, Segment, Shape, Style,
+};
 
 use super::dimming::{is_background, owner_of, parts_of};
 use super::places;
@@ -36,7 +38,8 @@ const MAX_DIAL_PX: f64 = 24.0;
 pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
     let content = note.text.get(diagram.lang());
     let wide = font::NOTE.wrap(content, MAX_WIDTH);
-    let narrow = font::NOTE.wrap(content, (0.65 * size_of_lines(&wide).0).max(MIN_WIDTH));
+    let (wide_width, _) = size_of_lines(&wide);
+    let narrow = font::NOTE.wrap(content, (0.65 * wide_width).max(MIN_WIDTH));
     let subject = subject_of(diagram, note);
     let Some((bounds, lines)) = place(diagram, &subject, &wide, &narrow, note.is_label) else { return };
     let (anchor, start, end) = line_from(bounds, &subject);
@@ -73,7 +76,8 @@ fn subject_of<'a>(diagram: &'a Diagram<'_>, note: &FocusNote) -> Vec<&'a Mark> {
     let group = parts::group_of(diagram.source.parts, part);
     let mut marks: Vec<&Mark> = marks.filter(|mark| parts_of(mark) & group != 0).collect();
     let owner = match note.node {
-        Some(_) => note.node.filter(|_| marks.iter().any(|mark| owner_of(mark) == note.node)),
+        Some(node) if marks.iter().any(|mark| owner_of(mark) == Some(node)) => Some(node),
+        Some(_) => None,
         None => marks.iter().min_by_key(|mark| mark.style.is_dimmed()).and_then(|mark| owner_of(mark)),
     };
     marks.retain(|mark| owner_of(mark) == owner);
@@ -86,6 +90,48 @@ fn size_of_lines(lines: &[String]) -> (f64, f64) {
     (width, LINE_HEIGHT * lines.len() as f64)
 }
 
+/// What a note should not cover.
+struct Obstacles<'a> {
+    texts: Vec<Rect>,
+    /// The other marks, with their bounds.
+    shapes: Vec<(Rect, &'a Mark)>,
+    /// The small timers. A line across one would look like its hand.
+    timers: Vec<Rect>,
+}
+
+impl<'a> Obstacles<'a> {
+    fn of(scene: &'a Scene) -> Self {
+        let mut obstacles = Self { texts: Vec::new(), shapes: Vec::new(), timers: Vec::new() };
+        for mark in scene.marks().filter(|mark| mark.style.is_visible() && !is_background(mark)) {
+            let bounds = mark.bounds();
+            if matches!(mark.shape, Shape::Text(_)) {
+                obstacles.texts.push(bounds);
+            } else {
+                obstacles.shapes.push((bounds, mark));
+            }
+            if matches!(mark.shape, Shape::Arc { .. }) && bounds.width.max(bounds.height) <= MAX_DIAL_PX {
+                obstacles.timers.push(bounds);
+            }
+        }
+        obstacles
+    }
+
+    fn has_text_at(&self, place: Rect) -> bool {
+        self.texts.iter().any(|text| text.intersects(place.inflated(2.0)))
+    }
+
+    /// Returns whether a shape for which `matters` is true reaches into `place`.
+    fn has_shape_at(&self, place: Rect, matters: &dyn Fn(&Mark) -> bool) -> bool {
+        self.shapes.iter().any(|&(bounds, mark)| matters(mark) && touches(mark, bounds, place.inflated(3.0)))
+    }
+
+    /// Returns whether a line would pass through a text or a timer.
+    fn blocks_line(&self, start: Point, end: Point) -> bool {
+        let mut points = (0..=16).map(|step| start.lerp(end, f64::from(step) / 16.0));
+        points.any(|point| self.texts.iter().chain(&self.timers).any(|bounds| bounds.contains(point)))
+    }
+}
+
 /// Returns the place for a note, and its lines there. The `narrow` ones are used only if the `wide` ones have no
 /// clear place. If neither have, the note avoids what is lit, or else at least its subject.
 fn place<'a>(
@@ -96,42 +142,20 @@ fn place<'a>(
     is_label: bool,
 ) -> Option<(Rect, &'a [String])> {
     let extent = subject.iter().map(|mark| mark.bounds()).reduce(Rect::union)?;
-    let visible = diagram.scene.marks().filter(|mark| mark.style.is_visible() && !is_background(mark));
-    let (mut texts, mut shapes) = (Vec::new(), Vec::new());
-    for mark in visible {
-        match mark.shape {
-            Shape::Text(_) => texts.push(mark.bounds()),
-            _ => shapes.push((mark.bounds(), mark)),
-        }
-    }
-    // A line across a small timer would look like its hand.
-    let timers: Vec<Rect> = shapes
-        .iter()
-        .filter(|(bounds, mark)| {
-            matches!(mark.shape, Shape::Arc { .. }) && bounds.width.max(bounds.height) <= MAX_DIAL_PX
-        })
-        .map(|(bounds, _)| *bounds)
-        .collect();
-    let is_legible = |place: &Rect| !texts.iter().any(|text| text.intersects(place.inflated(2.0)));
-    let avoids = |place: &Rect, matters: &dyn Fn(&Mark) -> bool| {
-        is_legible(place)
-            && !shapes
-                .iter()
-                .any(|&(bounds, mark)| matters(mark) && touches(mark, bounds, place.inflated(3.0)))
-    };
+    let obstacles = Obstacles::of(&diagram.scene);
+    let is_legible = |place: &Rect| !obstacles.has_text_at(*place);
     let is_clear = |place: &Rect| {
-        if !avoids(place, &|_| true) {
+        if !is_legible(place) || obstacles.has_shape_at(*place, &|_| true) {
             return false;
         }
         let (_, start, end) = line_from(*place, subject);
-        let mut points = (0..=16).map(|step| start.lerp(end, f64::from(step) / 16.0));
-        (is_label || start.distance(end) >= MIN_LINE_LENGTH)
-            && !points.any(|point| texts.iter().chain(&timers).any(|bounds| bounds.contains(point)))
+        (is_label || start.distance(end) >= MIN_LINE_LENGTH) && !obstacles.blocks_line(start, end)
     };
     // Messages fly between the nodes, so the outside is tried first.
     let outwards = diagram.middle_of_nodes().turn_to(extent.center());
     let find = |lines: &'a [String], limit: u16, is_good: &dyn Fn(&Rect) -> bool| {
-        let (size, view) = (size_of_lines(lines), diagram.scene.viewport());
+        let size = size_of_lines(lines);
+        let view = diagram.scene.viewport();
         let nearest = if is_label { LABEL_DISTANCES.start } else { MIN_DISTANCE };
         let found = places::around(extent, size, view, outwards, nearest..limit).find(is_good);
         found.map(|bounds| (bounds, lines))
@@ -139,7 +163,8 @@ fn place<'a>(
     if is_label {
         return [wide, narrow].into_iter().find_map(|lines| find(lines, LABEL_DISTANCES.end, &is_clear));
     }
-    let avoids_lit = |place: &Rect| avoids(place, &|mark| !mark.style.is_dimmed());
+    let avoids_lit =
+        |place: &Rect| is_legible(place) && !obstacles.has_shape_at(*place, &|mark| !mark.style.is_dimmed());
     let avoids_subject = |place: &Rect| is_legible(place) && !place.intersects(extent);
     find(wide, MAX_CLEAR_DISTANCE, &is_clear)
         .or_else(|| find(narrow, MAX_CLEAR_DISTANCE, &is_clear))
@@ -165,7 +190,8 @@ fn line_from(bounds: Rect, subject: &[&Mark]) -> (Anchor, Point, Point) {
     let Some(nearest) = subject.iter().min_by_key(distance) else {
         return (Anchor::Middle, bounds.center(), bounds.center());
     };
-    let (target, outline) = (nearest.bounds().center(), bounds.inflated(LINE_GAP));
+    let target = nearest.bounds().center();
+    let outline = bounds.inflated(LINE_GAP);
     let (anchor, start) = if target.x < bounds.x {
         (Anchor::Start, outline.at(0.0, 0.5))
     } else if target.x > bounds.right() {
@@ -173,9 +199,11 @@ fn line_from(bounds: Rect, subject: &[&Mark]) -> (Anchor, Point, Point) {
     } else {
         (Anchor::Middle, outline.at(0.5, if target.y < bounds.y { 0.0 } else { 1.0 }))
     };
-    // A step as long as the distance to the mark never enters it.
-    let step = |end: Point, _| {
-        end.towards(target, (nearest.distance(end).min(end.distance(target)) - LINE_GAP).max(0.0))
-    };
-    (anchor, start, (0..4).fold(start, step))
+    // Approach the mark in a few steps. Each is shorter than the distance to it, so the line never enters it.
+    let mut end = start;
+    for _ in 0..4 {
+        let remaining = nearest.distance(end).min(end.distance(target));
+        end = end.towards(target, (remaining - LINE_GAP).max(0.0));
+    }
+    (anchor, start, end)
 }

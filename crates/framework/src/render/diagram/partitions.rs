@@ -20,6 +20,8 @@ use crate::strings;
 
 /// The largest number of blocked links that get a bar each.
 const MAX_BARS: usize = 12;
+/// The largest number of arrows that show the direction of a one-way partition along its border.
+const MAX_ARROWS: usize = 3;
 /// The distance from the enclosed side to the border, in pixels. Messages can be seen to travel that far.
 const MARGIN: f64 = 18.0;
 /// The distance by which the border extends beyond the outermost nodes, in pixels. Tables and headings lie further out.
@@ -94,22 +96,29 @@ pub(super) fn stroke() -> Style {
 
 /// Draws the partitions as if the `hidden` nodes did not exist.
 pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World, hidden: &[NodeId]) -> Vec<PartitionShape> {
-    let shapes = Vec::from_iter(world.partitions().iter().map(|partition| PartitionShape {
-        side: smaller_side(diagram, world, partition, hidden),
-        partition: partition.clone(),
-    }));
+    let mut shapes = Vec::new();
+    for partition in world.partitions() {
+        let side = smaller_side(diagram, world, partition, hidden);
+        shapes.push(PartitionShape { partition: partition.clone(), side });
+    }
     // One label explains all partitions of its kind: those in both directions, or those in one.
-    let mut is_labeled = [false; 2];
-    for shape @ PartitionShape { partition, side } in &shapes {
-        let Some(side) = side else {
+    let mut is_two_way_labeled = false;
+    let mut is_one_way_labeled = false;
+    for shape in &shapes {
+        let partition = &shape.partition;
+        let Some(side) = &shape.side else {
             draw_bars(diagram, partition);
             continue;
         };
-        let (border, kind) = (side.border(), usize::from(partition.one_way));
-        if !border.is_empty() {
-            is_labeled[kind] = is_labeled[kind] || draw_label(diagram, partition, &border, &shapes);
-            draw_area(diagram, shape, border);
+        let border = side.border();
+        if border.is_empty() {
+            continue;
         }
+        let is_labeled = if partition.one_way { &mut is_one_way_labeled } else { &mut is_two_way_labeled };
+        if !*is_labeled {
+            *is_labeled = draw_label(diagram, partition, &border, &shapes);
+        }
+        draw_area(diagram, shape, border);
     }
     shapes
 }
@@ -150,7 +159,8 @@ fn footprints(
     hidden: &[NodeId],
     is_tight: bool,
 ) -> (Vec<Footprint>, Vec<Footprint>) {
-    let (mut inside, mut outside) = (Vec::new(), Vec::new());
+    let mut inside = Vec::new();
+    let mut outside = Vec::new();
     let mut add = |id: NodeId, bounds: Rect, is_round: bool| {
         let footprints = if side.contains(&id) { &mut inside } else { &mut outside };
         if !hidden.contains(&id) {
@@ -165,21 +175,22 @@ fn footprints(
         if diagram.placements.iter().any(covers) {
             continue;
         }
-        match diagram.placement(id).filter(|body| body.is_round && is_tight) {
-            Some(disc) => {
-                // What is centred above a disc follows its curve.
+        match diagram.placement(id) {
+            Some(disc) if is_tight && disc.is_round => {
+                // A panel that is centred above a disc is drawn as an arch around it, so its corners are empty.
                 let offset = panel.center() - disc.bounds.center();
                 let is_arch = offset.x.abs() < 1.0 && offset.y < 0.0;
                 add(id, panel.inset(PANEL_PADDING_PX, PANEL_PADDING_PX), is_arch);
             }
-            None => add(id, panel, false),
+            _ => add(id, panel, false),
         }
     }
     (inside, outside)
 }
 
 fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segment>) {
-    let (partition, target) = (&shape.partition, HitTarget::Partition(shape.partition.id));
+    let partition = &shape.partition;
+    let target = HitTarget::Partition(partition.id);
     // The wash is not a hit target, so that a click on it still reaches the diagram.
     let mut pen = diagram.scene.pen(Layer::Links, HitTarget::None);
     match &shape.side {
@@ -187,7 +198,10 @@ fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segm
         _ => pen.path(border.clone(), wash()),
     };
     diagram.scene.pen(Layer::Partitions, target).path(border, stroke());
-    for (from, to) in links(partition).take(if partition.one_way { 3 } else { 0 }) {
+    if !partition.one_way {
+        return;
+    }
+    for (from, to) in links(partition).take(MAX_ARROWS) {
         let Some(route) = Route::between(diagram, from, to) else { continue };
         let (at, direction) = place_on(diagram, &route, shape.crossing(&route));
         draw_blocked_arrow(&mut diagram.scene.pen(Layer::Partitions, target), at, direction);
@@ -228,8 +242,23 @@ fn draw_label(
     let content =
         diagram.localize(if partition.one_way { strings::ONE_WAY_PARTITION } else { strings::PARTITION });
     let font = font::BODY.bold().middle();
-    let width = font.width_of(content);
-    let (view, mut anchors) = (diagram.scene.viewport().inset(2.0, 2.0), Vec::new());
+    let Some(bounds) = label_place(diagram, border, shapes, font.width_of(content)) else { return false };
+    diagram.occupied.push((bounds, None));
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Partition(partition.id));
+    pen.rect(bounds, 3.0, Style::fill(ColorToken::Sheet));
+    pen.text(bounds.center() + Point::new(0.0, 3.9), content, font, Style::fill(ColorToken::Danger));
+    true
+}
+
+/// Returns a free place beside `border` for a label that is `width` pixels wide.
+fn label_place(
+    diagram: &Diagram<'_>,
+    border: &[Segment],
+    shapes: &[PartitionShape],
+    width: f64,
+) -> Option<Rect> {
+    let view = diagram.scene.viewport().inset(2.0, 2.0);
+    let mut anchors = Vec::new();
     flatten(border, |from, to| {
         let count = (from.distance(to) / LABEL_PITCH) as u32 + 1;
         anchors.extend((0..count).map(|index| from.lerp(to, (f64::from(index) + 0.5) / f64::from(count))));
@@ -238,50 +267,63 @@ fn draw_label(
     let beside = width / 2.0 + 12.0;
     let offsets =
         [(0.0, 18.0), (0.0, -18.0), (beside, 0.0), (-beside, 0.0), (0.0, 36.0), (0.0, -36.0), (0.0, -14.0)];
-    let places = offsets.into_iter().flat_map(|(x, y)| {
-        anchors.iter().map(move |&at| Rect::from_center(at + Point::new(x, y), width, 15.0).moved_into(view))
-    });
-    let is_free = |bounds: &Rect| {
-        let is_crossed = |area: &Side| {
-            let mut rim =
-                (0..10_u8).map(|it| bounds.inflated(3.0).at(f64::from(it / 2) / 4.0, f64::from(it % 2)));
-            rim.any(|at| area.contains(at) != area.contains(bounds.center()))
-        };
-        let is_on_outline = |mark: &Mark| {
-            matches!(mark.shape, Shape::Rect { rect, .. } if rect.intersects(*bounds) && !rect.contains_rect(*bounds))
-                && mark.style.stroke.is_some()
-        };
-        let is_on_ring = |mark: &Mark| {
-            let Shape::Arc { center, radius, .. } = mark.shape else { return false };
-            let reach = bounds.inflated(f64::from(mark.style.width) / 2.0);
-            Rect::from_center(center, 0.0, 0.0).moved_into(reach).center().distance(center) < radius
-                && reach.corners().iter().any(|corner| corner.distance(center) > radius)
-        };
-        let is_on_node = |mark: &Mark| match (mark.hit_target, &mark.shape) {
-            (HitTarget::Node(_), Shape::Rect { rect, .. }) => rect.intersects(*bounds),
-            _ => false,
-        };
-        diagram.is_free(*bounds)
-            && !diagram.scene.marks().any(is_on_node)
-            && !diagram.scene.layer(Layer::Links).iter().any(is_on_outline)
-            && !shapes.iter().filter_map(|shape| shape.side.as_ref()).any(is_crossed)
-            && !diagram.scene.marks().any(is_on_ring)
-    };
-    let mut free = places.filter(is_free);
-    let first = free.next();
-    // A place within a panel is the last resort, because the label may have to give way later.
-    let is_lasting = |bounds: &Rect| !diagram.panels.iter().any(|(panel, _)| panel.intersects(*bounds));
-    let Some(bounds) = first.into_iter().chain(free).find(is_lasting).or(first) else { return false };
-    diagram.occupied.push((bounds, None));
-    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Partition(partition.id));
-    pen.rect(bounds, 3.0, Style::fill(ColorToken::Sheet));
-    pen.text(bounds.center() + Point::new(0.0, 3.9), content, font, Style::fill(ColorToken::Danger));
-    true
+    // A place within a panel is the last resort, because the panel's contents may need it later.
+    let mut in_panel = None;
+    for (x, y) in offsets {
+        for &anchor in &anchors {
+            let bounds = Rect::from_center(anchor + Point::new(x, y), width, 15.0).moved_into(view);
+            if !is_free_for_label(diagram, shapes, bounds) {
+                continue;
+            }
+            if !diagram.panels.iter().any(|(panel, _)| panel.intersects(bounds)) {
+                return Some(bounds);
+            }
+            in_panel.get_or_insert(bounds);
+        }
+    }
+    in_panel
+}
+
+fn is_free_for_label(diagram: &Diagram<'_>, shapes: &[PartitionShape], bounds: Rect) -> bool {
+    let scene = &diagram.scene;
+    diagram.is_free(bounds)
+        && !scene.marks().any(|mark| is_on_node(bounds, mark))
+        && !scene.layer(Layer::Links).iter().any(|mark| is_on_outline(bounds, mark))
+        && !shapes.iter().filter_map(|shape| shape.side.as_ref()).any(|side| is_on_border(bounds, side))
+        && !scene.marks().any(|mark| is_on_ring(bounds, mark))
+}
+
+fn is_on_node(bounds: Rect, mark: &Mark) -> bool {
+    match (mark.hit_target, &mark.shape) {
+        (HitTarget::Node(_), Shape::Rect { rect, .. }) => rect.intersects(bounds),
+        _ => false,
+    }
+}
+
+fn is_on_outline(bounds: Rect, mark: &Mark) -> bool {
+    let Shape::Rect { rect, .. } = mark.shape else { return false };
+    mark.style.stroke.is_some() && rect.intersects(bounds) && !rect.contains_rect(bounds)
+}
+
+/// Returns whether the border of `side` runs between the centre of `bounds` and a point on its top or bottom edge.
+fn is_on_border(bounds: Rect, side: &Side) -> bool {
+    let is_inside = side.contains(bounds.center());
+    let padded = bounds.inflated(3.0);
+    let is_across = |x: f64, y: f64| side.contains(padded.at(x, y)) != is_inside;
+    [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().any(|x| is_across(x, 0.0) || is_across(x, 1.0))
+}
+
+fn is_on_ring(bounds: Rect, mark: &Mark) -> bool {
+    let Shape::Arc { center, radius, .. } = mark.shape else { return false };
+    let reach = bounds.inflated(f64::from(mark.style.width) / 2.0);
+    let nearest = Rect::from_center(center, 0.0, 0.0).moved_into(reach).center();
+    nearest.distance(center) < radius && reach.corners().iter().any(|corner| corner.distance(center) > radius)
 }
 
 /// Draws an arrow that ends at a one-way partition, to show the blocked direction.
 fn draw_blocked_arrow(pen: &mut Pen<'_>, at: Point, direction: Point) {
-    let (tail, tip) = (at - direction * 16.0, at - direction * 2.0);
+    let tail = at - direction * 16.0;
+    let tip = at - direction * 2.0;
     pen.line(tail, tip, Style::stroke(ColorToken::Danger, 2.0));
     pen.arrowhead(tail, tip, 9.0, 9.0, Style::fill(ColorToken::Danger));
 }

@@ -30,12 +30,14 @@ pub(super) fn around(
     turn: f64,
     distances: Range<u16>,
 ) -> impl Iterator<Item = Rect> {
+    let (width, height) = size;
     distances.step_by(DISTANCE_STEP).flat_map(move |distance| {
         (1..=DIRECTIONS).map(move |index| {
+            // The directions alternate around `turn`: 0, -1, 1, -2, 2 and so on.
             let steps = f64::from(index / 2) * if index.is_multiple_of(2) { -1.0 } else { 1.0 };
             let outwards = unit_vector(turn + steps / f64::from(DIRECTIONS));
             let apart =
-                Point::new(outwards.x * (subject.width + size.0), outwards.y * (subject.height + size.1));
+                Point::new(outwards.x * (subject.width + width), outwards.y * (subject.height + height));
             at(subject.center() + apart * 0.5 + outwards * f64::from(distance), size, view)
         })
     })

@@ -37,7 +37,9 @@ impl Route {
             let index = diagram.placements.binary_search_by_key(&id, |placement| placement.id).ok()?;
             diagram.placements.get(index).copied()
         };
-        let (one, other) = (find(from.min(to))?, find(from.max(to))?);
+        // Both directions get the same curve, because it is always planned from the node with the lower id.
+        let one = find(from.min(to))?;
+        let other = find(from.max(to))?;
         let directed = |wanted| diagram.routes.iter().find(|(ends, _)| *ends == wanted);
         let chosen = directed((from, to)).or_else(|| directed((to, from)));
         let is_straight = chosen.is_none() && one.is_round && other.is_round && from != to;
@@ -61,7 +63,8 @@ impl Route {
             return self;
         }
         let [from, to] = if self.span() > 1.0 { [start, end] } else { self.ends.map(Rect::center) };
-        let (middle, half) = (self.at(0.5), from.direction(to) * (length / 2.0));
+        let middle = self.at(0.5);
+        let half = from.direction(to) * (length / 2.0);
         Self { points: line(middle - half, middle + half), is_straight: true, ..self }
     }
 
@@ -83,7 +86,9 @@ impl Route {
 
     /// Moves the middle of the route sideways by `distance` pixels.
     pub(super) fn bent(self, distance: f64) -> Self {
-        let ([start, first, second, end], shift) = (self.points, self.side() * (distance / 0.75));
+        let [start, first, second, end] = self.points;
+        // The middle of a cubic curve moves three quarters as far as its two inner control points.
+        let shift = self.side() * (distance / 0.75);
         Self {
             points: [start, first + shift, second + shift, end],
             is_straight: self.is_straight && distance == 0.0,
@@ -131,21 +136,24 @@ impl Route {
     pub(super) fn draw_tail(&self, pen: &mut Pen<'_>, end: f64, style: Style) {
         let edges = |parameters: [f64; 3], share: f64| {
             let heading = self.heading(share * end);
-            let (middle, half) =
-                (blossom(self.points, parameters), heading.perpendicular() * (share * TAIL_WIDTH / 2.0));
+            let middle = blossom(self.points, parameters);
+            let half = heading.perpendicular() * (share * TAIL_WIDTH / 2.0);
             (middle + half, middle - half)
         };
-        let (start, head) = (self.points[0], edges([end; 3], 1.0));
+        let start = self.points[0];
+        let (head_out, head_back) = edges([end; 3], 1.0);
         if self.is_straight {
-            pen.polyline(&[start, head.0, head.1], true, style);
+            pen.polyline(&[start, head_out, head_back], true, style);
             return;
         }
-        let (first, second) = (edges([0.0, 0.0, end], 1.0 / 3.0), edges([0.0, end, end], 2.0 / 3.0));
+        // The outline runs out along one edge of the tail, and back along the other.
+        let (first_out, first_back) = edges([0.0, 0.0, end], 1.0 / 3.0);
+        let (second_out, second_back) = edges([0.0, end, end], 2.0 / 3.0);
         let outline = vec![
             Segment::Move(start),
-            Segment::Cubic(first.0, second.0, head.0),
-            Segment::Line(head.1),
-            Segment::Cubic(second.1, first.1, start),
+            Segment::Cubic(first_out, second_out, head_out),
+            Segment::Line(head_back),
+            Segment::Cubic(second_back, first_back, start),
         ];
         pen.path(outline, style);
     }
@@ -171,13 +179,15 @@ fn line(start: Point, end: Point) -> [Point; 4] {
 /// the fewest other nodes.
 fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [Point; 4] {
     let (a, b) = (one.bounds, other.bounds);
-    let (gap_x, gap_y) = ((b.x - a.right()).max(a.x - b.right()), (b.y - a.bottom()).max(a.y - b.bottom()));
+    let gap_x = (b.x - a.right()).max(a.x - b.right());
+    let gap_y = (b.y - a.bottom()).max(a.y - b.bottom());
     let delta = b.center() - a.center();
-    let (across, down) =
-        (Point::new(1.0_f64.copysign(delta.x), 0.0), Point::new(0.0, 1.0_f64.copysign(delta.y)));
+    let across = Point::new(1.0_f64.copysign(delta.x), 0.0);
+    let down = Point::new(0.0, 1.0_f64.copysign(delta.y));
     let view = diagram.scene.viewport().inset(7.0, 7.0);
     let curve = |out: Point, back: Point, reach: f64| {
-        let (start, end) = (port(one, out, b.center()), port(other, back, a.center()));
+        let start = port(one, out, b.center());
+        let end = port(other, back, a.center());
         let in_view = |point| Rect::from_center(point, 0.0, 0.0).moved_into(view).center();
         [start, start + out * reach, end + back * reach, end].map(in_view)
     };
@@ -189,26 +199,31 @@ fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [P
     let facing = if gap_y >= gap_x.min(36.0) { [vertical, horizontal] } else { [horizontal, vertical] };
     let side = if gap_y > gap_x { Point::new(1.0, 0.0) } else { Point::new(0.0, -1.0) };
     let detours = [side, side * -1.0].map(|side| Some(curve(side, side, 44.0)));
-    let hidden_samples = |points: [Point; 4]| {
-        let others =
-            diagram.placements.iter().filter(|placement| ![one.id, other.id].contains(&placement.id));
-        let is_hidden = |step: &u8| {
-            let at = blossom(points, [f64::from(*step) / 10.0; 3]);
-            others.clone().any(|placement| placement.bounds.contains(at))
-        };
-        if diagram.placements.len() > MAX_ROUTED_NODES { 0 } else { (1..10).filter(is_hidden).count() }
-    };
-    let mut best = (usize::MAX, straight(one, other));
+    let mut best = straight(one, other);
+    let mut least_hidden = usize::MAX;
     for points in facing.into_iter().chain(detours).flatten() {
-        let hidden = hidden_samples(points);
-        if hidden < best.0 {
-            best = (hidden, points);
+        let hidden = hidden_samples(diagram, points, [one.id, other.id]);
+        if hidden < least_hidden {
+            best = points;
+            least_hidden = hidden;
         }
         if hidden == 0 {
             break;
         }
     }
-    best.1
+    best
+}
+
+/// Returns how many of nine points along a curve lie behind nodes other than its `ends`.
+fn hidden_samples(diagram: &Diagram<'_>, points: [Point; 4], ends: [NodeId; 2]) -> usize {
+    if diagram.placements.len() > MAX_ROUTED_NODES {
+        return 0;
+    }
+    let is_hidden = |step: &u8| {
+        let at = blossom(points, [f64::from(*step) / 10.0; 3]);
+        diagram.placements.iter().any(|node| !ends.contains(&node.id) && node.bounds.contains(at))
+    };
+    (1..10).filter(is_hidden).count()
 }
 
 /// Returns the point on the side of a node that faces `direction`, shifted towards `target` so that the routes
@@ -216,17 +231,17 @@ fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [P
 fn port(placement: NodePlacement, direction: Point, target: Point) -> Point {
     let NodePlacement { bounds, is_round, has_roof, .. } = placement;
     let middle = bounds.at(0.5 + direction.x / 2.0, 0.5 + direction.y / 2.0);
-    if is_round || has_roof && direction.y < 0.0 {
+    if is_round || (has_roof && direction.y < 0.0) {
         return middle;
     }
     let shift = |offset: f64, length: f64| 0.35 * length * offset / (offset.abs() + 0.35 * length + 1.0);
     let offset = target - middle;
-    match direction.x == 0.0 {
-        true => middle + Point::new(shift(offset.x, bounds.width), 0.0),
+    if direction.x == 0.0 {
+        middle + Point::new(shift(offset.x, bounds.width), 0.0)
+    } else if bounds.height > 250.0 && offset.y.abs() < bounds.height / 2.0 - 8.0 {
         // A box this tall holds lanes, so a route enters it level with the other node.
-        false if bounds.height > 250.0 && offset.y.abs() < bounds.height / 2.0 - 8.0 => {
-            middle + Point::new(0.0, offset.y)
-        }
-        false => middle + Point::new(0.0, shift(offset.y, bounds.height)),
+        middle + Point::new(0.0, offset.y)
+    } else {
+        middle + Point::new(0.0, shift(offset.y, bounds.height))
     }
 }

@@ -36,7 +36,7 @@ fn discs(scene: &Scene) -> Vec<(u16, Point, f64)> {
     for mark in scene.layer(Layer::Nodes) {
         if let (HitTarget::Node(code), Shape::Circle { center, radius }) = (mark.hit_target, &mark.shape) {
             match discs.iter_mut().find(|(known, ..)| *known == code) {
-                Some(disc) => disc.2 = disc.2.max(*radius),
+                Some((_, _, largest)) => *largest = largest.max(*radius),
                 None => discs.push((code, *center, *radius)),
             }
         }
@@ -78,8 +78,10 @@ fn detail_decreases_with_cluster_size() {
         (texts, arcs)
     };
     let [desktop, _, phone] = VIEWPORTS;
-    assert!(texts(24, desktop).0 >= 24 && texts(24, desktop).1 >= 24, "names and arcs");
-    assert!(texts(18, phone).0 >= 18, "names");
+    let (names, arcs) = texts(24, desktop);
+    assert!(names >= 24 && arcs >= 24, "names and arcs");
+    let (names, _) = texts(18, phone);
+    assert!(names >= 18, "names");
     assert_eq!(texts(1_000, desktop), (0, 0), "only discs should remain");
 }
 

@@ -5,7 +5,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::diagram::{ChipState, parts};
 use faultscope_lab::i18n::{Lang, fill, format_list, status_label};
-use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Shape, Text};
+use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Scene, Shape, Text};
 use faultscope_sim::{NetworkPartition, Status};
 
 use super::dimming::owner_of;
@@ -29,18 +29,16 @@ impl TextView {
         let options = RenderOptions { now_us: session.now_us(), is_text_view: true, ..options };
         let scene = super::render(session, &options);
         let separator = strings::MOVE_SEPARATOR.get(lang);
-        let (mut owned, mut shared) = (VecMap::<NodeId, Vec<String>>::new(), Vec::<String>::new());
-        let (mut previous, mut previous_shared): (Option<&Mark>, Option<&Mark>) = (None, None);
-        for mark in
-            [Layer::Nodes, Layer::Strips, Layer::Labels, Layer::Links].iter().flat_map(|it| scene.layer(*it))
-        {
+        let mut owned: VecMap<NodeId, Vec<String>> = VecMap::new();
+        let mut shared: Vec<String> = Vec::new();
+        let mut previous: Option<&Mark> = None;
+        let mut previous_shared: Option<&Mark> = None;
+        let layers = [Layer::Nodes, Layer::Strips, Layer::Labels, Layer::Links];
+        for mark in layers.iter().flat_map(|layer| scene.layer(*layer)) {
             let body = previous.replace(mark);
             let texts = owner_of(mark).map(|id| owned.entry(id).or_insert_with(Vec::new));
             let Shape::Text(text) = &mark.shape else { continue };
-            let whole =
-                scene.shortened_texts.iter().find(|(_, shown)| *shown == text.content && shown.contains('…'));
-            let label =
-                fill_stand_ins(whole.map_or(&text.content, |(whole, _)| whole), session.custom_names(), lang);
+            let label = fill_stand_ins(unshortened(&scene, text), session.custom_names(), lang);
             let words = with_chip_state(&label, text, body, lang);
             if words.is_empty() || matches!(mark.hit_target, HitTarget::Partition(_) | HitTarget::Message(_))
             {
@@ -51,9 +49,11 @@ impl TextView {
                 continue;
             }
             let is_in_row = previous_shared.replace(mark).is_some_and(|before| share_a_line(before, mark));
-            match shared.last_mut().filter(|_| is_in_row) {
-                Some(row) => *row += &format!("{separator}{words}"),
-                None => shared.push(words),
+            if is_in_row && let Some(row) = shared.last_mut() {
+                row.push_str(separator);
+                row.push_str(&words);
+            } else {
+                shared.push(words);
             }
         }
         if !options.is_dashboard {
@@ -64,6 +64,16 @@ impl TextView {
             (id, node_parts(session, id, texts, lang).join(separator))
         };
         Self { nodes: owned.iter().map(line).collect(), shared }
+    }
+}
+
+/// Returns the content of `text` as it was before an ellipsis replaced a part of it.
+fn unshortened<'a>(scene: &'a Scene, text: &'a Text) -> &'a str {
+    let shortened =
+        scene.shortened_texts.iter().find(|(_, shown)| *shown == text.content && shown.contains('…'));
+    match shortened {
+        Some((whole, _)) => whole,
+        None => &text.content,
     }
 }
 
@@ -93,9 +103,10 @@ fn with_chip_state(label: &str, text: &Text, body: Option<&Mark>, lang: Lang) ->
 fn node_parts(session: &Session, id: NodeId, texts: &[String], lang: Lang) -> Vec<String> {
     let name = session.node_name(id, lang);
     let fault = session.world().node(id).map(|node| node.status).filter(|status| *status != Status::Up);
-    let mut parts = Vec::from_iter(
-        [name.clone()].into_iter().chain(fault.map(|it| status_label(it).get(lang).to_owned())),
-    );
+    let mut parts = vec![name.clone()];
+    if let Some(status) = fault {
+        parts.push(status_label(status).get(lang).to_owned());
+    }
     let known = parts.len();
     // A body starts with the name, or with its parts, as in "Client" and "c1".
     for text in texts.iter().skip_while(|text| name.contains(*text)) {
@@ -108,7 +119,8 @@ fn node_parts(session: &Session, id: NodeId, texts: &[String], lang: Lang) -> Ve
 
 fn describe_partition(session: &Session, partition: &NetworkPartition, lang: Lang) -> String {
     let list = |ids: &[NodeId]| {
-        format_list(&Vec::from_iter(ids.iter().map(|&id| session.node_name(id, lang))), lang)
+        let names: Vec<String> = ids.iter().map(|&id| session.node_name(id, lang)).collect();
+        format_list(&names, lang)
     };
     let template = if partition.one_way { strings::TEXT_VIEW_ONE_WAY } else { strings::TEXT_VIEW_PARTITION };
     fill!(template, lang, from = list(&partition.from), to = list(&partition.to))

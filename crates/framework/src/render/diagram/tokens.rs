@@ -31,8 +31,11 @@ pub(super) struct Look {
 
 impl Look {
     pub(super) fn of(style: &MessageStyle, is_reply: bool) -> Self {
-        let payload = style.payload.as_ref().filter(|_| style.tint == Tint::Neutral);
-        Self { tint: payload.map_or(style.tint, |payload| payload.tint), is_reply }
+        let tint = match &style.payload {
+            Some(payload) if style.tint == Tint::Neutral => payload.tint,
+            _ => style.tint,
+        };
+        Self { tint, is_reply }
     }
 
     /// Returns the colour of a token without text.
@@ -104,9 +107,10 @@ impl<'a> Token<'a> {
         let body = Identity { role, ..Identity::default() };
         let carried = Identity { datum: self.payload.map_or(0, Chip::digest), ..body };
         if self.text.is_empty() {
-            match self.payload {
-                Some(payload) => payload.draw(pen.identify(carried), bounds),
-                None => _ = pen.identify(body).rect(bounds, bounds.height / 2.0, look.body(look.color())),
+            if let Some(payload) = self.payload {
+                payload.draw(pen.identify(carried), bounds);
+            } else {
+                pen.identify(body).rect(bounds, bounds.height / 2.0, look.body(look.color()));
             }
             return;
         }
@@ -127,7 +131,7 @@ impl<'a> Token<'a> {
 fn initials(label: &str) -> String {
     let word = label.split(' ').next().unwrap_or(label);
     let starts_part =
-        |&(before, letter): &(char, char)| before.is_lowercase() && letter.is_uppercase() || before == '-';
+        |&(before, letter): &(char, char)| (before.is_lowercase() && letter.is_uppercase()) || before == '-';
     let second = word.chars().zip(word.chars().skip(1)).find(starts_part).map(|(_, letter)| letter);
     word.chars().take(1).chain(second).map(|letter| letter.to_ascii_uppercase()).collect()
 }
