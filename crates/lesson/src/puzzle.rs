@@ -36,8 +36,8 @@ use crate::placeholders::{self, Placeholder};
 use crate::stepping::{MadeMove, Move, Refusal, made_moves, split_moves};
 use crate::{LessonError, LessonErrorKind, move_line, strings};
 
-/// The work of a hint's search from the player's position: about 3,000 moves. An earlier position gets what the
-/// next one had, less two thirds of what that one used.
+/// The work allowed for a hint's search from the player's position: about 3,000 moves. If that fails, the position
+/// before it is searched with the same allowance, less two thirds of the work just done, and so on.
 const HINT_WORK: usize = 240_000;
 /// The least work for an earlier position, which is enough to follow a solution.
 const MIN_HINT_WORK: usize = 3_000;
@@ -113,7 +113,8 @@ pub struct Budget {
     pub total: u32,
 }
 
-/// A winning line. Keep it while the player follows it: a new search might choose another, and never arrive.
+/// A sequence of moves that wins. Keep it while the player follows it: a new search after each move might choose
+/// another sequence each time, and never reach the goal.
 ///
 /// As text, it is the number and the moves, separated by semicolons: `2;crash.n2 restart.n2;deliver.n3-n2.1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -143,8 +144,13 @@ impl FromStr for Hint {
 
 /// Writes moves without their times and follow-ups: `crash.n2 restart.n2;deliver.n3-n2.1`.
 pub fn format_moves(moves: &[Move]) -> String {
-    let format = |actions: &Move| Vec::from_iter(actions.iter().map(Action::to_string)).join(" ");
-    Vec::from_iter(moves.iter().map(format)).join(";")
+    let moves: Vec<String> = moves.iter().map(|actions| format_move(actions)).collect();
+    moves.join(";")
+}
+
+fn format_move(actions: &[Action]) -> String {
+    let words: Vec<String> = actions.iter().map(Action::to_string).collect();
+    words.join(" ")
 }
 
 /// Reads the text of [`format_moves`].
@@ -175,10 +181,12 @@ impl Puzzle {
         {
             return Err(unreached(epilogue));
         }
-        match &self.result {
-            Some(epilogue) if epilogue.play(&mut won).is_none() => Err(unreached(epilogue)),
-            _ => Ok(()),
+        if let Some(epilogue) = &self.result
+            && epilogue.play(&mut won).is_none()
+        {
+            return Err(unreached(epilogue));
         }
+        Ok(())
     }
 
     /// Returns a new game.
@@ -211,9 +219,13 @@ impl Puzzle {
         moves
     }
 
+    /// Returns the actions of each move before the cursor.
+    fn made_actions(&self, session: &Session) -> Vec<Move> {
+        self.made_moves(session).into_iter().map(|made| made.actions).collect()
+    }
+
     fn position(&self, session: &Session) -> Position {
-        let moves = Vec::from_iter(self.made_moves(session).into_iter().map(|made| made.actions));
-        self.position_after(self.game.start(), &moves)
+        self.position_after(self.game.start(), &self.made_actions(session))
     }
 
     fn position_after(&self, mut position: Position, moves: &[Move]) -> Position {
@@ -227,28 +239,35 @@ impl Puzzle {
     pub fn standing(&self, session: &Session) -> Standing {
         let position = self.position(session);
         let outcome = self.game.outcome(&position);
-        let own = |text: LocalizedText| LocalizedString::from_fn(&|lang| text.get(lang).to_owned());
+        let to_owned = |text: LocalizedText| LocalizedString::from_fn(&|lang| text.get(lang).to_owned());
         let remark = match (outcome, self.game.miss(&position)) {
             (Outcome::Won, _) => Some(filled(&self.explanation, session)),
-            (Outcome::RealRuleToo, _) => Some(own(strings::OUTCOME_REAL_RULE_TOO)),
+            (Outcome::RealRuleToo, _) => Some(to_owned(strings::OUTCOME_REAL_RULE_TOO)),
             (_, Some(miss)) => Some(filled(miss, session)),
-            (Outcome::Recovers, None) => Some(own(strings::OUTCOME_RECOVERS)),
+            (Outcome::Recovers, None) => Some(to_owned(strings::OUTCOME_RECOVERS)),
             (Outcome::Open, None) => None,
         };
-        let budgets =
-            self.game.goal.allowances.iter().zip(&position.left).filter_map(|(allowance, &left)| {
-                let total = allowance.limit.filter(|&limit| limit > 0)?;
-                Some(Budget { label: allowance.label.clone(), left: left?, total })
-            });
         Standing {
             outcome,
             move_count: position.line.len(),
             moves: if outcome == Outcome::Won { Vec::new() } else { self.game.legal_moves(&position, &[]) },
-            budgets: budgets.collect(),
+            budgets: self.budgets(&position),
             progress: self.progress.as_ref().map(|text| filled(text, session)),
             remark,
             position,
         }
+    }
+
+    fn budgets(&self, position: &Position) -> Vec<Budget> {
+        let mut budgets = Vec::new();
+        for (allowance, &left) in self.game.goal.allowances.iter().zip(&position.left) {
+            if let (Some(total), Some(left)) = (allowance.limit, left)
+                && total > 0
+            {
+                budgets.push(Budget { label: allowance.label.clone(), left, total });
+            }
+        }
+        budgets
     }
 
     /// Checks a move without making it.
@@ -302,12 +321,13 @@ impl Puzzle {
     pub fn restore(&self, run: &RunSpec) -> Result<Session, Rejection> {
         let (mut session, mut position) = (self.start(), self.game.bare_start());
         let given = Session::at_start(session.lab(), run).map_err(Rejection::Run)?;
-        let [own, other] =
-            [&session, &given].map(|it| RunSpec { actions: Vec::new(), ..it.spec_without_cursor() });
-        let moves =
-            run.actions.strip_prefix(session.run().actions()).filter(|_| own == other && own.lab == run.lab);
+        let own_setup = spec_without_actions(&session);
+        if own_setup != spec_without_actions(&given) || own_setup.lab != run.lab {
+            return Err(Rejection::AlteredStart);
+        }
+        let moves = run.actions.strip_prefix(session.run().actions()).ok_or(Rejection::AlteredStart)?;
         let mut played = Vec::new();
-        for (actions, instant) in split_moves(moves.ok_or(Rejection::AlteredStart)?) {
+        for (actions, instant) in split_moves(moves) {
             if self.game.permits(&position, &actions).is_err()
                 || self.game.try_play(&mut position, &actions).as_deref() != Ok(instant)
             {
@@ -337,15 +357,18 @@ impl Puzzle {
     /// Tells each move of a game, including those after its cursor, and says where the changed rule acts.
     pub fn describe_moves(&self, session: &Session, lang: Lang) -> Vec<String> {
         let moves = made_moves(session, self.start_step());
-        let describe = |(made, acts): (&MadeMove, bool)| {
+        let mut lines = Vec::new();
+        for (made, rule_acts) in moves.iter().zip(self.changed_rule_acts(session)) {
             let line = move_line::describe(session, made, lang);
-            match self.rule.as_ref().filter(|_| acts).map(|rule| &rule.effect) {
-                None => line,
-                Some(None) => fill!(strings::LINE_RULE_ACTS, lang, line),
-                Some(Some(effect)) => fill!(strings::LINE_RULE_EFFECT, lang, line, effect = effect.get(lang)),
-            }
-        };
-        moves.iter().zip(self.changed_rule_acts(session)).map(describe).collect()
+            lines.push(match &self.rule {
+                Some(rule) if rule_acts => match &rule.effect {
+                    Some(effect) => fill!(strings::LINE_RULE_EFFECT, lang, line, effect = effect.get(lang)),
+                    None => fill!(strings::LINE_RULE_ACTS, lang, line),
+                },
+                _ => line,
+            });
+        }
+        lines
     }
 
     /// Returns a winning line from the cursor or, if a bounded search finds none, from the latest earlier position for
@@ -373,6 +396,10 @@ impl Puzzle {
         }
         Hint { kept_moves: 0, moves: self.best.clone() }
     }
+}
+
+fn spec_without_actions(session: &Session) -> RunSpec {
+    RunSpec { actions: Vec::new(), ..session.spec_without_cursor() }
 }
 
 fn moves_of(line: &[Arc<NamedMove>]) -> Vec<Move> {

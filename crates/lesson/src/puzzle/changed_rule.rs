@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::LocalizedString;
-use faultscope_sim::{Action, Node, StepKind, World, stable_hash};
+use faultscope_sim::{Action, Node, Payload, StepKind, World, stable_hash};
 
 use super::{Puzzle, extend};
 
@@ -44,7 +44,9 @@ impl Puzzle {
             };
             let first_step = session.step() + 1;
             extend(&mut session, &played);
-            if answer(&session, first_step, session.step()) != answer(game, made.first_step, made.last_step) {
+            if output_hash(&session, first_step, session.step())
+                != output_hash(game, made.first_step, made.last_step)
+            {
                 divergence.get_or_insert(Divergence::Differs(index));
             }
         }
@@ -99,15 +101,23 @@ fn visible_state(world: &World) -> u64 {
 }
 
 /// Hashes the messages, notes and replies of the steps `first..=last`. Their order depends on disk writes, and is ignored.
-fn answer(session: &Session, first: u64, last: u64) -> u64 {
-    let mut sum = 0;
+fn output_hash(session: &Session, first: u64, last: u64) -> u64 {
+    let mut sum: u64 = 0;
     session.run().replay(first, last, |_, step| {
-        let reply = step.body.iter().filter(|_| step.kind == StepKind::Reply);
-        let local = step.notes.iter().chain(reply).map(|body| (None, body));
-        let outputs = local.chain(step.sent.iter().map(|sent| (Some(sent.to), &sent.body)));
-        sum = outputs
-            .map(|(to, body)| stable_hash(&(step.node, to, body.content_hash())))
-            .fold(sum, u64::wrapping_add);
+        let mut add = |to: Option<NodeId>, body: &Payload| {
+            sum = sum.wrapping_add(stable_hash(&(step.node, to, body.content_hash())));
+        };
+        for note in &step.notes {
+            add(None, note);
+        }
+        if step.kind == StepKind::Reply
+            && let Some(reply) = &step.body
+        {
+            add(None, reply);
+        }
+        for sent in &step.sent {
+            add(Some(sent.to), &sent.body);
+        }
     });
     sum
 }

@@ -17,13 +17,17 @@ pub(super) type Seen = u64;
 struct Clause {
     predicate: Predicate,
     tense: Tense,
+    /// Whether the predicate must hold. It is false for `never`.
     is_expected: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tense {
+    /// The predicate holds in the latest state.
     Now,
+    /// It has held at some step.
     Once,
+    /// It has held at some step after the earlier `once` and `then` clauses did, or together with them.
     Then,
 }
 
@@ -55,7 +59,10 @@ impl Conditions {
                 _ => return Err(SYNTAX),
             };
             template.check_spelling(session)?;
-            let predicate = Some(template.resolve(&[])?).filter(|it| it.binding().is_none()).ok_or(SYNTAX)?;
+            let predicate = template.resolve(&[])?;
+            if predicate.binding().is_some() {
+                return Err(SYNTAX);
+            }
             clauses.push(Clause { predicate, tense, is_expected });
         }
         if (1..=Seen::BITS as usize).contains(&clauses.len()) { Ok(Self(clauses)) } else { Err(SYNTAX) }

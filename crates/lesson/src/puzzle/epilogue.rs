@@ -57,7 +57,8 @@ enum Requests {
 struct Schedule {
     order: Order,
     requests: Requests,
-    /// Two nodes whose messages to each other keep waiting. Rival leaders do their damage only until they meet.
+    /// Two nodes whose messages to each other keep waiting. For example, two rival leaders commit conflicting
+    /// entries only until one hears from the other.
     separated: Option<[NodeId; 2]>,
     /// Whether it begins by restarting nodes and healing partitions.
     makes_repairs: bool,
@@ -117,6 +118,7 @@ impl Epilogue {
     /// Removes each move without which the result is still reached, with the moves that depend on it.
     fn shorten(&self, start: &Position, mut line: Vec<Arc<NamedMove>>) -> Vec<Arc<NamedMove>> {
         for index in (0..line.len()).rev() {
+            // An earlier round may have removed several moves.
             if index >= line.len() {
                 continue;
             }

@@ -124,14 +124,13 @@ impl Position {
     /// Returns a hash that ignores time and the order of independent moves.
     pub(super) fn key(&self) -> u64 {
         // A lab's summary may count what commands have cost, which depends on their order.
-        let commands =
-            self.line.iter().filter(|it| matches!(it.actions.last(), Some(Action::Command { .. })));
-        stable_hash(&(
-            self.state.content_hash(),
-            &self.left,
-            &self.seen,
-            Vec::from_iter(commands.map(|it| it.content)),
-        ))
+        let commands: Vec<u64> = self
+            .line
+            .iter()
+            .filter(|it| matches!(it.actions.last(), Some(Action::Command { .. })))
+            .map(|it| it.content)
+            .collect();
+        stable_hash(&(self.state.content_hash(), &self.left, &self.seen, commands))
     }
 }
 
@@ -197,26 +196,31 @@ impl Game {
                 }
             }
         }
-        let offers = || self.goal.offers.iter().map(|(_, offered)| offered);
-        is_allowed &= match action {
-            Zone { .. } | Automatic | Manual => false,
-            Crash { node, .. } if node.is_client() => false,
-            _ => {
-                let world = &position.state.world;
-                let has_own_allowance = self.goal.allowances.iter().any(|allowance| {
-                    allowance.pattern.matches(action, world)
-                        && !offers().any(|it| allowance.pattern.matches(it, world))
-                });
-                has_own_allowance
-                    || offers().any(|it| it == action)
-                    || offers().all(|it| discriminant(it) != discriminant(action))
-            }
+        let is_never_allowed = match action {
+            Zone { .. } | Automatic | Manual => true,
+            Crash { node, .. } => node.is_client(),
+            _ => false,
         };
-        match is_allowed {
-            false => Err(Refusal::NotAllowed),
-            true if position.line.len() >= MAX_MOVES => Err(Refusal::TooManyMoves),
-            true => Ok(()),
+        if !is_allowed || is_never_allowed || self.is_excluded_by_offers(action, &position.state.world) {
+            return Err(Refusal::NotAllowed);
         }
+        if position.line.len() >= MAX_MOVES {
+            return Err(Refusal::TooManyMoves);
+        }
+        Ok(())
+    }
+
+    /// Returns whether only other actions of this kind are offered. For example, once a puzzle offers one command,
+    /// `allow do 2` covers only the offered ones. Another command then needs an `allow` line that matches no offer.
+    fn is_excluded_by_offers(&self, action: &Action, world: &World) -> bool {
+        let offers = || self.goal.offers.iter().map(|(_, offered)| offered);
+        let has_own_allowance = self.goal.allowances.iter().any(|allowance| {
+            allowance.pattern.matches(action, world)
+                && !offers().any(|it| allowance.pattern.matches(it, world))
+        });
+        !has_own_allowance
+            && offers().all(|it| it != action)
+            && offers().any(|it| discriminant(it) == discriminant(action))
     }
 
     /// Returns the legal moves on messages, timers and nodes, and those among the offers and `others`.

@@ -25,7 +25,9 @@ pub fn write(lab: &Lab) -> String {
             FieldType::Activity(activity, list) => Some(json!([group.owners.0, activity as u8, list])),
             _ => None,
         });
-        let names = json!([variant.bodies().map(|it| write_shape(&it[0])), Value::from_iter(roles)]);
+        let roles: Vec<Value> = roles.collect();
+        let messages = variant.bodies().map(|[messages, ..]| write_shape(messages));
+        let names = json!([messages, roles]);
         match protocols.iter_mut().find(|(_, known)| *known == names) {
             Some((ids, _)) => ids.push(variant.info().id),
             None => protocols.push((vec![variant.info().id], names)),
@@ -44,9 +46,13 @@ fn write_shape(shape: &Shape) -> Value {
         Shape::Word(word) => json!(["word", word]),
         Shape::List(item) => json!(["list", write_shape(item)]),
         Shape::Fields(fields) => {
-            json!(["fields", Vec::from_iter(fields.iter().map(|(key, it)| (key, write_shape(it))))])
+            let fields: Vec<_> = fields.iter().map(|(key, shape)| (key, write_shape(shape))).collect();
+            json!(["fields", fields])
         }
-        Shape::OneOf(shapes) => json!(["one-of", Value::from_iter(shapes.iter().map(write_shape))]),
+        Shape::OneOf(shapes) => {
+            let shapes: Vec<Value> = shapes.iter().map(write_shape).collect();
+            json!(["one-of", shapes])
+        }
         Shape::Named(names, inner) => json!(["named", names, write_shape(inner)]),
     }
 }
@@ -105,6 +111,7 @@ impl Names {
     /// Returns the first line with an unknown field, or with a message type or note of another role.
     pub fn check(&self, puzzle: &Puzzle, text: &str) -> Result<(), LessonError> {
         let (entries, goal, session) = (parse_entries(text)?, &puzzle.game.goal, &puzzle.game.session);
+        // The parsed goal has no line numbers, but lists each kind of line in the order of the file.
         let (mut reach, mut misses) = (goal.reach.iter(), goal.misses.iter());
         let (mut allowances, mut automatic) = (goal.allowances.iter(), goal.automatic.iter());
         let steps = entries.iter().filter(|it| it.keyword == "step").flat_map(|it| &it.children);

@@ -8,12 +8,12 @@ use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{Session, set_node_names};
 use faultscope_i18n::Entry;
 use faultscope_lab::Lab;
-use faultscope_lab::i18n::{LocalizedString, excerpt, fill};
+use faultscope_lab::i18n::{LocalizedString, LocalizedText, excerpt, fill};
 use faultscope_sim::{RunSpec, World};
 
 use super::conditions::Conditions;
 use super::epilogue::Epilogue;
-use super::game::{Allowance, Game, Goal, Outcome};
+use super::game::{Allowance, Game, Goal, Outcome, Position};
 use super::pattern::{Pattern, read_actions, read_move};
 use super::search::Line;
 use super::{ChangedRule, Puzzle, filled};
@@ -72,7 +72,7 @@ impl<'a> Block<'a> {
     }
 
     fn file(entries: &'a [Entry<'a>]) -> Result<Self, LessonError> {
-        // A lesson accepts this line, so its author needs more than a list of keywords.
+        // A lesson may have `name n1 Frankfurt`, but a puzzle names nodes in its `run`. The error shows how.
         if let Some(entry) = entries.iter().find(|entry| entry.keyword == "name") {
             let (node, name) = entry.rest.split_once(' ').unwrap_or(("n1", "name"));
             let mut spec = RunSpec::new("", "");
@@ -108,6 +108,10 @@ impl<'a> Block<'a> {
     fn text(self, keyword: &'static str) -> Result<LocalizedString, LessonError> {
         let entry = self.required(keyword)?;
         parse_translations(entry, entry.rest)
+    }
+
+    fn optional_text(self, keyword: &str) -> Result<Option<LocalizedString>, LessonError> {
+        self.optional(keyword)?.map(|entry| parse_translations(entry, entry.rest)).transpose()
     }
 
     /// Opens the block's `run`, without playing it.
@@ -149,20 +153,12 @@ impl Puzzle {
         let step = Block::below(file.required("step")?, STEP_KEYWORDS)?;
         let goal = Block::below(step.required("goal")?, GOAL_KEYWORDS)?;
         let mut game = prepare(file.open_run(lab)?, file, step, goal)?;
-        // The innermost lines come first, so that an error has the number of its own.
-        let (lines, scope) =
-            (goal.entries.iter().chain(step.entries).chain(file.entries), Scope::of(&game.session));
-        LessonStep {
-            queries: lines.flat_map(|entry| queries(entry, &scope)).collect(),
-            ..LessonStep::default()
-        }
-        .check_names(&game.session)?;
-        let (mut rule, mut good_ending) = (None, None);
+        check_placeholders(&[goal, step, file], &game.session)?;
+        let mut rule = None;
+        let mut good_ending = None;
         if let Some(entry) = file.optional("rule")? {
             let block = Block::below(entry, RULE_KEYWORDS)?;
-            let text = |keyword| block.text(keyword).map(|text| filled(&text, &game.session));
-            let effect = block.optional("effect")?.map(|_| text("effect")).transpose()?;
-            rule = Some(ChangedRule { original: text("original")?, changed: text("changed")?, effect });
+            rule = Some(parse_rule(block, &game.session)?);
             let real = prepare(block.open_run(lab)?, file, step, goal)?;
             good_ending = parse_result(block, goal, &real.session)?;
             game.real = Some(Box::new(real));
@@ -181,7 +177,7 @@ impl Puzzle {
             idea: filled(&goal.text("hint")?, &game.session),
             rule,
             offers: game.goal.offers.clone(),
-            progress: goal.optional("progress")?.map(|_| goal.text("progress")).transpose()?,
+            progress: goal.optional_text("progress")?,
             explanation: goal.text("explanation")?,
             best: best.map(|named| named.actions.clone()).collect(),
             solutions,
@@ -191,6 +187,24 @@ impl Puzzle {
             game,
         })
     }
+}
+
+/// Checks the placeholders in the texts of `blocks`. An outer line contains the text of its inner lines, so the
+/// innermost block must come first for an error to name the exact line.
+fn check_placeholders(blocks: &[Block<'_>], session: &Session) -> Result<(), LessonError> {
+    let scope = Scope::of(session);
+    let mut step = LessonStep::default();
+    for entry in blocks.iter().flat_map(|block| block.entries) {
+        step.queries.extend(queries(entry, &scope));
+    }
+    step.check_names(session)
+}
+
+fn parse_rule(block: Block<'_>, session: &Session) -> Result<ChangedRule, LessonError> {
+    let effect = block.optional_text("effect")?.map(|text| filled(&text, session));
+    let original = filled(&block.text("original")?, session);
+    let changed = filled(&block.text("changed")?, session);
+    Ok(ChangedRule { original, changed, effect })
 }
 
 /// Checks that each message type, note and timer of the goal can occur under the changed rule, or else under the real one.
@@ -234,7 +248,7 @@ fn prepare(
 /// Executes a step's lines: as a lesson's instructions while the clock runs, and then as moves.
 fn play_step(step: Block<'_>, session: &mut Session, goal: &Goal) -> Result<(), LessonError> {
     let follow_up = &|world: &World| goal.follow_up(world);
-    let check_rest = |session: &Session| match goal.endless_line(session.world()) {
+    let check_not_endless = |session: &Session| match goal.endless_line(session.world()) {
         Some(line) => Err(LessonError::new(line, LessonErrorKind::EndlessAuto)),
         None => Ok(()),
     };
@@ -244,7 +258,7 @@ fn play_step(step: Block<'_>, session: &mut Session, goal: &Goal) -> Result<(), 
         let is_manual = session.world().is_manual();
         if is_manual || matches!(entry.keyword, "deliver" | "duplicate" | "fire") {
             stepping::begin_with(session, follow_up);
-            check_rest(session)?;
+            check_not_endless(session)?;
         }
         if is_manual && matches!(entry.keyword, "until" | "wait") {
             return Err(entry.unknown_keyword(&["do", "deliver", "drop", "duplicate", "fire", "assert"]));
@@ -261,10 +275,10 @@ fn play_step(step: Block<'_>, session: &mut Session, goal: &Goal) -> Result<(), 
         let actions = actions.filter(|it| stepping::check(session, session.world(), it).is_ok());
         let actions = actions.ok_or_else(|| entry.error(LessonErrorKind::NoTarget(text)))?;
         stepping::apply(session, session.now_us() + MOVE_INTERVAL_US, &actions, follow_up);
-        check_rest(session)?;
+        check_not_endless(session)?;
     }
     stepping::begin_with(session, follow_up);
-    check_rest(session)?;
+    check_not_endless(session)?;
     // Replies need no action, so one may still be due.
     while session.step_forward() {}
     Ok(())
@@ -323,7 +337,7 @@ fn parse_result(
 ) -> Result<Option<Epilogue>, LessonError> {
     let Some(entry) = block.optional("result")? else { return Ok(None) };
     let conditions = Conditions::parse(entry.rest, session).map_err(|kind| entry.error(kind))?;
-    // A puzzle loses some messages only to keep its board clear, and the result may need them.
+    // An `auto drop` line only keeps distracting messages off the board. The result may need those messages.
     let mut automatic = parse_goal(goal, session)?.automatic;
     automatic.retain(|(_, pattern)| pattern.prefix == "deliver");
     let (mut translations, mut requests, mut shown_parts) = (Translations::default(), Vec::new(), Vec::new());
@@ -351,7 +365,7 @@ fn parse_result(
 }
 
 fn parse_allowance(entry: &Entry<'_>, session: &Session) -> Result<Allowance, LessonError> {
-    // A number after an operator is a field's value.
+    // The last word is a limit in `allow crash 2`, but a field's value in `allow drop Vote and body.term = 2`.
     let last_word = entry.rest.rsplit_once(' ').filter(|(text, _)| !text.ends_with(['=', '<', '>']));
     let limited = last_word.and_then(|(text, count)| Some((text, count.parse::<u32>().ok()?)));
     let pattern = match (Pattern::parse(limited.map_or(entry.rest, |(text, _)| text), session), last_word) {
@@ -365,9 +379,10 @@ fn parse_allowance(entry: &Entry<'_>, session: &Session) -> Result<Allowance, Le
         }
         (parsed, _) => parsed.map_err(|kind| entry.error(kind))?,
     };
-    let label = match entry.children.is_empty() {
-        true => LocalizedString::from_fn(&|lang| pattern.label(session, lang)),
-        false => filled(&parse_translations(entry, "")?, session),
+    let label = if entry.children.is_empty() {
+        LocalizedString::from_fn(&|lang| pattern.label(session, lang))
+    } else {
+        filled(&parse_translations(entry, "")?, session)
     };
     Ok(Allowance { pattern, limit: limited.map(|(_, count)| count), label })
 }
@@ -379,7 +394,7 @@ fn add_offers(entry: &Entry<'_>, goal: &mut Goal, session: &Session) -> Result<(
         if !goal.allowances.iter().any(|it| it.pattern.matches(action, session.world())) {
             return Err(entry.error(LessonErrorKind::OfferNotAllowed(action.verb())));
         }
-        let nodes = Vec::from_iter(targets(&action.to_string())).join(", ");
+        let nodes = targets(&action.to_string()).collect::<Vec<_>>().join(", ");
         let label = LocalizedString::from_fn(&|lang| match actions.len() {
             1 => text.get(lang).to_owned(),
             _ => fill!(
@@ -399,44 +414,61 @@ fn add_offers(entry: &Entry<'_>, goal: &mut Goal, session: &Session) -> Result<(
 
 /// Plays each solution as far as it is legal. Also returns the first claim of the goal that fails, if any.
 fn play_solutions(goal: Block<'_>, game: &Game) -> Result<(Vec<Line>, Option<LessonError>), LessonError> {
-    let mut flaw =
-        game.is_won(&game.bare_start()).then(|| LessonError::new(goal.line, LessonErrorKind::TrivialGoal));
-    let mut solutions = Vec::new();
+    let mut flaws = Vec::new();
+    if game.is_won(&game.bare_start()) {
+        flaws.push(LessonError::new(goal.line, LessonErrorKind::TrivialGoal));
+    }
     if let Some(entry) = goal.entries.iter().find(|it| it.keyword == "or" && !it.text().is_empty()) {
         return Err(entry.error(LessonErrorKind::Syntax("or")));
     }
+    let mut solutions = Vec::new();
     for entries in goal.entries.split(|entry| entry.keyword == "or") {
-        let (lines, mut position) =
-            (Vec::from_iter(entries.iter().filter(|it| it.keyword == "solve")), game.bare_start());
+        let lines: Vec<&Entry<'_>> = entries.iter().filter(|it| it.keyword == "solve").collect();
         let last = lines.last().ok_or_else(|| goal.missing("solve"))?;
+        let mut position = game.bare_start();
         for entry in &lines {
-            let text = entry.expect_argument("solve MOVE")?;
-            let actions =
-                read_move(text, &game.session, &position.state.world).map_err(|kind| entry.error(kind))?;
-            let reason = match actions.map(|it| game.permits(&position, &it).map(|()| it)) {
-                _ if game.is_won(&position) => strings::SOLVE_AFTER_WIN,
-                None => strings::SOLVE_NO_TARGET,
-                Some(Err(Refusal::NotAllowed | Refusal::BudgetSpent)) => strings::SOLVE_NOT_ALLOWED,
-                Some(Err(refusal)) => refusal.text(),
-                Some(Ok(actions)) => {
-                    let played = game.play(&mut position, &actions);
-                    if let Some(line) = game.endless_line(&position, &played) {
-                        return Err(LessonError::new(line, LessonErrorKind::EndlessAuto));
-                    }
-                    continue;
-                }
-            };
-            flaw = flaw.or_else(|| Some(entry.error(LessonErrorKind::WrongSolution(reason))));
-            break;
+            if let Some(reason) = play_solve_line(entry, game, &mut position)? {
+                flaws.push(entry.error(LessonErrorKind::WrongSolution(reason)));
+                break;
+            }
         }
-        let reason = match game.outcome(&position) {
-            Outcome::Open => Some(strings::SOLVE_STOPS_SHORT),
-            Outcome::Recovers => Some(strings::OUTCOME_RECOVERS),
-            Outcome::RealRuleToo => Some(strings::OUTCOME_REAL_RULE_TOO),
-            Outcome::Won => None,
-        };
-        flaw = flaw.or_else(|| reason.map(|it| last.error(LessonErrorKind::WrongSolution(it))));
+        if let Some(reason) = why_not_won(game.outcome(&position)) {
+            flaws.push(last.error(LessonErrorKind::WrongSolution(reason)));
+        }
         solutions.push(position.line);
     }
-    Ok((solutions, flaw))
+    Ok((solutions, flaws.into_iter().next()))
+}
+
+/// Makes the move of a `solve` line. If the line is well-formed but its move cannot be made, returns the reason.
+fn play_solve_line(
+    entry: &Entry<'_>,
+    game: &Game,
+    position: &mut Position,
+) -> Result<Option<LocalizedText>, LessonError> {
+    let text = entry.expect_argument("solve MOVE")?;
+    let actions = read_move(text, &game.session, &position.state.world).map_err(|kind| entry.error(kind))?;
+    if game.is_won(position) {
+        return Ok(Some(strings::SOLVE_AFTER_WIN));
+    }
+    let Some(actions) = actions else { return Ok(Some(strings::SOLVE_NO_TARGET)) };
+    match game.permits(position, &actions) {
+        Err(Refusal::NotAllowed | Refusal::BudgetSpent) => return Ok(Some(strings::SOLVE_NOT_ALLOWED)),
+        Err(refusal) => return Ok(Some(refusal.text())),
+        Ok(()) => {}
+    }
+    let played = game.play(position, &actions);
+    match game.endless_line(position, &played) {
+        Some(line) => Err(LessonError::new(line, LessonErrorKind::EndlessAuto)),
+        None => Ok(None),
+    }
+}
+
+const fn why_not_won(outcome: Outcome) -> Option<LocalizedText> {
+    match outcome {
+        Outcome::Open => Some(strings::SOLVE_STOPS_SHORT),
+        Outcome::Recovers => Some(strings::OUTCOME_RECOVERS),
+        Outcome::RealRuleToo => Some(strings::OUTCOME_REAL_RULE_TOO),
+        Outcome::Won => None,
+    }
 }

@@ -11,6 +11,7 @@ use faultscope_lab::fields::FieldGroup;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_sim::{Action, Payload, World, stable_hash};
 
+use super::format_move;
 use crate::goal_parser::targets;
 use crate::narrator::body::check_message_field;
 use crate::scope::Scope;
@@ -25,8 +26,10 @@ const SYNTAX: LessonErrorKind = LessonErrorKind::Syntax(
 struct Target<'a> {
     verb: &'static str,
     name: &'static str,
-    /// The sender and the receiver, or the timer's node twice.
-    nodes: [NodeId; 2],
+    /// The sender, or the timer's node.
+    from: NodeId,
+    /// The receiver, or the timer's node.
+    to: NodeId,
     body: Option<&'a Payload>,
 }
 
@@ -39,12 +42,12 @@ impl<'a> Target<'a> {
             Action::Fire { node, index } => {
                 let owner = world.node(node)?;
                 let name = owner.timer_name(owner.timers().nth(index as usize)?);
-                return Some(Self { verb: "fire", name, nodes: [node; 2], body: None });
+                return Some(Self { verb: "fire", name, from: node, to: node, body: None });
             }
             _ => return None,
         };
         let body = &world.messages_in_flight().find(|it| it.message_id() == id)?.body;
-        Some(Self { verb, name: body.name(), nodes: [id.from, id.to], body: Some(body) })
+        Some(Self { verb, name: body.name(), from: id.from, to: id.to, body: Some(body) })
     }
 }
 
@@ -55,11 +58,11 @@ const fn has_target(action: &Action) -> bool {
 /// Writes a move in `world` as a `solve` line has it, followed by the body of its message, if any.
 pub fn write_move(actions: &[Action], world: &World) -> String {
     match actions.first().and_then(|action| Target::of(action, world)) {
-        Some(Target { verb, name, nodes: [from, to], body: Some(body) }) => {
+        Some(Target { verb, name, from, to, body: Some(body) }) => {
             format!("{verb} {name} from {from} to {to}  {}", body.fields())
         }
-        Some(Target { name, nodes: [node, _], .. }) => format!("fire \"{name}\" at {node}"),
-        None => format!("do {}", Vec::from_iter(actions.iter().map(ToString::to_string)).join(" ")),
+        Some(Target { name, from: node, .. }) => format!("fire \"{name}\" at {node}"),
+        None => format!("do {}", format_move(actions)),
     }
 }
 
@@ -81,6 +84,7 @@ impl NamedMove {
         let target = Target::of(last, world);
         let name = target.as_ref().map(|it| it.name);
         let words = match last {
+            // Commands that differ only in their last argument, such as a position on a ring, are alike.
             Action::Command { tokens, .. } => tokens.get(..tokens.len().max(2) - 1),
             _ => None,
         };
@@ -104,8 +108,18 @@ impl NamedMove {
         if !has_target(&self.actions[0]) {
             return Some(self.clone());
         }
-        let possible = scheduling_actions(world).into_iter().map(|action| Self::new(vec![action], world));
-        possible.filter(|it| it.is_like(self)).min_by_key(|it| it.content != self.content)
+        let mut oldest = None;
+        for action in scheduling_actions(world) {
+            let candidate = Self::new(vec![action], world);
+            if !candidate.is_like(self) {
+                continue;
+            }
+            if candidate.content == self.content {
+                return Some(candidate);
+            }
+            oldest.get_or_insert(candidate);
+        }
+        oldest
     }
 }
 
@@ -116,7 +130,10 @@ pub(super) struct Pattern {
     pub(super) prefix: String,
     /// The message type or the timer.
     pub(super) name: Option<String>,
-    nodes: [Option<NodeId>; 2],
+    /// The sender, or the timer's node.
+    from: Option<NodeId>,
+    /// The receiver.
+    to: Option<NodeId>,
     /// The tests of the message, each with its text after `body.`.
     body: Vec<(BodyTest, String)>,
 }
@@ -131,48 +148,30 @@ impl Pattern {
         let (verb, rest) = head.split_once(' ').unwrap_or((head, ""));
         let mut pattern = Self { prefix: names.in_action(verb), ..Self::default() };
         if !pattern.has_target() {
-            session
-                .check_action_prefix(&pattern.prefix)
-                .and(session.check_recipient(&pattern.prefix))
-                .map_err(LessonErrorKind::Name)?;
+            session.check_action_prefix(&pattern.prefix).map_err(LessonErrorKind::Name)?;
+            session.check_recipient(&pattern.prefix).map_err(LessonErrorKind::Name)?;
             let is_numbered = Action::parse(&pattern.prefix).is_ok_and(|it| has_target(&it));
             return if verb == text && !is_numbered { Ok(pattern) } else { Err(SYNTAX) };
         }
-        let (name, rest) = match (rest.strip_prefix('"'), rest.split_once(' ').unwrap_or((rest, ""))) {
-            (Some(quoted), _) => quoted.split_once('"').ok_or(SYNTAX)?,
-            (None, ("from" | "to" | "at", _)) => ("", rest),
-            (None, words) => words,
-        };
-        for pair in Vec::from_iter(rest.split_whitespace()).chunks(2) {
-            let (end, word) = match (verb == "fire", pair) {
-                (true, &["at", word]) | (false, &["from", word]) => (0, word),
-                (false, &["to", word]) => (1, word),
-                _ => return Err(SYNTAX),
-            };
-            let node = names.node(word).filter(|&node| session.check_node(node).is_ok());
-            let node = node.ok_or_else(|| LessonErrorKind::Name(NameError::unknown_node(word, &names)))?;
-            if pattern.nodes[end].replace(node).is_some() {
-                return Err(SYNTAX);
-            }
-        }
+        let is_timer = verb == "fire";
+        let (name, nodes) = split_name(rest)?;
+        pattern.parse_nodes(nodes, is_timer, session)?;
         if !name.is_empty() {
-            let timers = Vec::from_iter(session.lab().timers.iter().map(|(timer, _)| *timer));
-            if verb != "fire" {
-                Scope::of(session).predicate(&format!("message {name} {rest}"))?.check_spelling(session)?;
-            } else if !timers.contains(&name) && !session.traits().is_untested {
-                return Err(LessonErrorKind::Name(NameError::unknown(
-                    strings::PUZZLE_UNKNOWN_TIMER,
-                    name,
-                    &timers,
-                )));
+            if is_timer {
+                check_timer(name, session)?;
+            } else {
+                Scope::of(session).predicate(&format!("message {name} {nodes}"))?.check_spelling(session)?;
             }
             pattern.name = Some(name.to_owned());
         }
         for clause in clauses {
-            let test = clause.strip_prefix("body.").filter(|_| verb != "fire").ok_or(SYNTAX)?;
+            if is_timer {
+                return Err(SYNTAX);
+            }
+            let test = clause.strip_prefix("body.").ok_or(SYNTAX)?;
             pattern.body.push((BodyTest::parse(test).map_err(LessonErrorKind::Predicate)?, test.to_owned()));
         }
-        // The web build has no shapes, and only its worker downloads this code.
+        // The web build lacks the shapes of messages. It checks fields with `Names` instead.
         if cfg!(not(target_family = "wasm"))
             && let Some([messages, ..]) = session.variant().bodies()
         {
@@ -181,14 +180,39 @@ impl Pattern {
         Ok(pattern)
     }
 
+    /// Reads `at NODE` for a timer, or `from NODE` and `to NODE` for a message. Each is optional.
+    fn parse_nodes(&mut self, text: &str, is_timer: bool, session: &Session) -> Result<(), LessonErrorKind> {
+        let names = session.node_names();
+        let words: Vec<&str> = text.split_whitespace().collect();
+        for pair in words.chunks(2) {
+            let (slot, word) = match *pair {
+                ["at", word] if is_timer => (&mut self.from, word),
+                ["from", word] if !is_timer => (&mut self.from, word),
+                ["to", word] if !is_timer => (&mut self.to, word),
+                _ => return Err(SYNTAX),
+            };
+            let node = names.node(word).filter(|&node| session.check_node(node).is_ok());
+            let node = node.ok_or_else(|| LessonErrorKind::Name(NameError::unknown_node(word, &names)))?;
+            if slot.replace(node).is_some() {
+                return Err(SYNTAX);
+            }
+        }
+        Ok(())
+    }
+
     pub(super) fn check_body(&self, messages: Shape) -> Result<(), NameError> {
         let name = self.name.as_deref().unwrap_or("any");
         self.body.iter().try_for_each(|(_, text)| check_message_field(text, name, messages))
     }
 
     pub(super) fn check_roles(&self, session: &Session, roles: &[FieldGroup]) -> Result<(), NameError> {
-        let Some(name) = self.name.as_ref().filter(|_| self.prefix != "fire") else { return Ok(()) };
-        let [from, to] = self.nodes.map(|node| node.map_or_else(|| "any".to_owned(), |it| it.to_string()));
+        if self.prefix == "fire" {
+            return Ok(());
+        }
+        let Some(name) = &self.name else { return Ok(()) };
+        let id_or_any = |node: Option<NodeId>| node.map_or_else(|| "any".to_owned(), |it| it.to_string());
+        let from = id_or_any(self.from);
+        let to = id_or_any(self.to);
         session.check_roles(&Predicate::parse(&format!("message {name} from {from} to {to}"))?, roles)
     }
 
@@ -208,7 +232,8 @@ impl Pattern {
             };
             target.verb == self.prefix
                 && self.name.as_ref().is_none_or(|name| name == target.name)
-                && self.nodes.iter().zip(target.nodes).all(|(own, node)| own.is_none_or(|own| own == node))
+                && self.from.is_none_or(|from| from == target.from)
+                && self.to.is_none_or(|to| to == target.to)
                 && self.body.iter().all(holds)
         })
     }
@@ -238,12 +263,29 @@ impl Pattern {
         if let Some(initial) = label.get_mut(..1) {
             initial.make_ascii_uppercase();
         }
-        let owner = targets(&self.prefix).find_map(|word| word.parse().ok()).or(self.nodes[0]);
+        let owner = targets(&self.prefix).find_map(|word| word.parse().ok()).or(self.from);
         match owner {
             Some(node) => fill!(strings::ALLOWANCE_OF, lang, label, name = session.node_name(node, lang)),
             None => label,
         }
     }
+}
+
+/// Splits the optional message type or quoted timer from the start of a text such as `Prepare to n2`.
+fn split_name(text: &str) -> Result<(&str, &str), LessonErrorKind> {
+    if let Some(quoted) = text.strip_prefix('"') {
+        return quoted.split_once('"').ok_or(SYNTAX);
+    }
+    let (first, rest) = text.split_once(' ').unwrap_or((text, ""));
+    if matches!(first, "from" | "to" | "at") { Ok(("", text)) } else { Ok((first, rest)) }
+}
+
+fn check_timer(name: &str, session: &Session) -> Result<(), LessonErrorKind> {
+    let timers: Vec<_> = session.lab().timers.iter().map(|(timer, _)| *timer).collect();
+    if timers.contains(&name) || session.traits().is_untested {
+        return Ok(());
+    }
+    Err(LessonErrorKind::Name(NameError::unknown(strings::PUZZLE_UNKNOWN_TIMER, name, &timers)))
 }
 
 /// Returns the move that a line such as `deliver Prepare` or `do crash.n1` means in `world`, or `None` if it names a
@@ -256,7 +298,10 @@ pub(super) fn read_move(
     if let Some(actions) = text.strip_prefix("do ") {
         return read_actions(actions, session).map(Some);
     }
-    let pattern = Some(Pattern::parse(text, session)?).filter(Pattern::has_target).ok_or(SYNTAX)?;
+    let pattern = Pattern::parse(text, session)?;
+    if !pattern.has_target() {
+        return Err(SYNTAX);
+    }
     Ok(scheduling_actions(world).into_iter().find(|it| pattern.matches(it, world)).map(|action| vec![action]))
 }
 

@@ -18,18 +18,35 @@ use super::pattern::NamedMove;
 use crate::moves::needs_target;
 use crate::stepping::Move;
 
-/// The work of simulating a move, to which each of its actions adds a quarter. Queueing a task is the unit.
+/// The work of simulating a move, apart from its actions. The unit of work is queueing one task.
 const MOVE_WORK: usize = 40;
+/// The work of each action of a move, including its follow-ups.
+const ACTION_WORK: usize = MOVE_WORK / 4;
 /// The work of resuming the clock, or of a replay under the real rule.
 const TEST_WORK: usize = 10 * MOVE_WORK;
-/// The number of renamings from which no further server is renamed.
+/// Once there are this many renamings, the remaining servers keep their ids.
 const MAX_RENAMINGS: usize = 24;
+
+/// The cost of repeating a move of the guide that the player has already made.
+const REPEAT_COST: usize = 1;
+/// The cost of skipping a move of the guide that cannot be made in the position.
+const SKIP_IMPOSSIBLE_COST: usize = 1;
+/// The cost of skipping a move of the guide that could be made.
+const SKIP_POSSIBLE_COST: usize = 2;
+/// The cost of following a guide with which the player has fewer moves in common than with another.
+const UNLIKELY_GUIDE_COST: usize = 1;
 
 /// A sequence of moves.
 pub(super) type Line = Vec<Arc<NamedMove>>;
 
-/// The moves of a solution, each with whether the player has made one like it.
-type Guide = Vec<(NamedMove, bool)>;
+/// A solution that the search follows.
+type Guide = Vec<GuideMove>;
+
+struct GuideMove {
+    model: NamedMove,
+    /// Whether the player has made a move like it.
+    is_made: bool,
+}
 
 /// A game with its known solutions.
 pub(super) struct Solver<'a> {
@@ -52,10 +69,41 @@ pub(super) struct Failure {
 /// A position that the search has reached.
 struct Vertex {
     position: Position,
-    /// The moves from here, each with the index of its vertex once it has been tried.
-    edges: Vec<(NamedMove, Option<usize>)>,
-    /// The guides, and the places in them, with which it has been expanded.
-    visits: Vec<(usize, usize)>,
+    edges: Vec<Edge>,
+    /// The places in the guides with which it has been expanded.
+    visits: Vec<Visit>,
+}
+
+/// A move from a vertex.
+struct Edge {
+    named: NamedMove,
+    /// The index of the vertex to which it leads, once it has been tried.
+    target: Option<usize>,
+}
+
+#[derive(PartialEq, Eq)]
+struct Visit {
+    guide: usize,
+    place: usize,
+}
+
+/// The state of a search.
+struct Search {
+    vertices: Vec<Vertex>,
+    /// The index of each vertex, by the [key](Position::key) of its position.
+    indices: VecMap<u64, usize>,
+    queue: Queue,
+    /// Whether running out of tasks would prove that there is no win.
+    is_complete: bool,
+}
+
+/// The result of following an edge.
+enum Arrival {
+    /// It leads to the vertex with this index.
+    At(usize),
+    Won(Box<Position>),
+    /// Its automatic moves do not end.
+    Endless,
 }
 
 /// A line to continue: from a vertex, perhaps along an edge, and then from a place in a guide.
@@ -71,6 +119,7 @@ struct Task {
 #[derive(Default)]
 struct Queue {
     by_cost: Vec<Vec<Task>>,
+    /// The work that the search has done.
     work: usize,
 }
 
@@ -87,20 +136,32 @@ impl Queue {
 
     /// Queues every way to go on from the task's vertex.
     fn expand(&mut self, cost: usize, task: Task, vertex: &Vertex, guide: &Guide) {
-        for (edge, (named, _)) in vertex.edges.iter().enumerate() {
-            self.push(cost + insertion_cost(named, guide), Task { edge: Some(edge), ..task });
+        for (index, edge) in vertex.edges.iter().enumerate() {
+            self.push(cost + insertion_cost(&edge.named, guide), Task { edge: Some(index), ..task });
         }
-        let Some((model, is_made)) = guide.get(task.place) else { return };
+        let Some(next) = guide.get(task.place) else { return };
         let onwards = Task { edge: None, place: task.place + 1, ..task };
-        let is_possible = vertex.edges.iter().any(|(named, _)| named.is_like(model));
-        self.push(cost + if *is_made { 0 } else { 1 + usize::from(is_possible) }, onwards);
+        self.push(cost + skip_cost(next, vertex), onwards);
+        let follow_cost = if next.is_made { REPEAT_COST } else { 0 };
+        // Exact matches are queued last, so that they are tried first.
         for is_exact in [false, true] {
-            for (edge, (named, _)) in vertex.edges.iter().enumerate() {
-                if named.is_like(model) && (named.content == model.content) == is_exact {
-                    self.push(cost + usize::from(*is_made), Task { edge: Some(edge), ..onwards });
+            for (index, Edge { named, .. }) in vertex.edges.iter().enumerate() {
+                if named.is_like(&next.model) && (named.content == next.model.content) == is_exact {
+                    self.push(cost + follow_cost, Task { edge: Some(index), ..onwards });
                 }
             }
         }
+    }
+}
+
+/// Returns the cost of leaving out the guide's next move.
+fn skip_cost(next: &GuideMove, vertex: &Vertex) -> usize {
+    if next.is_made {
+        0
+    } else if vertex.edges.iter().any(|edge| edge.named.is_like(&next.model)) {
+        SKIP_POSSIBLE_COST
+    } else {
+        SKIP_IMPOSSIBLE_COST
     }
 }
 
@@ -109,7 +170,7 @@ fn insertion_cost(named: &NamedMove, guide: &Guide) -> usize {
     match named.actions[0] {
         _ if guide.is_empty() => 1,
         Action::Restart(_) | Action::Heal => 1,
-        Action::Drop(_) if guide.iter().any(|(model, _)| named.is_like(model)) => 1,
+        Action::Drop(_) if guide.iter().any(|it| named.is_like(&it.model)) => 1,
         Action::Crash { .. } => 3,
         _ => 2,
     }
@@ -140,16 +201,13 @@ impl<'a> Solver<'a> {
         for renaming in renamings(self.game.session.world()) {
             for solution in self.solutions {
                 let new = guide(solution, &renaming, &start.line);
-                let is_same = |old: &Guide| {
-                    old.len() == new.len()
-                        && old.iter().zip(&new).all(|((a, _), (b, _))| a.is_like(b) && a.content == b.content)
-                };
-                if !guides.iter().any(is_same) {
+                if !guides.iter().any(|old| is_same_guide(old, &new)) {
                     guides.push(new);
                 }
             }
         }
-        Ok(self.shorten(start, self.search(start, &guides, max_work)?))
+        let won = self.search(start, &guides, max_work)?;
+        Ok(self.shorten(start, won))
     }
 
     /// Returns the first won position that a breadth-first search from `start` finds within `max_work`.
@@ -159,7 +217,7 @@ impl<'a> Solver<'a> {
 
     fn vertex(&self, position: Position) -> Vertex {
         let (world, mut edges) = (&position.state.world, Vec::new());
-        // A message that arrives by itself after a restart cannot be left waiting.
+        // An `auto` line may deliver a message as soon as its receiver restarts, so only a drop can prevent that.
         let prevents_arrival = |action: &Action| {
             !self.game.goal.automatic.is_empty()
                 && matches!(action, Action::Drop(id) if world.node(id.to).is_some_and(|it| it.status != Status::Up))
@@ -167,7 +225,7 @@ impl<'a> Solver<'a> {
         if !self.game.is_refuted(&position) {
             for actions in self.game.legal_moves(&position, &self.known_moves) {
                 if self.is_useful(&actions) || prevents_arrival(&actions[0]) {
-                    edges.push((NamedMove::new(actions, world), None));
+                    edges.push(Edge { named: NamedMove::new(actions, world), target: None });
                 }
             }
         }
@@ -175,71 +233,86 @@ impl<'a> Solver<'a> {
     }
 
     fn search(&self, start: &Position, guides: &[Guide], max_work: usize) -> Result<Position, Failure> {
-        let (mut vertices, mut indices) =
-            (vec![self.vertex(start.clone())], VecMap::from([(start.key(), 0)]));
-        let progress = |guide: &Guide| guide.iter().filter(|(_, is_made)| *is_made).count();
-        let (mut queue, furthest) = (Queue::default(), guides.iter().map(progress).max().unwrap_or(0));
-        for (guide, moves) in guides.iter().enumerate().rev() {
-            queue.push(
-                usize::from(progress(moves) < furthest),
-                Task { vertex: 0, edge: None, guide, place: 0 },
-            );
+        let mut search = Search {
+            vertices: vec![self.vertex(start.clone())],
+            indices: VecMap::from([(start.key(), 0)]),
+            queue: Queue::default(),
+            is_complete: true,
+        };
+        let progress = |guide: &Guide| guide.iter().filter(|it| it.is_made).count();
+        let furthest = guides.iter().map(progress).max().unwrap_or(0);
+        for (index, guide) in guides.iter().enumerate().rev() {
+            let cost = if progress(guide) < furthest { UNLIKELY_GUIDE_COST } else { 0 };
+            search.queue.push(cost, Task { vertex: 0, edge: None, guide: index, place: 0 });
         }
-        let mut is_complete = true;
-        while queue.work < max_work {
-            let (cost, mut task) = queue.pop().ok_or(Failure { work: queue.work, is_complete })?;
+        while search.queue.work < max_work {
+            let Some((cost, mut task)) = search.queue.pop() else {
+                return Err(Failure { work: search.queue.work, is_complete: search.is_complete });
+            };
             if let Some(edge) = task.edge {
-                let parent = &vertices[task.vertex];
-                let index = match &parent.edges[edge] {
-                    (_, Some(index)) => *index,
-                    (named, None) => {
-                        let mut position = parent.position.clone();
-                        let played = self.game.play(&mut position, &named.actions);
-                        // One such move costs about as much as a whole search.
-                        if self.game.endless_line(&position, &played).is_some() {
-                            break;
-                        }
-                        queue.work += MOVE_WORK + MOVE_WORK / 4 * played.len();
-                        let index = match position.is_unchanged {
-                            true => task.vertex,
-                            false => *indices.entry(position.key()).or_insert(vertices.len()),
-                        };
-                        if index == vertices.len() {
-                            match self.game.outcome(&position) {
-                                Outcome::Won => return Ok(position),
-                                // These depend on the order of the moves, of which only one is tried.
-                                Outcome::Recovers | Outcome::RealRuleToo => {
-                                    queue.work += TEST_WORK;
-                                    is_complete = false;
-                                }
-                                Outcome::Open => {}
-                            }
-                            vertices.push(self.vertex(position));
-                        }
-                        index
+                match self.follow_edge(&mut search, task.vertex, edge) {
+                    Arrival::At(index) => {
+                        search.vertices[task.vertex].edges[edge].target = Some(index);
+                        task.vertex = index;
                     }
-                };
-                vertices[task.vertex].edges[edge].1 = Some(index);
-                task.vertex = index;
+                    Arrival::Won(position) => return Ok(*position),
+                    // One such move costs about as much as a whole search.
+                    Arrival::Endless => break,
+                }
             }
-            let vertex = &mut vertices[task.vertex];
-            if !vertex.edges.is_empty() && !vertex.visits.contains(&(task.guide, task.place)) {
-                vertex.visits.push((task.guide, task.place));
-                queue.expand(cost, task, vertex, &guides[task.guide]);
+            let vertex = &mut search.vertices[task.vertex];
+            let visit = Visit { guide: task.guide, place: task.place };
+            if !vertex.edges.is_empty() && !vertex.visits.contains(&visit) {
+                vertex.visits.push(visit);
+                search.queue.expand(cost, task, vertex, &guides[task.guide]);
             }
         }
         Err(Failure { work: max_work, is_complete: false })
+    }
+
+    /// Makes the move of an edge, unless it has been tried, and adds a vertex if it reaches a new position.
+    fn follow_edge(&self, search: &mut Search, from: usize, edge: usize) -> Arrival {
+        let parent = &search.vertices[from];
+        let Edge { named, target } = &parent.edges[edge];
+        if let Some(index) = *target {
+            return Arrival::At(index);
+        }
+        let mut position = parent.position.clone();
+        let played = self.game.play(&mut position, &named.actions);
+        if self.game.endless_line(&position, &played).is_some() {
+            return Arrival::Endless;
+        }
+        search.queue.work += MOVE_WORK + ACTION_WORK * played.len();
+        if position.is_unchanged {
+            return Arrival::At(from);
+        }
+        let new_index = search.vertices.len();
+        let index = *search.indices.entry(position.key()).or_insert(new_index);
+        if index != new_index {
+            return Arrival::At(index);
+        }
+        match self.game.outcome(&position) {
+            Outcome::Won => return Arrival::Won(Box::new(position)),
+            // These depend on the order of the moves, of which only one is tried.
+            Outcome::Recovers | Outcome::RealRuleToo => {
+                search.queue.work += TEST_WORK;
+                search.is_complete = false;
+            }
+            Outcome::Open => {}
+        }
+        search.vertices.push(self.vertex(position));
+        Arrival::At(index)
     }
 
     /// Removes each move after `start` without which the game is still won.
     pub(super) fn shorten(&self, start: &Position, mut won: Position) -> Position {
         for omitted in (start.line.len()..won.line.len()).rev() {
             let mut trial = start.clone();
-            let mut others = (start.line.len()..won.line.len()).filter(|&index| index != omitted);
-            if others.any(|index| {
-                self.game.imitate(&mut trial, &won.line[index]).is_some() && self.game.is_won(&trial)
-            }) {
-                won = trial;
+            for index in (start.line.len()..won.line.len()).filter(|&index| index != omitted) {
+                if self.game.imitate(&mut trial, &won.line[index]).is_some() && self.game.is_won(&trial) {
+                    won = trial;
+                    break;
+                }
             }
         }
         won
@@ -249,8 +322,9 @@ impl<'a> Solver<'a> {
 /// Returns permutations of the servers that keep their roles, starting with the identity. Each has the new id of `n1`,
 /// of `n2`, and so on.
 fn renamings(world: &World) -> Vec<Vec<NodeId>> {
-    let servers = Vec::from_iter(world.servers());
-    let mut renamings = vec![Vec::from_iter(servers.iter().map(|server| server.id))];
+    let servers: Vec<_> = world.servers().collect();
+    let identity: Vec<NodeId> = servers.iter().map(|server| server.id).collect();
+    let mut renamings = vec![identity];
     for (index, server) in servers.iter().enumerate() {
         if renamings.len() >= MAX_RENAMINGS {
             break;
@@ -266,6 +340,12 @@ fn renamings(world: &World) -> Vec<Vec<NodeId>> {
     renamings
 }
 
+fn is_same_guide(one: &Guide, other: &Guide) -> bool {
+    one.len() == other.len()
+        && one.iter().zip(other).all(|(a, b)| a.model.is_like(&b.model) && a.model.content == b.model.content)
+}
+
+/// Renames the servers in a solution, and matches each of the moves `made` with at most one of its moves.
 fn guide(solution: &Line, renaming: &[NodeId], made: &Line) -> Guide {
     let (mut guide, mut unmatched) = (Guide::new(), made.clone());
     for model in solution {
@@ -273,8 +353,11 @@ fn guide(solution: &Line, renaming: &[NodeId], made: &Line) -> Guide {
         for node in model.nodes.iter_mut().filter(|node| !node.is_client()) {
             *node = renaming.get(usize::from(node.number()) - 1).copied().unwrap_or(*node);
         }
-        let matched = unmatched.iter().position(|it| it.is_like(&model)).map(|index| unmatched.remove(index));
-        guide.push((model, matched.is_some()));
+        let matched = unmatched.iter().position(|it| it.is_like(&model));
+        if let Some(index) = matched {
+            unmatched.remove(index);
+        }
+        guide.push(GuideMove { model, is_made: matched.is_some() });
     }
     guide
 }

@@ -32,7 +32,7 @@ pub enum Prospect {
 impl Puzzle {
     /// Searches on from a game that is not won, with twenty times the work of a hint. This takes seconds.
     pub fn prospect(&self, session: &Session) -> Prospect {
-        let made = Vec::from_iter(self.made_moves(session).into_iter().map(|made| made.actions));
+        let made = self.made_actions(session);
         let (solver, start) = (self.solver(), self.position_after(self.game.bare_start(), &made));
         let knows_all_moves = self.game.goal.allowances.iter().all(|allowance| {
             let verb = allowance.pattern.prefix.split('.').next().unwrap_or_default();
@@ -54,7 +54,8 @@ impl Puzzle {
 
     /// Returns the first solution that a bounded breadth-first search finds, if any.
     pub fn search_solution(&self) -> Option<Vec<Move>> {
-        Some(moves_of(&self.solver().solve_blindly(&self.game.bare_start(), SEARCH_WORK).ok()?.line))
+        let won = self.solver().solve_blindly(&self.game.bare_start(), SEARCH_WORK).ok()?;
+        Some(moves_of(&won.line))
     }
 
     /// Plays at random for three times the solution's length, and returns the moves if they win. No move is wasted on
@@ -106,19 +107,30 @@ impl Puzzle {
     ) -> Option<()> {
         let stream = position.state.world.fingerprint();
         let random = |count: usize| KeyedRandom::new(seed, "puzzle", stream, count as u64);
-        // A command's last number, such as a position on a ring, is for the player to find.
         let mut known = self.solver().known_moves;
-        let mut numbers = Vec::from_iter(known.iter_mut().flatten().filter_map(|action| match action {
-            Action::Command { tokens, .. } => tokens.last_mut().filter(|it| it.parse::<u16>().is_ok()),
-            _ => None,
-        }));
-        let largest = numbers.iter().filter_map(|it| it.parse::<u32>().ok()).max().unwrap_or(0);
-        for (index, number) in numbers.iter_mut().enumerate() {
-            **number = random(index + 1).below(largest + 1).to_string();
-        }
+        randomize_numbers(&mut known, &random);
         let mut moves = self.game.legal_moves(position, &known);
         moves.retain(|actions| is_wanted(actions));
-        let actions = moves.get(random(0).below(moves.len().max(1) as u32) as usize)?;
+        let index = random(0).below(moves.len().max(1) as u32) as usize;
+        let actions = moves.get(index)?;
         self.game.try_play(position, actions).ok().map(drop)
+    }
+}
+
+/// Replaces the number that ends each command by a random one, up to the largest of them. A player has to find such a
+/// number, for example a position on a ring, so a random game must not copy it from the solution.
+fn randomize_numbers(moves: &mut [Move], random: &dyn Fn(usize) -> KeyedRandom) {
+    let mut numbers = Vec::new();
+    for action in moves.iter_mut().flatten() {
+        if let Action::Command { tokens, .. } = action
+            && let Some(last) = tokens.last_mut()
+            && last.parse::<u16>().is_ok()
+        {
+            numbers.push(last);
+        }
+    }
+    let largest = numbers.iter().filter_map(|it| it.parse::<u32>().ok()).max().unwrap_or(0);
+    for (index, number) in numbers.into_iter().enumerate() {
+        *number = random(index + 1).below(largest + 1).to_string();
     }
 }
