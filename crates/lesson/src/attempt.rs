@@ -39,7 +39,7 @@ const TAIL_US: u64 = 750_000;
 const LONG_US: u64 = 8_000_000;
 /// The real time in which [`MAX_STEPS_PER_FRAME`] steps are simulated ahead, in microseconds.
 const FRAME_US: u64 = 16_000;
-/// The longest frame for which simulating ahead makes up, in microseconds.
+/// A slower frame simulates more steps ahead, in proportion to its duration up to this limit, in microseconds.
 const MAX_FRAME_US: u64 = 4 * FRAME_US;
 
 /// The state of an attempt.
@@ -139,8 +139,8 @@ impl Attempt {
             if self.plan.outcome != outcome {
                 self.feedback = None;
             }
-            let position = session.cursor_position();
-            (self.plan, self.forecast) = (Plan::new(position, outcome), None);
+            self.plan = Plan::new(session.cursor_position(), outcome);
+            self.forecast = None;
         }
         if self.feedback.is_none() && self.forecast.is_none() && self.has_arrived(session) {
             self.feedback = Some(self.describe(status, session));
@@ -151,14 +151,15 @@ impl Attempt {
         if let Some(objection) = &status.objection {
             return Feedback::from_reason(objection.clone());
         }
-        match status.reached.filter(|step| status.is_achieved() && *step != session.step()) {
-            Some(step) => {
-                let mut reached = session.fork();
-                reached.seek_step(step);
-                Feedback::new(&self.exercise, &self.plan, self.waited_step, &reached)
-            }
-            None => Feedback::new(&self.exercise, &self.plan, self.waited_step, session),
+        if let Some(step) = status.reached
+            && status.is_achieved()
+            && step != session.step()
+        {
+            let mut reached = session.fork();
+            reached.seek_step(step);
+            return Feedback::new(&self.exercise, &self.plan, self.waited_step, &reached);
         }
+        Feedback::new(&self.exercise, &self.plan, self.waited_step, session)
     }
 
     fn has_arrived(&self, session: &Session) -> bool {
@@ -217,7 +218,8 @@ impl Attempt {
             transition = CursorTransition::to_last_effect(session, last_shown);
         }
         // If the move itself is the last effect, the learner has been waiting since planning began.
-        let tail_us = TAIL_US.saturating_sub(if transition.end() == from { self.planning_us } else { 0 });
+        let tail_us =
+            if transition.end() == from { TAIL_US.saturating_sub(self.planning_us) } else { TAIL_US };
         transition.with_tail(last_shown, tail_us).ending_at(stop)
     }
 
@@ -238,7 +240,10 @@ impl Attempt {
 
     /// Returns the timer that is awaited at the cursor, if there is one.
     fn awaited_timer(&self, session: &Session) -> Option<AttemptState> {
-        let wait = self.plan.wait.filter(|_| !self.is_planning() && !self.exercise.hides_diagram)?;
+        if self.is_planning() || self.exercise.hides_diagram {
+            return None;
+        }
+        let wait = self.plan.wait?;
         // The wait itself may be compressed to a moment, so it is announced from the start of playback.
         (session.cursor_position() < wait.end).then_some(AttemptState::Waiting(wait.node, wait.name))
     }
@@ -261,7 +266,9 @@ fn decided_outcome(status: &GoalStatus) -> Option<Outcome> {
         Some(Outcome::Solved)
     } else if status.has_altered_start || status.is_over_budget() || status.objection.is_some() {
         Some(Outcome::Invalid)
+    } else if status.is_expired {
+        Some(Outcome::Expired)
     } else {
-        status.is_expired.then_some(Outcome::Expired)
+        None
     }
 }

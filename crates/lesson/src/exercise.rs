@@ -92,6 +92,14 @@ pub(crate) struct SolutionMove {
     pub(crate) action: Action,
 }
 
+/// A condition of a goal that a node's field does not meet.
+pub(crate) struct UnmetField {
+    /// Such as `n1.term`.
+    pub(crate) field: String,
+    /// Such as `>= 2`.
+    pub(crate) requirement: String,
+}
+
 /// Buttons that share a label. A single button is named by the label.
 pub struct ButtonGroup {
     /// The buttons, in the lesson's order.
@@ -218,9 +226,11 @@ impl Exercise {
     /// Returns how often `verb` may be used at the cursor. A move there replaces the later ones, so they do not
     /// count.
     fn remaining_at_cursor(&self, verb: &str, session: &Session) -> u32 {
-        let is_open = self.is_open_at_cursor(session);
+        if !self.is_open_at_cursor(session) {
+            return 0;
+        }
         let moves = session.run().actions().get(self.lesson_actions..session.state().actions_applied());
-        if is_open { self.remaining(verb, moves.unwrap_or_default(), session.world()) } else { 0 }
+        self.remaining(verb, moves.unwrap_or_default(), session.world())
     }
 
     /// Returns whether the budget has room, at the cursor, for an action with this verb.
@@ -300,15 +310,7 @@ impl Exercise {
     pub(crate) fn choices(&self, moves: &[ScheduledAction], world: &World) -> Option<Vec<Action>> {
         let mut choices = self.diagram_moves(world);
         if !self.hides_diagram && self.remaining("cut", moves, world) > 0 {
-            let ids: Vec<NodeId> = world.nodes().map(|node| node.id).collect();
-            let others = (ids.len() <= MAX_PARTITIONED_NODES).then(|| ids.len().saturating_sub(1))?;
-            // The menus already isolate single nodes, and the last node is always on the other side.
-            let sides =
-                (1..1u32 << others).filter(|side| (2..others).contains(&(side.count_ones() as usize)));
-            choices.extend(sides.map(|side| {
-                let from = (0..others).filter(|index| side >> index & 1 == 1).map(|index| ids[index]);
-                Action::Partition { from: from.collect(), to: Vec::new(), one_way: false }
-            }));
+            choices.extend(group_partitions(world)?);
         }
         for button in self.buttons() {
             if !choices.contains(&button.action) {
@@ -349,7 +351,9 @@ impl Exercise {
             offered.or_else(|| scheduled.action.nodes().first().copied())
         };
         let mut bindings = self.player.bindings().to_vec();
-        bindings.extend(moves.iter().rev().find_map(node_of).map(|node| (MOVED.to_owned(), node)));
+        if let Some(node) = moves.iter().rev().find_map(node_of) {
+            bindings.push((MOVED.to_owned(), node));
+        }
         bindings
     }
 
@@ -372,9 +376,15 @@ impl Exercise {
         if is_over && !self.has_budget(span.moves, session.world()) {
             return misses.iter().find(|miss| applies(miss));
         }
-        let is_mistake = |index: &usize| !self.solution.unfinished_misses.contains(index);
-        let dead_end = misses.iter().find(|miss| miss.is_dead_end && applies(miss));
-        dead_end.or_else(|| (0..misses.len()).filter(is_mistake).map(|it| &misses[it]).find(|it| applies(it)))
+        if let Some(dead_end) = misses.iter().find(|miss| miss.is_dead_end && applies(miss)) {
+            return Some(dead_end);
+        }
+        for (index, miss) in misses.iter().enumerate() {
+            if !self.solution.unfinished_misses.contains(&index) && applies(miss) {
+                return Some(miss);
+            }
+        }
+        None
     }
 
     /// Returns the text of the first `miss` that applies at the cursor.
@@ -404,32 +414,68 @@ impl Exercise {
         self.goal.misses.iter().any(|miss| miss.is_dead_end && miss.holds(&span))
     }
 
-    /// Returns the goal's first condition on a field of one node that is false at the cursor, as the field and
-    /// the requirement, such as `n1.term` and `>= 2`.
-    pub(crate) fn unmet_field(&self, session: &Session) -> Option<[String; 2]> {
-        self.goal.condition.as_str().split(" and ").find_map(|source| {
-            let (field, requirement) = source.split_once(' ')?;
-            let (node, _) = field.split_once('.')?;
-            let is_unmet = (targets(node).count() == 1
-                || session.authors_names().strip_name(field, ".").is_some())
-                && !holds(source, self.player.bindings(), session, session.state());
-            is_unmet.then(|| [field.trim_start_matches('$'), requirement].map(str::to_owned))
-        })
+    /// Returns the goal's first condition on a field of one node that is false at the cursor.
+    pub(crate) fn unmet_field(&self, session: &Session) -> Option<UnmetField> {
+        for source in self.goal.condition.as_str().split(" and ") {
+            let Some((field, requirement)) = source.split_once(' ') else { continue };
+            let Some((node, _)) = field.split_once('.') else { continue };
+            let is_of_one_node =
+                targets(node).count() == 1 || session.authors_names().strip_name(field, ".").is_some();
+            if is_of_one_node && !holds(source, self.player.bindings(), session, session.state()) {
+                let field = field.trim_start_matches('$').to_owned();
+                return Some(UnmetField { field, requirement: requirement.to_owned() });
+            }
+        }
+        None
     }
+}
+
+/// Returns every partition with at least two nodes on each side, or `None` if there are too many. The menus of the nodes
+/// already offer those that isolate one.
+fn group_partitions(world: &World) -> Option<Vec<Action>> {
+    let ids: Vec<NodeId> = world.nodes().map(|node| node.id).collect();
+    if ids.len() > MAX_PARTITIONED_NODES {
+        return None;
+    }
+    // The last node always stays on the other side, so that no partition is listed twice.
+    let movable = ids.len().saturating_sub(1);
+    let mut partitions = Vec::new();
+    for mask in 1..1u32 << movable {
+        let from: Vec<NodeId> =
+            (0..movable).filter(|index| mask & (1 << index) != 0).map(|index| ids[index]).collect();
+        if (2..movable).contains(&from.len()) {
+            partitions.push(Action::Partition { from, to: Vec::new(), one_way: false });
+        }
+    }
+    Some(partitions)
 }
 
 /// Returns the message types that some link carries again and again after the cursor.
 fn routine_types(session: &Session) -> Vec<&'static str> {
-    let (mut run, mut sent, mut types) = (session.run().fork(session.step()), Vec::new(), Vec::new());
+    /// Messages of one type that leave together on one link, such as the parts of a transfer.
+    #[derive(PartialEq, Eq)]
+    struct Round {
+        name: &'static str,
+        link: [NodeId; 2],
+        at_us: u64,
+    }
+
+    let mut run = session.run().fork(session.step());
+    let mut rounds: Vec<Round> = Vec::new();
+    let mut types = Vec::new();
     run.play_with_observer(u64::MAX, ROUTINE_STEPS, |_, step| {
         for message in &step.sent {
-            let (name, link) = (message.body.name(), [message.from, message.to]);
-            if !types.contains(&name) {
-                sent.push((name, link, step.at_us));
-                // Messages that leave together, such as the parts of a transfer, are one round.
-                sent.dedup();
-                let rounds = sent.iter().filter(|other| (other.0, other.1) == (name, link)).count();
-                types.extend((rounds >= ROUTINE_ROUNDS).then_some(name));
+            let name = message.body.name();
+            if types.contains(&name) {
+                continue;
+            }
+            let link = [message.from, message.to];
+            let round = Round { name, link, at_us: step.at_us };
+            if rounds.last() != Some(&round) {
+                rounds.push(round);
+            }
+            if rounds.iter().filter(|it| it.name == name && it.link == link).count() >= ROUTINE_ROUNDS {
+                types.push(name);
             }
         }
     });
@@ -532,33 +578,8 @@ impl ButtonGroup {
 
     /// Offers `action` at every node like its own, so that the learner still has to choose.
     fn derived(action: &Action, session: &Session) -> Self {
-        let (world, source) = (session.world(), action.to_string());
-        let mut actions = vec![action.clone()];
-        if let Some(own) = action.node().and_then(|id| world.node(id)) {
-            let is_alike =
-                |node: &&Node| (node.id.is_client(), node.role()) == (own.id.is_client(), own.role());
-            let others = world.nodes().filter(is_alike).filter(|node| node.id != own.id);
-            actions.clear();
-            let mut ids: Vec<NodeId> = others.map(|node| node.id).take(MAX_DERIVED_BUTTONS - 1).collect();
-            ids.insert(ids.partition_point(|id| *id < own.id), own.id);
-            let at_node = |id: &NodeId| source.replacen(&own.id.to_string(), &id.to_string(), 1);
-            actions.extend(ids.iter().filter_map(|id| Action::parse(&at_node(id)).ok()));
-        }
-        let label = LocalizedString::from_fn(&|lang| {
-            let wording = session.wording(lang);
-            match action {
-                Action::Command { tokens, .. } => {
-                    let (name, arguments) =
-                        tokens.split_first().map_or(("", &[][..]), |(it, rest)| (it, rest));
-                    let schema = session.variant().commands().iter().find(|schema| schema.name == name);
-                    let title = schema.map_or(name, |schema| schema.title.get(lang));
-                    let words = [title].into_iter().chain(arguments.iter().map(String::as_str));
-                    Vec::from_iter(words.map(|word| wording.value(&word))).join(" ")
-                }
-                _ => describe_action(action, wording),
-            }
-        });
-        Self::new(label, actions, true)
+        let label = LocalizedString::from_fn(&|lang| derived_label(action, session, lang));
+        Self::new(label, at_similar_nodes(action, session.world()), true)
     }
 
     fn new(label: LocalizedString, actions: Vec<Action>, is_derived: bool) -> Self {
@@ -581,6 +602,33 @@ impl ButtonGroup {
         };
         Self { buttons: actions.into_iter().zip(&sources).map(button).collect(), label, is_derived }
     }
+}
+
+/// Returns `action` at its own node and at others with the same role, in the order of their ids.
+fn at_similar_nodes(action: &Action, world: &World) -> Vec<Action> {
+    let Some(own) = action.node().and_then(|id| world.node(id)) else { return vec![action.clone()] };
+    let is_similar = |node: &&Node| {
+        node.id != own.id && node.id.is_client() == own.id.is_client() && node.role() == own.role()
+    };
+    let mut ids: Vec<NodeId> =
+        world.nodes().filter(is_similar).map(|node| node.id).take(MAX_DERIVED_BUTTONS - 1).collect();
+    let own_index = ids.partition_point(|id| *id < own.id);
+    ids.insert(own_index, own.id);
+    let source = action.to_string();
+    let at_node = |id: &NodeId| source.replacen(&own.id.to_string(), &id.to_string(), 1);
+    ids.iter().filter_map(|id| Action::parse(&at_node(id)).ok()).collect()
+}
+
+/// Returns the label of an action for which the lesson has no `offer`.
+fn derived_label(action: &Action, session: &Session, lang: Lang) -> String {
+    let wording = session.wording(lang);
+    let Action::Command { tokens, .. } = action else { return describe_action(action, wording) };
+    let name = tokens.first().map_or("", String::as_str);
+    let schema = session.variant().commands().iter().find(|schema| schema.name == name);
+    let title = schema.map_or(name, |schema| schema.title.get(lang));
+    let arguments = tokens.iter().skip(1).map(String::as_str);
+    let words: Vec<_> = std::iter::once(title).chain(arguments).map(|word| wording.value(&word)).collect();
+    words.join(" ")
 }
 
 /// Returns whether a menu or a drawn line can produce the action.

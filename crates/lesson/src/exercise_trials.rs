@@ -37,7 +37,9 @@ pub struct Trial(pub Vec<Input>);
 impl fmt::Display for Trial {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, input) in self.0.iter().enumerate() {
-            f.write_str(if index > 0 { ", " } else { "" })?;
+            if index > 0 {
+                f.write_str(", ")?;
+            }
             match input {
                 Input::Move(action) => write!(f, "{action}")?,
                 Input::MoveEarly(action) => write!(f, "{action} (at once)")?,
@@ -180,13 +182,14 @@ impl Trials {
             }
         }
         trials.push(Trial(inputs));
-        let mut distinct = vec![self.solution(), Trial(Vec::new())];
+        let excluded = [self.solution(), Trial(Vec::new())];
+        let mut distinct = Vec::new();
         for trial in trials {
-            if !distinct.contains(&trial) {
+            if !excluded.contains(&trial) && !distinct.contains(&trial) {
                 distinct.push(trial);
             }
         }
-        distinct.split_off(2)
+        distinct
     }
 
     /// Plays a trial from the start of the exercise.
@@ -234,10 +237,11 @@ impl Trials {
 
     /// Returns why `result` may have met the goal for the wrong reason, given the result of the solution.
     pub fn doubt(&self, result: &TrialResult, solution: &TrialResult) -> Option<Doubt> {
-        let mistake = result.misses.iter().find(|index| !solution.misses.contains(index));
-        let mistake = mistake.map(|&index| self.exercise.goal.misses[index].text.get(Lang::En).to_owned());
+        if let Some(&index) = result.misses.iter().find(|index| !solution.misses.contains(index)) {
+            return Some(Doubt::Mistake(self.exercise.goal.misses[index].text.get(Lang::En).to_owned()));
+        }
         let is_shorter = result.state == AttemptState::Solved && result.move_count() < solution.move_count();
-        mistake.map(Doubt::Mistake).or_else(|| is_shorter.then_some(Doubt::Shortcut))
+        is_shorter.then_some(Doubt::Shortcut)
     }
 
     /// Returns whether a move reaches the goal without another. A trial would also search for further moves.
@@ -344,7 +348,9 @@ impl Learner {
                 is_idle = step.sent.is_empty() && step.notes.is_empty() && step.writes == 0;
             });
         }
-        self.idle_commands.extend(is_idle.then(|| action.clone()));
+        if is_idle {
+            self.idle_commands.push(action.clone());
+        }
         true
     }
 

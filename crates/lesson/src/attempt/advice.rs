@@ -68,6 +68,7 @@ impl Exercise {
     pub(super) fn advice(&self, session: &Session, lang: Lang) -> String {
         let mut options = self.paid_options(session, lang);
         let repairs = if self.hides_diagram { Vec::new() } else { self.repairs(session.world()) };
+        // Repairs that are probably beside the point are named only if there is nothing else to suggest.
         let names_all =
             options.is_empty() && !repairs.iter().any(|it| self.suggests_repair(it.verb(), session));
         for repair in repairs.iter().filter(|it| names_all || self.suggests_repair(it.verb(), session)) {
@@ -86,7 +87,8 @@ impl Exercise {
         if options.is_empty() {
             return strings::ATTEMPT_PAUSED_HELP.get(lang).to_owned();
         }
-        strings::OPTIONS.fill(lang, &[("options", &options.join(phrases::MOVE_SEPARATOR.get(lang)))])
+        let options = options.join(phrases::MOVE_SEPARATOR.get(lang));
+        strings::OPTIONS.fill(lang, &[("options", &options)])
     }
 
     /// Returns a phrase for each usable group of buttons, and for each verb that is used on the diagram instead.

@@ -46,18 +46,22 @@ impl Cues {
 
     /// Removes the leading cues that hold in `state`, which is the state at `position`.
     fn skip_satisfied(&mut self, session: &Session, state: &SimState) {
-        while self.pending.first().is_some_and(|cue| match cue.time_us() {
-            Some(at_us) => at_us <= self.position.now_us,
-            None => cue.holds(session, state, None).is_some(),
-        }) {
+        while let Some(cue) = self.pending.first() {
+            let holds = match cue.time_us() {
+                Some(at_us) => at_us <= self.position.now_us,
+                None => cue.holds(session, state, None).is_some(),
+            };
+            if !holds {
+                break;
+            }
             self.pending.remove(0);
         }
     }
 
     /// Removes the leading cues that wait for a time up to `now_us`, by which `steps` steps have been executed.
     fn pass_time(&mut self, steps: u64, now_us: u64) {
-        while let Some(at_us) =
-            self.pending.first().and_then(Predicate::time_us).filter(|at_us| *at_us <= now_us)
+        while let Some(at_us) = self.pending.first().and_then(Predicate::time_us)
+            && at_us <= now_us
         {
             self.position = CursorPosition { step: steps, now_us: at_us.max(self.position.now_us) };
             self.pending.remove(0);
@@ -86,16 +90,20 @@ fn next_move<'a>(
 ) -> Option<&'a SolutionMove> {
     let mut made: Vec<&str> = moves.iter().map(|scheduled| scheduled.action.verb()).collect();
     let repairs = exercise.repairs(world);
-    exercise.solution.moves.iter().find(|next| {
+    for next in &exercise.solution.moves {
         let verb = next.action.verb();
         if let Some(index) = made.iter().position(|other| *other == verb) {
             made.swap_remove(index);
-            return false;
+            continue;
         }
-        if is_free_action(verb) && !exercise.goal.allows(verb) {
+        let is_possible = if is_free_action(verb) && !exercise.goal.allows(verb) {
             repairs.iter().any(|repair| repair.verb() == verb)
         } else {
             exercise.remaining(verb, moves, world) > 0
+        };
+        if is_possible {
+            return Some(next);
         }
-    })
+    }
+    None
 }

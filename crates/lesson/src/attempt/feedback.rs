@@ -9,7 +9,7 @@ use faultscope_sim::{Action, IndexEntry, ScheduledAction, Status, World};
 
 use super::forecast::{Outcome, Plan};
 use super::{Attempt, AttemptState};
-use crate::exercise::Exercise;
+use crate::exercise::{Exercise, UnmetField};
 use crate::strings;
 
 /// The maximum number of moves that a summary names. It names the latest.
@@ -41,27 +41,23 @@ pub struct Report {
 impl Attempt {
     /// Returns the statement for `state`, which [`Attempt::state`] returned for this session.
     pub fn report(&self, state: AttemptState, session: &Session, lang: Lang) -> Report {
-        let (exercise, none) = (&*self.exercise, Feedback::default());
+        let exercise = &*self.exercise;
+        let no_feedback = Feedback::default();
         // Playback dwells on its stop for a moment, during which the feedback is already known.
         let is_playing = matches!(state, AttemptState::Playing | AttemptState::Waiting(..));
-        let feedback = self.feedback.as_ref().filter(|_| !is_playing).unwrap_or(&none);
+        let feedback = match &self.feedback {
+            Some(feedback) if !is_playing => feedback,
+            _ => &no_feedback,
+        };
         let text = |text: LocalizedText| text.get(lang).to_owned();
-        let [mut summary, mut reason] =
-            [&feedback.summary, &feedback.reason].map(|it| it.get(lang).to_owned());
+        let mut summary = feedback.summary.get(lang).to_owned();
+        let mut reason = feedback.reason.get(lang).to_owned();
         let headline = match state {
             AttemptState::Ready => text(strings::ATTEMPT_READY),
-            AttemptState::Playing | AttemptState::Waiting(..) => {
-                if let AttemptState::Waiting(node, timer) = state {
-                    reason = describe_wait(node, timer, session, lang);
-                }
-                match &self.moves[self.moves.len().saturating_sub(1)..] {
-                    [] => text(strings::ATTEMPT_TIME_PASSES),
-                    latest => fill!(
-                        phrases::YOUR_MOVES,
-                        lang,
-                        moves = describe_moves(exercise, latest, session, lang)
-                    ),
-                }
+            AttemptState::Playing => self.describe_latest_move(session, lang),
+            AttemptState::Waiting(node, timer) => {
+                reason = describe_wait(node, timer, session, lang);
+                self.describe_latest_move(session, lang)
             }
             AttemptState::Paused => {
                 (summary, reason) = (String::new(), text(strings::ATTEMPT_PAUSED_HELP));
@@ -89,6 +85,14 @@ impl Attempt {
         };
         Report { headline, summary, reason, progress }
     }
+
+    fn describe_latest_move(&self, session: &Session, lang: Lang) -> String {
+        let Some(latest) = self.moves.last() else {
+            return strings::ATTEMPT_TIME_PASSES.get(lang).to_owned();
+        };
+        let moves = describe_moves(&self.exercise, std::slice::from_ref(latest), session, lang);
+        fill!(phrases::YOUR_MOVES, lang, moves)
+    }
 }
 
 impl Feedback {
@@ -102,23 +106,17 @@ impl Feedback {
     pub(super) fn new(exercise: &Exercise, plan: &Plan, waited_step: u64, session: &Session) -> Self {
         let (moves, run, outcome) = (exercise.moves(session), session.run(), plan.outcome);
         let has_summary = !matches!(outcome, Outcome::Ready | Outcome::Solved | Outcome::Invalid);
-        // A lesson's own `miss` says what happened, and an operator sees only the dashboard.
         let miss = match outcome {
             Outcome::Missed | Outcome::Expired => exercise.explain_miss(session, true),
             Outcome::Settled if plan.is_undecided => exercise.explain_miss(session, false),
             _ => None,
         };
-        let is_move = |step: &u64| run.index().get(*step as usize - 1).is_some_and(IndexEntry::is_action);
-        let moved_step =
-            (exercise.start.step + 1..=session.step()).rfind(is_move).unwrap_or(exercise.start.step);
-        let before = (has_summary && miss.is_none() && !exercise.hides_diagram)
-            .then(|| run.state_after(moved_step.max(waited_step)).world);
-        let is_pending = outcome == Outcome::Turn
-            && moves.last().is_some_and(|last| {
-                matches!(last.action, Action::Command { .. })
-                    && session.now_us()
-                        < last.time.at_us + session.world().network().latency.range_us.start.max(1)
-            });
+        let moved_step = last_move_step(exercise, session);
+        // Changes of role are left out if the lesson's own `miss` says what happened, or the diagram is hidden.
+        let names_changes = has_summary && miss.is_none() && !exercise.hides_diagram;
+        let before = names_changes.then(|| run.state_after(moved_step.max(waited_step)).world);
+        let is_pending =
+            outcome == Outcome::Turn && moves.last().is_some_and(|last| is_pending_command(last, session));
         let summarize = |lang: Lang| {
             let mut summary = match moves {
                 [] => phrases::NO_MOVES.get(lang).to_owned(),
@@ -149,6 +147,20 @@ impl Feedback {
             }),
         }
     }
+}
+
+/// Returns the step of the learner's last move before the cursor, or else that at which the exercise starts.
+fn last_move_step(exercise: &Exercise, session: &Session) -> u64 {
+    let is_move =
+        |step: &u64| session.run().index().get(*step as usize - 1).is_some_and(IndexEntry::is_action);
+    (exercise.start.step + 1..=session.step()).rfind(is_move).unwrap_or(exercise.start.step)
+}
+
+/// Returns whether a move is a command so recent that none of its messages can have arrived.
+fn is_pending_command(scheduled: &ScheduledAction, session: &Session) -> bool {
+    let min_latency_us = session.world().network().latency.range_us.start.max(1);
+    matches!(scheduled.action, Action::Command { .. })
+        && session.now_us() < scheduled.time.at_us + min_latency_us
 }
 
 /// Says what playback is waiting for. Only timeouts are named, since other timers are details of a protocol.
@@ -187,14 +199,18 @@ fn describe_reason(
         Outcome::Expired => {
             fill!(strings::TIME_IS_UP, lang, time = format_duration(exercise.goal.within_us))
         }
-        Outcome::Missed => match miss {
-            _ if moves.is_empty() => strings::MOMENT_HAS_PASSED,
-            _ if exercise.has_budget(moves, session.world()) => strings::NO_USEFUL_MOVE_LEFT,
-            Some(miss) => return miss.get(lang).to_owned(),
-            None => strings::NO_MOVE_LEFT,
+        Outcome::Missed => {
+            let text = if moves.is_empty() {
+                strings::MOMENT_HAS_PASSED
+            } else if exercise.has_budget(moves, session.world()) {
+                strings::NO_USEFUL_MOVE_LEFT
+            } else if let Some(miss) = miss {
+                return miss.get(lang).to_owned();
+            } else {
+                strings::NO_MOVE_LEFT
+            };
+            text.get(lang).to_owned()
         }
-        .get(lang)
-        .to_owned(),
     };
     match miss {
         Some(miss) => [miss.get(lang), &verdict].join(sentence_gap(lang)),
@@ -207,11 +223,15 @@ fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> Stri
     if let Some(progress) = &exercise.goal.progress {
         return exercise.fill_completely(progress, session, lang).unwrap_or_default();
     }
-    let Some([field, requirement]) = exercise.unmet_field(session).filter(|_| !exercise.hides_diagram) else {
+    if exercise.hides_diagram {
         return String::new();
-    };
+    }
+    let Some(UnmetField { field, requirement }) = exercise.unmet_field(session) else { return String::new() };
     let (node, path) = field.split_once('.').unwrap_or_default();
-    let (node, value, path) = (format!("{{{node}}}"), format!("{{{field}}}"), path.replace('_', " "));
+    let path = path.replace('_', " ");
+    // These are placeholders, such as `{n1}` and `{n1.term}`, which are filled from the run at the end.
+    let node = format!("{{{node}}}");
+    let value = format!("{{{field}}}");
     let (operator, target) = requirement.split_once(' ').unwrap_or_default();
     let relation = match operator {
         ">=" => strings::MUST_BE_AT_LEAST,
@@ -237,7 +257,7 @@ fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> Stri
 /// Describes moves in the past tense, without their subject. Equal moves in a row are counted, and buttons in a row
 /// share their verb.
 fn describe_moves(exercise: &Exercise, moves: &[ScheduledAction], session: &Session, lang: Lang) -> String {
-    let series = Vec::from_iter(moves.chunk_by(|one, next| one.action == next.action));
+    let series: Vec<_> = moves.chunk_by(|one, next| one.action == next.action).collect();
     let skipped = series.len().saturating_sub(MAX_MOVES);
     let (mut phrases, mut follows_button) = (Vec::new(), false);
     for equal in &series[skipped..] {
@@ -254,7 +274,8 @@ fn describe_moves(exercise: &Exercise, moves: &[ScheduledAction], session: &Sess
             count => fill!(strings::MOVE_REPEATED, lang, phrase, count),
         });
     }
-    String::from(if skipped > 0 { "… " } else { "" }) + &join_moves(&phrases, lang)
+    let joined = join_moves(&phrases, lang);
+    if skipped > 0 { format!("… {joined}") } else { joined }
 }
 
 /// Returns the title of a move's button, which says what it means in the lesson, unless that is obvious.
@@ -263,7 +284,10 @@ fn button_title(exercise: &Exercise, action: &Action, session: &Session, lang: L
         action,
         Action::Crash { .. } | Action::Restart(_) | Action::Pause(_) | Action::Resume(_) | Action::Heal
     );
-    let (group, button) = exercise.button(action).filter(|_| !is_plain)?;
+    if is_plain {
+        return None;
+    }
+    let (group, button) = exercise.button(action)?;
     Some(exercise.title(group, button, session, lang))
 }
 
@@ -287,7 +311,7 @@ fn describe_changes(before: &World, session: &Session, lang: Lang) -> String {
         }
     }
     let describe = |(role, names): &(String, Vec<String>)| {
-        // A role is capitalised as a label. An abbreviation stays so within a sentence.
+        // The label "Leader" becomes "leader" within a sentence, but an abbreviation keeps its capitals.
         let is_word = !role.chars().skip(1).any(char::is_uppercase);
         let role = if is_word { role.to_ascii_lowercase() } else { role.clone() };
         let text = if names.len() == 1 { strings::ROLE_CHANGE } else { strings::ROLE_CHANGES };

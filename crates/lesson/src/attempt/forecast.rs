@@ -114,22 +114,11 @@ impl Forecast {
 
     /// Simulates about `max_steps` steps. Returns the plan once it is known.
     pub(super) fn advance(&mut self, exercise: &Exercise, session: &Session, max_steps: u64) -> Option<Plan> {
-        let mut plan = if let Some((search, _)) = self.searches.last_mut() {
-            let reachability = search.advance(exercise, session, max_steps)?;
-            let (_, pause) = self.searches.pop()?;
-            match reachability {
-                Reachability::Reachable => pause,
-                _ if !self.searches.is_empty() => return None,
-                Reachability::Unknown
-                    if !exercise.is_dead_end(session, &self.run, &self.run.state_after(pause.stop.step)) =>
-                {
-                    Plan { is_undecided: true, ..pause }
-                }
-                _ => self.miss.take()?,
-            }
-        } else {
+        let mut plan = if self.searches.is_empty() {
             let end_us = self.simulate(exercise, session, max_steps)?;
             self.decide(exercise, session, end_us)?
+        } else {
+            self.advance_search(exercise, session, max_steps)?
         };
         while let Some(stop) = self.earlier_stop(exercise, session, &plan) {
             plan = Plan::new(stop, Outcome::Missed);
@@ -138,7 +127,27 @@ impl Forecast {
         Some(plan)
     }
 
-    /// Returns the middle of a miss that would play for long, if a dead end already explains it there.
+    /// Continues the current search for further moves. Returns the plan once a search succeeds or the last one ends.
+    fn advance_search(&mut self, exercise: &Exercise, session: &Session, max_steps: u64) -> Option<Plan> {
+        let (search, _) = self.searches.last_mut()?;
+        let reachability = search.advance(exercise, session, max_steps)?;
+        let (_, pause) = self.searches.pop()?;
+        if reachability == Reachability::Reachable {
+            return Some(pause);
+        }
+        if !self.searches.is_empty() {
+            return None;
+        }
+        if reachability == Reachability::Unknown
+            && !exercise.is_dead_end(session, &self.run, &self.run.state_after(pause.stop.step))
+        {
+            return Some(Plan { is_undecided: true, ..pause });
+        }
+        self.miss.take()
+    }
+
+    /// Returns a stop halfway through the playback of a miss, if that playback would be long and one of the lesson's
+    /// `dead-end` lines already applies there.
     fn earlier_stop(&self, exercise: &Exercise, session: &Session, plan: &Plan) -> Option<CursorPosition> {
         let stop = self.position_at(self.from.now_us.midpoint(plan.last_shown.now_us));
         let is_better = plan.outcome == Outcome::Missed
@@ -195,11 +204,12 @@ impl Forecast {
         }
         let has_next_move = self.cues.is_some();
         let cue = self.cues.take().and_then(|cues| cues.finish(self.run.len(), end_us));
+        // A learner who has chosen to wait must not be stopped again at once.
         let cue = cue.filter(|(cue, _)| *cue != self.from || !self.has_waited);
         let turns =
             cue.as_ref().map_or_else(Vec::new, |(cue, _)| self.turns(exercise, session, *cue, end_us));
         let pause = match &cue {
-            // Without a known way to the goal, a command is still seen to start.
+            // Even if the solution no longer works, the learner should see a command's messages leave.
             Some((cue, _)) if *cue == self.from => {
                 Plan::new(self.departure(exercise, session, end_us).unwrap_or(*cue), Outcome::Turn)
             }
@@ -209,15 +219,8 @@ impl Forecast {
         if pause.outcome == Outcome::Expired {
             return Some(pause);
         }
-        // A wrong move gets as long as the right one needs, so that the feedback describes its full result.
-        let (stop, settled, solution) = (pause.stop, self.settled, &exercise.solution);
-        let mut judged_us = self.from.now_us + solution.effects_us;
-        if stop.max(settled).now_us.max(judged_us) == self.from.now_us {
-            // The learner must see that nothing comes of the move.
-            judged_us += solution.moves_us;
-        }
-        let judged = self.position_at(judged_us.min(end_us));
-        let miss = Plan { last_shown: settled, ..Plan::new(stop.max(settled).max(judged), Outcome::Missed) };
+        let stop = pause.stop;
+        let miss = self.plan_miss(exercise, stop, end_us);
         let world = self.run.state_after(stop.step).world;
         let search = if has_next_move || exercise.has_budget(exercise.moves(session), &world) {
             MoveSearch::of_all_moves(&self.run, stop, end_us)
@@ -237,6 +240,19 @@ impl Forecast {
             }
         }
         None
+    }
+
+    /// Returns the plan for the case that no further move from `pause` reaches the goal.
+    fn plan_miss(&self, exercise: &Exercise, pause: CursorPosition, end_us: u64) -> Plan {
+        let earliest = pause.max(self.settled);
+        // A wrong move gets as long as the right one needs, so that the feedback describes its full result.
+        let mut judged_us = self.from.now_us + exercise.solution.effects_us;
+        if earliest.now_us.max(judged_us) == self.from.now_us {
+            // The learner must see that nothing comes of the move.
+            judged_us += exercise.solution.moves_us;
+        }
+        let judged = self.position_at(judged_us.min(end_us));
+        Plan { last_shown: self.settled, ..Plan::new(earliest.max(judged), Outcome::Missed) }
     }
 
     /// Returns the positions at which playback may stop for the move that the solution makes at `cue`, in order.

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use faultscope_framework::run::predicate::PredicateMatcher;
 use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_sim::{Action, ActionTime, Run, ScheduledAction, Step, StepKind};
+use faultscope_sim::{Action, ActionTime, Payload, Run, ScheduledAction, Step, StepKind};
 
 use super::cues::Cues;
 use crate::exercise::Exercise;
@@ -61,10 +61,12 @@ pub(super) struct MoveSearch {
     end_us: u64,
     /// The candidates, starting with the `likely` ones.
     queue: VecDeque<Candidate>,
+    /// The number of likely candidates in the queue.
     likely: usize,
     /// Whether there were too many candidates, so that only the likely ones are tried.
     is_partial: bool,
     current: Option<Trial>,
+    /// The work done so far, in simulated steps or their equivalent.
     steps: u64,
 }
 
@@ -88,6 +90,14 @@ struct Trial {
     /// The positions after the candidate's moves and after each later event that is not routine.
     events: Vec<CursorPosition>,
     cues: Option<Cues>,
+}
+
+/// The result of simulating a part of a trial.
+struct Chunk {
+    /// The number of steps, which is less than [`CHUNK_STEPS`] if the trial has ended.
+    played: u64,
+    /// Whether the goal held at any of them.
+    is_reached: bool,
 }
 
 impl MoveSearch {
@@ -127,6 +137,7 @@ impl MoveSearch {
         }
         let all = (1 << search.repairs.len()) - 1;
         search.push_subsets(run, from, all);
+        // At later times, only each repair alone and all of them together are tried.
         for position in search.delayed_positions(run, from) {
             let run = Rc::new(run.fork(position.step));
             for applied in (1..=all).filter(|set: &u32| set.is_power_of_two() || *set == all) {
@@ -143,6 +154,7 @@ impl MoveSearch {
         })
     }
 
+    /// Queues each non-empty subset of the repairs in the bit mask `set`. The others remain for later.
     fn push_subsets(&mut self, run: &Run, position: CursorPosition, set: u32) {
         if set == 0 {
             return;
@@ -154,6 +166,7 @@ impl MoveSearch {
         }
     }
 
+    /// Queues the repairs in the bit mask `applied` as one candidate.
     fn push_repairs(&mut self, run: &Rc<Run>, position: CursorPosition, applied: u32, remaining: u32) {
         let chosen = self.repairs.iter().enumerate().filter(|(index, _)| applied >> index & 1 == 1);
         let moves = chosen.map(|(_, action)| action.clone()).collect();
@@ -175,32 +188,16 @@ impl MoveSearch {
             }
             let Some(mut trial) = self.current.take() else {
                 let Some(candidate) = self.queue.pop_front() else {
-                    return Some(if self.is_partial {
-                        Reachability::Unknown
-                    } else {
-                        Reachability::Unreachable
-                    });
+                    let result =
+                        if self.is_partial { Reachability::Unknown } else { Reachability::Unreachable };
+                    return Some(result);
                 };
                 self.likely = self.likely.saturating_sub(1);
                 self.steps += COPY_STEPS;
                 self.current = Some(Trial::new(candidate, exercise, session));
                 continue;
             };
-            let (mut goal, mut is_reached) = (PredicateMatcher::new(&exercise.condition, session), false);
-            let played = trial.run.play_with_observer(self.end_us, CHUNK_STEPS, |state, step| {
-                is_reached |= goal.holds(state, Some(step)).is_some();
-                if let Some(cues) = &mut trial.cues {
-                    cues.observe(session, state, step);
-                }
-                if !state.is_within_action() && (trial.events.is_empty() || is_event(exercise, step)) {
-                    let here = CursorPosition { step: step.number, now_us: step.at_us };
-                    if trial.events.is_empty() {
-                        trial.cues =
-                            Cues::new(exercise, session, exercise.moves_in(&trial.start), state, here);
-                    }
-                    trial.events.push(here);
-                }
-            });
+            let Chunk { played, is_reached } = trial.play_chunk(exercise, session, self.end_us);
             self.steps += played;
             if is_reached {
                 return Some(Reachability::Reachable);
@@ -211,19 +208,8 @@ impl MoveSearch {
                 continue;
             }
             match self.scope {
-                Scope::Solution => {
-                    if let Some((cue, action)) =
-                        trial.cues.and_then(|it| it.finish(trial.run.len(), self.end_us))
-                    {
-                        self.push_solution_move(&trial.run, cue, action);
-                    }
-                }
-                Scope::Repairs => {
-                    let start_us = trial.position.now_us;
-                    let now_us = start_us + self.end_us.saturating_sub(start_us) / GAP_DIVISOR;
-                    let position = CursorPosition { step: trial.run.steps_until(now_us), now_us };
-                    self.push_subsets(&trial.run, position, trial.remaining);
-                }
+                Scope::Solution => self.push_next_solution_move(trial),
+                Scope::Repairs => self.push_remaining_repairs(&trial),
                 Scope::All => {
                     if self.push_next_moves(trial, exercise, limit).is_none() {
                         break;
@@ -234,6 +220,23 @@ impl MoveSearch {
         Some(Reachability::Unknown)
     }
 
+    /// Queues the solution's move after a trial, if the trial has reached its cue.
+    fn push_next_solution_move(&mut self, trial: Trial) {
+        if let Some(cues) = trial.cues
+            && let Some((cue, action)) = cues.finish(trial.run.len(), self.end_us)
+        {
+            self.push_solution_move(&trial.run, cue, action);
+        }
+    }
+
+    /// Queues the repairs that a failed trial has left, a while after its own.
+    fn push_remaining_repairs(&mut self, trial: &Trial) {
+        let start_us = trial.position.now_us;
+        let now_us = start_us + self.end_us.saturating_sub(start_us) / GAP_DIVISOR;
+        let position = CursorPosition { step: trial.run.steps_until(now_us), now_us };
+        self.push_subsets(&trial.run, position, trial.remaining);
+    }
+
     /// Queues the moves that may follow a failed trial, as far as they can be tried within `limit` steps. Returns
     /// `None` if there are too many to list.
     fn push_next_moves(&mut self, trial: Trial, exercise: &Exercise, limit: u64) -> Option<()> {
@@ -242,7 +245,9 @@ impl MoveSearch {
         if !exercise.has_budget(made, world) && exercise.repairs(world).is_empty() {
             return Some(());
         }
-        let room = (limit.saturating_sub(self.steps) / (COPY_STEPS + run.len() - start.len())) as usize;
+        // The number of further trials that fit within the limit, if each is as long as this one.
+        let trial_steps = COPY_STEPS + run.len() - start.len();
+        let room = (limit.saturating_sub(self.steps) / trial_steps) as usize;
         let choices = exercise.choices(made, world)?.len().max(1);
         if self.is_partial || self.queue.len() + (moments.len() + DELAYS.len()) * choices > room {
             moments.truncate(1);
@@ -256,7 +261,8 @@ impl MoveSearch {
         let cue = cues.and_then(|cues| cues.finish(run.len(), self.end_us)).map(|(cue, _)| cue.max(first));
         for moment in delayed.into_iter().chain(cue).map(|moment| moment.max(first)) {
             if !moments.contains(&moment) {
-                moments.insert(moments.partition_point(|other| *other < moment), moment);
+                let index = moments.partition_point(|other| *other < moment);
+                moments.insert(index, moment);
             }
         }
         for position in moments {
@@ -295,14 +301,34 @@ impl Trial {
         let cues = Cues::new(exercise, session, exercise.moves_in(&run), run.head(), position);
         Self { start: run.clone(), run, position, remaining, events, cues }
     }
+
+    /// Simulates up to [`CHUNK_STEPS`] steps, no further than `end_us`, and records their events and cues.
+    fn play_chunk(&mut self, exercise: &Exercise, session: &Session, end_us: u64) -> Chunk {
+        let mut goal = PredicateMatcher::new(&exercise.condition, session);
+        let mut is_reached = false;
+        let played = self.run.play_with_observer(end_us, CHUNK_STEPS, |state, step| {
+            is_reached |= goal.holds(state, Some(step)).is_some();
+            if let Some(cues) = &mut self.cues {
+                cues.observe(session, state, step);
+            }
+            if !state.is_within_action() && (self.events.is_empty() || is_event(exercise, step)) {
+                let here = CursorPosition { step: step.number, now_us: step.at_us };
+                if self.events.is_empty() {
+                    self.cues = Cues::new(exercise, session, exercise.moves_in(&self.start), state, here);
+                }
+                self.events.push(here);
+            }
+        });
+        Chunk { played, is_reached }
+    }
 }
 
 /// Returns whether a move may have a different result after this step than before it, other than by its timing.
 pub(super) fn is_event(exercise: &Exercise, step: &Step) -> bool {
-    let received = step.body.iter().filter(|_| step.message.is_some());
-    let mut messages = step.sent.iter().map(|message| &message.body).chain(received);
+    let is_notable = |body: &Payload| !exercise.routine_types.contains(&body.name());
     step.writes > 0
         || !step.notes.is_empty()
         || step.kind == StepKind::Reply
-        || messages.any(|body| !exercise.routine_types.contains(&body.name()))
+        || step.sent.iter().any(|message| is_notable(&message.body))
+        || (step.message.is_some() && step.body.as_ref().is_some_and(is_notable))
 }
