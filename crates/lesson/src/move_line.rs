@@ -61,8 +61,11 @@ pub fn without_needless_spaces(text: &str, lang: Lang) -> String {
     let needs_none = |it: char| lang == Lang::Zh && (is_chinese(it) || matches!(it, '“' | '”'));
     let mut joined = String::new();
     for word in text.split(' ') {
-        let is_attached = joined.is_empty() || joined.ends_with(needs_none) && word.starts_with(needs_none);
-        joined.extend([if is_attached { "" } else { " " }, word]);
+        let is_attached = joined.is_empty() || (joined.ends_with(needs_none) && word.starts_with(needs_none));
+        if !is_attached {
+            joined.push(' ');
+        }
+        joined.push_str(word);
     }
     joined
 }
@@ -74,68 +77,121 @@ pub fn describe(session: &Session, made: &MadeMove, lang: Lang) -> String {
 }
 
 fn compose(session: &Session, made: &MadeMove, lang: Lang) -> String {
-    let (before, mut steps) = (session.run().state_after(made.first_step.saturating_sub(1)), Vec::new());
-    let mut sent = Vec::new();
-    session.run().replay(made.first_step, made.last_step, |state, step| {
-        let mut messages = state.world.messages_in_flight();
-        if let Some(message) = messages.find(|it| step.sent.iter().any(|new| new.id == it.id)) {
-            let name = message_name(session, &state.world, message, false, lang);
-            sent.push((steps.len(), message.from, fill!(strings::LINE_SENDS, lang, message = name)));
-        }
-        steps.push(step.clone());
-    });
-    // A node's answer may wait for its disk, so only the next input ends it.
-    let is_input = |step: &Step| matches!(step.kind, StepKind::Deliver | StepKind::Timer);
-    let count =
-        (made.actions.len()..steps.len()).find(|&index| is_input(&steps[index])).unwrap_or(steps.len());
-    let (direct, later) = steps.split_at(count);
     let teller = Teller { session, lang };
-    let (node, mut line) = teller.input(&made.actions, &before.world, direct);
-    let notes = direct.iter().filter(|step| step.node == node).flat_map(|step| &step.notes);
-    let mut effects = Vec::from_iter(notes.map(|note| teller.note(note)));
-    effects.drain(..effects.len().saturating_sub(MAX_NOTES));
+    let before = session.run().state_after(made.first_step.saturating_sub(1));
+    let replay = Replay::of(session, made, lang);
     let is_command = matches!(made.actions.last(), Some(Action::Command { .. }));
-    if effects.is_empty() && node.is_some() && !is_command {
-        effects.extend(sent.first().filter(|(index, ..)| *index < count).map(|(.., words)| words.clone()));
+    let (subject, mut line) = teller.input(&made.actions, &before.world, replay.direct_steps());
+    if is_command && let Some(body) = replay.refusal() {
+        return fill!(strings::LINE_REFUSED, lang, line, reason = teller.command(body));
     }
-    let replies = direct.iter().filter(|step| {
-        is_command && step.kind == StepKind::Reply && step.node.is_some_and(|it| !it.is_client())
-    });
-    if let Some(body) = replies.filter_map(|step| step.body.as_ref()).find(|body| body.name() == "fail") {
-        let reason = session.variant().describe_command(body, session.wording(lang));
-        return fill!(strings::LINE_REFUSED, lang, line, reason);
-    }
-    // A request may set off a long exchange, of which the last note is a detail.
-    let notes = || later.iter().flat_map(|step| step.notes.iter().map(move |note| (step.node, note)));
-    let note = notes().rfind(|(_, note)| note.is_decision()).or_else(|| notes().rfind(|_| !is_command));
-    let is_complete = is_command && note.is_some_and(|(concluding, _)| concluding == node);
+
+    let note = replay.concluding_note(is_command);
+    let is_complete = is_command && note.is_some_and(|(node, _)| node == subject);
     if made.actions.iter().any(|action| reconfigured_server(session, action).is_some()) {
         return if is_complete { teller.with_transfers(line, made) } else { line };
     }
     if is_complete {
         return fill!(strings::LINE_COMPLETED, lang, line);
     }
-    for (index, effect) in effects.iter().enumerate() {
-        // A note may itself consist of two clauses.
-        let is_continued = index + 1 < effects.len() || effect.contains(", and ");
-        let template = if is_continued { strings::LINE_COMMA } else { strings::LINE_AND };
-        line = fill!(template, lang, line, effect);
+
+    let effects = teller.direct_effects(&replay, subject, is_command);
+    line = teller.with_effects(line, &effects);
+    let reply = replay.last_client_reply();
+    if let Some(step) = reply
+        && step.node == subject
+        && let Some(body) = &step.body
+    {
+        return fill!(strings::LINE_RESULT, lang, line, result = teller.command(body));
     }
-    let reply =
-        steps.iter().rfind(|step| step.kind == StepKind::Reply && step.node.is_some_and(NodeId::is_client));
-    if let Some(body) = reply.filter(|step| step.node == node).and_then(|step| step.body.as_ref()) {
-        let result = session.variant().describe_command(body, session.wording(lang));
-        return fill!(strings::LINE_RESULT, lang, line, result);
+
+    let (node, effect) = if let Some(step) = reply {
+        (step.node, session.describe_step(step, lang))
+    } else if let Some((node, note)) = note {
+        (node, teller.note(note))
+    } else if !is_command && let Some(send) = replay.last_later_send() {
+        // Otherwise a request that is sent again would seem not to have been delivered.
+        (Some(send.from), send.clause.clone())
+    } else {
+        return line;
+    };
+    match node {
+        Some(node) => fill!(strings::LINE_THEN, lang, line, node = teller.name(node), effect),
+        None => line,
     }
-    let reply = reply.map(|step| (step.node, session.describe_step(step, lang)));
-    // Otherwise a request that is sent again would seem not to have been delivered.
-    let resent = sent
-        .pop()
-        .filter(|(index, ..)| *index >= count && !is_command)
-        .map(|(_, from, words)| (Some(from), words));
-    match reply.or_else(|| note.map(|(node, note)| (node, teller.note(note)))).or(resent) {
-        Some((Some(node), effect)) => fill!(strings::LINE_THEN, lang, line, node = teller.name(node), effect),
-        _ => line,
+}
+
+/// The steps of a move and its follow-ups.
+struct Replay {
+    steps: Vec<Step>,
+    /// The number of *direct* steps: those before a follow-up delivers a message or fires a timer.
+    direct_count: usize,
+    /// One message from each step that sends any.
+    sends: Vec<SentMessage>,
+}
+
+struct SentMessage {
+    /// The index of its step in [`Replay::steps`].
+    step_index: usize,
+    from: NodeId,
+    /// Such as "sends RequestVote".
+    clause: String,
+}
+
+impl Replay {
+    fn of(session: &Session, made: &MadeMove, lang: Lang) -> Self {
+        let mut steps = Vec::new();
+        let mut sends = Vec::new();
+        session.run().replay(made.first_step, made.last_step, |state, step| {
+            let mut messages = state.world.messages_in_flight();
+            if let Some(message) = messages.find(|it| step.sent.iter().any(|new| new.id == it.id)) {
+                let name = message_name(session, &state.world, message, false, lang);
+                let clause = fill!(strings::LINE_SENDS, lang, message = name);
+                sends.push(SentMessage { step_index: steps.len(), from: message.from, clause });
+            }
+            steps.push(step.clone());
+        });
+        // A node may answer only after a disk write, which is a step of its own, so only the next input ends the answer.
+        let is_input = |step: &Step| matches!(step.kind, StepKind::Deliver | StepKind::Timer);
+        let direct_count =
+            (made.actions.len()..steps.len()).find(|&index| is_input(&steps[index])).unwrap_or(steps.len());
+        Self { steps, direct_count, sends }
+    }
+
+    fn direct_steps(&self) -> &[Step] {
+        &self.steps[..self.direct_count]
+    }
+
+    fn first_direct_send(&self) -> Option<&SentMessage> {
+        self.sends.first().filter(|send| send.step_index < self.direct_count)
+    }
+
+    fn last_later_send(&self) -> Option<&SentMessage> {
+        self.sends.last().filter(|send| send.step_index >= self.direct_count)
+    }
+
+    /// Returns the reply with which a server refuses a command at once, if there is one.
+    fn refusal(&self) -> Option<&Payload> {
+        self.direct_steps()
+            .iter()
+            .filter(|step| step.kind == StepKind::Reply && step.node.is_some_and(|it| !it.is_client()))
+            .filter_map(|step| step.body.as_ref())
+            .find(|body| body.name() == "fail")
+    }
+
+    fn last_client_reply(&self) -> Option<&Step> {
+        self.steps
+            .iter()
+            .rfind(|step| step.kind == StepKind::Reply && step.node.is_some_and(NodeId::is_client))
+    }
+
+    /// Returns the last decision after the direct steps, or else the last note, with its node. After a command, only a
+    /// decision counts: a command may set off a long exchange, whose last note is a detail.
+    fn concluding_note(&self, is_command: bool) -> Option<(Option<NodeId>, &Payload)> {
+        let later = &self.steps[self.direct_count..];
+        let notes = || later.iter().flat_map(|step| step.notes.iter().map(move |note| (step.node, note)));
+        let decision = notes().rfind(|(_, note)| note.is_decision());
+        if decision.is_some() || is_command { decision } else { notes().next_back() }
     }
 }
 
@@ -152,6 +208,37 @@ impl Teller<'_> {
 
     fn note(&self, note: &Payload) -> String {
         self.session.variant().describe_note(note, self.session.wording(self.lang))
+    }
+
+    fn command(&self, body: &Payload) -> String {
+        self.session.variant().describe_command(body, self.session.wording(self.lang))
+    }
+
+    /// Returns clauses for the last notes of the node that moves, or else for the first message that it sends.
+    fn direct_effects(&self, replay: &Replay, subject: Option<NodeId>, is_command: bool) -> Vec<String> {
+        let own_steps = replay.direct_steps().iter().filter(|step| step.node == subject);
+        let mut effects: Vec<String> =
+            own_steps.flat_map(|step| &step.notes).map(|note| self.note(note)).collect();
+        effects.drain(..effects.len().saturating_sub(MAX_NOTES));
+        if effects.is_empty()
+            && subject.is_some()
+            && !is_command
+            && let Some(send) = replay.first_direct_send()
+        {
+            effects.push(send.clause.clone());
+        }
+        effects
+    }
+
+    /// Adds clauses to `line`, with "and" before the last.
+    fn with_effects(&self, mut line: String, effects: &[String]) -> String {
+        for (index, effect) in effects.iter().enumerate() {
+            // A note may itself consist of two clauses.
+            let is_continued = index + 1 < effects.len() || effect.contains(", and ");
+            let template = if is_continued { strings::LINE_COMMA } else { strings::LINE_AND };
+            line = fill!(template, self.lang, line, effect);
+        }
+        line
     }
 
     /// Adds to the `line` of a completed reconfiguration the keys that it has moved.
@@ -196,12 +283,11 @@ impl Teller<'_> {
                 Action::Drop(_) => (None, strings::LINE_LOST),
                 _ => (None, strings::LINE_DUPLICATED),
             };
-            let message =
-                message_name(session, world, found, steps.iter().all(|it| it.notes.is_empty()), lang);
-            return (
-                node,
-                fill!(template, lang, message, from = self.name(found.from), to = self.name(found.to)),
-            );
+            let is_detailed = steps.iter().all(|it| it.notes.is_empty());
+            let message = message_name(session, world, found, is_detailed, lang);
+            let clause =
+                fill!(template, lang, message, from = self.name(found.from), to = self.name(found.to));
+            return (node, clause);
         }
         let (node, what) = match (actions, steps.first().and_then(|it| it.timer)) {
             ([Action::Fire { node, .. }], Some(name)) => {
@@ -217,9 +303,10 @@ impl Teller<'_> {
             }
             ([Action::FinishWrite(node)], _) => (node, strings::LINE_WRITES.get(lang).to_owned()),
             ([Action::Command { node, tokens }] | [Action::Join(_), Action::Command { node, tokens }], _) => {
-                let describe =
-                    |body: Payload| session.variant().describe_command(&body, session.wording(lang));
-                let command = session.parse_command(tokens).map_or_else(|| tokens.join(" "), describe);
+                let command = match session.parse_command(tokens) {
+                    Some(body) => self.command(&body),
+                    None => tokens.join(" "),
+                };
                 if actions.iter().any(|action| reconfigured_server(session, action).is_some()) {
                     return (Some(*node), fill!(strings::LINE_RECONFIGURES, lang, command));
                 }
@@ -228,10 +315,8 @@ impl Teller<'_> {
                 (node, fill!(template, lang, command))
             }
             _ => {
-                return (
-                    None,
-                    session.describe_moves(actions, lang).trim_end_matches(['.', '。']).to_owned(),
-                );
+                let sentence = session.describe_moves(actions, lang);
+                return (None, sentence.trim_end_matches(['.', '。']).to_owned());
             }
         };
         (Some(*node), fill!(strings::LINE_SUBJECT, lang, node = self.name(*node), what))

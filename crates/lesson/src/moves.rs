@@ -252,11 +252,8 @@ impl fmt::Display for Instruction {
         use InstructionKind::{Assert, Do, Drop, Press, Set, Until, Wait, WaitForRest};
         match &self.kind {
             Do(actions) => {
-                write!(
-                    formatter,
-                    "do {}",
-                    Vec::from_iter(actions.iter().map(ActionTemplate::as_str)).join(" ")
-                )
+                let words: Vec<&str> = actions.iter().map(ActionTemplate::as_str).collect();
+                write!(formatter, "do {}", words.join(" "))
             }
             Drop(message) => write!(formatter, "drop {}", &message.as_str()[MESSAGE.len()..]),
             Press(id) => write!(formatter, "press {id}"),
@@ -276,6 +273,7 @@ fn split_word(text: &str) -> (&str, &str) {
 /// Returns whether the action would have an effect in `world`.
 pub fn has_effect(action: &Action, world: &World) -> bool {
     let status = |id: &NodeId| world.node(*id).map_or(Status::Absent, |node| node.status);
+    let message = |id: &MessageId| world.messages_in_flight().find(|it| it.message_id() == *id);
     match action {
         Action::Crash { node, .. } => matches!(status(node), Status::Up | Status::Paused),
         Action::Restart(node) => status(node) == Status::Down,
@@ -283,34 +281,30 @@ pub fn has_effect(action: &Action, world: &World) -> bool {
         Action::Fire { node, index } => world
             .node(*node)
             .is_some_and(|it| it.status == Status::Up && (*index as usize) < it.timers().len()),
-        Action::Partition { from, to, one_way } => {
-            let is_across = |id: &NodeId| if to.is_empty() { !from.contains(id) } else { to.contains(id) };
-            let is_open = |a, b| !world.is_partitioned(a, b) || !(*one_way || world.is_partitioned(b, a));
-            let mut others = world.nodes().map(|node| node.id).filter(is_across);
-            others.any(|other| from.iter().any(|&id| is_open(id, other)))
-        }
+        Action::Partition { from, to, one_way } => cuts_open_link(from, to, *one_way, world),
         Action::Resume(node) => status(node) == Status::Paused,
         Action::Heal => !world.partitions().is_empty(),
         Action::HealPartition(id) => world.partitions().iter().any(|partition| partition.id == *id),
         Action::FinishWrite(node) => world.node(*node).is_some_and(|it| it.pending_writes().next().is_some()),
-        Action::Release(id)
-        | Action::Drop(id)
-        | Action::Hold(id)
+        Action::Release(id) => message(id).is_some_and(|it| it.held),
+        Action::Hold(id) => message(id).is_some_and(|it| !it.held),
+        Action::Drop(id)
         | Action::Deliver(id)
         | Action::Delay { message: id, .. }
-        | Action::Duplicate(id) => {
-            let mut messages = world.messages_in_flight();
-            messages.find(|it| it.message_id() == *id).is_some_and(|it| match action {
-                Action::Release(_) => it.held,
-                Action::Hold(_) => !it.held,
-                _ => true,
-            })
-        }
+        | Action::Duplicate(id) => message(id).is_some(),
         Action::Zone { zone, node_action } => {
             world.nodes_in_zone(*zone).any(|node| has_effect(&node_action.for_node(node.id), world))
         }
         _ => true,
     }
+}
+
+/// Returns whether a partition would cut a link that is still open. An empty `to` stands for all nodes outside `from`.
+fn cuts_open_link(from: &[NodeId], to: &[NodeId], one_way: bool, world: &World) -> bool {
+    let is_across = |id: &NodeId| if to.is_empty() { !from.contains(id) } else { to.contains(id) };
+    let is_open = |a, b| !world.is_partitioned(a, b) || (!one_way && !world.is_partitioned(b, a));
+    let mut others = world.nodes().map(|node| node.id).filter(is_across);
+    others.any(|other| from.iter().any(|&id| is_open(id, other)))
 }
 
 /// Returns whether an action picks a timer, message, partition or write, which only playing the run can find.
@@ -380,21 +374,18 @@ fn resolve_setting(
     value: &str,
 ) -> Result<(&'static str, String), LessonErrorKind> {
     if key == VARIANT_KEY {
-        let known = Vec::from_iter(session.lab().variants.iter().map(|variant| variant.info().id));
+        let known: Vec<_> = session.lab().variants.iter().map(|variant| variant.info().id).collect();
         if !known.contains(&value) {
             return Err(LessonErrorKind::UnknownVariant(value.to_owned(), known));
         }
         return Ok((VARIANT_KEY, value.to_owned()));
     }
-    let size = (key == SIZE_KEY).then(|| size_setting(session.variant(), session.settings())).flatten();
+    let size = if key == SIZE_KEY { size_setting(session.variant(), session.settings()) } else { None };
     let setting =
         find_setting(session.schema(), size.as_ref(), key).ok_or_else(|| unknown_setting(session, key))?;
-    Ok((
-        setting.key,
-        read_value_for(session.variant(), setting, key, value)
-            .map_err(LessonErrorKind::InvalidValue)?
-            .to_string(),
-    ))
+    let value =
+        read_value_for(session.variant(), setting, key, value).map_err(LessonErrorKind::InvalidValue)?;
+    Ok((setting.key, value.to_string()))
 }
 
 #[cfg(test)]

@@ -87,8 +87,8 @@ pub fn begin(session: &mut Session) {
 
 pub(crate) fn begin_with(session: &mut Session, follow_up: &dyn Fn(&World) -> Option<Action>) {
     while session.step() < session.boot_steps() && session.step_forward() {}
-    let stop = (!session.world().is_manual()).then_some(Action::Manual);
-    apply(session, session.now_us(), stop.as_slice(), follow_up);
+    let actions: &[Action] = if session.world().is_manual() { &[] } else { &[Action::Manual] };
+    apply(session, session.now_us(), actions, follow_up);
 }
 
 /// Lets time pass again from the cursor, with all faults kept.
@@ -116,7 +116,8 @@ pub(crate) fn apply(
     follow_up: &dyn Fn(&World) -> Option<Action>,
 ) {
     let mut played = play(&mut session.state().clone(), at_us, actions, follow_up, &mut |_, _| {});
-    // A link sorts its actions by time, and an earlier one may claim more steps at this instant than there are.
+    // An earlier action may have a larger `after_steps` than this instant has steps. A link sorts its actions by
+    // time, and would then put the new ones before it.
     let earliest = applied_actions(session).last().map(|last| last.time).unwrap_or_default();
     for scheduled in &mut played {
         scheduled.time = scheduled.time.max(earliest);
@@ -135,8 +136,11 @@ pub(crate) fn play(
     observer: &mut dyn FnMut(&SimState, &Step),
 ) -> Vec<ScheduledAction> {
     let mut played = Vec::new();
-    for index in 0..actions.len() + MAX_FOLLOW_UPS {
-        let Some(action) = actions.get(index).cloned().or_else(|| follow_up(&state.world)) else { break };
+    for action in actions {
+        played.push(state.apply(at_us, action.clone(), observer));
+    }
+    for _ in 0..MAX_FOLLOW_UPS {
+        let Some(action) = follow_up(&state.world) else { break };
         played.push(state.apply(at_us, action, observer));
     }
     played
@@ -180,21 +184,29 @@ pub fn made_moves(session: &Session, after_step: u64) -> Vec<MadeMove> {
 
 /// Returns each move before the clock resumes, with all actions of its instant.
 pub(crate) fn split_moves(actions: &[ScheduledAction]) -> impl Iterator<Item = (Move, &[ScheduledAction])> {
-    use Action::{Automatic, Deliver, Drop, FinishWrite, Fire};
+    let end = actions.iter().position(|it| it.action == Action::Automatic).unwrap_or(actions.len());
+    let instants = actions[..end].chunk_by(|one, next| one.time.at_us == next.time.at_us);
+    instants.map(|instant| (chosen_actions(instant), instant))
+}
 
-    let end = actions.iter().position(|it| it.action == Automatic).unwrap_or(actions.len());
-    actions[..end].chunk_by(|one, next| one.time.at_us == next.time.at_us).map(|instant| {
-        let further = instant[1..]
-            .iter()
-            .take_while(|it| !matches!(it.action, Deliver(_) | Drop(_) | FinishWrite(_) | Fire { .. }));
-        (instant[..=further.count()].iter().map(|it| it.action.clone()).collect(), instant)
-    })
+/// Returns the actions of an instant that the user chose: the first, and the others up to the first follow-up.
+fn chosen_actions(instant: &[ScheduledAction]) -> Move {
+    use Action::{Deliver, Drop, FinishWrite, Fire};
+
+    let mut chosen = Vec::new();
+    for ScheduledAction { action, .. } in instant {
+        if !chosen.is_empty() && matches!(action, Deliver(_) | Drop(_) | FinishWrite(_) | Fire { .. }) {
+            break;
+        }
+        chosen.push(action.clone());
+    }
+    chosen
 }
 
 /// Returns the moves on messages, oldest first, and then those on nodes and partitions. Of equal messages on one link,
 /// only the oldest is listed.
 pub fn possible_moves(world: &World) -> Vec<Move> {
-    let mut moves = Vec::from_iter(scheduling_actions(world).into_iter().map(|action| vec![action]));
+    let mut moves: Vec<Move> = scheduling_actions(world).into_iter().map(|action| vec![action]).collect();
     for node in world.nodes() {
         let (crash, restart) = (Action::crash(node.id), Action::Restart(node.id));
         match node.status {
@@ -214,16 +226,21 @@ pub fn possible_moves(world: &World) -> Vec<Move> {
 
 /// Returns the [possible](possible_moves) actions on messages, timers and disk writes.
 pub(crate) fn scheduling_actions(world: &World) -> Vec<Action> {
-    let mut messages = Vec::from_iter(world.messages_in_flight());
+    let mut messages: Vec<_> = world.messages_in_flight().collect();
     sort_by_key(&mut messages, |message| message.id);
-    let (mut actions, mut stacks) = (Vec::new(), Vec::new());
+    let mut actions = Vec::new();
+    let mut listed = Vec::new();
     for message in messages {
-        let (id, stack) = (message.message_id(), (message.from, message.to, message.body.content_hash()));
-        if !stacks.contains(&stack) {
-            stacks.push(stack);
-            actions.extend(check_delivery(world, id).is_ok().then_some(Action::Deliver(id)));
-            actions.extend([Action::Drop(id), Action::Duplicate(id)]);
+        let key = (message.from, message.to, message.body.content_hash());
+        if listed.contains(&key) {
+            continue;
         }
+        listed.push(key);
+        let id = message.message_id();
+        if check_delivery(world, id).is_ok() {
+            actions.push(Action::Deliver(id));
+        }
+        actions.extend([Action::Drop(id), Action::Duplicate(id)]);
     }
     for node in world.nodes().filter(|node| node.status == Status::Up) {
         actions.extend((0..node.timers().len() as u32).map(|index| Action::Fire { node: node.id, index }));

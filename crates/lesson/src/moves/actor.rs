@@ -133,10 +133,12 @@ fn next_match(
     while found.is_none() && first <= last {
         let chunk_last = last.min(first + CHUNK_STEPS - 1);
         session.run().replay(first, chunk_last, |sim_state: &SimState, step| {
-            if found.is_none() {
-                // The nodes of a zone fail one step at a time, but at the same instant.
-                let node = matcher.holds(sim_state, Some(step)).filter(|_| !sim_state.is_within_action());
-                found = node.map(|node| (step.number, node));
+            // The nodes of a zone fail one step at a time, but at the same instant.
+            if found.is_none()
+                && let Some(node) = matcher.holds(sim_state, Some(step))
+                && !sim_state.is_within_action()
+            {
+                found = Some((step.number, node));
             }
         });
         first = chunk_last + 1;

@@ -21,7 +21,8 @@ fn instructions_are_written_as_they_are_parsed() {
     let text = "until any.has_ball = true as H; do crash.$H cut.n2; drop Ball from $H to n2; press heal; \
                 set players 4; wait 0.5ms; wait";
     let instructions = Instruction::parse_all(text, 1, Place::Play, Scope::default()).unwrap();
-    assert_eq!(Vec::from_iter(instructions.iter().map(ToString::to_string)).join("; "), text);
+    let written: Vec<String> = instructions.iter().map(ToString::to_string).collect();
+    assert_eq!(written.join("; "), text);
 }
 
 #[test]
