@@ -59,11 +59,12 @@ impl Spotlight {
             "focus" => self.lit.extend(parse_words(entry, "focus NODE… PART… TYPE…", scope)?),
             "note" if entry.rest.is_empty() => return Err(entry.error(LessonErrorKind::Syntax(NOTE_SYNTAX))),
             "note" => {
-                let note = (split_words(entry, scope)?, parse_translations(entry, "")?);
-                if [&note.1.en, &note.1.zh].iter().any(|text| text.chars().count() > MAX_NOTE_CHARS) {
+                let anchor = split_words(entry, scope)?;
+                let text = parse_translations(entry, "")?;
+                if [&text.en, &text.zh].iter().any(|text| text.chars().count() > MAX_NOTE_CHARS) {
                     return Err(entry.error(LessonErrorKind::NoteTooLong(MAX_NOTE_CHARS)));
                 }
-                set_once(&mut self.note, note, entry)?;
+                set_once(&mut self.note, (anchor, text), entry)?;
             }
             _ => return Ok(false),
         }

@@ -106,7 +106,7 @@ impl Condition {
     /// Fails if it is malformed, does not suit the topic, or uses a name that is not in scope.
     pub fn parse(text: &str, topic: Topic, scope: &mut Scope) -> Result<Self, LessonErrorKind> {
         let positive = text.strip_prefix("not ").unwrap_or(text);
-        let is_expected = positive.len() == text.len();
+        let is_expected = !text.starts_with("not ");
         let condition = if let Some(predicate) = positive.strip_prefix("never ") {
             Self { test: Test::Once(scope.predicate(predicate)?), is_expected: !is_expected }
         } else if let Some(test) = Test::parse(positive, scope)? {
@@ -152,10 +152,10 @@ impl Condition {
             Test::Made(made) => {
                 made.validate(session)?;
                 session.check_recipient(&made.prefix).map_err(LessonErrorKind::Name)?;
-                let prefixes =
-                    [&made.prefix].into_iter().chain(&made.before).filter(|it| !it.starts_with("join"));
-                let mut nodes = prefixes
-                    .flat_map(|it| it.split(['.', '_', '-']))
+                let mut nodes = made
+                    .prefixes()
+                    .filter(|prefix| !prefix.starts_with("join"))
+                    .flat_map(|prefix| prefix.split(['.', '_', '-']))
                     .filter_map(|word| word.parse::<NodeId>().ok());
                 let absent = nodes.find(|node| session.world().node(*node).is_none());
                 absent.map_or(Ok(()), |node| Err(LessonErrorKind::Name(NameError::no_node(&node))))
@@ -256,15 +256,31 @@ impl Made {
             let prefix = substitute_bindings(prefix, bindings).ok()?;
             Some(Action::parse(&prefix).map_or(prefix, |action| action.to_string()) + ".")
         };
-        // No action starts with a dot.
-        let (prefix, before) = (resolve(&self.prefix)?, resolve(self.before.as_deref().unwrap_or_default())?);
-        let sources = moves.iter().map(|scheduled| format!("{}.", scheduled.action));
-        let earlier = sources.take_while(|source| !source.starts_with(&before));
-        Some(earlier.filter(|source| source.starts_with(&prefix)).count() >= self.count)
+        let prefix = resolve(&self.prefix)?;
+        let before = match &self.before {
+            Some(before) => Some(resolve(before)?),
+            None => None,
+        };
+        let mut count = 0;
+        for scheduled in moves {
+            // Both sides end with a dot, so that `crash.n1` does not match `crash.n10`.
+            let source = format!("{}.", scheduled.action);
+            if before.as_ref().is_some_and(|before| source.starts_with(before)) {
+                break;
+            }
+            if source.starts_with(&prefix) {
+                count += 1;
+            }
+        }
+        Some(count >= self.count)
+    }
+
+    fn prefixes(&self) -> impl Iterator<Item = &String> {
+        std::iter::once(&self.prefix).chain(&self.before)
     }
 
     fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
-        [&self.prefix].into_iter().chain(&self.before).try_for_each(|prefix| {
+        self.prefixes().try_for_each(|prefix| {
             session.check_action_prefix(&example_action(prefix)?).map_err(LessonErrorKind::Name)
         })
     }
@@ -304,7 +320,7 @@ impl Span<'_> {
         };
         let mut matcher = PredicateMatcher::new(&predicate, self.session);
         let mut found = matcher.holds(self.state, None);
-        // The latest state saves a replay, unless the first match must bind its node.
+        // If a `once` holds in the latest state, no replay is needed, unless `as NAME` asks for the node of its first match.
         if matches!(test, Test::Once(_)) && (found.is_none() || predicate.binding().is_some()) {
             found = matcher.holds(&self.run.state_after(self.start_step), None);
             self.run.replay(self.start_step + 1, self.state.world.steps(), |state, step| {

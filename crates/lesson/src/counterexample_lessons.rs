@@ -34,19 +34,20 @@ pub fn sources(variant: &dyn Variant) -> &'static [&'static LessonSource] {
 /// Generates the lesson file for `source`, or returns `None` if it is not one of the variant's generated
 /// lessons.
 pub fn lesson_text(lab: &'static Lab, variant: &dyn Variant, source: &LessonSource) -> Option<String> {
-    let run = stored_counterexample(variant)
-        .filter(|_| sources(variant).iter().any(|known| known.id == source.id))?;
+    if !sources(variant).iter().any(|known| known.id == source.id) {
+        return None;
+    }
+    let run = stored_counterexample(variant)?;
     // A violation before the first action would make a trivial goal.
     let violation =
         Violation::find(lab, &run, run.actions.first().map_or(0, |scheduled| scheduled.time.at_us))?;
     let mut text =
         format!("lesson {}\ntitle\n{}", source.id, per_language("  ", |lang| source.title.get(lang).into()));
     if source.id == REPLAY_LESSON.id {
-        write_replay(&violation, &run, &mut text)
+        write_replay(&violation, &run, &mut text).ok()?;
     } else {
-        write_challenge(&violation, run, &mut text)
+        write_challenge(&violation, run, &mut text).ok()?;
     }
-    .ok()?;
     Some(text)
 }
 
@@ -62,8 +63,8 @@ pub fn objection(session: &Session, id: &str, at_us: u64) -> Option<LocalizedStr
     let stored = stored_counterexample(session.variant())?;
     let mut submitted = session.spec_without_cursor();
     submitted.actions.retain(|scheduled| scheduled.time.at_us <= at_us);
-    let [stored_session, session] = [&stored, &submitted].map(|run| Session::at_start(lab, run).ok());
-    let (stored_session, session) = (stored_session?, session?);
+    let stored_session = Session::at_start(lab, &stored).ok()?;
+    let session = Session::at_start(lab, &submitted).ok()?;
     let needed = assumptions::violations(&stored_session, u64::MAX);
     let mut outside = assumptions::violations(&session, u64::MAX);
     outside.retain(|violation| !needed.contains(violation));
@@ -125,9 +126,10 @@ fn write_replay(violation: &Violation, run: &RunSpec, text: &mut String) -> std:
         fill!(strings::CHALLENGE_VIOLATED, lang, title = violation.strings.title.get(lang), finding)
     };
     // The run may be idle before its last action, so wait for the deadline itself.
-    let predicate = match violation.is_liveness {
-        true => format!("time >= {}us\n  assert due {}", violation.at_us, violation.strings.id),
-        false => predicate(violation),
+    let predicate = if violation.is_liveness {
+        format!("time >= {}us\n  assert due {}", violation.at_us, violation.strings.id)
+    } else {
+        predicate(violation)
     };
     write!(text, "run {run}\nstep\n  until {predicate}\n  pace slow\n{}", per_language("  ", narration))
 }
@@ -149,8 +151,11 @@ fn write_challenge(violation: &Violation, mut run: RunSpec, text: &mut String) -
     write!(text, "  goal\n    reach {}\n    within {within_us}\n", predicate(violation))?;
     let mut verbs: Vec<&str> = actions.iter().map(|scheduled| scheduled.action.verb()).collect();
     verbs.retain(|verb| !is_free_action(verb));
-    for (index, verb) in verbs.iter().enumerate().filter(|(index, verb)| !verbs[..*index].contains(verb)) {
-        let count = verbs[index..].iter().filter(|other| *other == verb).count();
+    for (index, verb) in verbs.iter().enumerate() {
+        if verbs[..index].contains(verb) {
+            continue;
+        }
+        let count = verbs.iter().filter(|other| *other == verb).count();
         writeln!(text, "    allow {verb} {count}")?;
     }
     for scheduled in actions {

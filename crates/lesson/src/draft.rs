@@ -78,7 +78,10 @@ impl Draft {
 
     /// Returns the spec of the recorded run if the session's run differs from it before the last caption.
     pub fn diverging_run(&self, session: &Session) -> Option<&str> {
-        let mut recorded: RunSpec = self.run.parse().ok().filter(|_| !self.captions.is_empty())?;
+        if self.captions.is_empty() {
+            return None;
+        }
+        let mut recorded: RunSpec = self.run.parse().ok()?;
         recorded.actions.retain(|scheduled| self.is_recorded(scheduled));
         (recorded != self.recorded_part(session)).then_some(&self.run)
     }
@@ -132,7 +135,10 @@ impl Draft {
         let last_booted = session.run().config().nodes.last().map(|node| node.id);
         let mut reached_us = None;
         let mut wait_until = |at_us: u64, lines: &mut Vec<String>| {
-            if let (0, None, Some(node)) = (at_us, reached_us, last_booted) {
+            if at_us == 0
+                && reached_us.is_none()
+                && let Some(node) = last_booted
+            {
                 lines.push(format!("until event boot at {node}"));
             }
             let mut now_us = reached_us.unwrap_or(0);
@@ -160,11 +166,10 @@ impl Draft {
     /// Plays the instructions and returns the index of the first action that they do not reproduce exactly.
     fn first_misplaced_action(&self, session: &Session, expected: &[ScheduledAction]) -> Option<usize> {
         let mut numbered = Self { names: Vec::new(), ..self.clone() };
-        numbered
-            .captions
-            .iter_mut()
-            .zip(1..)
-            .for_each(|(caption, number)| caption.text = format!("{number}"));
+        // A caption without a text would be left out of the lesson.
+        for (index, caption) in numbered.captions.iter_mut().enumerate() {
+            caption.text = (index + 1).to_string();
+        }
         let play = || {
             let lesson = Lesson::parse(&numbered.lesson_text()?).ok()?;
             let (mut replay, mut player) = Player::new(session.lab(), &lesson).ok()?;

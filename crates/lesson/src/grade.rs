@@ -114,11 +114,15 @@ impl Assignment {
         if run.fingerprint != Some(session.link_fingerprint_from(&replay)) {
             return Grade::Rejected(Rejection::FingerprintMismatch);
         }
-        match self.player.goal_usage(&session).into_iter().find(|(_, used, allowed)| used > allowed) {
-            Some((verb, used, allowed)) => Grade::OverBudget(verb, used, allowed),
-            None => reached_us.map_or(Grade::Missed, |at_us| {
-                self.disqualification(&session, at_us).map_or(Grade::Reached(at_us), Grade::Rejected)
-            }),
+        for (verb, used, allowed) in self.player.goal_usage(&session) {
+            if used > allowed {
+                return Grade::OverBudget(verb, used, allowed);
+            }
+        }
+        let Some(at_us) = reached_us else { return Grade::Missed };
+        match self.disqualification(&session, at_us) {
+            Some(rejection) => Grade::Rejected(rejection),
+            None => Grade::Reached(at_us),
         }
     }
 

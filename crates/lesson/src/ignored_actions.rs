@@ -11,6 +11,7 @@ use crate::strings;
 pub fn warnings(run: &Run, start: u64, last: u64, lang: Lang) -> Vec<String> {
     let mut warnings = Vec::new();
     let Some(last_action) = run.actions().last() else { return warnings };
+    // The index of the next action, and why it would do nothing. That must be known before the action is applied.
     let upcoming = |state: &SimState| {
         let index = state.actions_applied();
         (index, run.actions().get(index).and_then(|it| obstacle(&it.action, &state.world)))
@@ -23,7 +24,8 @@ pub fn warnings(run: &Run, start: u64, last: u64, lang: Lang) -> Vec<String> {
             (Some(Action::Load(_)), StepKind::Fault) => Some(strings::IGNORED_CANNOT_REQUEST),
             _ => reason,
         };
-        if let Some(reason) = reason.filter(|_| next.0 > index) {
+        let has_applied_action = state.actions_applied() > index;
+        if has_applied_action && let Some(reason) = reason {
             let (action, reason) = (run.actions()[index].to_string(), reason.get(lang));
             warnings.push(fill!(strings::IGNORED_ACTION, lang, action, reason));
         }

@@ -199,7 +199,8 @@ pub fn link_for_lesson(lesson: &str) -> Result<String, ImportError> {
 pub fn resolve_link(link: &str) -> Result<(String, Option<String>), ImportError> {
     let (run, Some(encoded)) = lesson_link::split(link) else { return Ok((link.to_owned(), None)) };
     let lesson = lesson_link::decode(encoded).ok_or(ImportError::DamagedLesson)?;
-    Ok((if run.is_empty() { run_of(&lesson)?.to_string() } else { run.to_owned() }, Some(lesson)))
+    let run = if run.is_empty() { run_of(&lesson)?.to_string() } else { run.to_owned() };
+    Ok((run, Some(lesson)))
 }
 
 /// Returns the run in which a lesson or a puzzle starts.

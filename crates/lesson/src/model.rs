@@ -42,7 +42,8 @@ impl Lesson {
     pub fn duration_minutes(&self) -> usize {
         let questions = self.steps.iter().filter(|step| step.question.is_some()).count();
         let has_exercise = self.steps.last().is_some_and(|step| step.goal.is_some());
-        (self.steps.len() + questions).div_ceil(2) + 2 * usize::from(has_exercise)
+        let exercise_minutes = if has_exercise { 2 } else { 0 };
+        (self.steps.len() + questions).div_ceil(2) + exercise_minutes
     }
 
     /// Wraps `error` with the line number of the lesson's run spec.
@@ -68,7 +69,9 @@ impl Lesson {
         let mut lesson = self.clone();
         if seed != self.run.seed {
             lesson.run.seed = seed;
-            lesson.steps.iter_mut().filter_map(|step| step.run.as_mut()).for_each(|run| run.seed = seed);
+            for run in lesson.steps.iter_mut().filter_map(|step| step.run.as_mut()) {
+                run.seed = seed;
+            }
         }
         lesson
     }

@@ -6,6 +6,7 @@ use faultscope_framework::run::predicate::Query;
 use faultscope_framework::run::session::{NodeName, authors_names, in_all_languages};
 use faultscope_i18n::Entry;
 use faultscope_lab::Lab;
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_lab::open_error::OpenError;
 use faultscope_sim::RunSpec;
 
@@ -22,6 +23,8 @@ use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
 
 /// The id of a lesson that specifies none.
 const DEFAULT_ID: &str = "lesson";
+/// The keywords of the outermost lines.
+const FILE_KEYWORDS: &[&str] = &["lesson", "title", "run", "name", "hide", "step", "recap"];
 
 fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, LessonError> {
     let (id, inline) = entry.rest.split_once(' ').unwrap_or((entry.rest, ""));
@@ -46,7 +49,9 @@ pub(super) fn parse_run(entry: &Entry<'_>, names: &[NodeName]) -> Result<RunSpec
 /// Returns the names that a lesson may use from the start of a run.
 fn initial_scope(names: &[NodeName], run: &RunSpec, lab: Option<&Lab>) -> Scope {
     let mut scope = Scope { nodes: authors_names(names, run), ..Scope::default() };
-    if let Some(lab) = lab.filter(|_| !scope.nodes.all().is_empty()) {
+    if let Some(lab) = lab
+        && !scope.nodes.all().is_empty()
+    {
         scope.lab_words.extend(lab.kinds.iter().map(|kind| kind.name));
         for variant in lab.variants {
             scope.nodes.keep_options(variant.commands());
@@ -68,7 +73,8 @@ impl Lesson {
 
     /// Returns the lesson in which the words of `lab` keep their meaning, although a node may have one as its name.
     pub(super) fn for_lab(&self, lab: &Lab) -> Result<Self, LessonError> {
-        let [plain, own] = [None, Some(lab)].map(|lab| initial_scope(&self.node_names, &self.run, lab));
+        let plain = initial_scope(&self.node_names, &self.run, None);
+        let own = initial_scope(&self.node_names, &self.run, Some(lab));
         if own.lab_words.is_empty() && own.nodes == plain.nodes {
             return Ok(self.clone());
         }
@@ -92,22 +98,13 @@ impl Lesson {
                 // These need the names, which may come later.
                 "hide" | "step" => {}
                 "recap" => recap.push(parse_translations(entry, entry.rest)?),
-                _ => {
-                    return Err(
-                        entry.unknown_keyword(&["lesson", "title", "run", "name", "hide", "step", "recap"])
-                    );
-                }
+                _ => return Err(entry.unknown_keyword(FILE_KEYWORDS)),
             }
         }
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
-        let run = run.ok_or_else(|| missing("run"))?;
-        let (run, run_line) = (parse_run(run, &node_names)?, run.line);
-        for (_, name) in run.names.iter().filter(|(node, _)| node_names.iter().all(|it| it.node != *node)) {
-            let name = decode_name(name);
-            if let Some(other) = node_names.iter().find(|it| it.name.en == name || it.name.zh == name) {
-                return Err(LessonError::new(other.line, LessonErrorKind::Repeated(name)));
-            }
-        }
+        let run_entry = run.ok_or_else(|| missing("run"))?;
+        let run = parse_run(run_entry, &node_names)?;
+        check_distinct_names(&run, &node_names)?;
         let first_scope = initial_scope(&node_names, &run, lab);
         let mut scope = first_scope.clone();
         for entry in &entries {
@@ -132,28 +129,46 @@ impl Lesson {
                 _ => {}
             }
         }
-        let (id, title) = (id.unwrap_or_else(|| DEFAULT_ID.to_owned()), title.unwrap_or_default());
-        let mut placeholders = Vec::new();
-        for key in entries.iter().flat_map(placeholder_keys) {
-            if !placeholders.contains(&key) {
-                placeholders.push(key);
-            }
-        }
         let source_with_names =
             if first_scope.nodes.all().is_empty() { String::new() } else { text.to_owned() };
         Ok(Self {
-            id,
-            title,
+            id: id.unwrap_or_else(|| DEFAULT_ID.to_owned()),
+            title: title.unwrap_or_default(),
             run,
             steps,
             recap,
             node_names,
             source_with_names,
             hidden,
-            placeholders,
-            run_line,
+            placeholders: distinct_placeholder_keys(&entries),
+            run_line: run_entry.line,
         })
     }
+}
+
+/// Rejects a `name` line whose name the run spec gives to another node.
+fn check_distinct_names(run: &RunSpec, node_names: &[NodeName]) -> Result<(), LessonError> {
+    for (node, encoded) in &run.names {
+        // A `name` line for the same node replaces the name in the run spec.
+        if node_names.iter().any(|it| it.node == *node) {
+            continue;
+        }
+        let name = decode_name(encoded);
+        if let Some(other) = node_names.iter().find(|it| it.name.en == name || it.name.zh == name) {
+            return Err(LessonError::new(other.line, LessonErrorKind::Repeated(name)));
+        }
+    }
+    Ok(())
+}
+
+fn distinct_placeholder_keys(entries: &[Entry<'_>]) -> Vec<String> {
+    let mut keys = Vec::new();
+    for key in entries.iter().flat_map(placeholder_keys) {
+        if !keys.contains(&key) {
+            keys.push(key);
+        }
+    }
+    keys
 }
 
 /// Returns the keys of the placeholders in a block. A key may span a line break, so this reads the joined lines.
@@ -174,7 +189,7 @@ pub(super) fn queries(block: &Entry<'_>, scope: &Scope) -> Vec<(usize, Result<Qu
     };
     let parse = |key: &String| {
         let name = key.split('|').next().unwrap_or(key);
-        // Every node has a status.
+        // A bare name such as `{L}` is checked as `L.status`, a field that every node has.
         let source = resolve(name).map_or_else(|| name.to_owned(), |node| format!("{node}.status"));
         (block.line, Query::parse(&source, &scope.nodes, &resolve).ok_or(source))
     };
@@ -251,20 +266,37 @@ fn parse_step(block: &Entry<'_>, scope: &mut Scope) -> Result<LessonStep, Lesson
         return Err(block.error(LessonErrorKind::ControlInExercise));
     }
     if !step.has_beats {
-        if result.is_none() || !translations.is_empty() {
-            step.narration = translations.finish(block)?;
-        }
-        let (text, instructions) = (step.narration.clone(), 0..step.instructions.len());
-        if let Some(result) = &result {
-            append_sentence(&mut step.narration.en, &result.en);
-            append_sentence(&mut step.narration.zh, &result.zh);
-        }
-        let result = result.unwrap_or_default();
-        step.beats.push(Beat { line: block.line, text, result, instructions, ..Beat::default() });
+        add_implicit_beat(block, &mut step, translations, result)?;
     }
     step.queries = block.children.iter().flat_map(|entry| queries(entry, scope)).collect();
     step.pace = pace.unwrap_or_default();
     Ok(step)
+}
+
+/// Makes the text, `result` and instructions of a step without `beat` lines its only beat.
+fn add_implicit_beat(
+    block: &Entry<'_>,
+    step: &mut LessonStep,
+    translations: Translations,
+    result: Option<LocalizedString>,
+) -> Result<(), LessonError> {
+    // A step with a `result` needs no other text.
+    if result.is_none() || !translations.is_empty() {
+        step.narration = translations.finish(block)?;
+    }
+    let text = step.narration.clone();
+    if let Some(result) = &result {
+        append_sentence(&mut step.narration.en, &result.en);
+        append_sentence(&mut step.narration.zh, &result.zh);
+    }
+    step.beats.push(Beat {
+        line: block.line,
+        text,
+        result: result.unwrap_or_default(),
+        instructions: 0..step.instructions.len(),
+        ..Beat::default()
+    });
+    Ok(())
 }
 
 /// Parses a step's beats and instructions, and returns its other lines, which may use the names that those bind.
@@ -307,9 +339,8 @@ fn parse_events<'block, 'text>(
 }
 
 fn parse_ignored(entry: &Entry<'_>, scope: &Scope, step: &mut LessonStep) -> Result<(), LessonError> {
-    for name in
-        scope.nodes.hyphenate(entry.expect_argument("ignore TYPE… | ignore NODE…")?).split_whitespace()
-    {
+    let names = scope.nodes.hyphenate(entry.expect_argument("ignore TYPE… | ignore NODE…")?);
+    for name in names.split_whitespace() {
         match resolve_node(&scope.word(name), &scope.declared, entry.line) {
             Ok(_) => step.ignored_nodes.push((entry.line, scope.word(name))),
             Err(error) if name.starts_with('$') => return Err(error),

@@ -74,8 +74,10 @@ impl Placeholder {
     }
 }
 
-/// Checks text in braces that is no placeholder, such as a set. It must not look like one with a misspelt node: a real
-/// field of anything or, once nodes have names, a single word or nearly a name.
+/// Rejects text in braces that is no placeholder, but looks like one with a misspelt node.
+///
+/// `{a, b}` is an ordinary set. `{Anne.status}` is rejected because `status` is a real field. If the lesson names its
+/// nodes, `{Anne}` is rejected too, as is any single word or anything close to one of the names.
 pub(super) fn check_literal(text: &str, session: &Session) -> Result<(), NameError> {
     if !text.starts_with(char::is_alphanumeric) || text.contains([',', '，', '、', ':', '=']) {
         return Ok(());
@@ -188,7 +190,9 @@ fn join_units(text: &str) -> String {
     let mut joined = String::with_capacity(text.len());
     for (index, word) in text.split(' ').enumerate() {
         let follows_number = joined.ends_with(|ch: char| ch.is_ascii_digit()) && is_unit(word);
-        joined.extend((index > 0).then_some(if follows_number { '\u{a0}' } else { ' ' }));
+        if index > 0 {
+            joined.push(if follows_number { '\u{a0}' } else { ' ' });
+        }
         joined.push_str(word);
     }
     joined

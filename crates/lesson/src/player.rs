@@ -95,37 +95,13 @@ impl Player {
     /// Returns [`LessonError`] if a run cannot be opened or a step names something that it cannot have.
     pub fn new(lab: &'static Lab, lesson: &Lesson) -> Result<(Session, Self), LessonError> {
         let mut lesson = lesson.for_lab(lab)?;
-        let mut runs = vec![open_run(lab, &lesson, &lesson.run, lesson.run_line)?];
-        for step in &lesson.steps {
-            if let Some(run) = &step.run {
-                if run.lab != lab.id {
-                    return Err(LessonError::new(step.run_line, LessonErrorKind::StepRun));
-                }
-                runs.push(open_run(lab, &lesson, run, step.run_line)?);
-            }
-        }
-        let exists = |id: NodeId| {
-            runs.iter().any(|session| {
-                let config = session.run().config();
-                // A server that joins later is not among the nodes that boot.
-                config.servers.contains(&id)
-                    || config.nodes.iter().any(|node| node.id == id)
-                    || session.run().head().world.node(id).is_some()
-            })
-        };
-        let may_join = |id: NodeId| {
-            let instructions = lesson.steps.iter().flat_map(|step| &step.instructions);
-            instructions.flat_map(Instruction::actions).any(|action| action.as_str() == format!("join.{id}"))
-        };
-        if let Some(unknown) = lesson.node_names.iter().find(|it| !exists(it.node) && !may_join(it.node)) {
-            return Err(LessonError::new(
-                unknown.line,
-                LessonErrorKind::Name(NameError::no_node(&unknown.node)),
-            ));
-        }
+        let mut runs = open_runs(lab, &lesson)?;
+        check_node_names(&lesson, &runs)?;
         let mut run_index = 0;
         for step in &lesson.steps {
-            run_index += usize::from(step.run.is_some());
+            if step.run.is_some() {
+                run_index += 1;
+            }
             let session = &runs[run_index];
             check_instructions(step, session)?;
             check_controls(step, session)?;
@@ -134,20 +110,17 @@ impl Player {
         check_hidden(&lesson.hidden, &runs)?;
         let session = runs.swap_remove(0);
         if lesson.title == LocalizedString::default() {
-            let [en, zh] = [Lang::En, Lang::Zh].map(|lang| lab.title.get(lang).to_owned());
-            lesson.title = LocalizedString { en, zh };
+            lesson.title = LocalizedString::from_fn(&|lang| lab.title.get(lang).to_owned());
         }
         let hidden = Named::resolve(&lesson.hidden, &session, &[]);
         let start = Checkpoint::new(&lesson, &session, Vec::new(), Vec::new(), hidden);
-        Ok((
-            session,
-            Self {
-                lesson: Arc::new(lesson),
-                checkpoints: vec![start],
-                solution_actions: Vec::new(),
-                referee: None,
-            },
-        ))
+        let player = Self {
+            lesson: Arc::new(lesson),
+            checkpoints: vec![start],
+            solution_actions: Vec::new(),
+            referee: None,
+        };
+        Ok((session, player))
     }
 
     /// Returns the lesson being played.
@@ -178,16 +151,18 @@ impl Player {
     pub fn next(&mut self, session: &mut Session) -> Result<bool, LessonError> {
         let lesson = self.lesson.clone();
         let Some(step) = lesson.steps.get(self.checkpoints.len() - 1) else { return Ok(false) };
-        let (bindings, hidden) = if let Some(run) = &step.run {
+        let (bindings, mut hidden) = if let Some(run) = &step.run {
             *session = open_run(session.lab(), &lesson, run, step.run_line)?;
-            (Vec::new(), Some(Named::resolve(&lesson.hidden, session, &[])))
+            (Vec::new(), Named::resolve(&lesson.hidden, session, &[]))
         } else {
             self.restore(session)?;
-            (self.bindings().to_vec(), self.checkpoints.last().map(|it| it.hidden.clone()))
+            (
+                self.bindings().to_vec(),
+                self.checkpoints.last().map(|it| it.hidden.clone()).unwrap_or_default(),
+            )
         };
-        let mut hidden = hidden.unwrap_or_default();
         if step.goal.is_some() {
-            // A move may concern any node, but a later step may have yet to introduce a part.
+            // The reader may act on any node, so all are shown. Hidden parts stay hidden if a later step may introduce them.
             hidden.nodes.clear();
             if self.checkpoints.len() == lesson.steps.len() {
                 hidden.parts.clear();
@@ -285,7 +260,7 @@ impl Player {
             let mut plans: Vec<_> = self.beats().iter().map(PlayedBeat::plan).collect();
             // A task stays on the screen, so the reader's moves and controls need not wait for it.
             let is_task = step.question.is_none() && (step.goal.is_some() || !step.controls.is_empty());
-            if let Some(last) = plans.last_mut().filter(|_| is_task) {
+            if is_task && let Some(last) = plans.last_mut() {
                 last.reading_us = [0; 2];
             }
             let end_focus = self.checkpoints.last().map_or(Focus::NONE, |checkpoint| &checkpoint.focus);
@@ -295,7 +270,7 @@ impl Player {
         } else {
             CursorTransition::continuing(session, first.start, &first.waypoints, step.pace)
         };
-        let note = first.focus.note.clone().filter(|_| first.start == first.end);
+        let note = if first.start == first.end { first.focus.note.clone() } else { None };
         session.set_focus(Focus { note, ..first.focus.clone() });
         rewind(session, first.start);
         transition
@@ -304,7 +279,8 @@ impl Player {
     /// Returns the focus that suits the session once the current step has played, unless it has a goal. Dimming and
     /// notes apply only at the step's end, and nothing stays hidden once the reader has acted.
     pub(crate) fn focus_at(&self, session: &Session) -> Option<Focus> {
-        let (step, here) = self.step().filter(|step| step.goal.is_none()).zip(self.checkpoints.last())?;
+        let step = self.step().filter(|step| step.goal.is_none())?;
+        let here = self.checkpoints.last()?;
         let has_acted = session.run().actions() != here.run.actions;
         if !has_acted && session.now_us() == here.position.now_us {
             return Some(here.focus.clone());
@@ -337,7 +313,9 @@ impl Player {
             return self.interpolate(&self.lesson.title, lang);
         }
         let mut narration = String::new();
-        self.beats().iter().for_each(|beat| append_sentence(&mut narration, &beat.text(lang)));
+        for beat in self.beats() {
+            append_sentence(&mut narration, &beat.text(lang));
+        }
         narration
     }
 
@@ -351,10 +329,10 @@ impl Player {
         let text = self.question()?.text.get(lang);
         let names = authors_names(&self.lesson.node_names, &self.checkpoints.last()?.run);
         let node = |key: &str| {
-            placeholders::named_node(key, self.bindings())
-                .or_else(|| names.node(key))
-                .filter(|_| marks_nodes)
-                .map(Role::Node)
+            if !marks_nodes {
+                return None;
+            }
+            placeholders::named_node(key, self.bindings()).or_else(|| names.node(key)).map(Role::Node)
         };
         Some(MarkedText::plain(text).fill(&|key| self.value(key, lang), &node))
     }
@@ -386,10 +364,10 @@ impl Player {
 
     /// Returns the [parts](faultscope_lab::diagram::parts) that would reveal the answer to the current question.
     pub fn masked_parts(&self) -> Vec<String> {
-        self.step()
-            .filter(|step| step.question.is_some())
-            .zip(self.checkpoints.last())
-            .map_or_else(Vec::new, |(step, here)| step.masked_parts(here.variant))
+        match (self.step(), self.checkpoints.last()) {
+            (Some(step), Some(here)) if step.question.is_some() => step.masked_parts(here.variant),
+            _ => Vec::new(),
+        }
     }
 
     /// Returns the nodes that the current step lists under `highlight`.
@@ -442,9 +420,12 @@ impl Player {
         let reached = first_match(session, &condition, from, last).map(|(step, _)| step);
         let is_expired = session.now_us() > until_us;
         let has_altered_start = !self.has_lesson_prefix(session);
-        let objection = reached
-            .filter(|_| self.referee.is_some())
-            .and_then(|step| self.objection(session, session.run().state_after(step).world.now_us()));
+        let objection = match reached {
+            Some(step) if self.referee.is_some() => {
+                self.objection(session, session.run().state_after(step).world.now_us())
+            }
+            _ => None,
+        };
         Some(GoalStatus { reached, is_expired, has_altered_start, objection, usage })
     }
 
@@ -455,7 +436,10 @@ impl Player {
 
     /// Returns the referee's objection to a run that reached the current goal at `at_us`.
     pub(crate) fn objection(&self, session: &Session, at_us: u64) -> Option<LocalizedString> {
-        self.referee?(session, self.goal_condition()?.properties().next()?, at_us)
+        let referee = self.referee?;
+        let condition = self.goal_condition()?;
+        let property = condition.properties().next()?;
+        referee(session, property, at_us)
     }
 
     /// Returns the condition that reaches the current goal, if there is one.
@@ -576,6 +560,43 @@ impl Player {
     pub(super) fn bindings(&self) -> &[(String, NodeId)] {
         self.checkpoints.last().map_or(&[], |checkpoint| &checkpoint.bindings)
     }
+}
+
+/// Opens the run in which a lesson starts, and then those that its steps start.
+fn open_runs(lab: &'static Lab, lesson: &Lesson) -> Result<Vec<Session>, LessonError> {
+    let mut runs = vec![open_run(lab, lesson, &lesson.run, lesson.run_line)?];
+    for step in &lesson.steps {
+        if let Some(run) = &step.run {
+            if run.lab != lab.id {
+                return Err(LessonError::new(step.run_line, LessonErrorKind::StepRun));
+            }
+            runs.push(open_run(lab, lesson, run, step.run_line)?);
+        }
+    }
+    Ok(runs)
+}
+
+/// Rejects a `name` line for a node that is in none of the runs, and that no step adds.
+fn check_node_names(lesson: &Lesson, runs: &[Session]) -> Result<(), LessonError> {
+    let exists = |id: NodeId| {
+        runs.iter().any(|session| {
+            let config = session.run().config();
+            // A server that joins later is not among the nodes that boot.
+            config.servers.contains(&id)
+                || config.nodes.iter().any(|node| node.id == id)
+                || session.run().head().world.node(id).is_some()
+        })
+    };
+    let may_join = |id: NodeId| {
+        let instructions = lesson.steps.iter().flat_map(|step| &step.instructions);
+        instructions.flat_map(Instruction::actions).any(|action| action.as_str() == format!("join.{id}"))
+    };
+    for name in &lesson.node_names {
+        if !exists(name.node) && !may_join(name.node) {
+            return Err(LessonError::new(name.line, LessonErrorKind::Name(NameError::no_node(&name.node))));
+        }
+    }
+    Ok(())
 }
 
 /// Opens one of a lesson's runs, with the author's names for nodes. An error is reported at `line`.

@@ -33,8 +33,7 @@ pub struct LessonProgress {
     is_revealed: bool,
     /// The latest goal status. An achieved goal stays achieved when the reader seeks backwards.
     goal_status: Option<GoalStatus>,
-    /// The step and world fingerprint up to which the goal is known not to be reached.
-    last_checked: (u64, u64),
+    last_checked: CheckedStep,
     /// Whether the goal was reached by showing the solution.
     is_solution_shown: bool,
     /// Whether the reader revealed a hidden diagram before reaching the goal.
@@ -45,6 +44,14 @@ pub struct LessonProgress {
     predictions: Vec<Prediction>,
     /// The index of each step whose answer has been revealed, and of the chosen option, if any.
     choices: Vec<(usize, Option<usize>)>,
+}
+
+/// The step up to which the goal is known not to be reached.
+#[derive(Clone, Copy, Default)]
+struct CheckedStep {
+    step: u64,
+    /// The fingerprint of the world after it, which shows whether the run has changed since.
+    fingerprint: u64,
 }
 
 /// A question whose answer the reader has seen, with its texts as they were shown.
@@ -73,8 +80,12 @@ impl LessonProgress {
     fn new(player: Player) -> Self {
         let mut open_tasks = Vec::new();
         for (index, step) in player.lesson().steps.iter().enumerate().skip(player.position().unwrap_or(0)) {
-            open_tasks.extend(step.question.is_some().then_some(LessonTask::Question(index)));
-            open_tasks.extend(step.goal.is_some().then_some(LessonTask::Goal(index)));
+            if step.question.is_some() {
+                open_tasks.push(LessonTask::Question(index));
+            }
+            if step.goal.is_some() {
+                open_tasks.push(LessonTask::Goal(index));
+            }
         }
         Self {
             player,
@@ -87,7 +98,7 @@ impl LessonProgress {
             choice: None,
             is_revealed: false,
             goal_status: None,
-            last_checked: (0, 0),
+            last_checked: CheckedStep::default(),
             is_solution_shown: false,
             is_diagram_revealed: false,
             has_ended: false,
@@ -208,7 +219,8 @@ impl LessonProgress {
         self.player.restore(session)?;
         (self.is_in_transition, self.beat, self.played_beats) = (true, 0, 0);
         self.is_diagram_revealed = false;
-        if std::mem::take(&mut self.is_solution_shown) {
+        if self.is_solution_shown {
+            self.is_solution_shown = false;
             self.goal_status = None;
         }
         Ok(self.player.transition(session))
@@ -247,7 +259,7 @@ impl LessonProgress {
     pub fn retry(&mut self, session: &mut Session) -> Result<(), LessonError> {
         self.player.restore(session)?;
         session.discard_future();
-        (self.is_solution_shown, self.goal_status, self.last_checked) = (false, None, (0, 0));
+        (self.is_solution_shown, self.goal_status, self.last_checked) = (false, None, CheckedStep::default());
         Ok(())
     }
 
@@ -284,7 +296,8 @@ impl LessonProgress {
         (self.beat, self.played_beats) = (index, told);
     }
 
-    /// Returns the number of sentences that are shown. That of a beat waits for its event, as does a lone `result`.
+    /// Returns the number of sentences that are shown. A beat's sentence appears only after its event has played, and so
+    /// does the `result` of a step without other text.
     pub fn told_beats(&self) -> usize {
         let beats = self.player.beats();
         let waits = beats.first().is_some_and(|beat| beat.opening(Lang::En).is_empty());
@@ -295,7 +308,8 @@ impl LessonProgress {
     /// as a beat.
     pub fn previous_beat(&self) -> Option<usize> {
         let is_asking = self.has_beats() && !self.is_in_transition && self.question().is_some();
-        (self.beat_position().0 + usize::from(is_asking)).checked_sub(1)
+        let (current, _) = self.beat_position();
+        if is_asking { Some(current) } else { current.checked_sub(1) }
     }
 
     /// Returns the number of beats that have been played. If the step was skipped to its end, the sentences of the others
@@ -307,14 +321,17 @@ impl LessonProgress {
     /// Returns the zero-based index of the current beat, and the number of beats in the step.
     pub fn beat_position(&self) -> (usize, usize) {
         let count = self.player.beats().len().max(1);
-        (if self.is_in_transition { self.beat.min(count - 1) } else { count - 1 }, count)
+        let last = count - 1;
+        let current = if self.is_in_transition { self.beat.min(last) } else { last };
+        (current, count)
     }
 
     /// Says where to look while the current beat's event plays, before its sentence appears.
     pub fn watch_prompt(&self, session: &Session, lang: Lang) -> String {
         const MAX_NAMES: usize = 3;
-        let focus = self.player.beats().get(self.beat_position().0).map_or(Focus::NONE, |beat| &beat.focus);
-        let names = Vec::from_iter(focus.lit_nodes.iter().map(|&node| session.node_name(node, lang)));
+        let (current, _) = self.beat_position();
+        let focus = self.player.beats().get(current).map_or(Focus::NONE, |beat| &beat.focus);
+        let names: Vec<String> = focus.lit_nodes.iter().map(|&node| session.node_name(node, lang)).collect();
         let template = match names.len() {
             1..=MAX_NAMES => strings::WATCH_NODES,
             _ if !focus.lit_types.is_empty() => strings::WATCH_MESSAGES,
@@ -374,7 +391,7 @@ impl LessonProgress {
     /// Returns the position to go back to if the cursor has moved on from `previous` past a question that awaits its
     /// answer.
     pub fn overshoot(&self, session: &Session, previous: CursorPosition) -> Option<CursorPosition> {
-        self.is_awaiting_answer().then(|| self.player.overshoot(session, previous))?
+        if self.is_awaiting_answer() { self.player.overshoot(session, previous) } else { None }
     }
 
     /// Returns the [parts] that are hidden while the question is open.
@@ -394,7 +411,7 @@ impl LessonProgress {
 
     /// Returns the verbs that the open exercise has a budget for, or `None` if no exercise is open.
     pub fn exercise_verbs(&self) -> Option<Vec<String>> {
-        self.player.exercise_verbs().filter(|_| self.has_open_goal())
+        if self.has_open_goal() { self.player.exercise_verbs() } else { None }
     }
 
     /// Selects an answer by index and reveals whether it is correct. It does not count towards [`Self::is_solved`] if the
@@ -519,8 +536,10 @@ impl LessonProgress {
 
     /// Returns the keys of the settings that the reader may change now.
     pub fn controls(&self) -> &[String] {
-        let step = self.player.step().filter(|_| !self.is_in_transition);
-        step.map_or(&[], |step| &step.controls)
+        match self.player.step() {
+            Some(step) if !self.is_in_transition => &step.controls,
+            _ => &[],
+        }
     }
 
     /// Returns the current step's question.
@@ -567,19 +586,21 @@ impl LessonProgress {
 
     /// Re-evaluates the goal against the run up to the cursor.
     pub fn update_goal_status(&mut self, session: &Session) {
-        if self.has_open_goal() {
-            let (step, fingerprint) = self.last_checked;
-            let is_same_past =
-                step <= session.step() && session.run().state_after(step).world.fingerprint() == fingerprint;
-            // An objection is final, and costs a replay.
-            if !is_same_past || self.goal_status.as_ref().is_none_or(|status| status.objection.is_none()) {
-                self.goal_status =
-                    self.player.evaluate_goal_from(session, if is_same_past { step } else { 0 });
-            }
-            self.last_checked = (session.step(), session.world().fingerprint());
-            if !self.has_open_goal() && !self.is_solution_shown {
-                self.complete_task(LessonTask::Goal(self.position()));
-            }
+        if !self.has_open_goal() {
+            return;
+        }
+        let CheckedStep { step, fingerprint } = self.last_checked;
+        let is_same_past =
+            step <= session.step() && session.run().state_after(step).world.fingerprint() == fingerprint;
+        // A referee's objection stands until the past changes, and computing it again would cost a replay.
+        let has_objection = self.goal_status.as_ref().is_some_and(|status| status.objection.is_some());
+        if !is_same_past || !has_objection {
+            let checked_until = if is_same_past { step } else { 0 };
+            self.goal_status = self.player.evaluate_goal_from(session, checked_until);
+        }
+        self.last_checked = CheckedStep { step: session.step(), fingerprint: session.world().fingerprint() };
+        if !self.has_open_goal() && !self.is_solution_shown {
+            self.complete_task(LessonTask::Goal(self.position()));
         }
     }
 
@@ -608,7 +629,9 @@ impl LessonProgress {
     /// if some step hides the diagram.
     pub fn step_link(lesson: &Lesson, step: usize, hides_actions: bool) -> String {
         let mut run = lesson.run_at(step.saturating_sub(1)).clone();
-        run.actions.retain(|_| !hides_actions);
+        if hides_actions {
+            run.actions.clear();
+        }
         RunSpec { cursor: None, panels: vec![Self::format_link_token(&lesson.id, step)], ..run }.to_string()
     }
 

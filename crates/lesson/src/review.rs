@@ -16,7 +16,7 @@ use faultscope_sim::InFlightMessage;
 
 use crate::name_colors::name_style;
 use crate::sentence::{MarkedText, Role};
-use crate::{LessonStep, PlayedBeat, Player, strings};
+use crate::{PlayedBeat, Player, strings};
 
 const MAX_BEATS: usize = 4;
 /// The reading time of 19 words and of 40 Chinese characters in microseconds, in the order of [`Lang::ALL`].
@@ -89,14 +89,14 @@ pub fn warnings(player: &Player, session: &Session) -> Vec<Warning> {
 }
 
 fn warnings_at(size: (f64, f64), player: &Player, session: &Session) -> Vec<Warning> {
+    let Some(step) = player.step() else { return Vec::new() };
     let masked_nodes = player.masked_nodes();
-    let is_examined = |step: &&LessonStep| {
-        step.has_beats || step.question.is_some() || step.named_masks().count() + masked_nodes.len() > 0
-    };
-    let Some(step) = player.step().filter(is_examined) else {
+    let has_masks = step.named_masks().next().is_some() || !masked_nodes.is_empty();
+    if !step.has_beats && step.question.is_none() && !has_masks {
         return Vec::new();
-    };
-    let (beats, mut session) = (player.beats(), session.fork());
+    }
+    let beats = player.beats();
+    let mut session = session.fork();
     let mut frames = vec![Still::at_cursor(&session, size, step.hides_diagram)];
     let mut found = Vec::new();
     let mut warn = |line, kind| {
@@ -114,48 +114,68 @@ fn warnings_at(size: (f64, f64), player: &Player, session: &Session) -> Vec<Warn
             let question = player.marked_question(true, lang).unwrap_or_default();
             names.extend(frames[0].missing_names(&question, lang));
         }
-        names.into_iter().for_each(|name| warn(step.line, WarningKind::NotDrawn(name)));
+        for name in names {
+            warn(step.line, WarningKind::NotDrawn(name));
+        }
     }
-    let (transition, mut start_us) = (player.transition(&mut session), 0);
-    for ((beat, timing), number) in beats.iter().zip(transition.timings()).zip(1..) {
+    let transition = player.transition(&mut session);
+    let mut start_us = 0;
+    for (index, (beat, timing)) in beats.iter().zip(transition.timings()).enumerate() {
         let first = frames.len();
         beat.show(&mut session, beat.end);
         frames.push(Still::at_cursor(&session, size, step.hides_diagram));
-        for sample in (0..SAMPLES).filter(|_| timing.play_us > 0) {
-            transition.seek(&mut session, start_us + timing.play_us * sample / SAMPLES);
-            frames.push(Still::at_cursor(&session, size, step.hides_diagram));
+        if timing.play_us > 0 {
+            for sample in 0..SAMPLES {
+                transition.seek(&mut session, start_us + timing.play_us * sample / SAMPLES);
+                frames.push(Still::at_cursor(&session, size, step.hides_diagram));
+            }
         }
         start_us += timing.play_us + timing.hold_us;
         if step.has_beats {
-            let max_sentences = if step.goal.is_some() && number == beats.len() { 2 } else { 1 };
-            let mut kinds = text_faults(beat, max_sentences);
-            let mut names = undrawn(&beat.focus, &frames[first..]);
-            names.extend(unlabeled_types(beat, &frames[first..]));
-            // The sentence and the note are read beside the last frame.
-            for lang in Lang::ALL {
-                names.extend(frames[first].missing_names(beat.marked_text(lang), lang));
+            let is_task = step.goal.is_some() && index + 1 == beats.len();
+            let mut kinds = text_faults(beat, if is_task { 2 } else { 1 });
+            kinds.extend(picture_faults(beat, &frames[first..]));
+            if timing.play_us > MAX_EVENT_US {
+                kinds.push(WarningKind::LongEvent);
             }
-            kinds.extend(names.into_iter().map(WarningKind::NotDrawn));
-            let grounded =
-                beat.focus.lit_types.iter().filter(|name| !flies(name, beat, &frames[first].session));
-            kinds.extend(grounded.cloned().map(WarningKind::NeverFlies));
-            kinds.extend((timing.play_us > MAX_EVENT_US).then_some(WarningKind::LongEvent));
-            kinds.into_iter().for_each(|kind| warn(beat.line, kind));
+            for kind in kinds {
+                warn(beat.line, kind);
+            }
         }
     }
-    // A mask cannot reveal an answer by naming something that only a phone omits.
+    // Masking something that a phone does not draw is harmless, so masks are checked only at a laptop's size.
     if size == PHONE_SIZE {
         return found;
     }
-    for (line, part) in
-        step.named_masks().filter(|(_, part)| !frames.iter().any(|frame| frame.shows_part(part)))
-    {
-        warn(line, WarningKind::NotDrawn(part.to_owned()));
+    for (line, part) in step.named_masks() {
+        if !frames.iter().any(|frame| frame.shows_part(part)) {
+            warn(line, WarningKind::NotDrawn(part.to_owned()));
+        }
     }
-    for node in masked_nodes.iter().filter(|node| !frames.iter().any(|frame| frame.shows_node(node.code()))) {
-        warn(step.line, WarningKind::NotDrawn(node.to_string()));
+    for node in masked_nodes {
+        if !frames.iter().any(|frame| frame.shows_node(node.code())) {
+            warn(step.line, WarningKind::NotDrawn(node.to_string()));
+        }
     }
     found
+}
+
+/// Returns what a beat names or lights, but does not show. `frames` has its last frame, and then samples of its event.
+fn picture_faults(beat: &PlayedBeat, frames: &[Still]) -> Vec<WarningKind> {
+    let last_frame = &frames[0];
+    let mut names = undrawn(&beat.focus, frames);
+    names.extend(unlabeled_types(beat, frames));
+    // The sentence and the note are read beside the last frame.
+    for lang in Lang::ALL {
+        names.extend(last_frame.missing_names(beat.marked_text(lang), lang));
+    }
+    let mut kinds: Vec<WarningKind> = names.into_iter().map(WarningKind::NotDrawn).collect();
+    for name in &beat.focus.lit_types {
+        if !flies(name, beat, &last_frame.session) {
+            kinds.push(WarningKind::NeverFlies(name.clone()));
+        }
+    }
+    kinds
 }
 
 /// A frame of a step, which can be drawn in several ways.
@@ -200,7 +220,7 @@ impl Still {
                     names.push(label.clone());
                 }
                 Role::Datum | Role::Setting(_) => {}
-                // An ID need not be a placeholder.
+                // A sentence may write `n2` as plain text instead of `{n2}`.
                 Role::Plain | Role::Emphasis => nodes.extend(
                     (label.split(|ch: char| !ch.is_ascii_alphanumeric()))
                         .filter_map(|word| word.parse::<NodeId>().ok())
@@ -223,8 +243,10 @@ impl Still {
     /// Returns whether the picture would differ without a part. That also finds one that a view only asks about.
     fn shows_part(&self, part: &str) -> bool {
         let mut focus = self.session.focus().clone();
-        // An empty name keeps the rest dimmed.
-        focus.lit_parts.iter_mut().filter(|lit| *lit == part).for_each(String::clear);
+        // The name is cleared rather than removed, because a focus that lights nothing would stop dimming the rest.
+        for lit in focus.lit_parts.iter_mut().filter(|lit| *lit == part) {
+            lit.clear();
+        }
         focus.hidden_parts.push(part.to_owned());
         let options = RenderOptions { masked_parts: vec![part.to_owned()], ..self.options.clone() };
         let frame = Frame { focus: &focus, ..Frame::from(&self.session) };

@@ -35,7 +35,11 @@ pub struct Scope {
 
 /// A well-formed predicate that may contain `$NAME`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct PredicateTemplate(String, NodeNames);
+pub(crate) struct PredicateTemplate {
+    source: String,
+    /// The names that stand for nodes without a `$`.
+    names: NodeNames,
+}
 
 /// A well-formed action that may contain `$NAME`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,8 +58,10 @@ impl Scope {
 
     /// Returns the id of the node that a word of a line such as `focus` names, or else the word.
     pub(crate) fn word(&self, word: &str) -> String {
-        let node = self.nodes.node(word).filter(|_| !self.lab_words.contains(&word));
-        node.map_or_else(|| word.to_owned(), |node| node.to_string())
+        match self.nodes.node(word) {
+            Some(node) if !self.lab_words.contains(&word) => node.to_string(),
+            _ => word.to_owned(),
+        }
     }
 
     pub(crate) fn declare(&mut self, name: &str) {
@@ -64,14 +70,15 @@ impl Scope {
 
     /// Parses a predicate, and declares the name that it binds.
     pub(crate) fn predicate(&mut self, text: &str) -> Result<PredicateTemplate, LessonErrorKind> {
-        Ok(self.template_and_example(text)?.0)
+        let (template, _) = self.template_and_example(text)?;
+        Ok(template)
     }
 
     fn template_and_example(
         &mut self,
         text: &str,
     ) -> Result<(PredicateTemplate, Predicate), LessonErrorKind> {
-        let template = PredicateTemplate(self.nodes.hyphenate(text), self.nodes.clone());
+        let template = PredicateTemplate { source: self.nodes.hyphenate(text), names: self.nodes.clone() };
         let example = template.resolve(&self.declared)?;
         if let Some(name) = example.binding() {
             self.declare(name);
@@ -98,7 +105,7 @@ impl Scope {
         };
         let text = self.nodes.hyphenate(text);
         text.split_whitespace().map(parse).collect::<Result<_, LessonErrorKind>>().map_err(|error| {
-            // Authors write actions as the menus do.
+            // An author may copy a menu item, such as `freeze n1`. The error then suggests `pause.n1`.
             let action = text.replace(' ', ".").replace("freeze.", "pause.").replace("isolate.", "cut.");
             let advice = |lang| fill!(strings::BLOCK_ACTION_SPELLING, lang, action);
             let is_meant = !text.starts_with("do.") && parse(&action).is_ok();
@@ -110,15 +117,15 @@ impl Scope {
 impl PredicateTemplate {
     /// Creates the predicate that holds from this virtual time on.
     pub(crate) fn from_time(at_us: u64) -> Self {
-        Self(format!("time >= {at_us}us"), NodeNames::default())
+        Self { source: format!("time >= {at_us}us"), names: NodeNames::default() }
     }
 
     pub(crate) fn as_str(&self) -> &str {
-        &self.0
+        &self.source
     }
 
     pub(crate) fn resolve(&self, bindings: &[(String, NodeId)]) -> Result<Predicate, LessonErrorKind> {
-        parse_predicate(&self.0, bindings, &self.1)
+        parse_predicate(&self.source, bindings, &self.names)
     }
 
     /// Checks that the run has everything that the predicate names.
@@ -130,8 +137,8 @@ impl PredicateTemplate {
 
     /// Like [`Self::validate`], but accepts the message types and notes of the lab's other variants.
     pub(crate) fn check_spelling(&self, session: &Session) -> Result<Predicate, LessonErrorKind> {
-        let predicate = parse_predicate(&substitute_all(&self.0, PLACEHOLDER)?, &[], &self.1)?;
-        let placeholder = self.0.contains('$').then_some(PLACEHOLDER);
+        let predicate = parse_predicate(&substitute_all(&self.source, PLACEHOLDER)?, &[], &self.names)?;
+        let placeholder = self.source.contains('$').then_some(PLACEHOLDER);
         session.check_predicate(&predicate, placeholder).map_err(LessonErrorKind::Name)?;
         Ok(predicate)
     }
@@ -158,10 +165,8 @@ impl ActionTemplate {
 
     /// Checks that the run has everything that the action names.
     pub(crate) fn validate(&self, session: &Session) -> Result<(), LessonErrorKind> {
-        session
-            .check_action(&self.example()?)
-            .and(session.check_recipient(&self.0))
-            .map_err(LessonErrorKind::Name)
+        session.check_action(&self.example()?).map_err(LessonErrorKind::Name)?;
+        session.check_recipient(&self.0).map_err(LessonErrorKind::Name)
     }
 }
 
@@ -173,13 +178,15 @@ impl From<&Action> for ActionTemplate {
 
 impl fmt::Display for PredicateTemplate {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.0)
+        formatter.write_str(&self.source)
     }
 }
 
 /// Binds the name in a predicate's `as NAME`, if it has one, to the node that satisfied it.
 pub(crate) fn bind(bindings: &mut Bindings, predicate: &Predicate, node: Option<NodeId>) {
-    bindings.extend(predicate.binding().map(str::to_owned).zip(node));
+    if let (Some(name), Some(node)) = (predicate.binding(), node) {
+        bindings.push((name.to_owned(), node));
+    }
 }
 
 pub(crate) fn resolve_node(

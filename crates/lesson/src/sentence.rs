@@ -85,7 +85,11 @@ impl MarkedText {
                 ('[', _) => return None,
                 _ => {
                     let is_escape = character == '\\' && characters.as_str().starts_with(['*', '[', ']']);
-                    span.extend(if is_escape { characters.next() } else { Some(character) });
+                    if is_escape && let Some(escaped) = characters.next() {
+                        span.push(escaped);
+                    } else {
+                        span.push(character);
+                    }
                     continue;
                 }
             };
@@ -108,7 +112,8 @@ impl MarkedText {
             starts.push((text.len(), *role));
             let mut rest = template.as_str();
             for key in placeholders::keys(template) {
-                let Some((own, name)) = role_of(key).and_then(|it| Some((it, value(key)?))) else { continue };
+                let Some(own) = role_of(key) else { continue };
+                let Some(name) = value(key) else { continue };
                 let Some((before, after)) = rest.split_once(&format!("{{{key}}}")) else { continue };
                 text += &placeholders::fill(before, value);
                 rest = push_name(&mut text, &name, after);

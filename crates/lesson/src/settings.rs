@@ -16,8 +16,13 @@ pub const SIZE_KEY: &str = "servers";
 /// Returns the setting that `key` names, with or without its unit. `size` is the one that [`SIZE_KEY`] stands for.
 pub fn find_setting<'a>(schema: &'a [Setting], size: Option<&'a Setting>, key: &str) -> Option<&'a Setting> {
     let key = key.replace('-', "_");
-    let exact = schema.iter().find(|it| it.key == key).or(size.filter(|_| key == SIZE_KEY));
-    exact.or_else(|| schema.iter().find(|it| short_key(it.key) == key))
+    if let Some(exact) = schema.iter().find(|it| it.key == key) {
+        return Some(exact);
+    }
+    if key == SIZE_KEY && size.is_some() {
+        return size;
+    }
+    schema.iter().find(|it| short_key(it.key) == key)
 }
 
 /// Returns the setting that `servers` stands for: the one of that name, or else the largest count that adds servers.
@@ -88,9 +93,10 @@ pub(super) fn short_key(key: &str) -> &str {
 /// # Errors
 /// Returns a message with the setting's syntax.
 pub fn read_value(setting: &Setting, key: &str, value: &str) -> Result<SettingValue, LocalizedString> {
-    let words = |text: &str, separator| Vec::from_iter(text.split_whitespace()).join(separator);
-    let lists = |inner, outer| {
-        Vec::from_iter(value.split_terminator(COMMAS).map(|item| words(item, inner))).join(outer)
+    // Joins the words of each comma-separated item with `inner`, and the items with `outer`.
+    let lists = |inner: &str, outer: &str| {
+        let join_words = |item: &str| item.split_whitespace().collect::<Vec<_>>().join(inner);
+        value.split_terminator(COMMAS).map(join_words).collect::<Vec<_>>().join(outer)
     };
     let text = match setting.kind {
         SettingKind::FreeText { .. } if setting.key == NAMES_KEY => setting.encode_text(&lists(" ", " ")),
@@ -133,8 +139,8 @@ fn without_units(setting: &Setting, key: &str, value: &str) -> Option<String> {
             (Unit::Ppm, "%") => 4,
             _ => return None,
         };
-        // A comma may separate thousands or decimals.
-        parse_scaled(number, decimals).filter(|_| !number.contains(','))
+        // `1,500` is ambiguous, because a comma may separate thousands or decimals.
+        if number.contains(',') { None } else { parse_scaled(number, decimals) }
     };
     let SettingValue::Range(default_low, default_high) = setting.default_value() else {
         return Some(convert(value)?.to_string());
@@ -142,7 +148,8 @@ fn without_units(setting: &Setting, key: &str, value: &str) -> Option<String> {
     if let Some((low, high)) = value.split_once(['-', '–']) {
         return Some(format!("{}-{}", convert(low)?, convert(high)?));
     }
-    // A product's manual gives one number for a timeout that it then randomises. Equal timeouts would never elect anyone.
+    // A timeout of `150ms` means 150 to 300 ms. Real systems take one number and randomise it, because servers with
+    // equal timeouts would never elect a leader.
     let is_randomized = setting.key.ends_with("timeout_us") && default_low < default_high;
     let low = convert(value)?;
     Some(format!("{low}-{}", if is_randomized { low.checked_mul(2)? } else { low }))

@@ -119,7 +119,7 @@ impl LessonStep {
     pub(super) fn masked_parts(&self, variant: &dyn Variant) -> Vec<String> {
         let words = self.masked.iter().map(|(_, word)| word);
         let mut masked: Vec<String> = words.filter(|word| !is_node(word)).cloned().collect();
-        // Lessons from before there were parts rely on this.
+        // A step without beats that masks no part masks the answers, because older lessons could not name parts.
         if (masked.is_empty() && !self.has_beats) || masked.iter().any(|part| part == ANSWERS) {
             masked.extend(variant.answer_parts());
         }
@@ -170,13 +170,10 @@ impl LessonStep {
     /// Rejects the first node, part, message type or placeholder that the step's run does not have.
     pub(super) fn check_names(&self, session: &Session) -> Result<(), LessonError> {
         let parts = session.variant().parts();
-        let types: Vec<&'static str> = session.lab().kinds.iter().map(|kind| kind.name).collect();
-        // The message types of a user's program are not known in advance.
-        let has_known_types = !session.traits().is_untested;
         let maskable = [&parts[..], &[parts::VERDICTS, parts::COUNTS, ANSWERS, NO_MASK]].concat();
-        let focusable = [&parts[..], &types].concat();
         check(&self.masked, &maskable, strings::LESSON_UNKNOWN_PART, session)?;
         let names = session.authors_names();
+        // `ignore` takes both types and nodes. An unknown word that resembles a node's name is reported as a node.
         for (line, word) in self.ignored_types.iter().filter(|(_, word)| names.resembles(word)) {
             at_line(
                 *line,
@@ -198,17 +195,31 @@ impl LessonStep {
         }
         let of_question = self.question.iter().map(|question| &question.spotlight);
         for spotlight in self.beats.iter().map(|beat| &beat.spotlight).chain(of_question) {
-            if has_known_types {
-                check(&spotlight.lit, &focusable, strings::LESSON_UNKNOWN_FOCUS, session)?;
-            }
-            check_nodes(&spotlight.lit, runs)?;
-            let Some((anchor, _)) = &spotlight.note else { continue };
-            check_nodes(anchor, runs)?;
-            check(anchor, &parts, strings::LESSON_UNKNOWN_PART, session)?;
-            let node_count = anchor.iter().filter(|(_, word)| is_node(word)).count();
-            if node_count > 1 || anchor.len() - node_count > 1 {
-                return Err(LessonError::new(anchor[0].0, LessonErrorKind::Syntax(NOTE_SYNTAX)));
-            }
+            spotlight.check_names(&parts, session)?;
+        }
+        Ok(())
+    }
+}
+
+impl Spotlight {
+    /// Rejects the first name under `focus` or `note` that the run does not have. `parts` are those of its variant.
+    fn check_names(&self, parts: &[&str], session: &Session) -> Result<(), LessonError> {
+        let runs = std::slice::from_ref(session);
+        // The message types of a user's program are not known in advance.
+        if !session.traits().is_untested {
+            let mut focusable = parts.to_vec();
+            focusable.extend(session.lab().kinds.iter().map(|kind| kind.name));
+            check(&self.lit, &focusable, strings::LESSON_UNKNOWN_FOCUS, session)?;
+        }
+        check_nodes(&self.lit, runs)?;
+        let Some((anchor, _)) = &self.note else { return Ok(()) };
+        check_nodes(anchor, runs)?;
+        check(anchor, parts, strings::LESSON_UNKNOWN_PART, session)?;
+        let node_count = anchor.iter().filter(|(_, word)| is_node(word)).count();
+        let part_count = anchor.len() - node_count;
+        if node_count > 1 || part_count > 1 {
+            let (line, _) = anchor[0];
+            return Err(LessonError::new(line, LessonErrorKind::Syntax(NOTE_SYNTAX)));
         }
         Ok(())
     }

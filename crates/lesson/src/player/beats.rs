@@ -52,7 +52,10 @@ impl PlayedBeat {
 
     /// Returns the part of the text that is shown while the event plays.
     pub fn opening(&self, lang: Lang) -> &str {
-        self.marked_text(lang).0.first().filter(|_| self.is_text_first).map_or("", |(_, text)| text)
+        match self.marked_text(lang).0.first() {
+            Some((_, text)) if self.is_text_first => text,
+            _ => "",
+        }
     }
 
     /// Adds the beat to a clip, in which the opening before a result is a beat without an event.
@@ -62,8 +65,9 @@ impl PlayedBeat {
             (beat.has_result, beat.is_text_first) = (false, false);
             let mut opening = beat.clone();
             opening.end = self.start;
-            for (first, second) in opening.texts.iter_mut().zip(&mut beat.texts) {
-                *second = MarkedText::plain(first.0.pop().as_ref().map_or("", |(_, text)| text.trim_start()));
+            for (opening_text, result_text) in opening.texts.iter_mut().zip(&mut beat.texts) {
+                let result = opening_text.0.pop().map(|(_, text)| text).unwrap_or_default();
+                *result_text = MarkedText::plain(result.trim_start());
             }
             if !self.opening(Lang::En).is_empty() {
                 beats.push(opening);
@@ -114,8 +118,8 @@ impl StepRun<'_> {
     /// Plays all beats, after the instructions that precede them.
     pub(super) fn play(&mut self) -> Result<Vec<PlayedBeat>, LessonError> {
         let step = self.step;
-        for instruction in &step.instructions[..step.beats.first().map_or(0, |beat| beat.instructions.start)]
-        {
+        let first_played = step.beats.first().map_or(0, |beat| beat.instructions.start);
+        for instruction in &step.instructions[..first_played] {
             self.execute(instruction)?;
         }
         step.beats.iter().map(|beat| self.play_beat(beat)).collect()
@@ -147,9 +151,10 @@ impl StepRun<'_> {
             waypoints.push(self.session.cursor_position());
         }
         check_placeholders(&[&beat.text, &beat.result], beat.line, self.session, &self.bindings)?;
-        let focus = match step.has_beats {
-            true => Focus { withholds_departures: true, ..step.foreground(instructions, &self.bindings) },
-            false => step.focus(self.session, &self.bindings),
+        let focus = if step.has_beats {
+            Focus { withholds_departures: true, ..step.foreground(instructions, &self.bindings) }
+        } else {
+            step.focus(self.session, &self.bindings)
         };
         let end = self.session.cursor_position();
         Ok(PlayedBeat {
@@ -175,7 +180,8 @@ impl StepRun<'_> {
     /// Returns `focus` with the lines of a beat or question applied, and reveals what they name.
     pub(super) fn light(&mut self, mut focus: Focus, spotlight: &Spotlight) -> Result<Focus, LessonError> {
         if let Some((anchor, text)) = &spotlight.note {
-            check_placeholders(&[text], anchor[0].0, self.session, &self.bindings)?;
+            let (line, _) = anchor[0];
+            check_placeholders(&[text], line, self.session, &self.bindings)?;
         }
         let fill = |text: &LocalizedString| {
             LocalizedString::from_fn(&|lang| placeholders::fill(text.get(lang), &|key| self.value(key, lang)))
@@ -189,21 +195,25 @@ impl StepRun<'_> {
     fn sentence(&self, beat: &Beat, lang: Lang) -> MarkedText {
         let (text, result) = (beat.text.get(lang), beat.result.get(lang));
         let value = |key: &str| self.value(key, lang);
-        match MarkedText::parse(text).filter(|_| self.step.has_beats) {
-            Some(marked) => marked.fill(&value, &|key| {
+        if self.step.has_beats
+            && let Some(marked) = MarkedText::parse(text)
+        {
+            let role_of = |key: &str| {
                 placeholders::named_node(key, &self.bindings)
                     .or_else(|| self.session.authors_names().node(key))
                     .map(Role::Node)
-            }),
-            None if result.is_empty() => MarkedText::plain(&placeholders::fill(text, &value)),
-            None => {
-                let mut text = placeholders::fill(text, &value);
-                let opening_bytes = text.len();
-                append_sentence(&mut text, &placeholders::fill(result, &value));
-                let result = text.split_off(opening_bytes);
-                MarkedText(vec![(Role::Plain, text), (Role::Plain, result)])
-            }
+            };
+            return marked.fill(&value, &role_of);
         }
+        let mut text = placeholders::fill(text, &value);
+        if result.is_empty() {
+            return MarkedText::plain(&text);
+        }
+        // The texts are joined and split again, so that the result's span has the space between them, if there is one.
+        let opening_bytes = text.len();
+        append_sentence(&mut text, &placeholders::fill(result, &value));
+        let result = text.split_off(opening_bytes);
+        MarkedText(vec![(Role::Plain, text), (Role::Plain, result)])
     }
 
     fn value(&self, key: &str, lang: Lang) -> Option<String> {
