@@ -130,7 +130,8 @@ impl Attempt {
         }
         if self.moves != moves || self.is_solution_shown != lesson.is_solution_shown() {
             self.restart();
-            (self.moves, self.is_solution_shown) = (moves.to_vec(), lesson.is_solution_shown());
+            self.moves = moves.to_vec();
+            self.is_solution_shown = lesson.is_solution_shown();
             if !moves.is_empty() && !self.is_solution_shown {
                 self.forecast = Some(Forecast::new(&self.exercise, session, false));
             }
@@ -169,8 +170,10 @@ impl Attempt {
     /// Lets time pass without a move. If the cursor is before the current stop, that stop remains.
     pub fn wait(&mut self, session: &Session) {
         if self.forecast.is_none() && self.has_arrived(session) {
-            (self.forecast, self.feedback) = (Some(Forecast::new(&self.exercise, session, true)), None);
-            (self.planning_us, self.waited_step) = (0, session.step());
+            self.forecast = Some(Forecast::new(&self.exercise, session, true));
+            self.feedback = None;
+            self.planning_us = 0;
+            self.waited_step = session.step();
         }
     }
 
@@ -193,7 +196,9 @@ impl Attempt {
         self.planning_us = self.planning_us.saturating_add(frame_us);
         let max_steps = MAX_STEPS_PER_FRAME * frame_us.clamp(FRAME_US, MAX_FRAME_US) / FRAME_US;
         if let Some(plan) = forecast.advance(&self.exercise, session, max_steps) {
-            (self.plan, self.forecast, self.feedback) = (plan, None, None);
+            self.plan = plan;
+            self.forecast = None;
+            self.feedback = None;
         }
     }
 
@@ -202,7 +207,8 @@ impl Attempt {
     /// lesson next restores it.
     pub fn transition(&self, lesson: &LessonProgress, session: &mut Session) -> CursorTransition {
         let from = session.cursor_position();
-        let (mut last_shown, stop) = (self.plan.last_shown.max(from), self.plan.stop.max(from));
+        let mut last_shown = self.plan.last_shown.max(from);
+        let stop = self.plan.stop.max(from);
         if lesson.is_diagram_hidden() {
             return CursorTransition::on_dashboard(session, from, stop, Pace::Normal);
         }

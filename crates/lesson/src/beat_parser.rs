@@ -24,7 +24,8 @@ pub(super) fn parse_beat(
     scope: &mut Scope,
 ) -> Result<Beat, LessonError> {
     block.expect_no_argument()?;
-    let (first, mut others) = (instructions.len(), Vec::new());
+    let first = instructions.len();
+    let mut others = Vec::new();
     for entry in &block.children {
         match Instruction::parse_entry(entry, scope)? {
             Some(instruction) => instructions.push(instruction),

@@ -107,12 +107,14 @@ impl Draft {
         for (node, name) in self.names.iter().filter(|(_, name)| !name.trim().is_empty()) {
             lesson += &format!("name {node} {}\n", one_line(name));
         }
-        let (mut instructions, mut has_steps) = (String::new(), false);
+        let mut instructions = String::new();
+        let mut has_steps = false;
         for caption in &self.captions {
             instructions.extend(caption.instructions.iter().map(|line| format!("  {line}\n")));
             if !caption.text.trim().is_empty() {
                 lesson += &format!("\nstep\n{instructions}  text: {}\n", one_line(&caption.text));
-                (instructions, has_steps) = (String::new(), true);
+                instructions = String::new();
+                has_steps = true;
             }
         }
         has_steps.then_some(lesson)
@@ -213,7 +215,8 @@ mod tests {
 
     #[test]
     fn lesson_reaches_each_captioned_state() {
-        let (mut session, mut draft) = (open("ball:again;r1;s3").unwrap(), Draft::default());
+        let mut session = open("ball:again;r1;s3").unwrap();
+        let mut draft = Draft::default();
         assert_eq!(draft.lesson_text(), None);
         draft.names.push(("n2".to_owned(), " The  cache".to_owned()));
         let mut expected = Vec::new();
@@ -241,7 +244,8 @@ mod tests {
 
     #[test]
     fn action_within_an_instant_is_reproduced() {
-        let (mut session, mut draft) = (open("ball:again;r1;s3").unwrap(), Draft::default());
+        let mut session = open("ball:again;r1;s3").unwrap();
+        let mut draft = Draft::default();
         session.seek_step(1);
         act(&mut session, "crash.n1");
         session.advance(100_000, u64::MAX);
@@ -254,7 +258,8 @@ mod tests {
 
     #[test]
     fn only_changes_before_the_last_caption_diverge() {
-        let (mut session, mut draft) = (open("ball:again;r1;s3").unwrap(), Draft::default());
+        let mut session = open("ball:again;r1;s3").unwrap();
+        let mut draft = Draft::default();
         session.advance(100_000, u64::MAX);
         add(&mut draft, &session, "Here.");
         act(&mut session, "crash.n1");

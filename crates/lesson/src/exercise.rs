@@ -129,7 +129,8 @@ impl Button {
 impl Exercise {
     /// Prepares the goal of the player's step, if it has one. `session` may be anywhere in any branch.
     pub(crate) fn new(player: &Player, session: &Session) -> Option<Self> {
-        let (goal, condition) = (player.goal()?.clone(), player.goal_condition()?);
+        let goal = player.goal()?.clone();
+        let condition = player.goal_condition()?;
         let mut session = session.fork();
         player.restore(&mut session).ok()?;
         let groups = goal.offers.iter().map(|offer| ButtonGroup::offered(offer, player.bindings())).collect();
@@ -183,7 +184,8 @@ impl Exercise {
 
     /// Returns a button's name in full: "Crash a node: n1", or "Broadcast from Alice" if the label is unfinished.
     pub fn title(&self, group: &ButtonGroup, button: &Button, session: &Session, lang: Lang) -> String {
-        let (label, name) = (self.label(group, lang), button.name(session, lang));
+        let label = self.label(group, lang);
+        let name = button.name(session, lang);
         match label.rsplit(' ').next() {
             _ if name.is_empty() => label,
             Some("at" | "for" | "from" | "of" | "on" | "to") => format!("{label} {name}"),
@@ -289,7 +291,8 @@ impl Exercise {
         }
         let mut moves = Vec::new();
         for own in world.nodes() {
-            let (node, keep) = (own.id, own.pending_writes().len() as u32);
+            let node = own.id;
+            let keep = own.pending_writes().len() as u32;
             let cut = |one_way| Action::Partition { from: vec![node], to: Vec::new(), one_way };
             moves.extend([Action::Crash { node, keep: 0 }, Action::Restart(node), Action::Pause(node)]);
             moves.extend([Action::Resume(node), cut(false), cut(true), Action::Wipe(node)]);
@@ -389,8 +392,8 @@ impl Exercise {
 
     /// Returns the text of the first `miss` that applies at the cursor.
     pub(crate) fn explain_miss(&self, session: &Session, is_over: bool) -> Option<LocalizedString> {
-        let (miss, bindings) =
-            (self.applicable_miss(session, is_over)?, self.bindings_after(self.moves(session)));
+        let miss = self.applicable_miss(session, is_over)?;
+        let bindings = self.bindings_after(self.moves(session));
         Some(LocalizedString::from_fn(&|lang| self.player.fill(&miss.text, lang, session, &bindings)))
     }
 
@@ -403,7 +406,8 @@ impl Exercise {
 
     /// Returns the indices of the `miss` lines that have a predicate and apply at the cursor.
     pub(crate) fn holding_misses(&self, session: &Session) -> Vec<usize> {
-        let (span, misses) = (self.span(session, session.run(), session.state()), &self.goal.misses);
+        let span = self.span(session, session.run(), session.state());
+        let misses = &self.goal.misses;
         let applies = |index: &usize| !misses[*index].is_unconditional() && misses[*index].holds(&span);
         (0..misses.len()).filter(applies).collect()
     }
@@ -492,7 +496,8 @@ impl Solution {
     /// Plays the goal's solution from the start of the exercise. With a seed other than the lesson's it may fail,
     /// and then only the moves before the failure are known.
     fn play(goal: &Goal, player: &Player, session: &mut Session) -> Self {
-        let (start, mut bindings) = (session.cursor_position(), player.bindings().to_vec());
+        let start = session.cursor_position();
+        let mut bindings = player.bindings().to_vec();
         let mut recorder = SolutionRecorder {
             goal,
             start_step: start.step,
@@ -543,7 +548,8 @@ impl Actor for SolutionRecorder<'_> {
     fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
         // The learner applies one action at a time.
         for action in actions {
-            let (session, misses) = (&*self.session, &self.goal.misses);
+            let session = &*self.session;
+            let misses = &self.goal.misses;
             let attempt = Span {
                 session,
                 run: session.run(),
@@ -555,8 +561,8 @@ impl Actor for SolutionRecorder<'_> {
             self.solution
                 .unfinished_misses
                 .extend((0..misses.len()).filter(|&it| misses[it].holds(&attempt)));
-            let (cues, is_delayed) =
-                (std::mem::take(&mut self.cues), session.cursor_position() != self.last_move);
+            let cues = std::mem::take(&mut self.cues);
+            let is_delayed = session.cursor_position() != self.last_move;
             self.session.apply(std::slice::from_ref(action))?;
             self.solution.moves.push(SolutionMove { cues, is_delayed, action: action.clone() });
             self.last_move = self.session.cursor_position();

@@ -158,7 +158,8 @@ impl Trials {
     /// Returns every single move, and the solution with one move changed, dropped, swapped with the next, made too
     /// early or made too late. Some of them may solve the exercise too.
     pub fn mistakes(&self) -> Vec<Trial> {
-        let (first_moves, solution) = (self.first_moves(), self.solution_moves());
+        let first_moves = self.first_moves();
+        let solution = self.solution_moves();
         let mut trials: Vec<Trial> =
             first_moves.iter().map(|it| Trial(vec![Input::Move(it.clone())])).collect();
         let inputs: Vec<Input> = solution.iter().cloned().map(Input::Move).collect();

@@ -20,7 +20,8 @@ const KEYWORDS: &[&str] =
 pub(super) fn parse_goal(block: &Entry<'_>, scope: &Scope) -> Result<Goal, LessonError> {
     block.expect_no_argument()?;
     let mut goal = Goal { line: block.line, ..Goal::default() };
-    let (mut condition, mut within_us) = (None, None);
+    let mut condition = None;
+    let mut within_us = None;
     // Names bound in a solution are local to it.
     let mut local_scope = scope.clone();
     for entry in &block.children {

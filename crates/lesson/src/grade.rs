@@ -283,7 +283,8 @@ mod tests {
         let later = ActionTime { at_us: began.at_us + 1, after_steps: 0 };
         for (pin, is_early) in [(just_before, true), (long_before, true), (began, false), (later, false)] {
             let mut run = good.clone();
-            (run.actions[index].time, run.fingerprint) = (pin, None);
+            run.actions[index].time = pin;
+            run.fingerprint = None;
             let mut session = Session::open(&LAB, &run).unwrap();
             let is_rejected = task.grade(&session.spec()) == Grade::Rejected(Rejection::AlteredStart);
             session.advance(began.at_us + 1_000_000, u64::MAX);

@@ -26,7 +26,8 @@ pub fn warnings(run: &Run, start: u64, last: u64, lang: Lang) -> Vec<String> {
         };
         let has_applied_action = state.actions_applied() > index;
         if has_applied_action && let Some(reason) = reason {
-            let (action, reason) = (run.actions()[index].to_string(), reason.get(lang));
+            let action = run.actions()[index].to_string();
+            let reason = reason.get(lang);
             warnings.push(fill!(strings::IGNORED_ACTION, lang, action, reason));
         }
     });

@@ -229,7 +229,8 @@ impl InstructionKind {
             }
             Self::WaitForRest => actor.wait_for_rest(),
             Self::Assert(template) => {
-                let (predicate, session) = (template.resolve(bindings)?, actor.session());
+                let predicate = template.resolve(bindings)?;
+                let session = actor.session();
                 session.check_assertion(&predicate).map_err(LessonErrorKind::Name)?;
                 let held = predicate.holds(session, &session.run().state_after(session.step()), None);
                 let node =
@@ -331,7 +332,8 @@ fn play_until(
     actor: &mut dyn Actor,
     bindings: &mut Bindings,
 ) -> Result<(), LessonErrorKind> {
-    let (predicate, from) = (template.resolve(bindings)?, actor.session().step());
+    let predicate = template.resolve(bindings)?;
+    let from = actor.session().step();
     let reached = actor.play_until(&predicate);
     // Only now is it known which nodes the names stand for, and which servers have joined.
     actor.session().check_assertion(&predicate).map_err(LessonErrorKind::Name)?;
@@ -346,7 +348,8 @@ fn await_message(
     actor: &mut dyn Actor,
     bindings: &mut Bindings,
 ) -> Result<MessageId, LessonErrorKind> {
-    let (predicate, from) = (template.resolve(bindings)?, actor.session().step());
+    let predicate = template.resolve(bindings)?;
+    let from = actor.session().step();
     let find = |session: &Session| {
         let mut messages = session.world().messages_in_flight();
         Some(messages.find(|message| predicate.describes_message(message))?.message_id())

@@ -32,7 +32,8 @@ const SCALES: [u32; 4] = [0, 3, 4, 6];
 /// Chinese texts, which also use digits for ordinals, are not checked.
 pub fn unchecked_numerals(source: &str) -> Vec<UncheckedNumeral> {
     let entries = faultscope_i18n::parse(source.trim_start_matches('\u{feff}')).unwrap_or_default();
-    let (mut known, mut found) = (Vec::new(), Vec::new());
+    let mut known = Vec::new();
+    let mut found = Vec::new();
     for entry in entries.iter().filter(|entry| entry.keyword == "run") {
         collect_numbers(entry, &mut known);
     }

@@ -85,8 +85,13 @@ impl Lesson {
         if text.len() > MAX_LESSON_BYTES {
             return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
         }
-        let (mut id, mut title, mut run, mut steps) = (None, None, None, Vec::new());
-        let (mut node_names, mut recap, mut hidden) = (Vec::new(), Vec::new(), Vec::new());
+        let mut id = None;
+        let mut title = None;
+        let mut run = None;
+        let mut steps = Vec::new();
+        let mut node_names = Vec::new();
+        let mut recap = Vec::new();
+        let mut hidden = Vec::new();
         let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
         let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
         for entry in &entries {
@@ -225,7 +230,8 @@ fn parse_step(block: &Entry<'_>, scope: &mut Scope) -> Result<LessonStep, Lesson
     block.expect_no_argument()?;
     let mut step = LessonStep { line: block.line, ..LessonStep::default() };
     let others = parse_events(block, &mut step, scope)?;
-    let (mut pace, mut result) = (None, None);
+    let mut pace = None;
+    let mut result = None;
     let mut translations = Translations::default();
     for entry in others {
         if translations.accept(entry)? {
@@ -306,7 +312,8 @@ fn parse_events<'block, 'text>(
     scope: &mut Scope,
 ) -> Result<Vec<&'block Entry<'text>>, LessonError> {
     step.has_beats = block.children.iter().any(|entry| entry.keyword == "beat");
-    let (mut others, mut run) = (Vec::new(), None);
+    let mut others = Vec::new();
+    let mut run = None;
     for entry in &block.children {
         let is_misplaced = match entry.keyword {
             verb if Place::Lesson.verbs().contains(&verb) => !step.beats.is_empty(),
@@ -370,7 +377,8 @@ fn parse_node_list(entry: &Entry<'_>, scope: &Scope) -> Result<Vec<Word>, Lesson
 
 fn parse_question(block: &Entry<'_>, has_beats: bool, scope: &Scope) -> Result<Question, LessonError> {
     block.expect_no_argument()?;
-    let (mut translations, mut options) = (Translations::default(), Vec::new());
+    let mut translations = Translations::default();
+    let mut options = Vec::new();
     let mut spotlight = Spotlight::default();
     for entry in &block.children {
         if translations.accept(entry)? || (has_beats && spotlight.accept(entry, scope)?) {
@@ -389,7 +397,8 @@ fn parse_question(block: &Entry<'_>, has_beats: bool, scope: &Scope) -> Result<Q
 
 fn parse_choice(block: &Entry<'_>) -> Result<Choice, LessonError> {
     block.expect_no_argument()?;
-    let (mut translations, mut explanation) = (Translations::default(), None);
+    let mut translations = Translations::default();
+    let mut explanation = None;
     for entry in &block.children {
         if translations.accept(entry)? {
             continue;

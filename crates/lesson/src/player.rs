@@ -410,7 +410,8 @@ impl Player {
     /// Evaluates the goal, skipping steps before `checked_until`, which were already checked. Rechecking long
     /// runs is slow.
     pub(crate) fn evaluate_goal_from(&self, session: &Session, checked_until: u64) -> Option<GoalStatus> {
-        let (goal, checkpoint) = (self.goal()?, self.checkpoints.last()?);
+        let goal = self.goal()?;
+        let checkpoint = self.checkpoints.last()?;
         let condition = self.goal_condition()?;
         let usage = self.goal_usage(session);
         // Stop at the cursor so that the status does not reveal the future.
@@ -454,8 +455,8 @@ impl Player {
         let mut usage: Vec<(String, u32, u32)> =
             goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
         for scheduled in actions {
-            let (verb, cost) =
-                (scheduled.action.verb(), goal.cost(&scheduled.action, session.run().config()));
+            let verb = scheduled.action.verb();
+            let cost = goal.cost(&scheduled.action, session.run().config());
             match usage.iter_mut().find(|(listed, ..)| *listed == verb) {
                 Some((_, count, _)) => *count += cost,
                 None if is_free_action(verb) => {}
@@ -541,7 +542,8 @@ impl Player {
 
     /// Plays the solution until the goal is reached, and returns the waypoints.
     fn play_solution(&self, goal: &Goal, session: &mut Session) -> Result<Vec<CursorPosition>, LessonError> {
-        let (mut bindings, mut waypoints) = (self.bindings().to_vec(), Vec::new());
+        let mut bindings = self.bindings().to_vec();
+        let mut waypoints = Vec::new();
         let start = session.step();
         for instruction in &goal.solution {
             instruction.execute(session, &mut bindings)?;

@@ -151,7 +151,8 @@ impl LessonProgress {
     /// Returns [`LessonError`] if the lesson cannot be parsed or played.
     pub fn resume(text: &str, step: usize, linked: &mut Session) -> Result<Self, LessonError> {
         let lesson = Lesson::parse(text)?;
-        let (index, linked_run) = (step.saturating_sub(1), linked.spec_without_cursor());
+        let index = step.saturating_sub(1);
+        let linked_run = linked.spec_without_cursor();
         let play_to_step = |lesson: &Lesson| {
             let (mut session, mut player) = Player::new(linked.lab(), lesson)?;
             let is_at_start = session.spec_without_cursor() == linked_run
@@ -217,7 +218,9 @@ impl LessonProgress {
     /// Returns [`LessonError`] if the run cannot be restored.
     pub fn replay_step(&mut self, session: &mut Session) -> Result<CursorTransition, LessonError> {
         self.player.restore(session)?;
-        (self.is_in_transition, self.beat, self.played_beats) = (true, 0, 0);
+        self.is_in_transition = true;
+        self.beat = 0;
+        self.played_beats = 0;
         self.is_diagram_revealed = false;
         if self.is_solution_shown {
             self.is_solution_shown = false;
@@ -259,7 +262,9 @@ impl LessonProgress {
     pub fn retry(&mut self, session: &mut Session) -> Result<(), LessonError> {
         self.player.restore(session)?;
         session.discard_future();
-        (self.is_solution_shown, self.goal_status, self.last_checked) = (false, None, CheckedStep::default());
+        self.is_solution_shown = false;
+        self.goal_status = None;
+        self.last_checked = CheckedStep::default();
         Ok(())
     }
 
@@ -293,7 +298,8 @@ impl LessonProgress {
 
     /// Records that the transition has reached the beat with this zero-based index, and has shown `told` sentences.
     pub const fn set_beat(&mut self, index: usize, told: usize) {
-        (self.beat, self.played_beats) = (index, told);
+        self.beat = index;
+        self.played_beats = told;
     }
 
     /// Returns the number of sentences that are shown. A beat's sentence appears only after its event has played, and so
@@ -460,7 +466,8 @@ impl LessonProgress {
             Some(choice) => then.choose(choice),
             None => then.reveal(),
         }
-        (self.predictions, self.open_tasks) = (then.predictions, then.open_tasks);
+        self.predictions = then.predictions;
+        self.open_tasks = then.open_tasks;
         self.choices.push((step, choice));
         self.reset_step();
         self.finish_transition();

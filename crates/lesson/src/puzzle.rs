@@ -297,7 +297,9 @@ impl Puzzle {
     /// # Errors
     /// Returns why one of them is not legal.
     pub fn play(&self, moves: &[Move]) -> Result<Session, Refusal> {
-        let (mut session, mut position, mut played) = (self.start(), self.game.bare_start(), Vec::new());
+        let mut session = self.start();
+        let mut position = self.game.bare_start();
+        let mut played = Vec::new();
         for actions in moves {
             self.game.permits(&position, actions)?;
             played.extend(self.game.try_play(&mut position, actions)?);
@@ -319,7 +321,8 @@ impl Puzzle {
     /// # Errors
     /// Fails if the run has another start, an illegal move, or other follow-ups.
     pub fn restore(&self, run: &RunSpec) -> Result<Session, Rejection> {
-        let (mut session, mut position) = (self.start(), self.game.bare_start());
+        let mut session = self.start();
+        let mut position = self.game.bare_start();
         let given = Session::at_start(session.lab(), run).map_err(Rejection::Run)?;
         let own_setup = spec_without_actions(&session);
         if own_setup != spec_without_actions(&given) || own_setup.lab != run.lab {
@@ -374,7 +377,8 @@ impl Puzzle {
     /// Returns a winning line from the cursor or, if a bounded search finds none, from the latest earlier position for
     /// which it does. The puzzle must be [verified](Self::verify).
     pub fn hint(&self, session: &Session) -> Hint {
-        let (mut position, mut positions) = (self.game.bare_start(), Vec::new());
+        let mut position = self.game.bare_start();
+        let mut positions = Vec::new();
         for made in self.made_moves(session) {
             self.game.play(&mut position, &made.actions);
             positions.push(position.clone());
@@ -382,7 +386,8 @@ impl Puzzle {
         if self.game.is_won(&position) {
             return Hint { kept_moves: positions.len(), moves: Vec::new() };
         }
-        let (solver, mut work) = (self.solver(), HINT_WORK);
+        let solver = self.solver();
+        let mut work = HINT_WORK;
         for start in positions.iter().rev() {
             match solver.solve(start, work) {
                 Ok(won) => {

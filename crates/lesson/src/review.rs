@@ -212,7 +212,8 @@ impl Still {
 
     /// Returns the nodes and data of a sentence that the picture lacks, and the words of its note if it lacks those.
     fn missing_names(&self, sentence: &MarkedText, lang: Lang) -> Vec<String> {
-        let (mut nodes, mut names) = (Vec::new(), Vec::new());
+        let mut nodes = Vec::new();
+        let mut names = Vec::new();
         for (role, label) in &sentence.0 {
             match role {
                 Role::Node(id) => nodes.push(*id),
@@ -264,7 +265,8 @@ fn undrawn(focus: &Focus, frames: &[Still]) -> Vec<String> {
 
 /// Returns the message types that a beat spells out and sends, but neither lights nor labels in any frame.
 fn unlabeled_types(beat: &PlayedBeat, frames: &[Still]) -> Vec<String> {
-    let (text, session) = (beat.text(Lang::En), &frames[0].session);
+    let text = beat.text(Lang::En);
+    let session = &frames[0].session;
     let names = session.lab().kinds.iter().map(|kind| kind.name);
     names
         .filter(|name| spells_type(&text, name) && !beat.focus.lights(name) && flies(name, beat, session))
@@ -299,7 +301,8 @@ fn sentence_count(text: &str) -> u64 {
 /// Returns whether a message of the type `name` is under way at a beat's start, or leaves before its end. The session
 /// must have simulated the beat.
 fn flies(name: &str, beat: &PlayedBeat, session: &Session) -> bool {
-    let (first, end) = (beat.start.step, beat.end);
+    let first = beat.start.step;
+    let end = beat.end;
     let start = session.run().state_after(first).world;
     let has_left = |message: &InFlightMessage| {
         message.body.name() == name && (message.sent_us < end.now_us || start.is_manual())

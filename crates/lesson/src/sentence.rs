@@ -73,8 +73,10 @@ impl MarkedText {
 
     /// Splits a text at `*emphasis*` and `[datum]`. Returns `None` if one of them is not closed.
     pub(super) fn parse(text: &str) -> Option<Self> {
-        let (mut spans, mut span) = (Vec::new(), String::new());
-        let (mut role, mut surrounding) = (Role::Plain, Role::Plain);
+        let mut spans = Vec::new();
+        let mut span = String::new();
+        let mut role = Role::Plain;
+        let mut surrounding = Role::Plain;
         let mut characters = text.chars();
         while let Some(character) = characters.next() {
             let next_role = match (character, role) {
@@ -94,7 +96,8 @@ impl MarkedText {
                 }
             };
             spans.push((role, std::mem::take(&mut span)));
-            (surrounding, role) = (role, next_role);
+            surrounding = role;
+            role = next_role;
         }
         spans.push((role, span));
         (role == Role::Plain).then_some(Self(spans))
@@ -107,7 +110,8 @@ impl MarkedText {
         role_of: &dyn Fn(&str) -> Option<Role>,
     ) -> Self {
         // The spaces around a name depend on its neighbours, so the text is divided only once it is complete.
-        let (mut text, mut starts) = (String::new(), Vec::new());
+        let mut text = String::new();
+        let mut starts = Vec::new();
         for (role, template) in &self.0 {
             starts.push((text.len(), *role));
             let mut rest = template.as_str();

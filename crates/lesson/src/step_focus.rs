@@ -32,7 +32,8 @@ pub(super) struct Named {
 impl Named {
     /// Resolves words that have been [checked](LessonStep::check_names). A name that is not bound yet is left out.
     pub(super) fn resolve(words: &[Word], session: &Session, bindings: &[(String, NodeId)]) -> Self {
-        let (mut named, parts) = (Self::default(), session.variant().parts());
+        let mut named = Self::default();
+        let parts = session.variant().parts();
         for (line, word) in words {
             if is_node(word) {
                 named.nodes.extend(resolve_node(word, bindings, *line).ok());
@@ -66,7 +67,10 @@ impl Spotlight {
             focus.ignored_nodes.retain(|node| !nodes.contains(node));
             focus.hidden_parts.retain(|part| !parts.contains(part));
             focus.ignored_types.retain(|name| !types.contains(name));
-            (focus.lit_nodes, focus.lit_parts, focus.lit_types, focus.note) = (nodes, parts, types, None);
+            focus.lit_nodes = nodes;
+            focus.lit_parts = parts;
+            focus.lit_types = types;
+            focus.note = None;
         }
         if let Some((anchor, text)) = &self.note {
             let Named { mut nodes, mut parts, .. } = Named::resolve(anchor, session, bindings);

@@ -165,7 +165,8 @@ pub(crate) fn next_loss(world: &World) -> Option<Action> {
 
 /// Returns the moves after `after_step` since the clock last stopped, including those after the cursor.
 pub fn made_moves(session: &Session, after_step: u64) -> Vec<MadeMove> {
-    let (run, actions) = (session.run(), session.run().actions());
+    let run = session.run();
+    let actions = session.run().actions();
     let stop = actions.iter().rposition(|it| it.action == Action::Manual);
     if stop.is_none() && !run.config().manual {
         return Vec::new();
@@ -174,7 +175,8 @@ pub fn made_moves(session: &Session, after_step: u64) -> Vec<MadeMove> {
     let mut moves = Vec::new();
     for (actions, instant) in split_moves(&actions[stop.unwrap_or(0)..]) {
         let at_us = instant[0].time.at_us;
-        let (first_step, last_step) = (run.steps_until(at_us.saturating_sub(1)) + 1, run.steps_until(at_us));
+        let first_step = run.steps_until(at_us.saturating_sub(1)) + 1;
+        let last_step = run.steps_until(at_us);
         if at_us > stopped_us && first_step > after_step {
             moves.push(MadeMove { actions, first_step, last_step });
         }
@@ -208,7 +210,8 @@ fn chosen_actions(instant: &[ScheduledAction]) -> Move {
 pub fn possible_moves(world: &World) -> Vec<Move> {
     let mut moves: Vec<Move> = scheduling_actions(world).into_iter().map(|action| vec![action]).collect();
     for node in world.nodes() {
-        let (crash, restart) = (Action::crash(node.id), Action::Restart(node.id));
+        let crash = Action::crash(node.id);
+        let restart = Action::Restart(node.id);
         match node.status {
             Status::Up if world.config().may_fail(node.id) => {
                 moves.extend([vec![crash.clone()], vec![crash, restart]]);

@@ -26,7 +26,8 @@ fn is_used(lab: &Lab, variant: &dyn Variant, name: &str) -> bool {
 
 /// Checks a name that the lab is known to have. The web build lacks the facts, and accepts any.
 pub(crate) fn check(session: &Session, name: &str) -> Result<(), LessonErrorKind> {
-    let (lab, variant) = (session.lab(), session.variant());
+    let lab = session.lab();
+    let variant = session.variant();
     if cfg!(target_family = "wasm") || is_used(lab, variant, name) {
         return Ok(());
     }

@@ -106,7 +106,8 @@ impl Exercise {
             options = vec![strings::OPTION_ANY_BUTTON.get(lang).to_owned()];
         }
         for action in self.diagram_moves(session.world()) {
-            let (verb, option) = (action.verb(), describe_option(action.verb()).get(lang));
+            let verb = action.verb();
+            let option = describe_option(action.verb()).get(lang);
             if self.goal.allows(verb)
                 && self.buttons().all(|button| button.action.verb() != verb)
                 && self.permits(&action, session)

@@ -60,7 +60,8 @@ impl Attempt {
                 self.describe_latest_move(session, lang)
             }
             AttemptState::Paused => {
-                (summary, reason) = (String::new(), text(strings::ATTEMPT_PAUSED_HELP));
+                summary = String::new();
+                reason = text(strings::ATTEMPT_PAUSED_HELP);
                 text(strings::ATTEMPT_PAUSED)
             }
             AttemptState::Turn => text(strings::ATTEMPT_TURN),
@@ -104,7 +105,9 @@ impl Feedback {
     /// Describes the attempt at the session's cursor, where playback has stopped as planned. Only the effects
     /// since the last move, or since the learner let time pass after `waited_step`, are named.
     pub(super) fn new(exercise: &Exercise, plan: &Plan, waited_step: u64, session: &Session) -> Self {
-        let (moves, run, outcome) = (exercise.moves(session), session.run(), plan.outcome);
+        let moves = exercise.moves(session);
+        let run = session.run();
+        let outcome = plan.outcome;
         let has_summary = !matches!(outcome, Outcome::Ready | Outcome::Solved | Outcome::Invalid);
         let miss = match outcome {
             Outcome::Missed | Outcome::Expired => exercise.explain_miss(session, true),
@@ -259,7 +262,8 @@ fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> Stri
 fn describe_moves(exercise: &Exercise, moves: &[ScheduledAction], session: &Session, lang: Lang) -> String {
     let series: Vec<_> = moves.chunk_by(|one, next| one.action == next.action).collect();
     let skipped = series.len().saturating_sub(MAX_MOVES);
-    let (mut phrases, mut follows_button) = (Vec::new(), false);
+    let mut phrases = Vec::new();
+    let mut follows_button = false;
     for equal in &series[skipped..] {
         let title = button_title(exercise, &equal[0].action, session, lang);
         let phrase = match &title {
@@ -296,7 +300,8 @@ fn button_title(exercise: &Exercise, action: &Action, session: &Session, lang: L
 /// Roles are the words that the picture shows. The protocol's notes and replies are not used, because they contain
 /// identifiers and terms that a lesson need not have introduced.
 fn describe_changes(before: &World, session: &Session, lang: Lang) -> String {
-    let (variant, world) = (session.variant(), session.world());
+    let variant = session.variant();
+    let world = session.world();
     let mut changes: Vec<(String, Vec<String>)> = Vec::new();
     for node in world.nodes().filter(|node| node.status == Status::Up) {
         let role = variant.appearance(world, node, lang.into()).role;

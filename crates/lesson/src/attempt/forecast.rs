@@ -90,7 +90,8 @@ pub(super) struct Forecast {
 
 impl Forecast {
     pub(super) fn new(exercise: &Exercise, session: &Session, has_waited: bool) -> Box<Self> {
-        let (mut run, mut from) = (session.run().clone(), session.cursor_position());
+        let mut run = session.run().clone();
+        let mut from = session.cursor_position();
         run.rewind(from.step);
         let moves = exercise.moves(session);
         // A link may have moves after its cursor.

@@ -181,7 +181,8 @@ impl MoveSearch {
         max_steps: u64,
     ) -> Option<Reachability> {
         let cost = u64::from(session.variant().step_cost(session.settings()).max(1));
-        let (last_step, limit) = (self.steps + max_steps.div_ceil(cost), MAX_SEARCH_STEPS / cost);
+        let last_step = self.steps + max_steps.div_ceil(cost);
+        let limit = MAX_SEARCH_STEPS / cost;
         while self.steps < limit {
             if self.steps >= last_step {
                 return None;
@@ -241,7 +242,8 @@ impl MoveSearch {
     /// `None` if there are too many to list.
     fn push_next_moves(&mut self, trial: Trial, exercise: &Exercise, limit: u64) -> Option<()> {
         let Trial { mut start, run, position, events: mut moments, cues, .. } = trial;
-        let (made, world) = (exercise.moves_in(&run), &run.head().world);
+        let made = exercise.moves_in(&run);
+        let world = &run.head().world;
         if !exercise.has_budget(made, world) && exercise.repairs(world).is_empty() {
             return Some(());
         }

@@ -76,7 +76,8 @@ impl Actor for Session {
             let has_arrived = at_us <= self.now_us() || (is_near && self.advance(at_us, MAX_UNTIL_STEPS));
             return has_arrived.then_some(None);
         }
-        let (start, until_us) = (self.step(), self.now_us().saturating_add(MAX_UNTIL_US));
+        let start = self.step();
+        let until_us = self.now_us().saturating_add(MAX_UNTIL_US);
         if let Some(node) = predicate.holds(self, &self.run().state_after(start), None) {
             return Some(node);
         }
@@ -98,7 +99,8 @@ impl Actor for Session {
 
 /// Returns whether an action is scheduled after the cursor. Acting earlier would drop it.
 fn has_waiting_action(session: &Session) -> bool {
-    let (now_us, steps) = (session.now_us(), session.world().steps_at(session.now_us()));
+    let now_us = session.now_us();
+    let steps = session.world().steps_at(session.now_us());
     session
         .run()
         .actions()

@@ -62,7 +62,8 @@ impl PlayedBeat {
     pub(super) fn add_to_clip(&self, beats: &mut Vec<Self>) {
         let mut beat = self.clone();
         if self.has_result {
-            (beat.has_result, beat.is_text_first) = (false, false);
+            beat.has_result = false;
+            beat.is_text_first = false;
             let mut opening = beat.clone();
             opening.end = self.start;
             for (opening_text, result_text) in opening.texts.iter_mut().zip(&mut beat.texts) {
@@ -135,9 +136,11 @@ impl StepRun<'_> {
     }
 
     fn play_beat(&mut self, beat: &Beat) -> Result<PlayedBeat, LessonError> {
-        let (step, start, boot_steps) =
-            (self.step, self.session.cursor_position(), self.session.boot_steps());
-        let (instructions, mut waypoints) = (&step.instructions[beat.instructions.clone()], Vec::new());
+        let step = self.step;
+        let start = self.session.cursor_position();
+        let boot_steps = self.session.boot_steps();
+        let instructions = &step.instructions[beat.instructions.clone()];
+        let mut waypoints = Vec::new();
         // An action before booting would already have happened in the first frame.
         if step.has_beats && instructions.first().is_some_and(Instruction::is_move) {
             self.boot();
@@ -186,14 +189,17 @@ impl StepRun<'_> {
         let fill = |text: &LocalizedString| {
             LocalizedString::from_fn(&|lang| placeholders::fill(text.get(lang), &|key| self.value(key, lang)))
         };
-        (focus.hidden_nodes, focus.hidden_parts) = (self.hidden.nodes.clone(), self.hidden.parts.clone());
+        focus.hidden_nodes = self.hidden.nodes.clone();
+        focus.hidden_parts = self.hidden.parts.clone();
         spotlight.apply(&mut focus, self.session, &self.bindings, &fill);
-        (self.hidden.nodes, self.hidden.parts) = (focus.hidden_nodes.clone(), focus.hidden_parts.clone());
+        self.hidden.nodes = focus.hidden_nodes.clone();
+        self.hidden.parts = focus.hidden_parts.clone();
         Ok(focus)
     }
 
     fn sentence(&self, beat: &Beat, lang: Lang) -> MarkedText {
-        let (text, result) = (beat.text.get(lang), beat.result.get(lang));
+        let text = beat.text.get(lang);
+        let result = beat.result.get(lang);
         let value = |key: &str| self.value(key, lang);
         if self.step.has_beats
             && let Some(marked) = MarkedText::parse(text)

@@ -29,7 +29,8 @@ impl LessonClip {
             return Some(1..=count);
         }
         let (first, last) = text.split_once('-').unwrap_or((text, text));
-        let (first, last): (usize, usize) = (first.parse().ok()?, last.parse().ok()?);
+        let first: usize = first.parse().ok()?;
+        let last: usize = last.parse().ok()?;
         (1 <= first && first <= last && last <= count).then_some(first..=last)
     }
 
@@ -43,7 +44,8 @@ impl LessonClip {
         steps: &RangeInclusive<usize>,
     ) -> Result<Option<Self>, LessonError> {
         let (mut session, mut player) = Player::new(lab, lesson)?;
-        let (mut beats, mut step_numbers) = (Vec::new(), Vec::new());
+        let mut beats = Vec::new();
+        let mut step_numbers = Vec::new();
         for (step, number) in lesson.steps.iter().zip(1..=*steps.end()) {
             if step.run.is_some() && !beats.is_empty() {
                 if lesson.steps.iter().take(*steps.end()).skip(number - 1).all(|step| step.goal.is_some()) {

@@ -35,7 +35,8 @@ impl Puzzle {
     /// Makes a game's moves under the real rule, and plays on to the good ending. Returns `None` if no rule has changed.
     pub fn replay_with_real_rule(&self, game: &Session) -> Option<RealReplay> {
         let real = self.game.real.as_ref()?;
-        let (mut session, mut position) = (real.session.fork(), real.bare_start());
+        let mut session = real.session.fork();
+        let mut position = real.bare_start();
         let mut divergence = None;
         for (index, (model, made)) in self.position(game).line.iter().zip(self.made_moves(game)).enumerate() {
             let Some(played) = real.imitate(&mut position, model) else {
@@ -51,7 +52,8 @@ impl Puzzle {
             }
         }
         let result = self.good_ending.as_ref().and_then(|epilogue| epilogue.play(&mut session));
-        let (start_step, repeated_moves) = (real.session.step(), position.line.len());
+        let start_step = real.session.step();
+        let repeated_moves = position.line.len();
         Some(RealReplay { session, start_step, repeated_moves, divergence, result })
     }
 

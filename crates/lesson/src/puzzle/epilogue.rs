@@ -72,7 +72,8 @@ impl Epilogue {
         let found = schedules(session.world(), !self.requests.is_empty())
             .into_iter()
             .find_map(|it| self.follow(&start, it))?;
-        let (mut position, mut played) = (start.clone(), Vec::new());
+        let mut position = start.clone();
+        let mut played = Vec::new();
         for named in self.shorten(&start, found.line) {
             played.extend(self.game.play(&mut position, &named.actions));
         }

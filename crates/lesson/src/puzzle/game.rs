@@ -260,10 +260,12 @@ impl Game {
     /// uses no budget.
     pub(super) fn play(&self, position: &mut Position, actions: &[Action]) -> Vec<ScheduledAction> {
         let Position { state, line, left, is_unchanged, seen } = position;
-        let (left_before, seen_before) = (left.clone(), seen.clone());
+        let left_before = left.clone();
+        let seen_before = seen.clone();
         line.push(Arc::new(NamedMove::new(actions.to_vec(), &state.world)));
         self.spend(left, actions, &state.world);
-        let (at_us, sent_before) = (state.world.now_us() + MOVE_INTERVAL_US, state.world.messages_sent());
+        let at_us = state.world.now_us() + MOVE_INTERVAL_US;
+        let sent_before = state.world.messages_sent();
         let mut observe = |state: &SimState, moment: Moment<'_>| {
             for (conditions, seen) in self.goal.lines().zip(seen.iter_mut()) {
                 *seen = conditions.observe(*seen, &self.session, state, moment);
@@ -342,7 +344,9 @@ impl Game {
     /// Resumes the clock on a copy, and returns whether `afterwards` holds. A run that is too long to finish does not count.
     fn outlasts_clock(&self, position: &Position) -> bool {
         let Some(conditions) = &self.goal.afterwards else { return true };
-        let (mut state, mut step, mut seen) = (position.state.clone(), Step::default(), 0);
+        let mut state = position.state.clone();
+        let mut step = Step::default();
+        let mut seen = 0;
         let at_us = state.world.now_us() + MOVE_INTERVAL_US;
         state.apply(at_us, Action::Automatic, &mut |state, step| {
             seen = conditions.observe(seen, &self.session, state, Moment::Resumed(step));

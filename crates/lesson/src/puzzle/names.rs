@@ -110,10 +110,14 @@ impl Names {
     /// # Errors
     /// Returns the first line with an unknown field, or with a message type or note of another role.
     pub fn check(&self, puzzle: &Puzzle, text: &str) -> Result<(), LessonError> {
-        let (entries, goal, session) = (parse_entries(text)?, &puzzle.game.goal, &puzzle.game.session);
+        let entries = parse_entries(text)?;
+        let goal = &puzzle.game.goal;
+        let session = &puzzle.game.session;
         // The parsed goal has no line numbers, but lists each kind of line in the order of the file.
-        let (mut reach, mut misses) = (goal.reach.iter(), goal.misses.iter());
-        let (mut allowances, mut automatic) = (goal.allowances.iter(), goal.automatic.iter());
+        let mut reach = goal.reach.iter();
+        let mut misses = goal.misses.iter();
+        let mut allowances = goal.allowances.iter();
+        let mut automatic = goal.automatic.iter();
         let steps = entries.iter().filter(|it| it.keyword == "step").flat_map(|it| &it.children);
         for entry in steps.filter(|it| it.keyword == "goal").flat_map(|it| &it.children) {
             let (conditions, pattern) = match entry.keyword {

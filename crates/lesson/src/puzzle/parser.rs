@@ -252,7 +252,8 @@ fn play_step(step: Block<'_>, session: &mut Session, goal: &Goal) -> Result<(), 
         Some(line) => Err(LessonError::new(line, LessonErrorKind::EndlessAuto)),
         None => Ok(()),
     };
-    let (mut scope, mut bindings) = (Scope::of(session), Vec::new());
+    let mut scope = Scope::of(session);
+    let mut bindings = Vec::new();
     for entry in step.entries.iter().filter(|entry| entry.keyword != "goal" && !entry.keyword.ends_with(':'))
     {
         let is_manual = session.world().is_manual();
@@ -340,7 +341,9 @@ fn parse_result(
     // An `auto drop` line only keeps distracting messages off the board. The result may need those messages.
     let mut automatic = parse_goal(goal, session)?.automatic;
     automatic.retain(|(_, pattern)| pattern.prefix == "deliver");
-    let (mut translations, mut requests, mut shown_parts) = (Translations::default(), Vec::new(), Vec::new());
+    let mut translations = Translations::default();
+    let mut requests = Vec::new();
+    let mut shown_parts = Vec::new();
     for line in Block::new(entry.line, &entry.children, RESULT_KEYWORDS)?.entries {
         match line.keyword {
             "do" => requests.extend(read_actions(&line.text(), session).map_err(|kind| line.error(kind))?),

@@ -216,7 +216,8 @@ impl<'a> Solver<'a> {
     }
 
     fn vertex(&self, position: Position) -> Vertex {
-        let (world, mut edges) = (&position.state.world, Vec::new());
+        let world = &position.state.world;
+        let mut edges = Vec::new();
         // An `auto` line may deliver a message as soon as its receiver restarts, so only a drop can prevent that.
         let prevents_arrival = |action: &Action| {
             !self.game.goal.automatic.is_empty()
@@ -347,7 +348,8 @@ fn is_same_guide(one: &Guide, other: &Guide) -> bool {
 
 /// Renames the servers in a solution, and matches each of the moves `made` with at most one of its moves.
 fn guide(solution: &Line, renaming: &[NodeId], made: &Line) -> Guide {
-    let (mut guide, mut unmatched) = (Guide::new(), made.clone());
+    let mut guide = Guide::new();
+    let mut unmatched = made.clone();
     for model in solution {
         let mut model = NamedMove::clone(model);
         for node in model.nodes.iter_mut().filter(|node| !node.is_client()) {

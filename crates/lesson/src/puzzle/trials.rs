@@ -33,7 +33,8 @@ impl Puzzle {
     /// Searches on from a game that is not won, with twenty times the work of a hint. This takes seconds.
     pub fn prospect(&self, session: &Session) -> Prospect {
         let made = self.made_actions(session);
-        let (solver, start) = (self.solver(), self.position_after(self.game.bare_start(), &made));
+        let solver = self.solver();
+        let start = self.position_after(self.game.bare_start(), &made);
         let knows_all_moves = self.game.goal.allowances.iter().all(|allowance| {
             let verb = allowance.pattern.prefix.split('.').next().unwrap_or_default();
             LISTED_VERBS.contains(&verb)
@@ -61,7 +62,8 @@ impl Puzzle {
     /// Plays at random for three times the solution's length, and returns the moves if they win. No move is wasted on
     /// dropping a message that may as well wait.
     pub fn random_win(&self, seed: u64) -> Option<Vec<Move>> {
-        let (solver, mut position) = (self.solver(), self.game.bare_start());
+        let solver = self.solver();
+        let mut position = self.game.bare_start();
         for _ in 0..GAME_LENGTH_FACTOR * self.best.len() {
             self.play_at_random(&mut position, seed, &|actions| solver.is_useful(actions))?;
             if self.game.is_won(&position) {
