@@ -29,21 +29,29 @@ pub(crate) struct Options<'a> {
 pub(crate) fn detect(text: &str) -> Option<Program> {
     let lines = lines(text);
     let has = |is_own: fn(&[&str]) -> bool| lines.iter().any(|line| is_own(&line.words));
-    let found = [
-        (Program::Redis, has(redis::is_own)),
-        (Program::Cassandra, has(nodetool::is_own)),
-        (Program::Haproxy, has(haproxy::is_own)),
-        (Program::Nginx, has(nginx::is_own)),
-        (Program::Twemproxy, has(twemproxy::is_own)),
-    ];
-    found.into_iter().find_map(|(program, is_found)| is_found.then_some(program))
+    if has(redis::is_own) {
+        Some(Program::Redis)
+    } else if has(nodetool::is_own) {
+        Some(Program::Cassandra)
+    } else if has(haproxy::is_own) {
+        Some(Program::Haproxy)
+    } else if has(nginx::is_own) {
+        Some(Program::Nginx)
+    } else if has(twemproxy::is_own) {
+        Some(Program::Twemproxy)
+    } else {
+        None
+    }
 }
 
 /// Reads a list or a config as `client` would. The result has at least one server that is in service.
 pub(crate) fn read(client: &'static Client, text: &str, options: Options<'_>) -> Result<List, ListError> {
     let text = text.trim_start_matches('\u{feff}');
     let (found, mut list) = (detect(text), List::new(client));
-    if let Some(other) = found.filter(|_| found != client.program()).map(Program::client) {
+    if let Some(program) = found
+        && found != client.program()
+    {
+        let other = program.client();
         return Err(text!(strings::LIST_OTHER_CLIENT, client = other.title, id = other.id).into());
     }
     match client.program() {

@@ -79,14 +79,10 @@ impl Part {
                 let end = uri.match_indices('/').nth(*depth).map_or(uri.len(), |(at, _)| at);
                 uri.get(..end.min(*len))
             }
-            Self::Parameter { name, is_nginx } if is_uri => key
-                .get(path.len() + 1..)
-                .unwrap_or_default()
-                .split('&')
-                .filter_map(|pair| pair.split_once('='))
-                .find(|&(own, _)| own == name || *is_nginx && own.eq_ignore_ascii_case(name))
-                .map(|(_, value)| value)
-                .filter(|value| !(*is_nginx && value.is_empty())),
+            Self::Parameter { name, is_nginx } if is_uri => {
+                let query = key.get(path.len() + 1..).unwrap_or_default();
+                parameter(query, name, *is_nginx)
+            }
             Self::Tag(open, close) => {
                 let tag = key.split_once(*open).and_then(|(_, rest)| rest.split_once(*close));
                 tag.map(|(tag, _)| tag).filter(|tag| !tag.is_empty()).or(Some(key))
@@ -94,6 +90,13 @@ impl Part {
             _ => Some(key),
         })
     }
+}
+
+/// Returns the value of the first parameter with this name in a query string.
+fn parameter<'a>(query: &'a str, name: &str, is_nginx: bool) -> Option<&'a str> {
+    let mut pairs = query.split('&').filter_map(|pair| pair.split_once('='));
+    let (_, value) = pairs.find(|&(own, _)| own == name || is_nginx && own.eq_ignore_ascii_case(name))?;
+    if is_nginx && value.is_empty() { None } else { Some(value) }
 }
 
 /// Returns whether nginx would leave a path as it is.
@@ -123,7 +126,7 @@ fn can_be_variable(name: &str, value: &str) -> bool {
 
 /// Returns whether `key` can be the value of nginx's `expression`.
 fn can_be_value(key: &str, expression: &str) -> bool {
-    // Apart, the first could be empty and the second could hold a part of the path.
+    // Checked separately, `$is_args` could match nothing while `$args` matches the end of the path.
     let expression = expression.replace("$is_args$args", "$is_args_and_args");
     let mut pieces = expression.split('$');
     let prefix = pieces.next().unwrap_or_default();
@@ -134,7 +137,7 @@ fn can_be_value(key: &str, expression: &str) -> bool {
     let Some(rest) = key.strip_prefix(prefix).filter(|rest| rest.len() <= MAX_VALUE_BYTES) else {
         return false;
     };
-    // The places in `rest` up to which the variables so far, each with the text after it, can reach.
+    // Each offset in `rest` at which the expression read so far can end. A variable may match several lengths.
     let mut reached = vec![0];
     for (name, literal) in variables {
         let can_end_at = |end: usize| {

@@ -39,7 +39,7 @@ pub(crate) struct List {
     pub(crate) servers: Vec<Server>,
     /// The rule that replaces the client's own hash of the whole key, if any.
     pub(super) key: Option<KeyRule>,
-    /// Whether that gives only 15 bits.
+    /// Whether that rule's hash has only 15 bits.
     pub(super) has_short_hash: bool,
     /// The weight of a server that is added without one.
     pub(crate) default_weight: u32,
@@ -69,7 +69,9 @@ impl List {
             text!(strings::LIST_STRAY_MARK, mark, name = excerpt(&server.name))
         } else if servers.iter().any(|known| known.identity == server.identity) {
             text!(strings::LIST_DUPLICATE, name = excerpt(&server.name))
-        } else if let Some(id) = server.id.filter(|_| servers.iter().any(|known| known.id == server.id)) {
+        } else if let Some(id) = server.id
+            && servers.iter().any(|known| known.id == server.id)
+        {
             text!(strings::LIST_DUPLICATE, name = format!("id {id}"))
         } else if client.weights == Weights::Absolute && total_weight > MAX_TOTAL_WEIGHT {
             text!(strings::LIST_TOO_HEAVY, max = MAX_TOTAL_WEIGHT)
@@ -175,19 +177,20 @@ pub(super) fn lines(text: &str) -> Vec<Line<'_>> {
     lines.filter(|line| !line.words.is_empty()).collect()
 }
 
-/// Returns whether `word` is one of `words`, which are separated by spaces.
-pub(super) fn is_among(word: &str, words: &str) -> bool {
-    words.split(' ').any(|it| it == word)
-}
-
 /// Returns the pool with the chosen name, or else the only one.
 pub(super) fn select_pool<T>(mut pools: Vec<(&str, T)>, name: Option<&str>) -> Result<T, ListError> {
     let names = Vec::from_iter(pools.iter().map(|(name, _)| *name));
-    if let Some(index) = names.iter().position(|&known| name.map_or(names.len() == 1, |name| name == known)) {
+    let chosen = match name {
+        Some(name) => names.iter().position(|&known| known == name),
+        None if names.len() == 1 => Some(0),
+        None => None,
+    };
+    if let Some(index) = chosen {
         if names[index + 1..].contains(&names[index]) {
             return Err(text!(strings::LIST_DUPLICATE, name = excerpt(names[index])).into());
         }
-        return Ok(pools.swap_remove(index).1);
+        let (_, pool) = pools.swap_remove(index);
+        return Ok(pool);
     }
     let reason = match (name, &names[..]) {
         (_, []) => text!(strings::LIST_EMPTY),
@@ -210,7 +213,8 @@ pub(crate) fn entries(text: &str) -> impl Iterator<Item = (usize, &str)> {
 
 /// Adds the servers of a plain list.
 pub(super) fn parse_list(list: &mut List, text: &str) -> Result<(), ListError> {
-    let cuts_name = |line: &str| line.split_once('#').is_some_and(|it| it.0.ends_with(char::is_alphanumeric));
+    let cuts_name =
+        |line: &str| line.split_once('#').is_some_and(|(before, _)| before.ends_with(char::is_alphanumeric));
     if let Some(index) = text.lines().position(cuts_name) {
         return Err(ListError::at(index + 1, text!(strings::LIST_AMBIGUOUS_COMMENT)));
     }
@@ -223,15 +227,25 @@ pub(super) fn parse_list(list: &mut List, text: &str) -> Result<(), ListError> {
 impl Server {
     /// Creates a running server of weight 1.
     pub(crate) fn named(name: &str) -> Self {
-        let (name, identity) = (name.to_owned(), name.to_owned());
-        Self { name, identity, weight: 1, is_down: false, id: None, positions: Vec::new() }
+        Self {
+            name: name.to_owned(),
+            identity: name.to_owned(),
+            weight: 1,
+            is_down: false,
+            id: None,
+            positions: Vec::new(),
+        }
     }
 
     /// Parses twemproxy's `HOST:PORT:WEIGHT [NAME]`. The name is hashed in place of the address.
     pub(super) fn parse_twemproxy(entry: &str) -> Option<Self> {
         let mut words = entry.trim().trim_matches(['"', '\'']).split_whitespace();
-        let ((address, weight), name) = (words.next()?.rsplit_once(':')?, words.next());
-        let weight = weight.parse().ok().filter(|&weight| weight > 0 && words.next().is_none())?;
+        let (address, weight) = words.next()?.rsplit_once(':')?;
+        let name = words.next();
+        let weight = weight.parse::<u32>().ok()?;
+        if weight == 0 || words.next().is_some() {
+            return None;
+        }
         let identity = match (name, split_port(address)) {
             (Some(name), _) if address.contains([':', '/']) => name,
             (None, Some((host, Some(MEMCACHED_PORT)))) => host,
@@ -272,22 +286,28 @@ impl Server {
         if weight > MAX_HAPROXY_WEIGHT && client.program() == Some(Program::Haproxy) {
             return Err(text!(strings::LIST_BAD_NUMBER, what = "weight", min = 1, max = MAX_HAPROXY_WEIGHT));
         }
-        let identity = match (client.names, split_port(name)) {
-            (Names::Verbatim | Names::Partition, _) => name.to_owned(),
-            (_, None) if name.starts_with(['[', '/']) || name.contains("::") || name.starts_with("unix:") => {
-                return Err(text!(strings::LIST_UNMEASURED, name = excerpt(name), client = client.title));
-            }
-            (_, None) => return Err(malformed()),
-            (Names::WithPort, Some((host, None))) => {
-                return Err(text!(strings::LIST_NEEDS_PORT, client = client.title, host = excerpt(host)));
-            }
-            (Names::Short | Names::WithPort, Some((host, None | Some(MEMCACHED_PORT)))) => host.to_owned(),
-            (_, Some((host, port))) => format!("{host}:{}", port.unwrap_or(MEMCACHED_PORT)),
-        };
+        let identity = identity(client, name, entry)?;
         Ok(Self { identity, weight, ..Self::named(name) })
     }
 }
 
+/// Returns the text by which `client` identifies and hashes a server. `entry` is quoted if the name is malformed.
+fn identity(client: &Client, name: &str, entry: &str) -> Result<String, Text> {
+    match (client.names, split_port(name)) {
+        (Names::Verbatim | Names::Partition, _) => Ok(name.to_owned()),
+        (_, None) if name.starts_with(['[', '/']) || name.contains("::") || name.starts_with("unix:") => {
+            Err(text!(strings::LIST_UNMEASURED, name = excerpt(name), client = client.title))
+        }
+        (_, None) => Err(text!(strings::LIST_MALFORMED, entry = excerpt(entry))),
+        (Names::WithPort, Some((host, None))) => {
+            Err(text!(strings::LIST_NEEDS_PORT, client = client.title, host = excerpt(host)))
+        }
+        (Names::Short | Names::WithPort, Some((host, None | Some(MEMCACHED_PORT)))) => Ok(host.to_owned()),
+        (_, Some((host, port))) => Ok(format!("{host}:{}", port.unwrap_or(MEMCACHED_PORT))),
+    }
+}
+
+/// Splits `NAME`, `NAME WEIGHT` or `NAME weight=WEIGHT`. The default weight is 1.
 fn split_weight(entry: &str) -> Option<(&str, &str)> {
     let mut words = entry.split_whitespace().map(|word| word.trim_matches(['"', '\'']));
     let (name, weight) = (words.next()?, words.next().map_or("1", |word| word.trim_start_matches("weight=")));

@@ -47,10 +47,12 @@ impl Pool {
                 Placement::new(PlacementScheme::new(Algorithm::ModN), names)
             }
         };
-        let bucket_ends = Vec::from_iter(servers.iter().scan(0, |total, server| {
-            *total += u64::from(server.weight);
-            Some(*total)
-        }));
+        let mut bucket_ends = Vec::new();
+        let mut total_weight = 0;
+        for server in servers {
+            total_weight += u64::from(server.weight);
+            bucket_ends.push(total_weight);
+        }
         Self { list, placement, bucket_ends }
     }
 
@@ -173,6 +175,9 @@ impl Pool {
     /// Returns the index of the server that round robin chooses, if only one is in service.
     fn only_server(&self) -> Option<usize> {
         let mut running = (0..self.list.servers.len()).filter(|&index| !self.list.servers[index].is_down);
-        running.next().filter(|_| running.next().is_none())
+        match (running.next(), running.next()) {
+            (Some(only), None) => Some(only),
+            _ => None,
+        }
     }
 }

@@ -14,21 +14,25 @@ const THRESHOLD_PERCENT: i64 = 2;
 pub(crate) fn rebalance(current: &Placement, later: Placement) -> Placement {
     let joining = later.nodes().iter().filter(|name| !current.nodes().contains(name));
     let new_index =
-        |name: &String| (0u32..).zip(later.nodes()).find(|(_, other)| *other == name).map(|it| it.0);
+        |name: &String| (0u32..).zip(later.nodes()).find(|(_, other)| *other == name).map(|(index, _)| index);
     let new_indices: Vec<Option<u32>> = current.nodes().iter().chain(joining).map(new_index).collect();
     let mut owners: Vec<usize> =
         (0..SLOTS).filter_map(|slot| current.owner(slot)).map(|node| node as usize).collect();
     let mut held = vec![0; new_indices.len()];
-    owners.iter().for_each(|&node| held[node] += 1);
+    for &node in &owners {
+        held[node] += 1;
+    }
     let share = SLOTS as i64 / later.nodes().len().max(1) as i64;
-    let shares = new_indices.iter().map(|index| index.map_or(0, |_| share));
+    let shares = new_indices.iter().map(|index| if index.is_some() { share } else { 0 });
     let mut surplus: Vec<i64> = held.iter().zip(shares).map(|(held, share)| held - share).collect();
     if held.iter().zip(&surplus).any(|(held, surplus)| 100 * surplus.abs() > THRESHOLD_PERCENT * held) {
         // The slots left over by rounding go in turn to the remaining nodes that give up none.
         let takers: Vec<usize> =
             (0..surplus.len()).filter(|&node| surplus[node] <= 0 && new_indices[node].is_some()).collect();
         let leftover: i64 = surplus.iter().sum();
-        takers.iter().cycle().take(leftover as usize).for_each(|&node| surplus[node] -= 1);
+        for &node in takers.iter().cycle().take(leftover as usize) {
+            surplus[node] -= 1;
+        }
         move_slots(&mut owners, &surplus);
     }
     later.with_slot_owners(owners.into_iter().filter_map(|node| new_indices[node]))
@@ -42,6 +46,8 @@ fn move_slots(owners: &mut [usize], surplus: &[i64]) {
     let mut takers = nodes.iter().flat_map(|&node| std::iter::repeat_n(node, count(-surplus[node])));
     for &giver in nodes.iter().rev() {
         let given = owners.iter_mut().filter(|owner| **owner == giver).take(count(surplus[giver]));
-        given.zip(takers.by_ref()).for_each(|(owner, taker)| *owner = taker);
+        for (owner, taker) in given.zip(takers.by_ref()) {
+            *owner = taker;
+        }
     }
 }

@@ -4,72 +4,203 @@ use faultscope_practice::text;
 use faultscope_protocol::ring::placement::{avalanche, crc32};
 
 use crate::setup::clients::key::{KeyRule, Part};
-use crate::setup::clients::list::{Line, List, ListError, MAX_HAPROXY_WEIGHT, Server, is_among, select_pool};
+use crate::setup::clients::list::{Line, List, ListError, MAX_HAPROXY_WEIGHT, Server, select_pool};
 use crate::setup::strings;
 
-const SECTIONS: &str = "backend cache crt-store defaults fcgi-app frontend global http-errors listen log-forward \
-    mailers peers program resolvers ring userlist";
+const SECTIONS: &[&str] = &[
+    "backend",
+    "cache",
+    "crt-store",
+    "defaults",
+    "fcgi-app",
+    "frontend",
+    "global",
+    "http-errors",
+    "listen",
+    "log-forward",
+    "mailers",
+    "peers",
+    "program",
+    "resolvers",
+    "ring",
+    "userlist",
+];
 /// The directives that do not affect placement, unless they [rewrite](rewrites_key) a request.
-const HARMLESS: &str = "acl backlog bind capture compression default_backend description email-alert enabled errorfile \
-    errorfiles errorloc external-check fullconn http-after-response http-check http-error http-request http-response \
-    http-reuse http-send-name-header id log log-format log-tag maxconn monitor-uri no option redirect retries retry-on \
-    source stats stick-table tcp-check tcp-request tcp-response timeout unique-id-format unique-id-header";
+const HARMLESS: &[&str] = &[
+    "acl",
+    "backlog",
+    "bind",
+    "capture",
+    "compression",
+    "default_backend",
+    "description",
+    "email-alert",
+    "enabled",
+    "errorfile",
+    "errorfiles",
+    "errorloc",
+    "external-check",
+    "fullconn",
+    "http-after-response",
+    "http-check",
+    "http-error",
+    "http-request",
+    "http-response",
+    "http-reuse",
+    "http-send-name-header",
+    "id",
+    "log",
+    "log-format",
+    "log-tag",
+    "maxconn",
+    "monitor-uri",
+    "no",
+    "option",
+    "redirect",
+    "retries",
+    "retry-on",
+    "source",
+    "stats",
+    "stick-table",
+    "tcp-check",
+    "tcp-request",
+    "tcp-response",
+    "timeout",
+    "unique-id-format",
+    "unique-id-header",
+];
 /// The options of a server that do not affect placement, and take no value.
-const HARMLESS_FLAGS: &str =
-    "allow-0rtt check check-send-proxy check-ssl send-proxy send-proxy-v2 ssl ssl-reuse tfo";
-/// Those that take one.
-const HARMLESS_OPTIONS: &str = "addr alpn ca-file check-alpn check-sni ciphers ciphersuites cookie crl-file crt downinter \
-    error-limit fall fastinter init-addr inter max-reuse maxconn minconn observe on-error on-marked-down on-marked-up \
-    pool-low-conn pool-max-conn pool-purge-delay port proto resolve-prefer resolvers rise slowstart sni source \
-    ssl-max-ver ssl-min-ver verify verifyhost";
-const URI_REWRITES: &str =
-    "normalize-uri replace-path replace-pathq replace-uri set-path set-pathq set-query set-uri";
+const HARMLESS_FLAGS: &[&str] = &[
+    "allow-0rtt",
+    "check",
+    "check-send-proxy",
+    "check-ssl",
+    "send-proxy",
+    "send-proxy-v2",
+    "ssl",
+    "ssl-reuse",
+    "tfo",
+];
+/// The options of a server that do not affect placement, and take one value.
+const HARMLESS_OPTIONS: &[&str] = &[
+    "addr",
+    "alpn",
+    "ca-file",
+    "check-alpn",
+    "check-sni",
+    "ciphers",
+    "ciphersuites",
+    "cookie",
+    "crl-file",
+    "crt",
+    "downinter",
+    "error-limit",
+    "fall",
+    "fastinter",
+    "init-addr",
+    "inter",
+    "max-reuse",
+    "maxconn",
+    "minconn",
+    "observe",
+    "on-error",
+    "on-marked-down",
+    "on-marked-up",
+    "pool-low-conn",
+    "pool-max-conn",
+    "pool-purge-delay",
+    "port",
+    "proto",
+    "resolve-prefer",
+    "resolvers",
+    "rise",
+    "slowstart",
+    "sni",
+    "source",
+    "ssl-max-ver",
+    "ssl-min-ver",
+    "verify",
+    "verifyhost",
+];
+/// The actions of `http-request` that change the URI.
+const URI_REWRITES: &[&str] = &[
+    "normalize-uri",
+    "replace-path",
+    "replace-pathq",
+    "replace-uri",
+    "set-path",
+    "set-pathq",
+    "set-query",
+    "set-uri",
+];
 
 /// The name of a section, and its directives after those that it inherits.
 type Section<'a> = (&'a str, Vec<&'a Line<'a>>);
 
 pub(super) fn is_own(words: &[&str]) -> bool {
-    let is_address = |word: &str| !word.contains('=') && !is_among(word, "down backup drain resolve");
+    let is_address =
+        |word: &str| !word.contains('=') && !matches!(word, "down" | "backup" | "drain" | "resolve");
     matches!(words, ["server" | "server-template", _, address, ..] if is_address(address))
         && words.iter().all(|word| !word.contains(';'))
 }
 
-pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> Result<(), ListError> {
-    if let Some(conditional) = lines.iter().find(|line| line.words[0].starts_with('.')) {
-        return Err(conditional.unsupported(conditional.words[0]));
-    }
-    let (mut balance, mut hash_type, mut defaults) = (None, None, Vec::new());
-    let has = |keyword: &str| lines.iter().any(|line| line.words[0] == keyword);
-    if !has("server") && !has("server-template") {
-        return Err(text!(strings::LIST_EXPECTED, what = "server NAME ADDRESS").into());
-    }
-    // TCP is the default, but an excerpt's mode may be in the part that was left out.
-    let mut mode = (has("bind") || has("defaults")).then_some("tcp");
-    let backend = select_pool(backends(lines)?, pool)?;
-    for &line in &backend {
+/// The directives of a backend that decide how keys are hashed. Of each, the last one counts.
+#[derive(Default)]
+struct Balancing<'a> {
+    balance: Option<&'a Line<'a>>,
+    hash_type: Option<&'a Line<'a>>,
+    mode: Option<&'a str>,
+}
+
+/// Adds the servers of a backend to `list`, and returns how the backend chooses among them.
+fn read_backend<'a>(list: &mut List, backend: &[&'a Line<'a>]) -> Result<Balancing<'a>, ListError> {
+    let mut balancing = Balancing::default();
+    let mut defaults = Vec::new();
+    for &line in backend {
         if let Some(word) = quoted_word(line) {
             return Err(line.unsupported(word));
         }
         match line.words[..] {
-            ["balance", ..] => balance = Some(line),
-            ["hash-type", ..] => hash_type = Some(line),
-            ["mode", name] => mode = Some(name),
+            ["balance", ..] => balancing.balance = Some(line),
+            ["hash-type", ..] => balancing.hash_type = Some(line),
+            ["mode", name] => balancing.mode = Some(name),
             ["default-server", ref options @ ..] => defaults.push((line, options)),
             ["server", name, _, ref options @ ..] => {
-                list.push(line.number, read_server(name, &[&defaults[..], &[(line, options)]].concat())?)?;
+                let mut all_options = defaults.clone();
+                all_options.push((line, options));
+                list.push(line.number, read_server(name, &all_options)?)?;
             }
             ["server", ..] => {
                 return Err(line.error(text!(strings::LIST_EXPECTED, what = "server NAME ADDRESS")));
             }
             ["option", name @ ("transparent" | "http_proxy")] => return Err(line.unsupported(name)),
             ["hash-balance-factor", "0"] => {}
-            [name, ..] if is_among(name, HARMLESS) => {}
+            [name, ..] if HARMLESS.contains(&name) => {}
             _ => return Err(line.unsupported(line.words[0])),
         }
     }
     list.default_weight = read_server("", &defaults)?.weight;
+    Ok(balancing)
+}
+
+pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> Result<(), ListError> {
+    if let Some(conditional) = lines.iter().find(|line| line.words[0].starts_with('.')) {
+        return Err(conditional.unsupported(conditional.words[0]));
+    }
+    let has = |keyword: &str| lines.iter().any(|line| line.words[0] == keyword);
+    if !has("server") && !has("server-template") {
+        return Err(text!(strings::LIST_EXPECTED, what = "server NAME ADDRESS").into());
+    }
+    let backend = select_pool(backends(lines)?, pool)?;
+    let Balancing { balance, hash_type, mut mode } = read_backend(list, &backend)?;
+    // TCP is the default, but an excerpt's mode may be in the part that was left out.
+    if mode.is_none() && (has("bind") || has("defaults")) {
+        mode = Some("tcp");
+    }
     list.notes.push(text!(strings::LIST_HAPROXY_VERSION));
-    list.notes.extend((!has("defaults")).then(|| text!(strings::LIST_NO_DEFAULTS)));
+    if !has("defaults") {
+        list.notes.push(text!(strings::LIST_NO_DEFAULTS));
+    }
     let needs = |what: &str| Err(text!(strings::LIST_NEEDS, what).into());
     let rule = match (balance, hash_type) {
         (Some(balance), Some(hash_type)) => key_rule(balance, hash_type)?,
@@ -78,7 +209,11 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
             list.notes.push(text!(strings::LIST_ASSUMES, what = "hash-type consistent"));
             return Ok(());
         }
-        (Some(balance), None) => return key_part(balance).and(needs("hash-type consistent")),
+        (Some(balance), None) => {
+            // An unsupported method is reported first, since adding `hash-type` would not help.
+            key_part(balance)?;
+            return needs("hash-type consistent");
+        }
         (None, _) => return needs("balance uri|url_param|hdr|source|hash"),
     };
     match (mode, &rule.part) {
@@ -87,7 +222,7 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
         (Some(_), _) => return needs("mode http"),
     }
     let frontends =
-        sections(lines).filter(|section| is_among(section[0].words[0], "defaults frontend listen"));
+        sections(lines).filter(|section| matches!(section[0].words[0], "defaults" | "frontend" | "listen"));
     if let Some(line) = frontends.flatten().chain(backend).find(|line| rewrites_key(line, &rule)) {
         return Err(line.unsupported(&line.words.join(" ")));
     }
@@ -101,8 +236,8 @@ fn check_listeners(list: &mut List, lines: &[Line<'_>], rule: &KeyRule) -> Resul
     let binds: Vec<&Line<'_>> = lines.iter().filter(|line| line.words[0] == "bind").collect();
     if rule.part == Part::Address {
         let is_ipv6 = |address: &str| address.matches(':').count() > 1 || address.starts_with("ipv6@");
-        let addresses = |line: &Line<'_>| line.words.get(1).map_or("", |it| *it).split(',').any(is_ipv6);
-        if let Some(line) = binds.iter().find(|line| addresses(line) && !line.words.contains(&"v6only")) {
+        let binds_ipv6 = |line: &Line<'_>| line.words.get(1).map_or("", |it| *it).split(',').any(is_ipv6);
+        if let Some(line) = binds.iter().find(|line| binds_ipv6(line) && !line.words.contains(&"v6only")) {
             return Err(line.error(text!(strings::LIST_MAPPED_ADDRESS)));
         }
         if binds.is_empty() {
@@ -126,35 +261,30 @@ fn quoted_word<'a>(line: &Line<'a>) -> Option<&'a str> {
 }
 
 fn sections<'a>(lines: &'a [Line<'a>]) -> impl Iterator<Item = &'a [Line<'a>]> {
-    lines.chunk_by(|_, next| !is_among(next.words[0], SECTIONS))
+    lines.chunk_by(|_, next| !SECTIONS.contains(&next.words[0]))
 }
 
 /// Returns the sections that have servers. Lines before the first heading form one without a name.
 fn backends<'a>(lines: &'a [Line<'a>]) -> Result<Vec<Section<'a>>, ListError> {
     let (mut backends, mut defaults) = (Vec::new(), Vec::<Section<'a>>::new());
     for section in sections(lines) {
-        let (heading, kind) = (&section[0], section[0].words[0]);
-        let server = section.iter().find(|line| is_among(line.words[0], "server server-template"));
-        if let Some(line) = server.filter(|_| is_among(kind, "defaults frontend global")) {
+        let heading = &section[0];
+        let kind = heading.words[0];
+        let server = section.iter().find(|line| matches!(line.words[0], "server" | "server-template"));
+        if let Some(line) = server
+            && matches!(kind, "defaults" | "frontend" | "global")
+        {
             return Err(line.error(text!(strings::LIST_OUTSIDE, what = "server", section = "backend")));
         }
-        if !is_among(kind, SECTIONS) {
+        if !SECTIONS.contains(&kind) {
             if server.is_none() && section.len() < lines.len() {
                 return Err(
                     heading.error(text!(strings::LIST_EXPECTED, what = "global|defaults|frontend|backend"))
                 );
             }
             backends.push(("", section.iter().collect()));
-        } else if is_among(kind, "defaults backend listen") {
-            let parent = match heading.words[..] {
-                [.., "from", name] => {
-                    let missing =
-                        || heading.error(text!(strings::LIST_MISSING, what = format!("defaults {name}")));
-                    Some(defaults.iter().rfind(|it| it.0 == name).ok_or_else(missing)?)
-                }
-                _ => defaults.last().filter(|_| kind != "defaults"),
-            };
-            let mut directives = parent.map_or_else(Vec::new, |it| it.1.clone());
+        } else if matches!(kind, "defaults" | "backend" | "listen") {
+            let mut directives = inherited_directives(heading, &defaults)?;
             directives.extend(&section[1..]);
             let name = heading.words.get(1).copied().unwrap_or_default();
             if kind == "defaults" {
@@ -165,6 +295,22 @@ fn backends<'a>(lines: &'a [Line<'a>]) -> Result<Vec<Section<'a>>, ListError> {
         }
     }
     Ok(backends)
+}
+
+/// Returns the directives that a section inherits: from the `defaults` section that it names, or else the latest one.
+fn inherited_directives<'a>(
+    heading: &Line<'_>,
+    defaults: &[Section<'a>],
+) -> Result<Vec<&'a Line<'a>>, ListError> {
+    let parent = match heading.words[..] {
+        [.., "from", name] => {
+            let missing = || heading.error(text!(strings::LIST_MISSING, what = format!("defaults {name}")));
+            Some(defaults.iter().rfind(|(known, _)| *known == name).ok_or_else(missing)?)
+        }
+        ["defaults", ..] => None,
+        _ => defaults.last(),
+    };
+    Ok(parent.map_or_else(Vec::new, |(_, directives)| directives.clone()))
 }
 
 /// Reads a server from its lines of options, of which later ones override earlier ones.
@@ -183,8 +329,8 @@ fn read_server(name: &str, options: &[(&Line<'_>, &[&str])]) -> Result<Server, L
                 "init-addr" if words.clone().next() == Some("none") => {
                     return Err(line.unsupported("init-addr none"));
                 }
-                _ if is_among(option, HARMLESS_OPTIONS) => _ = words.next(),
-                _ if is_among(option, HARMLESS_FLAGS) || option.starts_with("no-") => {}
+                _ if HARMLESS_OPTIONS.contains(&option) => _ = words.next(),
+                _ if HARMLESS_FLAGS.contains(&option) || option.starts_with("no-") => {}
                 _ => return Err(line.unsupported(option)),
             }
         }
@@ -246,10 +392,9 @@ fn polynomial(bytes: &[u8], start: u32, factor: u32) -> u32 {
 /// Returns whether a directive can change what `rule` hashes.
 fn rewrites_key(line: &Line<'_>, rule: &KeyRule) -> bool {
     let is_hashed = |header: &str| {
-        rule.source
-            .split(['(', ')'])
-            .nth(1)
-            .is_some_and(|it| it.eq_ignore_ascii_case(header.trim_matches(['"', '\''])))
+        // The name in a rule such as `balance hdr(Host)`.
+        let hashed_header = rule.source.split(['(', ')']).nth(1);
+        hashed_header.is_some_and(|it| it.eq_ignore_ascii_case(header.trim_matches(['"', '\''])))
     };
     if let ["option", option @ ("forwardfor" | "originalto"), ref rest @ ..] = line.words[..] {
         let header = if option == "forwardfor" { "X-Forwarded-For" } else { "X-Original-To" };
@@ -258,8 +403,8 @@ fn rewrites_key(line: &Line<'_>, rule: &KeyRule) -> bool {
     let affects = |word: &&str| match rule.part {
         _ if word.starts_with("lua.") => true,
         Part::Address => *word == "set-src",
-        Part::Header => is_hashed(word) || is_hashed("Host") && is_among(word, "replace-uri set-uri"),
-        _ => is_among(word, URI_REWRITES),
+        Part::Header => is_hashed(word) || is_hashed("Host") && matches!(*word, "replace-uri" | "set-uri"),
+        _ => URI_REWRITES.contains(word),
     };
     match line.words[..] {
         ["http-request", "del-header", _, "-m", ..] | ["option", "http-restrict-req-hdr-names", "delete"] => {

@@ -4,60 +4,44 @@ use faultscope_practice::text;
 use faultscope_protocol::ring::placement::crc32;
 
 use crate::setup::clients::key::{KeyRule, Part};
-use crate::setup::clients::list::{Line, List, ListError, Server, is_among, select_pool};
+use crate::setup::clients::list::{Line, List, ListError, Server, select_pool};
 use crate::setup::strings;
 
 /// The directives of an `upstream` block that do not affect placement.
-const HARMLESS: &str =
-    "zone keepalive keepalive_requests keepalive_time keepalive_timeout resolver resolver_timeout";
+const HARMLESS: &[&str] = &[
+    "zone",
+    "keepalive",
+    "keepalive_requests",
+    "keepalive_time",
+    "keepalive_timeout",
+    "resolver",
+    "resolver_timeout",
+];
 /// The files that come with nginx, and change no request.
-const STOCK_FILES: &str = "fastcgi.conf fastcgi_params mime.types proxy_params scgi_params uwsgi_params";
+const STOCK_FILES: &[&str] =
+    &["fastcgi.conf", "fastcgi_params", "mime.types", "proxy_params", "scgi_params", "uwsgi_params"];
 
 pub(super) fn is_own(words: &[&str]) -> bool {
     match words {
         // In a plain list, a number is the weight of a server with that name.
         ["server" | "upstream", next, ..] => next.parse::<u32>().is_err(),
-        [first, _, ..] if first.starts_with("keepalive") => is_among(first, HARMLESS),
+        [first, _, ..] if first.starts_with("keepalive") => HARMLESS.contains(first),
         _ => words.contains(&"upstream") && words.contains(&"{"),
     }
 }
 
 pub(super) fn read(list: &mut List, text: &str, pool: Option<&str>) -> Result<(), ListError> {
     let directives = directives(text)?;
-    let (mut blocks, mut block_end, mut stray) = (Vec::new(), 0, None);
-    for (index, line) in directives.iter().enumerate() {
-        if let ["upstream", name, "{"] = line.words[..] {
-            let rest = &directives[index + 1..];
-            let end = rest.iter().position(|it| it.words.last() == Some(&"}"));
-            let end = end.ok_or_else(|| line.error(text!(strings::LIST_MISSING, what = "}")))?;
-            blocks.push((name, &rest[..end]));
-            block_end = index + 1 + end;
-        } else if index >= block_end && is_among(line.words[0], "server hash") && !line.words.contains(&"{") {
-            stray = stray.or(Some(line));
-        }
-    }
+    let mut blocks = upstream_blocks(&directives)?;
     let is_bare = blocks.is_empty();
-    if let Some(line) = stray.filter(|_| !is_bare) {
-        return Err(line.error(text!(strings::LIST_OUTSIDE, what = line.words[0], section = "upstream")));
+    if is_bare {
+        blocks.push(("", &directives[..]));
     }
-    blocks.extend(is_bare.then_some(("", &directives[..])));
-    let is_argument = |word: &&str| word.contains(|ch: char| ch.is_ascii_digit() || ".=".contains(ch));
+    let is_argument = |word: &&str| word.contains(|ch: char| ch.is_ascii_digit() || matches!(ch, '.' | '='));
     for line in select_pool(blocks, pool)? {
         match line.words[..] {
             ["hash", expression, "consistent"] => {
-                let part = key_part(expression).ok_or_else(|| line.unsupported(expression))?;
-                if let Some(rewrite) = directives.iter().find(|it| rewrites_key(it, &part)) {
-                    let include = unread_file(rewrite).map(|file| format!("include {file}"));
-                    return Err(rewrite.unsupported(include.as_deref().unwrap_or(rewrite.words[0])));
-                }
-                let is_dual_stack =
-                    |it: &&Line<'_>| it.words[0] == "listen" && it.words.contains(&"ipv6only=off");
-                if let Some(listen) = directives.iter().find(is_dual_stack)
-                    && expression.to_ascii_lowercase().contains("remote_addr")
-                {
-                    return Err(listen.error(text!(strings::LIST_MAPPED_ADDRESS)));
-                }
-                list.key = Some(KeyRule::over_bytes(part, expression, |bytes| crc32(bytes).into()));
+                list.key = Some(key_rule(line, expression, &directives)?);
             }
             ["hash" | "ip_hash" | "least_conn" | "least_time" | "random", ..] => {
                 return Err(line.other_method("hash KEY consistent"));
@@ -66,7 +50,7 @@ pub(super) fn read(list: &mut List, text: &str, pool: Option<&str>) -> Result<()
                 list.push(line.number, read_server(line, address, options)?)?;
             }
             // Any other word is the next directive, after a missing semicolon.
-            [name, _, ref rest @ ..] if is_among(name, HARMLESS) && rest.iter().all(is_argument) => {}
+            [name, _, ref rest @ ..] if HARMLESS.contains(&name) && rest.iter().all(is_argument) => {}
             _ => return Err(line.unsupported(&line.words.join(" "))),
         }
     }
@@ -82,17 +66,63 @@ pub(super) fn read(list: &mut List, text: &str, pool: Option<&str>) -> Result<()
     Ok(())
 }
 
+/// Returns the name and the directives of each `upstream` block. If there is one, no server may be outside.
+fn upstream_blocks<'a>(directives: &'a [Line<'a>]) -> Result<Vec<(&'a str, &'a [Line<'a>])>, ListError> {
+    let mut blocks = Vec::new();
+    let mut block_end = 0;
+    let mut first_stray = None;
+    for (index, line) in directives.iter().enumerate() {
+        let needs_block = matches!(line.words[0], "server" | "hash") && !line.words.contains(&"{");
+        if let ["upstream", name, "{"] = line.words[..] {
+            let rest = &directives[index + 1..];
+            let end = rest.iter().position(|it| it.words.last() == Some(&"}"));
+            let end = end.ok_or_else(|| line.error(text!(strings::LIST_MISSING, what = "}")))?;
+            blocks.push((name, &rest[..end]));
+            block_end = index + 1 + end;
+        } else if needs_block && index >= block_end && first_stray.is_none() {
+            first_stray = Some(line);
+        }
+    }
+    if let Some(line) = first_stray
+        && !blocks.is_empty()
+    {
+        return Err(line.error(text!(strings::LIST_OUTSIDE, what = line.words[0], section = "upstream")));
+    }
+    Ok(blocks)
+}
+
+/// Reads the `expression` of a `hash` directive. Refuses it if any of `directives` can change its value.
+fn key_rule(line: &Line<'_>, expression: &str, directives: &[Line<'_>]) -> Result<KeyRule, ListError> {
+    let part = key_part(expression).ok_or_else(|| line.unsupported(expression))?;
+    if let Some(rewrite) = directives.iter().find(|it| rewrites_key(it, &part)) {
+        return Err(match unread_file(rewrite) {
+            Some(file) => rewrite.unsupported(&format!("include {file}")),
+            None => rewrite.unsupported(rewrite.words[0]),
+        });
+    }
+    let is_dual_stack = |it: &&Line<'_>| it.words[0] == "listen" && it.words.contains(&"ipv6only=off");
+    if let Some(listen) = directives.iter().find(is_dual_stack)
+        && expression.to_ascii_lowercase().contains("remote_addr")
+    {
+        return Err(listen.error(text!(strings::LIST_MAPPED_ADDRESS)));
+    }
+    Ok(KeyRule::over_bytes(part, expression, |bytes| crc32(bytes).into()))
+}
+
 /// Returns the file that a directive includes, unless its content is known.
 fn unread_file<'a>(line: &Line<'a>) -> Option<&'a str> {
     let ["include", path, ..] = line.words[..] else { return None };
-    (!is_among(path.rsplit('/').next()?, STOCK_FILES)).then_some(path)
+    let file_name = path.rsplit('/').next()?;
+    if STOCK_FILES.contains(&file_name) { None } else { Some(path) }
 }
 
 /// Returns whether a directive can change `part` of a request before it is hashed.
 fn rewrites_key(line: &Line<'_>, part: &Part) -> bool {
-    let directives = match part {
-        Part::NormalizedPath | Part::Parameter { .. } => "error_page index random_index rewrite try_files",
-        Part::Address => "set_real_ip_from",
+    let rewriting: &[&str] = match part {
+        Part::NormalizedPath | Part::Parameter { .. } => {
+            &["error_page", "index", "random_index", "rewrite", "try_files"]
+        }
+        Part::Address => &["set_real_ip_from"],
         // `$request_uri` is read-only, and any other key is the expression's final value.
         _ => return false,
     };
@@ -102,8 +132,8 @@ fn rewrites_key(line: &Line<'_>, part: &Part) -> bool {
                 && (variable.eq_ignore_ascii_case("$args") || key_part(variable).as_ref() == Some(part))
         }
         _ => {
-            let is_script = line.words[0].split('_').any(|word| is_among(word, "js lua perl"));
-            is_script || is_among(line.words[0], directives) || unread_file(line).is_some()
+            let is_script = line.words[0].split('_').any(|word| matches!(word, "js" | "lua" | "perl"));
+            is_script || rewriting.contains(&line.words[0]) || unread_file(line).is_some()
         }
     }
 }
@@ -120,7 +150,7 @@ fn read_server(line: &Line<'_>, address: &str, options: &[&str]) -> Result<Serve
         match option.split_once('=') {
             Some(("weight", value)) => server.weight = line.number_within("weight", value, 1, 100_000)?,
             Some(("max_fails" | "fail_timeout", _) | ("max_conns", "0")) => {}
-            None if is_among(option, "weight max_fails fail_timeout") => {
+            None if matches!(option, "weight" | "max_fails" | "fail_timeout") => {
                 return Err(line.error(text!(strings::LIST_NO_SPACES, option)));
             }
             None if option == "down" => server.is_down = true,
@@ -160,7 +190,7 @@ fn directives(text: &str) -> Result<Vec<Line<'_>>, ListError> {
         match first {
             '}' if !line.words.is_empty() => return Err(line.error(text!(strings::LIST_MISSING, what = ";"))),
             '"' | '\'' => line.words.push(&token[1..len - 1]),
-            _ if first.is_whitespace() || "#;".contains(first) => {}
+            _ if first.is_whitespace() || matches!(first, '#' | ';') => {}
             _ => line.words.push(token),
         }
         rest = &rest[len..];
@@ -174,10 +204,10 @@ fn directives(text: &str) -> Result<Vec<Line<'_>>, ListError> {
 
 /// Returns the length in bytes of the token at the start of `text`, or `None` if its quote is not closed.
 fn token_len(text: &str, first: char) -> Option<usize> {
-    if first.is_whitespace() || ";{}".contains(first) {
+    if first.is_whitespace() || matches!(first, ';' | '{' | '}') {
         return Some(first.len_utf8());
     }
-    let (is_quoted, mut previous) = ("\"'".contains(first), first);
+    let (is_quoted, mut previous) = (matches!(first, '"' | '\''), first);
     for (at, ch) in text.char_indices().skip(1) {
         let is_end = match first {
             '#' => ch == '\n',
@@ -186,9 +216,11 @@ fn token_len(text: &str, first: char) -> Option<usize> {
             _ => ch.is_whitespace() || ch == ';' || ch == '{' && previous != '$',
         };
         if is_end {
-            return Some(at + usize::from(is_quoted));
+            // A closing quote belongs to the token, whereas a separator does not.
+            return Some(if is_quoted { at + 1 } else { at });
         }
+        // An escaped backslash does not escape the character after it.
         previous = if previous == '\\' { ' ' } else { ch };
     }
-    (!is_quoted).then_some(text.len())
+    if is_quoted { None } else { Some(text.len()) }
 }

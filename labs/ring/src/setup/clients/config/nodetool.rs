@@ -18,13 +18,16 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
             || line.is_prompt("ring") && !is_own(&line.words) && !line.words.contains(&"Normal")
     };
     let lines = Vec::from_iter(lines.iter().filter(|line| !is_remark(line)));
-    let datacenters =
-        lines.chunk_by(|_, next| next.words[0] != "Datacenter:").map(|rows| match rows[0].words[..] {
+    let datacenters: Vec<_> = lines
+        .chunk_by(|_, next| next.words[0] != "Datacenter:")
+        .map(|rows| match rows[0].words[..] {
             ["Datacenter:", name] => (name, &rows[1..]),
             _ => ("", rows),
-        });
-    let datacenters = Vec::from_iter(datacenters);
-    list.notes.extend((datacenters.len() > 1).then(|| text!(strings::LIST_SEVERAL_DATACENTERS)));
+        })
+        .collect();
+    if datacenters.len() > 1 {
+        list.notes.push(text!(strings::LIST_SEVERAL_DATACENTERS));
+    }
     // The table begins by repeating its last token.
     let (mut announced, mut previous) = (None, None);
     for line in select_pool(datacenters, pool)? {
@@ -34,12 +37,16 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
             }
             [name, _, status @ ("Up" | "Down"), "Normal", .., token] => {
                 let invalid = || line.error(text!(strings::LIST_BAD_TOKEN, token = excerpt(token)));
-                previous = Some(position(token).filter(|&at| Some(at) > previous).ok_or_else(invalid)?);
+                // Tokens are listed in ascending order.
+                let at = position(token).filter(|&at| Some(at) > previous).ok_or_else(invalid)?;
+                previous = Some(at);
                 match list.servers.iter_mut().find(|server| server.name == name) {
-                    Some(server) => server.positions.extend(previous),
+                    Some(server) => server.positions.push(at),
                     None => {
-                        let (is_down, positions) = (status == "Down", Vec::from_iter(previous));
-                        list.push(line.number, Server { is_down, positions, ..Server::named(name) })?;
+                        list.push(
+                            line.number,
+                            Server { is_down: status == "Down", positions: vec![at], ..Server::named(name) },
+                        )?;
                     }
                 }
             }
@@ -47,7 +54,9 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
             _ => return Err(line.error(text!(strings::LIST_NOT_OUTPUT, command = "nodetool ring"))),
         }
     }
-    if let Some((token, _)) = announced.filter(|&(_, at)| Some(at) != previous) {
+    if let Some((token, at)) = announced
+        && Some(at) != previous
+    {
         return Err(text!(strings::LIST_RING_CUT_SHORT, token).into());
     }
     let hash =

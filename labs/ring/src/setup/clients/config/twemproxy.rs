@@ -7,25 +7,44 @@ use yaml_rust2::parser::{Event, Parser};
 
 use super::Options;
 use crate::setup::clients::key::{KeyRule, Part};
-use crate::setup::clients::list::{Line, List, ListError, Server, is_among, lines, parse_list, select_pool};
+use crate::setup::clients::list::{Line, List, ListError, Server, lines, parse_list, select_pool};
 use crate::setup::clients::rules::{KeyHash, crc, jenkins, md5};
 use crate::setup::strings;
 
 /// The settings that do not affect placement while every server answers.
-const HARMLESS: &str = "auto_eject_hosts backlog client_connections listen preconnect redis redis_auth redis_db \
-    server_connections server_failure_limit server_retry_timeout tcpkeepalive timeout";
+const HARMLESS: &[&str] = &[
+    "auto_eject_hosts",
+    "backlog",
+    "client_connections",
+    "listen",
+    "preconnect",
+    "redis",
+    "redis_auth",
+    "redis_db",
+    "server_connections",
+    "server_failure_limit",
+    "server_retry_timeout",
+    "tcpkeepalive",
+    "timeout",
+];
 
-/// The offset basis and prime of 32-bit FNV.
-const FNV_32: (u32, u32) = (0x811c_9dc5, 0x0100_0193);
-/// Those of 64-bit FNV, truncated to the 32 bits that twemproxy keeps.
-const FNV_64: (u32, u32) = (0x8422_2325, 0x1b3);
+/// The constants of an FNV hash.
+#[derive(Clone, Copy)]
+struct Fnv {
+    offset_basis: u32,
+    prime: u32,
+}
+
+const FNV_32: Fnv = Fnv { offset_basis: 0x811c_9dc5, prime: 0x0100_0193 };
+/// 64-bit FNV, truncated to the 32 bits that twemproxy keeps.
+const FNV_64: Fnv = Fnv { offset_basis: 0x8422_2325, prime: 0x1b3 };
 
 /// The supported hashes by their config names, default first.
 const HASHES: [(&str, KeyHash); 9] = [
     ("fnv1a_64", fnv1a_64),
-    ("fnv1_64", |key| fnv(key, FNV_64, false)),
-    ("fnv1a_32", |key| fnv(key, FNV_32, true)),
-    ("fnv1_32", |key| fnv(key, FNV_32, false)),
+    ("fnv1_64", |key| fnv1(key, FNV_64)),
+    ("fnv1a_32", |key| fnv1a(key, FNV_32)),
+    ("fnv1_32", |key| fnv1(key, FNV_32)),
     ("md5", md5),
     ("crc32", crc32_short),
     ("crc32a", crc),
@@ -33,12 +52,17 @@ const HASHES: [(&str, KeyHash); 9] = [
     ("murmur", |key| murmur2::murmur2(key.as_bytes(), 0xdead_beef_u32.wrapping_mul(key.len() as u32))),
 ];
 
-/// Computes the variants of FNV that the `fnv` crate lacks, over sign-extended bytes. `xor_first` selects FNV-1a.
-fn fnv(key: &str, (start, prime): (u32, u32), xor_first: bool) -> u32 {
-    key.bytes().fold(start, |hash, byte| {
-        let ch = i32::from(byte.cast_signed()).cast_unsigned();
-        if xor_first { (hash ^ ch).wrapping_mul(prime) } else { hash.wrapping_mul(prime) ^ ch }
-    })
+/// Returns the bytes of a key as twemproxy hashes them. The `fnv` crate does not extend their sign.
+fn sign_extended_bytes(key: &str) -> impl Iterator<Item = u32> {
+    key.bytes().map(|byte| i32::from(byte.cast_signed()).cast_unsigned())
+}
+
+fn fnv1(key: &str, Fnv { offset_basis, prime }: Fnv) -> u32 {
+    sign_extended_bytes(key).fold(offset_basis, |hash, byte| hash.wrapping_mul(prime) ^ byte)
+}
+
+fn fnv1a(key: &str, Fnv { offset_basis, prime }: Fnv) -> u32 {
+    sign_extended_bytes(key).fold(offset_basis, |hash, byte| (hash ^ byte).wrapping_mul(prime))
 }
 
 pub(super) fn is_own(words: &[&str]) -> bool {
@@ -49,6 +73,7 @@ pub(super) fn is_own(words: &[&str]) -> bool {
 pub(super) fn read(list: &mut List, text: &str, options: Options<'_>) -> Result<(), ListError> {
     let chosen_hash = options.hash.or(list.client.id.strip_prefix("twemproxy-"));
     if !lines(text).iter().any(|line| line.words.contains(&"servers:")) {
+        // Server lines alone form one pool without a name, so choosing a pool is an error.
         select_pool(vec![("", ())], options.pool)?;
         set_hash(list, chosen_hash, options.tag)?;
         if options.tag.is_none() {
@@ -59,12 +84,12 @@ pub(super) fn read(list: &mut List, text: &str, options: Options<'_>) -> Result<
     let values = values(text)?;
     let mut settings = Vec::new();
     for (number, path) in &values {
-        // A pool may have been copied without its name.
-        let unnamed = (path.len() < 3).then_some("");
-        settings.push(Line {
-            number: *number,
-            words: unnamed.into_iter().chain(path.iter().map(String::as_str)).collect(),
-        });
+        let mut words: Vec<&str> = path.iter().map(String::as_str).collect();
+        // A full path is a pool, a setting and a value, but a pool may have been copied without its name.
+        if words.len() < 3 {
+            words.insert(0, "");
+        }
+        settings.push(Line { number: *number, words });
     }
     let pools =
         settings.chunk_by(|one, next| one.words[0] == next.words[0]).map(|pool| (pool[0].words[0], pool));
@@ -79,7 +104,7 @@ pub(super) fn read(list: &mut List, text: &str, options: Options<'_>) -> Result<
             ["hash", name] => hash = Some(name),
             ["hash_tag", characters] => tag = Some(characters),
             ["distribution", "ketama"] => {}
-            [name, _] if is_among(name, HARMLESS) => {}
+            [name, _] if HARMLESS.contains(&name) => {}
             _ => return Err(line.unsupported(&line.words[1..].join(": "))),
         }
     }
@@ -90,7 +115,8 @@ pub(super) fn read(list: &mut List, text: &str, options: Options<'_>) -> Result<
 }
 
 fn set_hash(list: &mut List, name: Option<&str>, tag: Option<&str>) -> Result<(), Text> {
-    let (name, known) = (name.unwrap_or(HASHES[0].0), HASHES.map(|(name, _)| name));
+    let known = HASHES.map(|(name, _)| name);
+    let name = name.unwrap_or(known[0]);
     let unknown =
         || Text::from_fn(&|lang| unknown_name_message(strings::LIST_UNKNOWN_HASH, name, &known, lang));
     let (_, hash) = HASHES.into_iter().find(|(known, _)| *known == name).ok_or_else(unknown)?;
@@ -101,23 +127,35 @@ fn set_hash(list: &mut List, name: Option<&str>, tag: Option<&str>) -> Result<()
     };
     list.key = Some(KeyRule::new(part, name, move |key| hash(key).into()));
     list.has_short_hash = name == "crc32";
-    list.notes.extend(list.has_short_hash.then(|| text!(strings::LIST_SHORT_HASH)));
+    if list.has_short_hash {
+        list.notes.push(text!(strings::LIST_SHORT_HASH));
+    }
     Ok(())
+}
+
+/// A YAML mapping or sequence whose end has not been reached.
+struct OpenCollection {
+    is_mapping: bool,
+    /// The key whose value is being read, if any.
+    key: Option<String>,
 }
 
 /// Returns each scalar value of a YAML text after the keys that lead to it, with its line number.
 fn values(text: &str) -> Result<Vec<(usize, Vec<String>)>, ListError> {
     let invalid = |line, reason: &str| ListError::at(line, text!(strings::LIST_BAD_YAML, reason));
     let (mut parser, mut values) = (Parser::new_from_str(text), Vec::new());
-    // Whether each open collection is a mapping, and the key whose value is being read.
-    let mut open: Vec<(bool, Option<String>)> = Vec::new();
+    let mut open: Vec<OpenCollection> = Vec::new();
     let mut paths = Vec::new();
     loop {
         let (event, marker) = parser.next_token().map_err(|it| invalid(it.marker().line(), it.info()))?;
         match event {
             Event::Scalar(scalar, ..) => {
-                let path = Vec::from_iter(open.iter().filter_map(|it| it.1.clone()).chain([scalar.clone()]));
-                if let Some((true, key @ None)) = open.last_mut() {
+                let mut path: Vec<String> = open.iter().filter_map(|it| it.key.clone()).collect();
+                path.push(scalar.clone());
+                if let Some(innermost) = open.last_mut()
+                    && innermost.is_mapping
+                    && innermost.key.is_none()
+                {
                     if paths.contains(&path) {
                         return Err(ListError::at(
                             marker.line(),
@@ -125,18 +163,18 @@ fn values(text: &str) -> Result<Vec<(usize, Vec<String>)>, ListError> {
                         ));
                     }
                     paths.push(path);
-                    *key = Some(scalar);
+                    innermost.key = Some(scalar);
                     continue;
                 }
                 values.push((marker.line(), path));
             }
             Event::MappingStart(..) | Event::SequenceStart(..)
-                if open.last().is_some_and(|it| it.1.as_deref() == Some("hash_tag")) =>
+                if open.last().is_some_and(|it| it.key.as_deref() == Some("hash_tag")) =>
             {
                 return Err(ListError::at(marker.line(), text!(strings::LIST_BAD_TAG)));
             }
-            Event::MappingStart(..) => open.push((true, None)),
-            Event::SequenceStart(..) => open.push((false, None)),
+            Event::MappingStart(..) => open.push(OpenCollection { is_mapping: true, key: None }),
+            Event::SequenceStart(..) => open.push(OpenCollection { is_mapping: false, key: None }),
             Event::MappingEnd | Event::SequenceEnd => _ = open.pop(),
             Event::Alias(_) => {
                 return Err(ListError::at(marker.line(), text!(strings::LIST_UNSUPPORTED, what = "*")));
@@ -144,8 +182,9 @@ fn values(text: &str) -> Result<Vec<(usize, Vec<String>)>, ListError> {
             Event::StreamEnd => return Ok(values),
             _ => {}
         }
-        if let Some((_, key)) = open.last_mut() {
-            *key = None;
+        // A value has ended, so the next scalar of a mapping is a key again.
+        if let Some(innermost) = open.last_mut() {
+            innermost.key = None;
         }
     }
 }
