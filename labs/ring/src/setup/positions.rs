@@ -24,7 +24,7 @@ use faultscope_scene::Point;
 use faultscope_sim::RunSpec;
 
 pub(crate) use self::case::{Case, widen};
-use self::case::{Key, Position};
+use self::case::{Key, Position, Token};
 use self::change::COORDINATOR;
 pub(crate) use self::change::Change;
 use self::chord::{Query, Rings};
@@ -96,18 +96,27 @@ pub(crate) struct Positions {
 
 /// Opens a link that holds the fields' text.
 fn open_typed(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
-    let (keys, mut texts) =
-        ([SIZE, HASH, SERVERS, KEYS, REPLICAS, CHANGE, FAILED, CHORD], <[String; 8]>::default());
+    let mut edits = [SIZE, HASH, SERVERS, KEYS, REPLICAS, CHANGE, FAILED, CHORD]
+        .map(|key| Edit { key, text: String::new() });
     for (key, value) in &spec.settings {
-        let index = keys.iter().position(|it| key.strip_prefix(TYPED_PREFIX) == Some(*it));
-        let index = index.filter(|_| spec.actions.is_empty()).ok_or_else(|| text!(strings::MIXED_LINK))?;
-        texts[index] = text_setting::parse(value, text_setting::TextForm::VERBATIM);
+        match edits.iter_mut().find(|edit| key.strip_prefix(TYPED_PREFIX) == Some(edit.key)) {
+            Some(edit) if spec.actions.is_empty() => {
+                edit.text = text_setting::parse(value, text_setting::TextForm::VERBATIM)
+            }
+            _ => return Err(text!(strings::MIXED_LINK)),
+        }
     }
+    // The size, the hash, the servers and the keys can only be checked together.
+    let (case_edits, other_edits) = edits.split_at(4);
     let mut case = Case::default();
-    let mut edits = keys.into_iter().zip(texts).map(|(key, text)| Edit { key, text });
-    edits.by_ref().take(4).try_for_each(|edit| read(&edit, &mut case))?;
-    let setup: Box<dyn Setup> = Box::new(Positions::new(lab, case, 1, None)?);
-    edits.filter(|edit| !edit.text.is_empty()).try_fold(setup, |setup, edit| setup.edit(&edit))
+    for edit in case_edits {
+        read(edit, &mut case)?;
+    }
+    let mut setup: Box<dyn Setup> = Box::new(Positions::new(lab, case, 1, None)?);
+    for edit in other_edits.iter().filter(|edit| !edit.text.is_empty()) {
+        setup = setup.edit(edit)?;
+    }
+    Ok(setup)
 }
 
 /// Applies an edit of the size, the hash, the servers or the keys, without checking that they agree.
@@ -153,7 +162,7 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     Ok(Box::new(Positions::new(lab, Case::new(&layout), settings.read(setting::REPLICATION_FACTOR), change)?))
 }
 
-/// Returns the name of a server in a run. An address gives way to a part of it, or to its position.
+/// Returns the name of a server in a run. A run cannot hold an address, so a part of it or its position is used.
 fn run_name(case: &Case, server: NodeId, position: Position) -> String {
     let name = case.short_name(server);
     let is_valid = layout::check(&Layout { names: vec![name.clone()], ..Layout::default() }).is_ok();
@@ -179,7 +188,9 @@ fn run_spec(setup: &Positions, size: u32) -> Option<RunSpec> {
         Some(Change::Join { node, to, .. }) => {
             *to = to.iter().map(|&it| before.scaled(it, size)).collect();
             layout.names.push(run_name(after, *node, to[0]));
-            layout.joining_tokens.extend(to.iter().filter(|_| to.len() > 1).map(|&it| it as u32));
+            if to.len() > 1 {
+                layout.joining_tokens.extend(to.iter().map(|&it| it as u32));
+            }
         }
         Some(Change::Move { to, .. }) => *to = before.scaled(*to, size),
         // The first server of a run coordinates it and must stay. The order of the list affects no owner.
@@ -191,26 +202,45 @@ fn run_spec(setup: &Positions, size: u32) -> Option<RunSpec> {
         _ => {}
     }
     layout::check(&layout).ok()?;
-    let has_names = (1..).map(NodeId::server).zip(&layout.names).any(|(id, name)| id.to_string() != *name);
-    let widen = |list: &[u32]| Vec::from_iter(list.iter().copied().map(u64::from));
-    let joining = Some(&layout.joining_tokens).filter(|tokens| !tokens.is_empty());
-    let tokens = Vec::from_iter(layout.tokens.iter().chain(joining).map(|list| widen(list)));
-    let keys = Vec::from_iter(layout.key_positions.chunks(1).map(widen));
-    let settings = [
-        Some((setting::SIZE.key, layout.size.0.to_string())),
-        Some((setting::POSITIONS.key, number_lists::encode(&tokens))),
-        joining.map(|_| (setting::JOINING.key, "1".to_owned())),
-        has_names.then(|| (setting::NAMES.key, text_setting::encode(&layout.names.join(" ")))),
-        (!keys.is_empty()).then(|| (setting::KEY_POSITIONS.key, number_lists::encode(&keys))),
-        (!layout.key_words.is_empty())
-            .then(|| (setting::KEY_WORDS.key, text_setting::encode(&layout.key_words.join(" ")))),
-        (replicas > 1).then(|| (setting::REPLICATION_FACTOR.key, replicas.to_string())),
-    ];
     Some(RunSpec {
-        settings: settings.into_iter().flatten().map(|(key, value)| (key.to_owned(), value)).collect(),
+        settings: run_settings(&layout, replicas),
         actions: change.iter().flat_map(Change::actions).map(|it| at(CHANGE_AT_US, it)).collect(),
         ..RunSpec::new(lab.id, "ring")
     })
+}
+
+/// Returns the key and value of each setting that a run needs for `layout`.
+fn run_settings(layout: &Layout, replicas: u32) -> Vec<(String, String)> {
+    let mut settings = Vec::new();
+    let mut set = |key: &str, value: String| settings.push((key.to_owned(), value));
+    set(setting::SIZE.key, layout.size.0.to_string());
+
+    let widen = |list: &[u32]| -> Vec<u64> { list.iter().copied().map(u64::from).collect() };
+    let mut tokens: Vec<Vec<u64>> = layout.tokens.iter().map(|list| widen(list)).collect();
+    let has_joining = !layout.joining_tokens.is_empty();
+    if has_joining {
+        tokens.push(widen(&layout.joining_tokens));
+    }
+    set(setting::POSITIONS.key, number_lists::encode(&tokens));
+    if has_joining {
+        set(setting::JOINING.key, "1".to_owned());
+    }
+
+    let has_names = (1..).map(NodeId::server).zip(&layout.names).any(|(id, name)| id.to_string() != *name);
+    if has_names {
+        set(setting::NAMES.key, text_setting::encode(&layout.names.join(" ")));
+    }
+    if !layout.key_positions.is_empty() {
+        let keys: Vec<Vec<u64>> = layout.key_positions.chunks(1).map(widen).collect();
+        set(setting::KEY_POSITIONS.key, number_lists::encode(&keys));
+    }
+    if !layout.key_words.is_empty() {
+        set(setting::KEY_WORDS.key, text_setting::encode(&layout.key_words.join(" ")));
+    }
+    if replicas > 1 {
+        set(setting::REPLICATION_FACTOR.key, replicas.to_string());
+    }
+    settings
 }
 
 fn listed_names(names: &[String]) -> Text {
@@ -230,7 +260,10 @@ impl Positions {
         change: Option<Change>,
     ) -> Result<Self, Text> {
         before.check_counts()?;
-        let mut after = change.iter().fold(before.clone(), |case, change| change.apply(case));
+        let mut after = match &change {
+            Some(change) => change.apply(before.clone()),
+            None => before.clone(),
+        };
         let first = before.needed_first().min(after.needed_first());
         (before.first, after.first) = (first, first);
         before.check()?;
@@ -246,7 +279,7 @@ impl Positions {
     /// Lets the servers that `text` lists fail.
     fn with_failed(mut self, text: &str) -> Result<Self, Text> {
         for word in &change::without_nouns(&self.before, items(text)?.iter().map(String::as_str)) {
-            let (server, ..) = change::find(&self.before, word)?;
+            let server = change::find(&self.before, word)?.node;
             if !self.failed.contains(&server) {
                 self.failed.push(server);
             }
@@ -311,9 +344,11 @@ impl Positions {
     /// Returns the [fingers that change](Rings::changes), if the user has asked about Chord or uses its names.
     fn finger_changes(&self) -> Option<(Vec<String>, Table)> {
         let is_chord = self.query.is_some() || notation::has_chord_names(&self.before);
-        (is_chord && self.has_fingers() && self.change.is_some())
-            .then(|| self.rings().changes())
-            .filter(|it| !it.0.is_empty())
+        if !is_chord || !self.has_fingers() || self.change.is_none() {
+            return None;
+        }
+        let (servers, table) = self.rings().changes();
+        if servers.is_empty() { None } else { Some((servers, table)) }
     }
 
     /// Returns the keys whose owner changes.
@@ -323,10 +358,17 @@ impl Positions {
     }
 
     fn answer(&self) -> Text {
-        let sentence = match (
-            self.change.as_ref().map(|change| change.clause(&self.before, &self.after)),
-            &self.query,
-        ) {
+        let sentence = self.with_hash_note(self.main_sentence());
+        match self.finger_changes() {
+            Some((list, _)) => text!(strings::WITH_FINGER_CHANGES, sentence, list),
+            None => sentence,
+        }
+    }
+
+    /// Answers the Chord query if there is one, or else says what the change or the failures move.
+    fn main_sentence(&self) -> Text {
+        let change = self.change.as_ref().map(|change| change.clause(&self.before, &self.after));
+        match (change, &self.query) {
             (None, None) if self.failed.is_empty() => self.first_lookup(),
             (None, None) => {
                 self.movement(&text!(strings::IF_FAILED, servers = listed_names(&self.failed_names())))
@@ -337,33 +379,30 @@ impl Positions {
             (Some(change), Some(query)) => {
                 text!(strings::ONCE_STABLE, change, sentence = query.answer(&self.rings()))
             }
+        }
+    }
+
+    /// Adds to `sentence` how names and words were hashed, if any were.
+    fn with_hash_note(&self, sentence: Text) -> Text {
+        let case = &self.before;
+        let Some(hash) = case.hash else {
+            return if case.key_words.is_empty() {
+                sentence
+            } else {
+                text!(strings::WITH_HASHED_KEYS, sentence)
+            };
         };
-        let sentence = match self.before.hash {
-            Some(_) if !self.before.hashes_names && self.before.key_words.is_empty() => sentence,
-            Some(hash) => {
-                let template = if self.before.hashes_names {
-                    strings::WITH_HASHED_NAMES
-                } else {
-                    strings::WITH_HASHED_WORDS
-                };
-                let sentence = text!(template, sentence, hash = hash.name, size = self.before.size);
-                match self
-                    .before
-                    .placed_keys
-                    .iter()
-                    .find(|key| notation::position_in(&key.name, 'K') == Some(key.position))
-                {
-                    Some(Key { name, position }) => {
-                        text!(strings::WITH_UNHASHED_KEY, sentence, name, position)
-                    }
-                    None => sentence,
-                }
-            }
-            None if self.before.key_words.is_empty() => sentence,
-            None => text!(strings::WITH_HASHED_KEYS, sentence),
-        };
-        match self.finger_changes() {
-            Some((list, _)) => text!(strings::WITH_FINGER_CHANGES, sentence, list),
+        if !case.hashes_names && case.key_words.is_empty() {
+            return sentence;
+        }
+        let template =
+            if case.hashes_names { strings::WITH_HASHED_NAMES } else { strings::WITH_HASHED_WORDS };
+        let sentence = text!(template, sentence, hash = hash.name, size = case.size);
+        // A key such as `K10` is placed at 10, although the user may expect it to be hashed.
+        let unhashed =
+            case.placed_keys.iter().find(|key| notation::position_in(&key.name, 'K') == Some(key.position));
+        match unhashed {
+            Some(Key { name, position }) => text!(strings::WITH_UNHASHED_KEY, sentence, name, position),
             None => sentence,
         }
     }
@@ -414,11 +453,6 @@ impl Positions {
 
     fn fields(&self) -> Vec<Field> {
         let case = &self.before;
-        let placed = case.placed_keys.iter().map(|key| match notation::is_named_by_position(key) {
-            true => key.name.clone(),
-            false => format!("{}={}", key.name, key.position),
-        });
-        let keys = Vec::from_iter(placed.chain(case.key_words.iter().cloned()));
         let size = match case.size.ilog2() {
             bits @ 16.. if case.size == 1 << bits => format!("2^{bits}"),
             _ => case.size.to_string(),
@@ -438,8 +472,9 @@ impl Positions {
         } else {
             text!(strings::READ_FAILED, servers = listed_names(&failed))
         };
-        let (servers, read_servers) = (servers::write_servers(case), servers::describe_servers(case));
-        let keys = keys.join(if case.has_plain_keys() { " " } else { ", " });
+        let servers = servers::write_servers(case);
+        let read_servers = servers::describe_servers(case);
+        let keys = write_keys(case);
         let hash = case.hash.map_or("", |hash| hash.name).to_owned();
         vec![
             Field::lines(
@@ -469,6 +504,19 @@ impl Positions {
             ),
         ]
     }
+}
+
+/// Writes the keys of `case` as they are typed.
+fn write_keys(case: &Case) -> String {
+    let placed = case.placed_keys.iter().map(|key| {
+        if notation::is_named_by_position(key) {
+            key.name.clone()
+        } else {
+            format!("{}={}", key.name, key.position)
+        }
+    });
+    let keys: Vec<String> = placed.chain(case.key_words.iter().cloned()).collect();
+    keys.join(if case.has_plain_keys() { " " } else { ", " })
 }
 
 /// Says where each key of `case` is.
@@ -510,7 +558,10 @@ impl Setup for Positions {
 
     fn remarks(&self) -> Vec<Text> {
         let (case, mut remarks) = (&self.before, Vec::new());
-        if let Some(hash) = case.hash.filter(|_| !case.hashes_names && case.key_words.is_empty()) {
+        if let Some(hash) = case.hash
+            && !case.hashes_names
+            && case.key_words.is_empty()
+        {
             remarks.push(text!(strings::UNUSED_HASH, hash = hash.name));
         }
         if !self.failed.is_empty() && self.query.as_ref().is_some_and(|query| query.key.is_some()) {
@@ -554,16 +605,39 @@ impl Setup for Positions {
     }
 
     fn edit(&self, edit: &Edit) -> SetupResult {
-        let (key, text, mut case, mut replicas) =
-            (edit.key, edit.text.trim(), self.before.clone(), self.replicas);
+        let key = edit.key;
+        let text = edit.text.trim();
+        let case = self.case_after(edit)?;
+        let replicas = if key == REPLICAS { self.read_replicas(text)? } else { self.replicas };
+        let unchanged = Self::new(self.lab, case.clone(), replicas, None)?;
+        let with_change =
+            |phrase: &str| Self::new(self.lab, case.clone(), replicas, Some(Change::parse(phrase, &case)?));
+        let setup = match (key, &self.change) {
+            (CHANGE | NEXT_CHANGE, _) if !text.is_empty() => with_change(text)?,
+            (CHANGE, _) | (_, None) => unchanged,
+            // A question about the old ring must not prevent typing a new one.
+            (_, Some(change)) => with_change(&change.phrase(&self.before)).unwrap_or(unchanged),
+        };
+        let setup = match key {
+            FAILED => setup.with_failed(text)?,
+            // The failures are dropped here. The form applies their text again, and marks it if it no longer fits.
+            SERVERS | CHANGE | NEXT_CHANGE if !text.is_empty() => setup,
+            _ if chord::check(&setup.before).is_err() => setup,
+            _ => setup.with_failed(&self.failed_names().join(" "))?,
+        };
+        let query = self.query_after(key, text, &setup)?;
+        Ok(Box::new(Self { query, ..setup }))
+    }
+}
+
+/// The steps of [`Setup::edit`].
+impl Positions {
+    /// Returns the servers and keys after an edit. They are not checked yet.
+    fn case_after(&self, edit: &Edit) -> Result<Case, Text> {
+        let mut case = self.before.clone();
         read(edit, &mut case)?;
-        match key {
+        match edit.key {
             KEYS => keys::check_words(&case)?,
-            REPLICAS => {
-                let max = self.max_replicas();
-                let count = text.parse().ok().filter(|count| (1..=max).contains(count));
-                replicas = count.ok_or_else(|| text!(strings::NUMBER_WITHIN, min = "1", max))?;
-            }
             NEXT_CHANGE => {
                 let Case { names, tokens, .. } = self.after.clone();
                 (case.names, case.tokens) =
@@ -576,49 +650,55 @@ impl Setup for Positions {
             }
             _ => {}
         }
-        // Nor must the example's servers, while names that collide at the old size wait to replace them.
-        if key == SIZE && case.hash.is_some() && case.tokens == [[10], [40], [75]] && case.size <= 75 {
-            case.tokens.iter_mut().flatten().for_each(|position| *position = *position * case.size / 100);
-        }
-        let unchanged = Self::new(self.lab, case.clone(), replicas, None)?;
-        let ask =
-            |phrase: &str| Self::new(self.lab, case.clone(), replicas, Some(Change::parse(phrase, &case)?));
-        let setup = match (key, &self.change) {
-            (CHANGE | NEXT_CHANGE, _) if !text.is_empty() => ask(text)?,
-            (CHANGE, _) | (_, None) => unchanged,
-            // A question about the old ring must not prevent typing a new one.
-            (_, Some(change)) => ask(&change.phrase(&self.before)).unwrap_or(unchanged),
-        };
-        let setup = match key {
-            FAILED => setup.with_failed(text)?,
-            // As with a change, a form applies the text again, and marks it if it no longer fits.
-            SERVERS | CHANGE | NEXT_CHANGE if !text.is_empty() => setup,
-            _ if chord::check(&setup.before).is_err() => setup,
-            _ => setup.with_failed(&self.failed_names().join(" "))?,
-        };
-        let ask = |phrase: &str| match Query::parse(phrase, &setup.before, &setup.before) {
-            Ok(query) if setup.failed.contains(&query.from.1) => {
-                Err(text!(strings::HAS_FAILED, node = setup.name(query.from.1)))
+        // If typed names collide at the old size, the example's servers remain until the size changes. They are scaled
+        // down, so that they do not prevent a smaller ring either.
+        if edit.key == SIZE && case.hash.is_some() && case.tokens == [[10], [40], [75]] && case.size <= 75 {
+            for position in case.tokens.iter_mut().flatten() {
+                *position = *position * case.size / 100;
             }
-            _ => Query::parse(phrase, &setup.before, &setup.after),
-        };
-        let query = match key {
-            CHORD if text.is_empty() => None,
-            CHORD => Some(ask(text)?),
-            // A second tap hides the fingers.
+        }
+        Ok(case)
+    }
+
+    fn read_replicas(&self, text: &str) -> Result<u32, Text> {
+        let max = self.max_replicas();
+        let count = text.parse().ok().filter(|count| (1..=max).contains(count));
+        count.ok_or_else(|| text!(strings::NUMBER_WITHIN, min = "1", max))
+    }
+
+    /// Parses a Chord query, and refuses one that starts at a failed server.
+    fn read_query(&self, phrase: &str) -> Result<Query, Text> {
+        match Query::parse(phrase, &self.before, &self.before) {
+            Ok(query) if self.failed.contains(&query.from.server) => {
+                Err(text!(strings::HAS_FAILED, node = self.name(query.from.server)))
+            }
+            _ => Query::parse(phrase, &self.before, &self.after),
+        }
+    }
+
+    /// Returns the Chord query of `edited`, which results from setting the field `key` to `text`.
+    fn query_after(&self, key: &str, text: &str, edited: &Self) -> Result<Option<Query>, Text> {
+        match key {
+            CHORD if text.is_empty() => Ok(None),
+            CHORD => edited.read_query(text).map(Some),
             DRAGGABLE => {
                 let position = notation::position(text).ok_or_else(|| notation::not_a_position(text))?;
-                Some(ask(&setup.name(setup.after.owner(position)))?)
-                    .filter(|query| self.query.as_ref() != Some(query))
+                let query = edited.read_query(&edited.name(edited.after.owner(position)))?;
+                // A second tap hides the fingers.
+                Ok(if self.query.as_ref() == Some(&query) { None } else { Some(query) })
             }
-            _ => self.query.as_ref().and_then(|query| match setup.change {
-                // The server may have a new name.
-                Some(Change::Move { node, from, to, .. }) if from == query.from.0 => {
-                    ask(&Query { from: (to, node), ..query.clone() }.phrase(&setup.after)).ok()
-                }
-                _ => ask(&query.phrase(&self.after)).ok(),
-            }),
-        };
-        Ok(Box::new(Self { query, ..setup }))
+            _ => {
+                let Some(query) = &self.query else { return Ok(None) };
+                let phrase = match edited.change {
+                    // A server that has moved may have a new name.
+                    Some(Change::Move { node, from, to, .. }) if from == query.from.position => {
+                        let moved = Query { from: Token { position: to, server: node }, ..query.clone() };
+                        moved.phrase(&edited.after)
+                    }
+                    _ => query.phrase(&self.after),
+                };
+                Ok(edited.read_query(&phrase).ok())
+            }
+        }
     }
 }

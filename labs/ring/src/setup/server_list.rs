@@ -114,7 +114,7 @@ impl Form {
                 |pool: &Pool| pool.owner(key).map(Option::<&Server>::cloned).map_err(|reason| (KEYS, reason));
             let from = owner(&before)?;
             let to = if moved_share.is_some() { owner(&after)? } else { from.clone() };
-            lookups.push((key.to_owned(), from, to));
+            lookups.push(Lookup { key: key.to_owned(), from, to });
         }
         Ok(Solution { form: self.clone(), before, after, moved_share, lookups })
     }
@@ -144,7 +144,9 @@ impl Form {
         }
         self.pools =
             read(self.client, &self.servers, Options::default()).err().map(|it| it.pools).unwrap_or_default();
-        self.pool = self.pool.take().filter(|it| self.pools.contains(it)).or(self.pools.first().cloned());
+        if self.pool.as_ref().is_none_or(|chosen| !self.pools.contains(chosen)) {
+            self.pool = self.pools.first().cloned();
+        }
     }
 
     /// Returns as many partitions as the typed `count`.
@@ -173,25 +175,17 @@ impl Form {
             if added.contains(&server.identity) {
                 return Err(text!(strings::LIST_DUPLICATE, name = excerpt(&server.name)));
             }
-            if !entry.starts_with('-') {
-                added.push(server.identity.clone());
+            if entry.starts_with('-') {
+                remove_server(&mut later, &server, entry)?;
+                continue;
             }
-            let has_weight = entry.trim_start_matches(['-', ' ']).contains(' ');
-            match (entry.starts_with('-'), later.servers.iter().position(|it| it.identity == server.identity))
-            {
-                (true, Some(known)) if has_weight && later.servers[known].weight != server.weight => {
-                    return Err(text!(
-                        strings::LIST_UNKNOWN,
-                        name = excerpt(entry.trim_start_matches(['-', ' ']))
-                    ));
+            added.push(server.identity.clone());
+            match later.servers.iter_mut().find(|it| it.identity == server.identity) {
+                Some(known) => {
+                    known.weight = server.weight.max(1);
+                    known.is_down = false;
                 }
-                (true, Some(known)) => drop(later.servers.remove(known)),
-                (true, None) => return Err(text!(strings::LIST_UNKNOWN, name = excerpt(&server.name))),
-                (false, Some(known)) => {
-                    (later.servers[known].weight, later.servers[known].is_down) =
-                        (server.weight.max(1), false);
-                }
-                (false, None) => later.push(line, server)?,
+                None => later.push(line, server)?,
             }
         }
         if later.servers.iter().all(|it| it.is_down) {
@@ -200,6 +194,20 @@ impl Form {
             Ok(later)
         }
     }
+}
+
+/// Removes the server that an `entry` such as `-a:11211` names. If the entry gives a weight, that must match too.
+fn remove_server(list: &mut List, server: &Server, entry: &str) -> Result<(), Text> {
+    let Some(index) = list.servers.iter().position(|it| it.identity == server.identity) else {
+        return Err(text!(strings::LIST_UNKNOWN, name = excerpt(&server.name)));
+    };
+    let typed = entry.trim_start_matches(['-', ' ']);
+    let has_weight = typed.contains(' ');
+    if has_weight && list.servers[index].weight != server.weight {
+        return Err(text!(strings::LIST_UNKNOWN, name = excerpt(typed)));
+    }
+    list.servers.remove(index);
+    Ok(())
 }
 
 /// Returns the server that an entry of the change names.
@@ -255,8 +263,14 @@ struct Solution {
     after: Rc<Pool>,
     /// The fraction of all keys that would move, if there is a change.
     moved_share: Option<f64>,
-    /// Each key with its server before and after the change, unless it then has no fixed one.
-    lookups: Vec<(String, Option<Server>, Option<Server>)>,
+    lookups: Vec<Lookup>,
+}
+
+/// A key with its server before and after the change. Either is `None` if the key then has no fixed server.
+struct Lookup {
+    key: String,
+    from: Option<Server>,
+    to: Option<Server>,
 }
 
 impl Solution {
@@ -272,9 +286,8 @@ impl Solution {
     /// Describes the first key that moves, or else the first key, and says what is hashed for it.
     fn answer(&self) -> Text {
         let notes = self.form.pool.iter().map(|name| text!(strings::LIST_IN_POOL, name = excerpt(name)));
-        let moving =
-            self.lookups.iter().find(|(_, from, to)| identity(from.as_ref()) != identity(to.as_ref()));
-        let Some((key, from, to)) = moving.or(self.lookups.first()) else {
+        let moving = self.lookups.iter().find(|it| identity(it.from.as_ref()) != identity(it.to.as_ref()));
+        let Some(Lookup { key, from, to }) = moving.or(self.lookups.first()) else {
             return notes.fold(text!(strings::LIST_NO_KEYS), join);
         };
         let hashed = self.before.describe_key(key);
@@ -291,6 +304,14 @@ impl Solution {
     fn describe_servers(&self) -> Text {
         let servers = self.before.list.servers.iter().map(|server| self.describe_server(server));
         text!(strings::READ_SERVERS, servers = listed(servers.collect()))
+    }
+
+    fn describe_keys(&self) -> Text {
+        if self.lookups.is_empty() {
+            return Text::default();
+        }
+        let keys = self.lookups.iter().map(|lookup| format!("“{}”", excerpt(&lookup.key)).to_text());
+        text!(strings::READ_KEYS, keys = listed(keys.collect()))
     }
 
     fn describe_server(&self, server: &Server) -> Text {
@@ -330,11 +351,11 @@ impl Solution {
     fn rows(&self) -> Vec<Row<'_>> {
         let Self { form, before, after, lookups, .. } = self;
         let (shares, later_shares) = (before.shares(), after.shares());
-        let changes = entries(&form.change)
-            .filter_map(|(_, entry)| Some((entry, changed_server(&before.list, entry).ok()?)));
-        let changes = Vec::from_iter(changes);
+        let changes: Vec<_> = entries(&form.change)
+            .filter_map(|(_, entry)| Some((entry, changed_server(&before.list, entry).ok()?)))
+            .collect();
         let chips = |server: Option<&Server>| {
-            let chips = lookups.iter().map(|(key, from, to)| KeyChip {
+            let chips = lookups.iter().map(|Lookup { key, from, to }| KeyChip {
                 key,
                 before: identity(from.as_ref()) == identity(server),
                 after: identity(to.as_ref()) == identity(server),
@@ -361,6 +382,52 @@ impl Solution {
     }
 }
 
+impl ServerList {
+    /// Returns the fields for the number of partitions before and after the change.
+    fn partition_fields(&self) -> [Field; 2] {
+        let field = |key, label: LocalizedText, value: &String, template: LocalizedText, pool: &Pool| {
+            let reading = text!(template, count = pool.list.servers.len());
+            Field::line(key, label.to_text(), value.clone(), strings::LIST_COUNT_HELP, reading)
+        };
+        [
+            field(
+                PARTITIONS,
+                strings::LIST_PARTITIONS,
+                &self.form.partitions,
+                strings::READ_PARTITIONS,
+                &self.solution.before,
+            ),
+            field(
+                LATER_PARTITIONS,
+                strings::LIST_LATER_PARTITIONS,
+                &self.form.later_partitions,
+                strings::READ_LATER_PARTITIONS,
+                &self.solution.after,
+            ),
+        ]
+    }
+
+    /// Returns the fields for the list of servers and for the change to it.
+    fn server_fields(&self) -> [Field; 2] {
+        [
+            Field::lines(
+                SERVERS,
+                text!(strings::LIST_SERVERS),
+                self.form.servers.clone(),
+                strings::LIST_SERVERS_HELP,
+                self.solution.describe_servers(),
+            ),
+            Field::line(
+                CHANGE,
+                text!(strings::LIST_CHANGE),
+                self.form.change.clone(),
+                strings::LIST_CHANGE_HELP,
+                self.solution.describe_change(),
+            ),
+        ]
+    }
+}
+
 impl Setup for ServerList {
     fn spec(&self) -> Option<RunSpec> {
         None
@@ -368,65 +435,18 @@ impl Setup for ServerList {
 
     fn panel(&self) -> Panel {
         let form = &self.form;
-        let solution = &self.solution;
         let clients = CLIENTS.iter().map(|client| (client.id.to_owned(), client.title.to_text())).collect();
         let client = Field::menu(CLIENT, text!(strings::LIST_CLIENT), form.client.id.to_owned(), clients);
-        let read_keys = listed(
-            solution.lookups.iter().map(|(key, ..)| format!("“{}”", excerpt(key)).to_text()).collect(),
-        );
-        let read_keys = if solution.lookups.is_empty() {
-            Text::default()
-        } else {
-            text!(strings::READ_KEYS, keys = read_keys)
-        };
         let keys = Field::lines(
             KEYS,
             text!(strings::LIST_KEYS),
             form.keys.clone(),
             strings::LIST_KEYS_HELP,
-            read_keys,
+            self.solution.describe_keys(),
         );
-        let (list, change, hint) = if form.has_partitions() {
-            let count = |key, label: LocalizedText, value: &String, template: LocalizedText, pool: &Pool| {
-                let reading = text!(template, count = pool.list.servers.len());
-                Field::line(key, label.to_text(), value.clone(), strings::LIST_COUNT_HELP, reading)
-            };
-            (
-                count(
-                    PARTITIONS,
-                    strings::LIST_PARTITIONS,
-                    &form.partitions,
-                    strings::READ_PARTITIONS,
-                    &solution.before,
-                ),
-                count(
-                    LATER_PARTITIONS,
-                    strings::LIST_LATER_PARTITIONS,
-                    &form.later_partitions,
-                    strings::READ_LATER_PARTITIONS,
-                    &solution.after,
-                ),
-                strings::LIST_PARTITIONS_HINT,
-            )
-        } else {
-            (
-                Field::lines(
-                    SERVERS,
-                    text!(strings::LIST_SERVERS),
-                    form.servers.clone(),
-                    strings::LIST_SERVERS_HELP,
-                    solution.describe_servers(),
-                ),
-                Field::line(
-                    CHANGE,
-                    text!(strings::LIST_CHANGE),
-                    form.change.clone(),
-                    strings::LIST_CHANGE_HELP,
-                    solution.describe_change(),
-                ),
-                strings::LIST_HINT,
-            )
-        };
+        let [list, change] =
+            if form.has_partitions() { self.partition_fields() } else { self.server_fields() };
+        let hint = if form.has_partitions() { strings::LIST_PARTITIONS_HINT } else { strings::LIST_HINT };
         let mut fields = vec![client, list, keys, change];
         if let Some(pool) = &form.pool {
             let pools = form.pools.iter().map(|name| (name.clone(), name.to_text())).collect();

@@ -11,12 +11,17 @@ use crate::strings as lab_strings;
 
 /// A place on the ring, as it was typed. The type holds both signed and unsigned 64-bit tokens.
 pub(crate) type Position = i128;
-/// A position and its server.
-pub(super) type Token = (Position, NodeId);
 
 pub(super) const MAX_SIZE: Position = 1 << 64;
 pub(super) const MAX_SERVERS: usize = 1_024;
 const MAX_TOKENS: usize = 1_024;
+
+/// A position and its server. Tokens are ordered by position.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Token {
+    pub(super) position: Position,
+    pub(super) server: NodeId,
+}
 
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Key {
@@ -147,15 +152,21 @@ impl Case {
     pub(super) fn check(&self) -> Result<(), Text> {
         let (first, last, tokens) = (self.first, self.last(), self.clockwise());
         if let Some(position) = self.typed_positions().find(|&it| self.wrap(it) != it) {
-            return Err(match tokens.iter().find(|token| token.0 == position) {
+            return Err(match tokens.iter().find(|token| token.position == position) {
                 _ if first < 0 => text!(strings::OFF_SIGNED_RING, position, first, last),
-                Some(token) => text!(lab_strings::SERVER_OFF_RING, node = self.name(token.1), position, last),
+                Some(token) => {
+                    text!(lab_strings::SERVER_OFF_RING, node = self.name(token.server), position, last)
+                }
                 None => text!(lab_strings::KEY_OFF_RING, key = position, last, wrapped = self.wrap(position)),
             });
         }
-        if let Some(&[(position, other), (_, node)]) = tokens.windows(2).find(|pair| pair[0].0 == pair[1].0) {
-            let [node, other] = [node, other].map(|server| self.name(server));
-            return Err(text!(lab_strings::POSITION_REPEATED, node, position, other));
+        if let Some(&[one, next]) = tokens.windows(2).find(|pair| pair[0].position == pair[1].position) {
+            return Err(text!(
+                lab_strings::POSITION_REPEATED,
+                node = self.name(next.server),
+                position = one.position,
+                other = self.name(one.server)
+            ));
         }
         let mut seen = VecSet::new();
         if let Some(key) = self.placed_keys.iter().find(|key| !seen.insert(&key.name)) {
@@ -209,10 +220,9 @@ impl Case {
     }
 
     fn all_tokens(&self) -> impl Iterator<Item = Token> {
-        self.tokens
-            .iter()
-            .zip(1..)
-            .flat_map(|(own, number)| own.iter().map(move |&at| (at, NodeId::server(number))))
+        self.tokens.iter().zip(1..).flat_map(|(own, number)| {
+            own.iter().map(move |&position| Token { position, server: NodeId::server(number) })
+        })
     }
 
     /// Returns the tokens, from the lowest position.
@@ -225,19 +235,21 @@ impl Case {
     /// Returns the first token at or after a position.
     pub(super) fn successor(&self, position: Position) -> Token {
         let position = self.wrap(position);
-        let nearest = self.all_tokens().min_by_key(|token| (token.0 < position, token.0));
+        let nearest = self.all_tokens().min_by_key(|token| (token.position < position, token.position));
         nearest.expect("a checked ring should have a token")
     }
 
     pub(super) fn owner(&self, position: Position) -> NodeId {
-        self.successor(position).1
+        self.successor(position).server
     }
 
     /// Returns the first `count` distinct servers from a position on.
     pub(super) fn replicas(&self, position: Position, count: u32) -> Vec<NodeId> {
-        let walk =
-            std::iter::successors(Some(self.successor(position)), |token| Some(self.successor(token.0 + 1)));
-        let (servers, mut seen) = (walk.take(self.all_tokens().count()).map(|token| token.1), VecSet::new());
+        let walk = std::iter::successors(Some(self.successor(position)), |token| {
+            Some(self.successor(token.position + 1))
+        });
+        let (servers, mut seen) =
+            (walk.take(self.all_tokens().count()).map(|token| token.server), VecSet::new());
         servers.filter(|&server| seen.insert(server)).take(count as usize).collect()
     }
 
@@ -254,8 +266,8 @@ impl Case {
         let tokens = self.clockwise();
         let pairs = tokens.last().into_iter().chain(&tokens).zip(&tokens);
         pairs
-            .filter(|(_, own)| own.1 == server)
-            .map(|(previous, own)| (self.wrap(previous.0 + 1), own.0))
+            .filter(|(_, own)| own.server == server)
+            .map(|(previous, own)| (self.wrap(previous.position + 1), own.position))
             .collect()
     }
 

@@ -23,45 +23,65 @@ pub(crate) enum Change {
     Move { node: NodeId, token: u32, from: Position, to: Position },
 }
 
-/// Returns the server, the number within it and the position of every token.
-fn tokens(case: &Case) -> impl Iterator<Item = (NodeId, u32, Position)> {
-    let servers = (1..).map(NodeId::server).zip(&case.tokens);
-    servers.flat_map(|(node, own)| (0..).zip(own).map(move |(token, &position)| (node, token, position)))
+/// One token of a server.
+#[derive(Clone, Copy)]
+pub(super) struct ServerToken {
+    pub(super) node: NodeId,
+    /// The index among that server's tokens.
+    index: u32,
+    pub(super) position: Position,
 }
 
-/// A server, the number of one of its tokens, and that token's position.
-type Found = (NodeId, u32, Position);
+/// Returns every token, server by server.
+fn tokens(case: &Case) -> impl Iterator<Item = ServerToken> {
+    let servers = (1..).map(NodeId::server).zip(&case.tokens);
+    servers.flat_map(|(node, own)| {
+        (0..).zip(own).map(move |(index, &position)| ServerToken { node, index, position })
+    })
+}
 
 /// Returns the first token of the server whose name ends in `number`, as `S3` does in 3.
-fn find_numbered(case: &Case, number: &str) -> Option<Found> {
+fn find_numbered(case: &Case, number: &str) -> Option<ServerToken> {
     let is_numbered = |name: &str| {
         name.strip_suffix(number).is_some_and(|stem| stem.ends_with(|ch: char| !ch.is_ascii_digit()))
     };
     let is_number = number.bytes().all(|byte| byte.is_ascii_digit());
-    tokens(case).find(|it| is_number && is_numbered(&case.name(it.0)))
+    if !is_number {
+        return None;
+    }
+    tokens(case).find(|it| is_numbered(&case.name(it.node)))
 }
 
-fn find_at(case: &Case, word: &str) -> Option<Found> {
+fn find_at(case: &Case, word: &str) -> Option<ServerToken> {
     let position = notation::position(word)?;
-    tokens(case).find(|it| it.2 == position)
+    tokens(case).find(|it| it.position == position)
 }
 
 /// Returns the token at a position, or the first one of the server with a name or an ID. Refuses a number that is one server's
 /// position and the end of another's name.
-pub(super) fn find(case: &Case, word: &str) -> Result<Found, Text> {
-    if let Some(named) = tokens(case).find(|it| case.name(it.0).eq_ignore_ascii_case(word)) {
+pub(super) fn find(case: &Case, word: &str) -> Result<ServerToken, Text> {
+    if let Some(named) = tokens(case).find(|it| case.name(it.node).eq_ignore_ascii_case(word)) {
         return Ok(named);
     }
     let (placed, numbered) = (find_at(case, word), find_numbered(case, word));
-    if let Some(((one, ..), (other, ..))) = placed.zip(numbered).filter(|(one, other)| one.0 != other.0) {
-        return Err(text!(strings::NAME_OR_POSITION, word, one = case.name(one), other = case.name(other)));
+    if let (Some(one), Some(other)) = (placed, numbered)
+        && one.node != other.node
+    {
+        return Err(text!(
+            strings::NAME_OR_POSITION,
+            word,
+            one = case.name(one.node),
+            other = case.name(other.node)
+        ));
     }
     // Among names such as N8, n2 would be the server at position 2.
     let has_id = |node: NodeId| node.to_string() == word && position_in(&case.name(node), 'N').is_none();
     placed
         .or(numbered)
-        .or_else(|| tokens(case).find(|it| case.name(it.0).contains('.') && case.short_name(it.0) == word))
-        .or_else(|| tokens(case).find(|it| has_id(it.0)))
+        .or_else(|| {
+            tokens(case).find(|it| case.name(it.node).contains('.') && case.short_name(it.node) == word)
+        })
+        .or_else(|| tokens(case).find(|it| has_id(it.node)))
         .ok_or_else(|| text!(strings::NO_SERVER_THERE, word = excerpt(word)))
 }
 
@@ -72,7 +92,7 @@ pub(super) fn without_nouns<'a>(case: &Case, words: impl IntoIterator<Item = &'a
         let is_noun = Token::Word(word).is_noun() && case.names.iter().all(|name| name != word);
         if !is_noun {
             let numbered = if follows_noun { find_numbered(case, word) } else { None };
-            kept.push(numbered.map_or_else(|| word.to_owned(), |(server, ..)| case.name(server)));
+            kept.push(numbered.map_or_else(|| word.to_owned(), |token| case.name(token.node)));
         }
         follows_noun = is_noun;
     }
@@ -80,8 +100,8 @@ pub(super) fn without_nouns<'a>(case: &Case, words: impl IntoIterator<Item = &'a
 }
 
 fn check_free(case: &Case, position: Position) -> Result<(), Text> {
-    match tokens(case).find(|it| it.2 == position) {
-        Some((node, ..)) => Err(text!(strings::TARGET_TAKEN, node = case.name(node), position)),
+    match tokens(case).find(|it| it.position == position) {
+        Some(ServerToken { node, .. }) => Err(text!(strings::TARGET_TAKEN, node = case.name(node), position)),
         None if position < case.size => Ok(()),
         None => Err(text!(strings::BEYOND_RING, position, first = case.first, last = case.last())),
     }
@@ -93,7 +113,7 @@ fn newcomer(case: &Case) -> NodeId {
 
 /// Names a server that joins in the style of the others.
 fn next_name(case: &Case, positions: &[Position]) -> String {
-    let names = Vec::from_iter(tokens(case).map(|it| case.name(it.0)));
+    let names = Vec::from_iter(tokens(case).map(|it| case.name(it.node)));
     let is_chord = notation::has_chord_names(case);
     let numbered = names.last().and_then(|last| {
         let stem = last.trim_end_matches(|ch: char| ch.is_ascii_digit());
@@ -102,7 +122,8 @@ fn next_name(case: &Case, positions: &[Position]) -> String {
     });
     match positions {
         [position] if is_chord && notation::fits_name(*position) => format!("N{position}"),
-        _ => numbered.filter(|_| !is_chord).unwrap_or_else(|| notation::free_letter(&names)),
+        _ if is_chord => notation::free_letter(&names),
+        _ => numbered.unwrap_or_else(|| notation::free_letter(&names)),
     }
 }
 
@@ -111,7 +132,7 @@ fn next_name(case: &Case, positions: &[Position]) -> String {
 fn operands_of(phrase: &str) -> Option<Vec<Token<'_>>> {
     let keywords = [&VERBS[..], &[strings::AT_WORDS, strings::FUNCTION_WORDS]].concat();
     let mut all = tokens::tokens(phrase.trim_end_matches('?'), &keywords);
-    // Before these, it is an article, and not server A.
+    // In `a server` and `a new server`, the first word is an article, and not server A.
     let is_article = |pair: &[Token<'_>]| {
         matches!(pair[0], Token::Word("a" | "A")) && (pair[1].is_noun() || pair[1] == Token::Word("new"))
     };
@@ -120,7 +141,7 @@ fn operands_of(phrase: &str) -> Option<Vec<Token<'_>>> {
     }
     all.retain(|token| !token.is(strings::FUNCTION_WORDS));
     let is_count = |pair: &[Token<'_>]| matches!(pair[0], Token::Number(_)) && pair[1].is_noun();
-    (!all.windows(2).any(is_count)).then_some(all)
+    if all.windows(2).any(is_count) { None } else { Some(all) }
 }
 
 /// Reads the server that joins, or returns `None` if the tokens are not one.
@@ -129,7 +150,9 @@ fn read_newcomer(all: &[Token<'_>], case: &Case) -> Result<Option<Server>, Text>
     // In `node 5 at 35`, the first number is a name.
     let is_numbered = all.windows(3).any(|it| is_number(&it[0]) && is_separator(it[1]));
     let mut terms: Vec<Token<'_>> = all.iter().copied().filter(|it| !it.is_noun()).collect();
-    terms.retain(|token| is_numbered || !is_separator(*token));
+    if !is_numbered {
+        terms.retain(|token| !is_separator(*token));
+    }
     // As in `at 9 add X`.
     if all.first().is_some_and(|it| is_separator(*it))
         && matches!(terms[..], [Token::Number(_), .., Token::Word(_)])
@@ -185,6 +208,17 @@ impl Change {
         if verb.is(strings::JOIN_VERBS) {
             return Self::join(read_newcomer(&operands, case)?.ok_or_else(malformed)?, case);
         }
+        Self::leave_or_move(verb, operands, case, text)
+    }
+
+    /// Reads the operands of a verb for leaving or moving. `text` is the whole change, which an error quotes.
+    fn leave_or_move(
+        verb: Token<'_>,
+        operands: Vec<Token<'_>>,
+        case: &Case,
+        text: &str,
+    ) -> Result<Self, Text> {
+        let malformed = || unreadable(text, strings::CHANGE_HELP);
         let is_about_token = operands.iter().any(|it| it.is(strings::TOKEN_WORDS));
         let mut words = Vec::new();
         for token in operands.into_iter().filter(|it| !is_separator(*it)) {
@@ -195,7 +229,7 @@ impl Change {
         }
         let words = without_nouns(case, words);
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        let has_several = |node: NodeId| tokens(case).any(|it| it.0 == node && it.1 > 0);
+        let has_several = |node: NodeId| tokens(case).any(|it| it.node == node && it.index > 0);
         // A server may be given by both its name and a position.
         let token_of = |words: &[&str]| match words {
             // A move is about a token, which only its position identifies.
@@ -203,7 +237,7 @@ impl Change {
                 find_at(case, word).map_or_else(|| find(case, word), Ok)
             }
             [word] => find(case, word),
-            [name, position] if find_at(case, position).map(|it| it.0) == Some(find(case, name)?.0) => {
+            [name, position] if find_at(case, position).map(|it| it.node) == Some(find(case, name)?.node) => {
                 find_at(case, position).ok_or_else(malformed)
             }
             [_, _, ..] if verb.is(strings::LEAVE_VERBS) => Err(text!(strings::SEVERAL_LEAVE)),
@@ -214,14 +248,14 @@ impl Change {
                 Err(text!(strings::NEEDS_A_SERVER))
             }
             server if verb.is(strings::LEAVE_VERBS) => {
-                let (node, ..) = token_of(server)?;
+                let node = token_of(server)?.node;
                 if has_several(node) && (server.len() > 1 || is_about_token) {
                     return Err(text!(strings::LEAVES_WHOLE, node = case.name(node)));
                 }
                 Ok(Self::Leave { node })
             }
             [server @ .., to] => {
-                let (node, token, from) = token_of(server)?;
+                let ServerToken { node, index: token, position: from } = token_of(server)?;
                 let to = notation::position(to).ok_or_else(|| notation::not_a_position(to))?;
                 if has_several(node) && server.iter().all(|word| notation::position(word) != Some(from)) {
                     return Err(text!(strings::WHICH_TOKEN, node = case.name(node), from, to));
@@ -235,9 +269,13 @@ impl Change {
 
     fn join(Server { name, is_quoted, positions }: Server, case: &Case) -> Result<Self, Text> {
         Case { tokens: vec![positions.clone()], ..Case::default() }.check_counts()?;
-        positions.iter().try_for_each(|&position| check_free(case, position))?;
+        for &position in &positions {
+            check_free(case, position)?;
+        }
         // As in `add key 30`.
-        if let Some(word) = name.as_deref().filter(|name| !is_quoted && is_ordinary_word(name))
+        if let Some(word) = name.as_deref()
+            && !is_quoted
+            && is_ordinary_word(word)
             && let Some(other) = case.names.iter().find(|name| !is_ordinary_word(name))
         {
             return Err(unlike_names(word, other));
@@ -261,7 +299,7 @@ impl Change {
                 to: vec![case.position_of(name)],
             }),
             [_, Some(_)] if case.tokens.len() == 1 => Err(text!(strings::NEEDS_A_SERVER)),
-            [_, Some(name)] => Ok(Self::Leave { node: find(case, name)?.0 }),
+            [_, Some(name)] => Ok(Self::Leave { node: find(case, name)?.node }),
             _ => Err(text!(strings::NOT_A_NAMED_CHANGE)),
         }
     }
@@ -277,8 +315,9 @@ impl Change {
             }
             [_, _, command_name::ADD, _, to] => format!("join \"{name}\" at {to}"),
             [_, _, command_name::MOVE, node, token, to] => {
-                let (.., from) =
-                    tokens(case).find(|it| it.0.to_string() == node && token.parse() == Ok(it.1))?;
+                let from = tokens(case)
+                    .find(|it| it.node.to_string() == node && token.parse() == Ok(it.index))?
+                    .position;
                 format!("move {from} {to}")
             }
             _ => return None,

@@ -9,7 +9,7 @@ use super::{change, notation, strings};
 
 /// The greatest number of fingers that are listed one by one. Beyond it, those with the same server are merged.
 const MAX_LISTED_FINGERS: usize = 16;
-/// The same for a sentence.
+/// The greatest number of fingers that a sentence names one by one.
 const MAX_NAMED_FINGERS: usize = 10;
 /// The greatest number of rows in the table of changed fingers. The answer names every server.
 const MAX_CHANGED_ROWS: usize = 32;
@@ -37,7 +37,7 @@ impl<'a> Members<'a> {
 
     fn successor(&self, position: Position) -> Token {
         let position = self.case.wrap(position);
-        self.tokens[self.tokens.partition_point(|token| token.0 < position) % self.tokens.len()]
+        self.tokens[self.tokens.partition_point(|token| token.position < position) % self.tokens.len()]
     }
 
     /// Returns the successors of `position + 1`, `position + 2`, `position + 4` and so on.
@@ -72,11 +72,11 @@ impl<'a> Rings<'a> {
     }
 
     fn is_running(&self, token: Token) -> bool {
-        self.after.successor(token.0) == token
+        self.after.successor(token.position) == token
     }
 
     fn names(&self, tokens: &[Token]) -> Vec<String> {
-        tokens.iter().map(|token| self.after.case.name(token.1)).collect()
+        tokens.iter().map(|token| self.after.case.name(token.server)).collect()
     }
 
     /// Returns the servers that handle a lookup. The last is the key's running predecessor, unless the first owns the key.
@@ -84,17 +84,22 @@ impl<'a> Rings<'a> {
         let (case, owner) = (self.after.case, self.after.successor(key));
         let (mut route, mut at) = (Vec::new(), from);
         while at != owner {
-            let precedes =
-                |finger: &Token| (1..case.distance(at.0, key)).contains(&case.distance(at.0, finger.0));
-            let mut candidates: Vec<Token> = self.fingers(at.0).into_iter().rev().filter(precedes).collect();
+            let precedes = |finger: &Token| {
+                (1..case.distance(at.position, key)).contains(&case.distance(at.position, finger.position))
+            };
+            let mut candidates: Vec<Token> =
+                self.fingers(at.position).into_iter().rev().filter(precedes).collect();
             candidates.dedup();
             let running = candidates.iter().position(|&finger| self.is_running(finger));
-            let next = running.map_or_else(|| self.after.successor(at.0 + 1), |index| candidates[index]);
+            let next =
+                running.map_or_else(|| self.after.successor(at.position + 1), |index| candidates[index]);
             candidates.truncate(running.unwrap_or(candidates.len()));
             if next == owner {
                 // The server that owned the key may have failed too.
                 let previous = self.before.successor(key);
-                candidates.extend((self.is_stale && previous != owner).then_some(previous));
+                if self.is_stale && previous != owner {
+                    candidates.push(previous);
+                }
                 route.push(Hop { at, skipped: candidates });
                 return route;
             }
@@ -104,13 +109,13 @@ impl<'a> Rings<'a> {
         vec![Hop { at, skipped: Vec::new() }]
     }
 
-    fn entries(&self, (position, server): Token) -> Vec<Entry> {
+    fn entries(&self, Token { position, server }: Token) -> Vec<Entry> {
         let (before, after) = (self.before.case, self.after.case);
         let earlier = before.tokens.get(usize::from(server.number() - 1)).and_then(|own| own.first());
         let old = earlier.map(|&at| self.before.fingers(at)).unwrap_or_default();
         let entry = |(number, target): (u32, Token)| {
-            let old = old.get(number as usize - 1).map(|token| token.1);
-            let old = old.filter(|&old| before.name(old) != after.name(target.1));
+            let old = old.get(number as usize - 1).map(|token| token.server);
+            let old = old.filter(|&old| before.name(old) != after.name(target.server));
             Entry { number, target, old, is_failed: !self.is_running(target) }
         };
         (1..).zip(self.fingers(position)).map(entry).collect()
@@ -122,9 +127,9 @@ impl<'a> Rings<'a> {
         let (mut names, mut rows) = (Vec::new(), Vec::new());
         for &token in &self.after.tokens {
             for run in self.entries(token).chunk_by(Entry::is_like).filter(|run| run[0].old.is_some()) {
-                names.push(after.name(token.1));
+                names.push(after.name(token.server));
                 if rows.len() < MAX_CHANGED_ROWS {
-                    let server = Item::plain(after.short_name(token.1));
+                    let server = Item::plain(after.short_name(token.server));
                     rows.push([server, Item::plain(numbers(run)), run[0].item(before, after)]);
                 }
             }
@@ -152,7 +157,7 @@ impl Entry {
 
     fn item(&self, before: &Case, after: &Case) -> Item {
         let old = self.old.map(|old| format!("{} → ", before.short_name(old))).unwrap_or_default();
-        Item::chip(old + &after.short_name(self.target.1), tint(self.target.1))
+        Item::chip(old + &after.short_name(self.target.server), tint(self.target.server))
             .dashed(self.old.is_some())
             .down(self.is_failed)
     }
@@ -196,11 +201,10 @@ impl Query {
             [server, key] => (server, Some(key.as_str())),
             _ => return Err(text!(strings::NOT_A_QUERY)),
         };
-        let (server, _, position) =
-            change::find(case, server).map_err(|unknown| match change::find(before, server) {
-                Ok((node, ..)) => text!(strings::IS_GONE, node = before.name(node)),
-                Err(_) => unknown,
-            })?;
+        let found = change::find(case, server).map_err(|unknown| match change::find(before, server) {
+            Ok(gone) => text!(strings::IS_GONE, node = before.name(gone.node)),
+            Err(_) => unknown,
+        })?;
         let find_key = |word: &str| {
             let typed = notation::position(word).or_else(|| notation::position_in(word, 'K')).map(Key::at);
             let key = case.keys().into_iter().find(|key| key.name == word).or(typed);
@@ -208,17 +212,22 @@ impl Query {
                 text!(strings::NO_SUCH_KEY, word = excerpt(word), first = case.first, last = case.last())
             })
         };
-        Ok(Self { from: (position, server), key: key.map(find_key).transpose()? })
+        let from = Token { position: found.position, server: found.node };
+        Ok(Self { from, key: key.map(find_key).transpose()? })
     }
 
     /// Returns a phrase that [`Query::parse`] accepts.
     pub(super) fn phrase(&self, case: &Case) -> String {
-        self.key.iter().fold(case.name(self.from.1), |server, key| format!("{server} {}", key.name))
+        let server = case.name(self.from.server);
+        match &self.key {
+            Some(key) => format!("{server} {}", key.name),
+            None => server,
+        }
     }
 
     /// Says what is asked.
     pub(super) fn describe(&self, case: &Case) -> Text {
-        let node = case.name(self.from.1);
+        let node = case.name(self.from.server);
         match &self.key {
             Some(key) => text!(strings::READ_LOOKUP, node, key = key.position),
             None => text!(strings::READ_FINGERS, node),
@@ -226,12 +235,16 @@ impl Query {
     }
 
     pub(super) fn answer(&self, rings: &Rings<'_>) -> Text {
-        self.key.as_ref().map_or_else(|| self.name_fingers(rings), |key| self.name_route(rings, key))
+        match &self.key {
+            Some(key) => self.name_route(rings, key),
+            None => self.name_fingers(rings),
+        }
     }
 
     fn name_fingers(&self, rings: &Rings<'_>) -> Text {
-        let (case, mut fingers) = (rings.after.case, rings.fingers(self.from.0));
-        let node = case.name(self.from.1);
+        let case = rings.after.case;
+        let mut fingers = rings.fingers(self.from.position);
+        let node = case.name(self.from.server);
         let all = rings.names(&fingers);
         fingers.dedup();
         let sentence = if all.len() <= MAX_NAMED_FINGERS {
@@ -250,7 +263,7 @@ impl Query {
     fn name_route(&self, rings: &Rings<'_>, Key { name: key, position }: &Key) -> Text {
         let (case, hops) = (rings.after.case, rings.route(self.from, *position));
         let route: Vec<Token> = hops.iter().map(|hop| hop.at).collect();
-        let (node, owner) = (case.name(self.from.1), case.name(case.owner(*position)));
+        let (node, owner) = (case.name(self.from.server), case.name(case.owner(*position)));
         let template = match route.len() {
             _ if owner == node => strings::ROUTE_IS_LOCAL,
             1 => strings::ROUTE_IS_SUCCESSOR,
@@ -258,17 +271,23 @@ impl Query {
         };
         let mut sentence = text!(template, node, key, owner, route = rings.names(&route).join(" → "));
         let skip = |hop: &Hop| {
-            text!(strings::SKIPS_FINGERS, node = case.name(hop.at.1), servers = rings.names(&hop.skipped))
+            text!(
+                strings::SKIPS_FINGERS,
+                node = case.name(hop.at.server),
+                servers = rings.names(&hop.skipped)
+            )
         };
         let skips = hops.iter().filter(|hop| !hop.skipped.is_empty()).map(skip);
         if let Some(skips) = skips.reduce(|skips, next| text!(strings::NEXT_SKIP, skips, next)) {
             sentence = text!(strings::WITH_SKIPPED, sentence, skips);
         }
         let has_finger_at_key = |token: &&Token| {
-            rings.fingers(token.0).iter().any(|&it| it.0 == *position && rings.is_running(it))
+            rings.fingers(token.position).iter().any(|&it| it.position == *position && rings.is_running(it))
         };
         match route[..route.len() - 1].iter().find(has_finger_at_key) {
-            Some(token) => text!(strings::WITH_FINGER_AT_KEY, sentence, owner, node = case.name(token.1)),
+            Some(token) => {
+                text!(strings::WITH_FINGER_AT_KEY, sentence, owner, node = case.name(token.server))
+            }
             None => sentence,
         }
     }
@@ -294,19 +313,27 @@ impl Query {
 
     /// Returns the finger table, or each hop with the finger that it uses.
     pub(super) fn table(&self, rings: &Rings<'_>) -> Table {
-        let (before, after) = (rings.before.case, rings.after.case);
-        if self.key.is_some() {
-            let row = |(from, to, label): (Token, Token, Item)| {
-                let index =
-                    rings.fingers(from.0).iter().rposition(|it| *it == to).filter(|_| !label.is_dashed);
-                let finger = index.map_or_else(|| text!(strings::SUCCESSOR), |index| (index + 1).to_text());
-                let hop = format!("{} → {}", after.short_name(from.1), after.short_name(to.1));
-                [label.dashed(false), Item::plain(hop), Item::plain(finger)]
+        if self.key.is_some() { self.route_table(rings) } else { self.finger_table(rings) }
+    }
+
+    fn route_table(&self, rings: &Rings<'_>) -> Table {
+        let case = rings.after.case;
+        let row = |(from, to, label): (Token, Token, Item)| {
+            // The last hop, which is dashed, goes to the successor even if a finger names the same server.
+            let finger = match rings.fingers(from.position).iter().rposition(|it| *it == to) {
+                Some(index) if !label.is_dashed => (index + 1).to_text(),
+                _ => text!(strings::SUCCESSOR),
             };
-            let rows = self.arrows(rings).into_iter().map(row).collect();
-            return table([strings::STEP_HEADING, strings::ROUTE_HEADING, strings::FINGER_HEADING], rows);
-        }
-        let (all, position) = (rings.entries(self.from), self.from.0);
+            let hop = format!("{} → {}", case.short_name(from.server), case.short_name(to.server));
+            [label.dashed(false), Item::plain(hop), Item::plain(finger)]
+        };
+        let rows = self.arrows(rings).into_iter().map(row).collect();
+        table([strings::STEP_HEADING, strings::ROUTE_HEADING, strings::FINGER_HEADING], rows)
+    }
+
+    fn finger_table(&self, rings: &Rings<'_>) -> Table {
+        let (before, after) = (rings.before.case, rings.after.case);
+        let (all, position) = (rings.entries(self.from), self.from.position);
         let is_merged = all.len() > MAX_LISTED_FINGERS;
         let row = |run: &[Entry]| {
             let offset: Position = 1 << (run[0].number - 1);

@@ -139,8 +139,11 @@ pub(super) fn read_keys(text: &str, case: &mut Case) -> Result<(), Text> {
         let unclear = || text!(strings::UNCLEAR_KEYS, word = excerpt(phrase));
         if let Some(keys) = read_positions(&all) {
             // In `1 15, 2 60`, each group could be one key.
-            if keys.len() > 1 && std::mem::replace(&mut has_group, true) {
-                return Err(unclear());
+            if keys.len() > 1 {
+                if has_group {
+                    return Err(unclear());
+                }
+                has_group = true;
             }
             case.placed_keys.extend(keys);
         } else if !has_compound_word(phrase)
@@ -149,7 +152,7 @@ pub(super) fn read_keys(text: &str, case: &mut Case) -> Result<(), Text> {
             case.placed_keys.extend(keys);
         } else {
             let words = read_words(phrase)?;
-            // So could `Tim Lee` in `Tim Lee, Bob`.
+            // In `Tim Lee, Bob`, the first two words could be one key.
             if words.len() > 1 && entries.len() > 1 {
                 return Err(unclear());
             }

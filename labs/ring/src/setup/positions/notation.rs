@@ -41,7 +41,8 @@ pub(super) fn written_out(text: &str) -> Result<String, Text> {
             return Ok(items.join(" "));
         }
     }
-    check_list(text).map(|()| text.to_owned())
+    check_list(text)?;
+    Ok(text.to_owned())
 }
 
 /// Refuses a list with a number such as `1,200`, an ellipsis, or a quoted name that a space would split.
@@ -79,18 +80,16 @@ pub(super) fn position(term: &str) -> Option<Position> {
 
 /// Returns the position in a name such as Chord's `N8` or `K10`.
 pub(super) fn position_in(name: &str, letter: char) -> Option<Position> {
-    Some(
-        name.strip_prefix([letter, letter.to_ascii_lowercase()])
-            .filter(|it| !looks_binary(it))?
-            .parse::<u64>()
-            .ok()?
-            .into(),
-    )
+    let digits = name.strip_prefix([letter, letter.to_ascii_lowercase()])?;
+    if looks_binary(digits) {
+        return None;
+    }
+    digits.parse::<u64>().ok().map(Position::from)
 }
 
 /// Returns whether every server is named after its position, as in Chord.
 pub(super) fn has_chord_names(case: &Case) -> bool {
-    case.clockwise().iter().all(|&(at, server)| position_in(&case.name(server), 'N') == Some(at))
+    case.clockwise().iter().all(|token| position_in(&case.name(token.server), 'N') == Some(token.position))
 }
 
 /// Returns whether `N` and a position make a valid name.

@@ -30,6 +30,9 @@ const MAX_WORDS_IN_VIEW: usize = 6;
 const FIRST_KEY: usize = 10_000;
 /// The index to which a server in the table adds its number.
 const FIRST_ROW: usize = 20_000;
+/// The table's columns for the keys that a server owns, and for those of which it has a copy.
+const OWNED_COLUMN: usize = 2;
+const COPIES_COLUMN: usize = 3;
 /// The width and height of the target of a token without a label, in pixels.
 const DOT_TARGET_SIZE: f64 = 24.0;
 /// The fraction of the radius within which a dragged server leaves.
@@ -45,29 +48,17 @@ pub(super) fn draw(setup: &Positions, lang: Lang, width: f64) -> Drawing {
     let (tables, tokens, keys) = (tables(setup), setup.after.clockwise(), setup.after.keys());
     let (Picture { mut scene, mut choices }, center, radius) =
         Picture::ring_with_tables(&ring(setup, None), &tables, lang, width);
-    for (index, &(position, server)) in tokens.iter().enumerate() {
-        if tokens.len() <= MAX_DOTS && choices.iter().all(|choice| choice.0 != index) {
+    for (index, &Token { position, server }) in tokens.iter().enumerate() {
+        if tokens.len() <= MAX_DOTS && choices.iter().all(|(choice, _)| *choice != index) {
             let at = center.polar(radius, f64::from(angle(setup.after.size, position)) / 360.0);
             scene.pen(Layer::Links, HitTarget::None).circle(at, 7.0, Style::fill(tint(server).stroke()));
             choices.insert(index, (index, Rect::from_center(at, DOT_TARGET_SIZE, DOT_TARGET_SIZE)));
         }
     }
     let target = |(index, bounds): (usize, Rect)| {
-        let (node, (label, key, text)) = match index {
-            0..FIRST_KEY => {
-                let (position, node) = tokens[index];
-                let label = if setup.has_fingers() { strings::ASK_FINGERS } else { strings::DRAG_TOKEN };
-                (
-                    Some(node),
-                    (text!(label, node = setup.name(node), position), DRAGGABLE, position.to_string()),
-                )
-            }
-            FIRST_KEY..FIRST_ROW => {
-                let (from, key) =
-                    (setup.query.as_ref().map_or(tokens[0], |it| it.from), &keys[index - FIRST_KEY]);
-                let label = text!(strings::ASK_ROUTE, node = setup.name(from.1), key = key.name);
-                (None, (label, CHORD, Query { from, key: Some(key.clone()) }.phrase(&setup.after)))
-            }
+        let (node, Tap { label, key, text }) = match index {
+            0..FIRST_KEY => (Some(tokens[index].server), token_tap(setup, tokens[index])),
+            FIRST_KEY..FIRST_ROW => (None, key_tap(setup, &keys[index - FIRST_KEY], tokens[0])),
             _ => {
                 let node = NodeId::server((index - FIRST_ROW) as u16);
                 (Some(node), row_tap(setup, node))
@@ -81,18 +72,46 @@ pub(super) fn draw(setup: &Positions, lang: Lang, width: f64) -> Drawing {
     Drawing { scene, description, targets: choices.into_iter().map(target).collect() }
 }
 
-/// Returns the label of a server in the table, and the key and text of its edit.
-fn row_tap(setup: &Positions, server: NodeId) -> (Text, &'static str, String) {
+/// The label of a target, and the key and text of the edit that a tap on it makes.
+struct Tap {
+    label: Text,
+    key: &'static str,
+    text: String,
+}
+
+/// Returns the tap on a token of the ring.
+fn token_tap(setup: &Positions, Token { position, server }: Token) -> Tap {
+    let template = if setup.has_fingers() { strings::ASK_FINGERS } else { strings::DRAG_TOKEN };
+    Tap {
+        label: text!(template, node = setup.name(server), position),
+        key: DRAGGABLE,
+        text: position.to_string(),
+    }
+}
+
+/// Returns the tap on a key, which looks it up from the server of the current query, or else from `first_token`.
+fn key_tap(setup: &Positions, key: &Key, first_token: Token) -> Tap {
+    let from = setup.query.as_ref().map_or(first_token, |query| query.from);
+    let label = text!(strings::ASK_ROUTE, node = setup.name(from.server), key = key.name);
+    Tap { label, key: CHORD, text: Query { from, key: Some(key.clone()) }.phrase(&setup.after) }
+}
+
+/// Returns the tap on a server in the table.
+fn row_tap(setup: &Positions, server: NodeId) -> Tap {
     let node = setup.name(server);
     match &setup.change {
         Some(change)
             if change.server() == server
                 && (!setup.has_fingers() || matches!(change, Change::Leave { .. })) =>
         {
-            (text!(strings::UNDO_CHANGE, node), CHANGE, String::new())
+            Tap { label: text!(strings::UNDO_CHANGE, node), key: CHANGE, text: String::new() }
         }
-        _ if setup.has_fingers() => (text!(strings::ASK_FINGERS, node), CHORD, node),
-        _ => (text!(strings::ASK_LEAVE, node), CHANGE, Change::Leave { node: server }.phrase(&setup.before)),
+        _ if setup.has_fingers() => Tap { label: text!(strings::ASK_FINGERS, node), key: CHORD, text: node },
+        _ => Tap {
+            label: text!(strings::ASK_LEAVE, node),
+            key: CHANGE,
+            text: Change::Leave { node: server }.phrase(&setup.before),
+        },
     }
 }
 
@@ -109,7 +128,7 @@ pub(super) fn release(
     let to = case.wrap((center.turn_to(at) * case.size as f64 + 0.5) as Position);
     let (caption, text) = if at.distance(center) < REMOVAL_RADIUS_FRACTION * radius {
         (text!(strings::DRAG_LEAVES, node).localize(lang), format!("leave \"{node}\""))
-    } else if case.successor(to).0 == to {
+    } else if case.successor(to).position == to {
         return None;
     } else {
         (format!("{node} → {}", short_position(to)), format!("move {from} to {to}"))
@@ -146,14 +165,18 @@ pub(crate) fn ring(setup: &Positions, choices: Option<&[Choice]>) -> Ring {
     let (keys, moved, previous, current) =
         (after.keys(), setup.moved_keys(), before.clockwise(), after.clockwise());
     let degrees = |position| angle(after.size, position);
-    let all = Vec::from_iter(VecSet::from_iter([previous.clone(), current.clone()].concat()));
+    let distinct: VecSet<Token> = previous.iter().chain(&current).copied().collect();
+    let all: Vec<Token> = distinct.into_iter().collect();
     let arcs = |ends: &[Token], is_shown: &dyn Fn(Position) -> bool| {
-        let pairs = ends.iter().zip(ends.iter().cycle().skip(1)).filter(|(_, end)| is_shown(end.0));
-        let arc = |(&(start, _), &(end, _)): (&Token, &Token)| {
-            // An arc cannot be a full circle.
-            let gap =
-                u16::from(degrees(start) == degrees(end) && after.distance(end, start) < after.size / 2);
-            ((degrees(start) + gap) % 360, degrees(end), tint(after.owner(end)))
+        let pairs = ends.iter().zip(ends.iter().cycle().skip(1)).filter(|(_, end)| is_shown(end.position));
+        let arc = |(start, end): (&Token, &Token)| {
+            let mut from = degrees(start.position);
+            let to = degrees(end.position);
+            // An arc cannot be a full circle, so one that nearly is starts a degree later.
+            if from == to && after.distance(end.position, start.position) < after.size / 2 {
+                from = (from + 1) % 360;
+            }
+            (from, to, tint(after.owner(end.position)))
         };
         pairs.map(arc).collect()
     };
@@ -161,22 +184,51 @@ pub(crate) fn ring(setup: &Positions, choices: Option<&[Choice]>) -> Ring {
         let label = shorten(&key.name);
         let item =
             Item::chip(&label, if shows_owners { tint(after.owner(key.position)) } else { Tint::Neutral });
-        let own =
-            keys.iter().position(|it| it == key).filter(|_| setup.has_fingers()).map(|it| FIRST_KEY + it);
+        let own = if setup.has_fingers() {
+            keys.iter().position(|it| it == key).map(|index| FIRST_KEY + index)
+        } else {
+            None
+        };
         (degrees(key.position), item.dashed(shows_owners && moved.contains(key)).selects(choice(&label, own)))
     };
     let token_label = |token: &Token| {
         let index = current.iter().position(|it| it == token);
-        let name = if index.is_some() { after.name(token.1) } else { before.name(token.1) };
-        let label = match position_in(&name, 'N') == Some(token.0) {
+        let name = if index.is_some() { after.name(token.server) } else { before.name(token.server) };
+        let label = match position_in(&name, 'N') == Some(token.position) {
             true => name.clone(),
-            false => format!("{}\n{}", shorten(&after.short_name(token.1)), short_position(token.0)),
+            false => {
+                format!("{}\n{}", shorten(&after.short_name(token.server)), short_position(token.position))
+            }
         };
-        let item =
-            Item::node(label, index.map_or(Tint::Neutral, |_| tint(token.1))).selects(choice(&name, index));
-        (degrees(token.0), item.dashed(index.is_none() || !previous.contains(token)))
+        let color = if index.is_some() { tint(token.server) } else { Tint::Neutral };
+        let item = Item::node(label, color).selects(choice(&name, index));
+        (degrees(token.position), item.dashed(index.is_none() || !previous.contains(token)))
     };
     let arrows = query.as_ref().map(|query| query.arrows(&setup.rings())).unwrap_or_default();
+    let labeled = labeled_tokens(&all, &previous, &current, &arrows);
+    let asked = query.as_ref().and_then(|query| query.key.as_ref());
+    let shown = shown_keys(&keys, &moved, asked, all.len());
+    let shown_ends: Vec<Position> = labeled.iter().map(|token| token.position).collect();
+    let tokens = labeled.into_iter().map(token_label);
+    Ring {
+        points: shown.into_iter().map(key_label).chain(tokens).collect(),
+        arcs: arcs(&current, &|end| shows_owners && (current.len() <= MAX_DOTS || shown_ends.contains(&end))),
+        arrows: arrows
+            .iter()
+            .map(|(from, to, label)| (degrees(from.position), degrees(to.position), label.clone()))
+            .collect(),
+        solution_arcs: arcs(&all, &|end| before.owner(end) != after.owner(end)),
+        solution: caption(setup, moved.len(), keys.len()),
+    }
+}
+
+/// Chooses the tokens that get a label: the ends of arrows, and then all others or else the changed ones, if they fit.
+fn labeled_tokens<'a>(
+    all: &'a [Token],
+    previous: &[Token],
+    current: &[Token],
+    arrows: &[(Token, Token, Item)],
+) -> Vec<&'a Token> {
     let (mut labeled, others): (Vec<&Token>, Vec<&Token>) =
         all.iter().partition(|token| arrows.iter().any(|(from, to, _)| [from, to].contains(token)));
     let is_changed =
@@ -189,34 +241,42 @@ pub(crate) fn ring(setup: &Positions, choices: Option<&[Choice]>) -> Ring {
     }
     labeled.truncate(MAX_LABELS);
     sort(&mut labeled);
-    // A word takes the room of two numbers. If not all keys fit, those that move come first.
-    let room = |key: &Key| 1 + usize::from(key.name.len() > MAX_LABEL_LEN / 2);
-    let fitting = [&keys, &moved]
-        .into_iter()
-        .find(|keys| all.len() + keys.iter().map(room).sum::<usize>() <= MAX_LABELS);
-    let mut shown = Vec::from_iter(fitting.into_iter().flatten());
-    let asked = query.as_ref().and_then(|query| query.key.as_ref());
-    shown.extend(asked.filter(|key| shown.iter().all(|it| it.position != key.position)));
-    let shown_ends: Vec<Position> = labeled.iter().map(|token| token.0).collect();
-    let tokens = labeled.into_iter().map(token_label);
-    Ring {
-        points: shown.into_iter().map(key_label).chain(tokens).collect(),
-        arcs: arcs(&current, &|end| shows_owners && (current.len() <= MAX_DOTS || shown_ends.contains(&end))),
-        arrows: arrows
-            .iter()
-            .map(|(from, to, label)| (degrees(from.0), degrees(to.0), label.clone()))
-            .collect(),
-        solution_arcs: arcs(&all, &|end| before.owner(end) != after.owner(end)),
-        solution: match (setup.change.is_some() || !setup.failed.is_empty(), keys.len()) {
-            (true, 1..) => {
-                let headline = text!(strings::MOVED_OF_ALL, count = moved.len(), total = keys.len());
-                Text::from_fn(&|lang| {
-                    format!("{}\n{}", headline.get(lang), strings::WOULD_MOVE_CAPTION.get(lang))
-                })
-            }
-            _ => text!(strings::POSITION_RANGE, first = after.first, last = after.last()),
-        },
+    labeled
+}
+
+/// Chooses the keys on the ring: all, or else those that move, if they fit. The key of a lookup is always shown.
+fn shown_keys<'a>(
+    keys: &'a [Key],
+    moved: &'a [Key],
+    asked: Option<&'a Key>,
+    token_count: usize,
+) -> Vec<&'a Key> {
+    // A word takes the room of two numbers.
+    let room = |key: &Key| if key.name.len() > MAX_LABEL_LEN / 2 { 2 } else { 1 };
+    let fits = |keys: &[Key]| token_count + keys.iter().map(room).sum::<usize>() <= MAX_LABELS;
+    let mut shown: Vec<&Key> = if fits(keys) {
+        keys.iter().collect()
+    } else if fits(moved) {
+        moved.iter().collect()
+    } else {
+        Vec::new()
+    };
+    if let Some(asked) = asked
+        && shown.iter().all(|key| key.position != asked.position)
+    {
+        shown.push(asked);
     }
+    shown
+}
+
+/// Says how many keys move or, without a change or without keys, which positions the ring has.
+fn caption(setup: &Positions, moved_count: usize, key_count: usize) -> Text {
+    let has_change = setup.change.is_some() || !setup.failed.is_empty();
+    if !has_change || key_count == 0 {
+        return text!(strings::POSITION_RANGE, first = setup.after.first, last = setup.after.last());
+    }
+    let headline = text!(strings::MOVED_OF_ALL, count = moved_count, total = key_count);
+    Text::from_fn(&|lang| format!("{}\n{}", headline.get(lang), strings::WOULD_MOVE_CAPTION.get(lang)))
 }
 
 /// Breaks a long word into lines, since text wraps only at spaces.
@@ -235,21 +295,27 @@ fn listed_servers(setup: &Positions, keys: &[Key]) -> Vec<usize> {
         return (1..=count).collect();
     }
     let holders = keys.iter().flat_map(|key| setup.after.replicas(key.position, setup.replicas));
-    let asked = setup.query.as_ref().map(|query| query.from.1);
+    let asked = setup.query.as_ref().map(|query| query.from.server);
     let servers = holders.chain(asked).chain(setup.change.as_ref().map(Change::server));
     servers.map(|server| usize::from(server.number())).collect::<VecSet<_>>().into_iter().collect()
 }
 
 fn table(setup: &Positions) -> Table {
     let Positions { before, after, replicas, .. } = setup;
-    let (keys, has_replicas) = (after.keys(), *replicas > 1);
-    let span = |(first, last): (Position, Position)| match first == last {
-        true => first.to_string(),
-        // A dash would look like a minus sign, and long numbers need a place to wrap.
-        false if after.first < 0 || after.size.ilog10() as usize >= MAX_LABEL_LEN => {
+    let keys = after.keys();
+    let mut headings = vec![strings::NODE_HEADING, strings::RANGE_HEADING, strings::OWNED_HEADING];
+    if *replicas > 1 {
+        headings.push(strings::COPIES_HEADING);
+    }
+    let span = |(first, last): (Position, Position)| {
+        if first == last {
+            first.to_string()
+        } else if after.first < 0 || after.size.ilog10() as usize >= MAX_LABEL_LEN {
+            // A dash would look like a minus sign, and long numbers need a place to wrap.
             format!("{first} … {last}")
+        } else {
+            format!("{first}–{last}")
         }
-        false => format!("{first}–{last}"),
     };
     let row = |number: usize| {
         let server = NodeId::server(number as u16);
@@ -267,7 +333,7 @@ fn table(setup: &Positions) -> Table {
             ],
             vec![Item::plain(format!("{spans}\n{share}").trim_start())],
         ];
-        cells.resize(3 + usize::from(has_replicas), Vec::new());
+        cells.resize(headings.len(), Vec::new());
         cells
     };
     let numbers = listed_servers(setup, &keys);
@@ -281,23 +347,26 @@ fn table(setup: &Positions) -> Table {
         let [old, new] = [before, after].map(|case| case.replicas(key.position, *replicas));
         let chip = Item::chip(name, tint(new[0])).selects(setup.has_fingers().then_some(FIRST_KEY + index));
         for server in &new {
-            let (column, is_new) =
-                if *server == new[0] { (2, old[0] != new[0]) } else { (3, !old.contains(server)) };
+            let (column, is_new) = if *server == new[0] {
+                (OWNED_COLUMN, old[0] != new[0])
+            } else {
+                (COPIES_COLUMN, !old.contains(server))
+            };
             if let Some(row) = row_of(*server) {
                 rows[row][column].push(chip.clone().dashed(is_new));
             }
         }
     }
     let changed = setup.change.as_ref().and_then(|change| row_of(change.server()));
-    if let Some(row) = changed.filter(|_| after.key_words.len() > MAX_WORDS_IN_VIEW) {
+    if let Some(row) = changed
+        && after.key_words.len() > MAX_WORDS_IN_VIEW
+    {
         rows[..=row].rotate_right(1);
     }
     if numbers.len() < after.tokens.len() {
-        let mut cells = vec![Vec::new(); 3 + usize::from(has_replicas)];
+        let mut cells = vec![Vec::new(); headings.len()];
         cells[0].push(Item::plain(text!(strings::MORE_ROWS, count = after.tokens.len() - numbers.len())));
         rows.push(cells);
     }
-    let headings = [strings::NODE_HEADING, strings::RANGE_HEADING, strings::OWNED_HEADING];
-    let headings = headings.into_iter().chain(has_replicas.then_some(strings::COPIES_HEADING));
-    Table { headings: headings.map(|heading| text!(heading)).collect(), rows }
+    Table { headings: headings.into_iter().map(|heading| text!(heading)).collect(), rows }
 }

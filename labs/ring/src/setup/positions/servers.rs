@@ -107,9 +107,10 @@ pub(super) fn read_named<'a>(all: &'a [Token<'a>]) -> Result<Option<(Server, &'a
     // `node 1 8 14` could be three servers.
     let is_unclear =
         matches!(all, [noun, Token::Number(_), Token::Number(_), Token::Number(_), ..] if noun.is_noun());
-    Ok(after
-        .filter(|_| !positions.is_empty() && !is_unclear)
-        .map(|after| (Server { positions, ..server }, after)))
+    if positions.is_empty() || is_unclear {
+        return Ok(None);
+    }
+    Ok(after.map(|after| (Server { positions, ..server }, after)))
 }
 
 /// Reads one entry, or returns `None` if it has none of the forms. Only a list of one entry may have several named servers in it.
@@ -133,7 +134,7 @@ fn read_entry(all: &[Token<'_>], is_whole_list: bool) -> Result<Option<(Form, Ve
     };
     if let Some(servers) = all.iter().filter(|it| !it.is_noun()).map(chord_server).collect::<Option<Vec<_>>>()
     {
-        return Ok(Some((Form::Chord, servers)).filter(|(_, servers)| !servers.is_empty()));
+        return Ok(if servers.is_empty() { None } else { Some((Form::Chord, servers)) });
     }
     if !positions.is_empty()
         && let Some((server, [])) = read_name(skip_separators(rest))
@@ -190,7 +191,9 @@ fn check_names(servers: &[Server]) -> Result<(), Text> {
         servers.iter().filter(|it| !it.is_quoted).filter_map(|it| it.name.as_deref()).collect();
     check_alike(&names)?;
     // Books call the number of servers N, and the number of bits m.
-    if let Some(other) = names.iter().find(|name| **name != "N").filter(|_| names[0] == "N") {
+    if names.first() == Some(&"N")
+        && let Some(other) = names.iter().find(|name| **name != "N")
+    {
         return Err(unlike_names("N", other));
     }
     let letter = |is_wanted: fn(char) -> bool| {
@@ -236,6 +239,19 @@ fn read_hashed_names(text: &str) -> Result<Vec<String>, Text> {
     phrases(text)?.iter().flat_map(|phrase| bare_words(phrase)).map(hashed_name).collect()
 }
 
+/// Renames servers such as `A0, A1, B0` to `A, A, B`, unless a name is missing or quoted.
+fn merge_virtual_nodes(servers: &mut [Server]) {
+    if servers.iter().any(|server| server.is_quoted) {
+        return;
+    }
+    let labels: Option<Vec<&str>> = servers.iter().map(|server| server.name.as_deref()).collect();
+    if labels.is_some_and(|labels| are_virtual_nodes(&labels)) {
+        for server in servers {
+            server.name = server.name.as_deref().and_then(stem).map(str::to_owned);
+        }
+    }
+}
+
 /// Replaces the servers of `case`. A name that is repeated gains positions.
 pub(super) fn read_servers(text: &str, case: &mut Case) -> Result<(), Text> {
     let text = &written_out(without_heading(text))?;
@@ -254,13 +270,7 @@ pub(super) fn read_servers(text: &str, case: &mut Case) -> Result<(), Text> {
         }
         (Err(reason), _) => return Err(reason),
     };
-    let labels: Option<Vec<&str>> =
-        servers.iter().map(|it| it.name.as_deref().filter(|_| !it.is_quoted)).collect();
-    if labels.is_some_and(|labels| are_virtual_nodes(&labels)) {
-        for server in &mut servers {
-            server.name = server.name.as_deref().and_then(stem).map(str::to_owned);
-        }
-    }
+    merge_virtual_nodes(&mut servers);
     Case { tokens: servers.iter().map(|it| it.positions.clone()).collect(), ..Case::default() }
         .check_counts()?;
     let is_chord = servers.iter().all(|server| fits_name(server.positions[0]));
