@@ -17,6 +17,7 @@ impl Budget {
     pub(super) async fn spend(&self, elections: usize) {
         self.0.set(self.0.get() + elections);
         if self.0.get() >= SLICE_ELECTIONS {
+            // The first poll resets the count and ends the slice. The next one finds 0, and continues.
             poll_fn(|_| if self.0.take() == 0 { Poll::Ready(()) } else { Poll::Pending }).await;
         }
     }

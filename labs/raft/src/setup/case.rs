@@ -87,8 +87,15 @@ impl Case {
     /// Returns the sides of the partition, or nothing if there is none.
     pub(super) fn sides(&self) -> Vec<Vec<usize>> {
         let count = self.initial.logs.len();
-        let side = |row| Some(self.side_of(row)).filter(|side| side[0] == row && side.len() < count);
-        (0..count).filter_map(side).collect()
+        let mut sides = Vec::new();
+        for row in 0..count {
+            let side = self.side_of(row);
+            // Each side is listed once, at its first row.
+            if side[0] == row && side.len() < count {
+                sides.push(side);
+            }
+        }
+        sides
     }
 
     /// Writes the partition as it is typed, such as `n1, n2 | n3`.
@@ -185,6 +192,7 @@ impl Case {
         let count = initial.logs.len();
         let names = Vec::from_iter((0..count).map(|row| bare_name(&initial.name(row))));
         for word in words(&half_width(text).replace(['_', '[', ']'], " ")) {
+            // A vote is stored as the candidate's 1-based number, or as 0 if there is none.
             let (term, vote) = match word.split_once(':') {
                 Some((term, name)) if !term.is_empty() => {
                     let row = names.iter().position(|known| *known == bare_name(name));
@@ -213,41 +221,52 @@ impl Case {
             key::LOGS => {
                 let typed = TypedLogs::parse(&edit.text)?;
                 self.contradictions = Contradictions::find(&edit.text, &typed);
-                let InitialLogs { logs, labels, .. } = typed.initial;
                 if let Some(found) = &self.contradictions {
                     found.rest.check_logs()?;
                     return Ok(self);
                 }
-                // Another case must not inherit the faults, the votes and the candidate of this one.
-                if logs.iter().zip(&self.initial.logs).all(|(new, old)| new != old) {
-                    self.down.clear();
-                    self.cut_off.clear();
-                    self.initial.voted_for.clear();
-                    self.candidate = likely_leader(&labels, &logs);
-                }
-                (self.initial.labels, self.initial.logs) = (labels, logs);
+                self.replace_logs(typed.initial);
             }
             key::TERMS => self.read_terms(&edit.text)?,
             key::PARTITION => self.read_partition(&edit.text)?,
             key::SHOW => {
                 let chosen = Subject::ALL.into_iter().find(|(it, _)| it.id() == edit.text);
-                self.subject = chosen.ok_or_else(|| text!(strings::UNKNOWN_SUBJECT))?.0;
+                let (subject, _) = chosen.ok_or_else(|| text!(strings::UNKNOWN_SUBJECT))?;
+                self.subject = subject;
             }
             key::ADD_SERVER => {
                 self.initial.logs.push(Vec::new());
                 check_names(&self.initial)?;
             }
-            tap => match (tap, &Vec::from_iter(edit.text.split(' ').flat_map(str::parse::<usize>))[..]) {
-                (key::CANDIDATE, &[row]) => self.candidate = row,
-                (key::DOWN, [row]) if self.down.contains(row) => self.down.retain(|other| other != row),
-                (key::DOWN, &[row]) => self.down.push(row),
-                (key::ENTRY, &[row, column]) => self.cycle_entry(row, column),
-                _ => {}
-            },
+            _ => self.tap(edit),
         }
         self.initial.check_logs()?;
         self.fit_to_logs();
         Ok(self)
+    }
+
+    fn replace_logs(&mut self, InitialLogs { logs, labels, .. }: InitialLogs) {
+        // If every log differs, this is a new case, which must not inherit the faults, the votes and the candidate.
+        if logs.iter().zip(&self.initial.logs).all(|(new, old)| new != old) {
+            self.down.clear();
+            self.cut_off.clear();
+            self.initial.voted_for.clear();
+            self.candidate = likely_leader(&labels, &logs);
+        }
+        self.initial.labels = labels;
+        self.initial.logs = logs;
+    }
+
+    /// Applies a tap on a row, a server or an entry of the picture.
+    fn tap(&mut self, edit: &Edit) {
+        let place: Vec<usize> = edit.text.split(' ').filter_map(|word| word.parse().ok()).collect();
+        match (edit.key, &place[..]) {
+            (key::CANDIDATE, &[row]) => self.candidate = row,
+            (key::DOWN, [row]) if self.down.contains(row) => self.down.retain(|other| other != row),
+            (key::DOWN, &[row]) => self.down.push(row),
+            (key::ENTRY, &[row, column]) => self.cycle_entry(row, column),
+            _ => {}
+        }
     }
 
     /// Adapts everything else to the logs, so that editing them never causes an error in another field.

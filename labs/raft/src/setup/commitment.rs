@@ -13,7 +13,9 @@ type Logs = Vec<Vec<u64>>;
 
 /// Returns the sentence about `logs`, which must satisfy Log Matching, unless all are empty.
 pub(super) fn describe(logs: &[Vec<u64>]) -> Option<Text> {
-    logs.iter().find(|log| !log.is_empty())?;
+    if logs.iter().all(Vec::is_empty) {
+        return None;
+    }
     let committed = committable_prefix(logs);
     let first = match committed.len() {
         0 => text!(strings::NONE_COMMITTED),
@@ -57,7 +59,9 @@ fn safe_prefix(logs: &[Vec<u64>], committed_len: usize) -> Option<Vec<u64>> {
     let mut safe = logs.iter().find(|log| can_win(log, logs))?.clone();
     let mut open: Vec<Logs> = vec![logs.to_vec()];
     let mut seen = VecSet::new();
-    while let Some(state) = open.pop().filter(|_| safe.len() > committed_len) {
+    while safe.len() > committed_len
+        && let Some(state) = open.pop()
+    {
         for leader in state.iter().filter(|log| can_win(log, &state)) {
             safe.truncate(common_len(&safe, leader));
             for (row, follower) in state.iter().enumerate() {

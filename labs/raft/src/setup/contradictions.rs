@@ -24,43 +24,15 @@ pub(super) struct Contradictions {
 impl Contradictions {
     /// Checks each row against itself and the legal ones above it. Finds nothing in logs that exceed a limit.
     pub(super) fn find(text: &str, typed: &TypedLogs) -> Option<Self> {
-        let TypedLogs { initial, holes, .. } = typed;
+        let initial = &typed.initial;
         if initial.logs.len() > InitialState::MAX_SERVERS
             || initial.logs.iter().any(|log| log.len() > InitialState::MAX_ENTRIES || log.contains(&0))
         {
             return None;
         }
-        let section = |heading, rows: &[usize]| Some(section(initial, heading, rows));
-        let check = |row: usize, legal: &[usize]| {
-            let (node, log) = (initial.name(row), &initial.logs[row]);
-            if holes.contains(&row) {
-                return section(text!(strings::HOLE, node), &[]);
-            }
-            if let Some(column) = log.windows(2).position(|pair| pair[1] < pair[0]) {
-                return section(text!(strings::DECREASES, node, index = column + 2), &[row]);
-            }
-            legal.iter().find_map(|&above| {
-                let (theirs, other) = (&initial.logs[above], initial.name(above));
-                let differs = |&column: &usize| {
-                    typed
-                        .command(row, column)
-                        .zip(typed.command(above, column))
-                        .is_some_and(|(own, other)| own != other)
-                };
-                if let Some(column) = (0..common_len(log, theirs)).find(differs) {
-                    return section(
-                        text!(strings::OTHER_COMMAND, node, other, index = column + 1),
-                        &[above, row],
-                    );
-                }
-                let column =
-                    (common_len(log, theirs)..log.len()).find(|&it| theirs.get(it) == log.get(it))?;
-                section(text!(strings::MISMATCH, node, other, index = column + 1), &[above, row])
-            })
-        };
         let (mut rest, mut legal, mut sections) = (initial.clone(), Vec::new(), Vec::new());
         for (row, log) in rest.logs.iter_mut().enumerate() {
-            match check(row, &legal) {
+            match offence(typed, row, &legal) {
                 Some(reason) => {
                     sections.push(reason);
                     log.clear();
@@ -74,8 +46,11 @@ impl Contradictions {
     /// Returns the legal rows under the `verdict` on [`Self::rest`], and then the offending ones.
     pub(super) fn sections(&self, verdict: &Text) -> Vec<Section> {
         let heading = text!(strings::LEGAL_ROWS, servers = self.rest.names(&self.legal), verdict);
-        let legal = (!self.legal.is_empty()).then(|| section(&self.rest, heading, &self.legal));
-        legal.into_iter().chain(self.sections.iter().cloned()).collect()
+        let mut sections = self.sections.clone();
+        if !self.legal.is_empty() {
+            sections.insert(0, section(&self.rest, heading, &self.legal));
+        }
+        sections
     }
 
     pub(super) fn answer(&self) -> Text {
@@ -83,6 +58,38 @@ impl Contradictions {
         let reasons = self.sections[1..].iter().fold(self.sections[0].heading.clone(), add);
         text!(strings::CONTRADICTORY, reasons)
     }
+}
+
+/// Returns why the log in `row` cannot exist, by itself or beside one of the `legal` rows.
+fn offence(typed: &TypedLogs, row: usize, legal: &[usize]) -> Option<Section> {
+    let initial = &typed.initial;
+    let node = initial.name(row);
+    if typed.holes.contains(&row) {
+        return Some(section(initial, text!(strings::HOLE, node), &[]));
+    }
+    if let Some(column) = initial.logs[row].windows(2).position(|pair| pair[1] < pair[0]) {
+        return Some(section(initial, text!(strings::DECREASES, node, index = column + 2), &[row]));
+    }
+    legal.iter().find_map(|&above| Some(section(initial, mismatch(typed, row, above)?, &[above, row])))
+}
+
+/// Says how the logs in two rows violate Log Matching, if they do.
+fn mismatch(typed: &TypedLogs, row: usize, above: usize) -> Option<Text> {
+    let node = typed.initial.name(row);
+    let other = typed.initial.name(above);
+    let log = &typed.initial.logs[row];
+    let theirs = &typed.initial.logs[above];
+    let shared_len = common_len(log, theirs);
+    let has_other_command = |&column: &usize| match (typed.command(row, column), typed.command(above, column))
+    {
+        (Some(own), Some(other)) => own != other,
+        _ => false,
+    };
+    if let Some(column) = (0..shared_len).find(has_other_command) {
+        return Some(text!(strings::OTHER_COMMAND, node, other, index = column + 1));
+    }
+    let column = (shared_len..log.len()).find(|&it| theirs.get(it) == log.get(it))?;
+    Some(text!(strings::MISMATCH, node, other, index = column + 1))
 }
 
 fn section(initial: &InitialLogs, heading: Text, rows: &[usize]) -> Section {

@@ -76,14 +76,17 @@ impl Election {
         let voters = voters.iter().copied().collect();
         Ok(Self { voters, refusals, is_retried, is_won, rejections, spec: simulation.replay(start).spec })
     }
+
+    pub(super) fn has_same_result(&self, other: &Self) -> bool {
+        self.voters == other.voters && self.refusals == other.refusals && self.is_won == other.is_won
+    }
 }
 
 /// Returns whether every server in reach has the leader's last entry.
 fn is_repaired(world: World<'_>, leader: NodeId, is_in_reach: &dyn Fn(NodeId) -> bool) -> bool {
     let Some(own) = world.node(leader).and_then(|node| node.machine()?.as_server()) else { return false };
-    let (index, mut servers) = (
-        own.log.last_index(),
-        world.servers().filter(|node| is_in_reach(node.id)).filter_map(|node| node.machine()?.as_server()),
-    );
+    let index = own.log.last_index();
+    let mut servers =
+        world.servers().filter(|node| is_in_reach(node.id)).filter_map(|node| node.machine()?.as_server());
     servers.all(|it| it.log.term_at(index) == own.log.term_at(index))
 }

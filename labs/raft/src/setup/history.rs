@@ -41,23 +41,14 @@ impl Verdict {
         let highest = terms.iter().copied().max().unwrap_or(0);
         let vote = |voter: usize| Some(Vote { term: terms[voter], voter, candidate: initial.vote(voter)? });
         let votes = Vec::from_iter((0..terms.len()).filter_map(vote));
-        let only = |text| Self { text, history: None, further_term: None };
         let possible = async |text: Text, history: &[Term]| {
             let Ok(spec) = play(lab, initial.logs.len(), history, &votes, budget).await else {
-                return only(text!(strings::UNPLAYED));
+                return Self::without_history(text!(strings::UNPLAYED));
             };
             Self { text, history: Some((sections(initial, history), spec)), further_term: None }
         };
-        let term = initial.highest_term();
-        if 2 * terms.iter().filter(|&&it| it >= term).count() <= terms.len() {
-            return only(text!(strings::TERMS_TOO_LOW, term, count = terms.len()));
-        }
-        for &Vote { term, voter, candidate } in &votes {
-            let has_other_vote = initial.vote(candidate).is_some_and(|it| it != candidate);
-            if terms[candidate] < term || (terms[candidate] == term && has_other_vote) {
-                let (voter, node) = (initial.name(voter), initial.name(candidate));
-                return only(text!(strings::NO_CANDIDATE, voter, node, term));
-            }
+        if let Some(reason) = contradiction_in_terms(initial, &terms, &votes) {
+            return Self::without_history(reason);
         }
         let mut found = decide(&initial.logs, &terms, &[], budget).await;
         // Adding one vote at a time shows which is at fault.
@@ -66,7 +57,7 @@ impl Verdict {
                 found = decide(&initial.logs, &terms, &votes[..=index], budget).await;
                 if matches!(found, Reachability::Impossible { .. }) {
                     let (voter, node) = (initial.name(vote.voter), initial.name(vote.candidate));
-                    return only(text!(
+                    return Self::without_history(text!(
                         strings::IMPOSSIBLE_VOTE,
                         voter,
                         node,
@@ -79,9 +70,15 @@ impl Verdict {
         let (term, log, opponents) = match found {
             Reachability::Possible(history) => return possible(text!(strings::POSSIBLE), &history).await,
             Reachability::Undecided => {
-                return only(text!(strings::UNDECIDED, elections = MAX_ELECTIONS, terms = MAX_TERM));
+                return Self::without_history(text!(
+                    strings::UNDECIDED,
+                    elections = MAX_ELECTIONS,
+                    terms = MAX_TERM
+                ));
             }
-            Reachability::TwoLeaders(term) => return only(text!(strings::TWO_LEADERS, term)),
+            Reachability::TwoLeaders(term) => {
+                return Self::without_history(text!(strings::TWO_LEADERS, term));
+            }
             Reachability::Impossible { term, base, opponents } => (term, format!("{base:?}"), opponents),
         };
         // A question seldom gives the current terms, and a further leader may have copied entries without adding one.
@@ -105,19 +102,58 @@ impl Verdict {
             servers
         );
         let text = text!(template, reason, highest, next, count = terms.len());
-        // A question may show only some servers.
-        for size in (terms.len() + 1..=InitialState::MAX_SERVERS).filter(|size| size % 2 == 1) {
-            let (mut logs, mut terms) = (initial.logs.clone(), terms.clone());
-            logs.resize(size, Vec::new());
-            terms.resize(size, highest);
-            if let Reachability::Possible(history) = decide(&logs, &terms, &votes, budget).await
-                && play(lab, size, &history, &votes, budget).await.is_ok()
-            {
-                return only(text!(strings::POSSIBLE_WITH_MORE, text, size));
-            }
+        match sufficient_size(lab, initial, &terms, &votes, budget).await {
+            Some(size) => Self::without_history(text!(strings::POSSIBLE_WITH_MORE, text, size)),
+            None => Self::without_history(text),
         }
-        only(text)
     }
+
+    fn without_history(text: Text) -> Self {
+        Self { text, history: None, further_term: None }
+    }
+}
+
+/// Returns why the current terms and votes are impossible, if that is clear without a search.
+fn contradiction_in_terms(initial: &InitialLogs, terms: &[u64], votes: &[Vote]) -> Option<Text> {
+    let term = initial.highest_term();
+    if 2 * terms.iter().filter(|&&it| it >= term).count() <= terms.len() {
+        return Some(text!(strings::TERMS_TOO_LOW, term, count = terms.len()));
+    }
+    for &Vote { term, voter, candidate } in votes {
+        let has_other_vote = initial.vote(candidate).is_some_and(|it| it != candidate);
+        if terms[candidate] < term || (terms[candidate] == term && has_other_vote) {
+            return Some(text!(
+                strings::NO_CANDIDATE,
+                voter = initial.name(voter),
+                node = initial.name(candidate),
+                term
+            ));
+        }
+    }
+    None
+}
+
+/// Returns the smallest larger cluster of odd size in which the case can occur. A question may show only some servers.
+async fn sufficient_size(
+    lab: &'static Lab,
+    initial: &InitialLogs,
+    terms: &[u64],
+    votes: &[Vote],
+    budget: &Budget,
+) -> Option<usize> {
+    let highest = terms.iter().copied().max().unwrap_or(0);
+    for size in (terms.len() + 1..=InitialState::MAX_SERVERS).filter(|size| size % 2 == 1) {
+        let mut logs = initial.logs.clone();
+        logs.resize(size, Vec::new());
+        let mut terms = terms.to_vec();
+        terms.resize(size, highest);
+        if let Reachability::Possible(history) = decide(&logs, &terms, votes, budget).await
+            && play(lab, size, &history, votes, budget).await.is_ok()
+        {
+            return Some(size);
+        }
+    }
+    None
 }
 
 /// Tells each term, with the logs that change in it.
@@ -148,14 +184,14 @@ async fn play(
     budget: &Budget,
 ) -> Result<RunSpec, Rejection> {
     let mut simulation = Simulation::boot(lab, &format!("{RUN};servers={servers}"))?;
-    let (start, mut previous, mut value) = (simulation.position(), None, 0);
+    let (start, mut previous_leader, mut last_value) = (simulation.position(), None, 0);
     for number in 1..=MAX_TERM {
         let term = history.iter().find(|it| it.number == number);
         if term.is_none() && votes.iter().all(|it| it.term != number) {
             continue;
         }
         budget.spend(TERM_ELECTIONS).await;
-        if let Some(node) = previous.take() {
+        if let Some(node) = previous_leader.take() {
             simulation.act(Action::crash(node))?;
             simulation.run_for(PAUSE_US)?;
             simulation.act(Action::Heal)?;
@@ -167,32 +203,10 @@ async fn play(
                 lose_election(&mut simulation, row, number, votes)?;
             }
         }
-        let Some(term) = term else { continue };
-        let leader = *previous.insert(server_at(term.leader));
-        let mut followers = Vec::from_iter((0..servers).filter(|&row| row != term.leader));
-        let is_done = |world: World<'_>, row: usize| {
-            let wanted = term.logs[row].iter().copied();
-            server(world, row).is_some_and(|it| it.log.iter().map(|entry| entry.term).eq(wanted))
-        };
-        cut_off(&mut simulation, &mut followers, &|world, row| {
-            is_done(world, row) && !term.voters.contains(&row)
-        })?;
-        stand(&mut simulation, term.leader, number)?;
-        require(simulation.run_until(PAUSE_US, |world, _| query::leader(world).is_some())?)?;
-        cut_off(&mut simulation, &mut followers, &is_done)?;
-        for _ in term.logs[term.leader].iter().filter(|&&it| it == term.number) {
-            value += 1;
-            simulation.act(format!("do.{leader}.write.x.{value}"))?;
+        if let Some(term) = term {
+            previous_leader = Some(server_at(term.leader));
+            play_term(&mut simulation, servers, term, &mut last_value)?;
         }
-        while !followers.is_empty() {
-            require(
-                simulation
-                    .run_until(REPAIR_US, |world, _| followers.iter().any(|&row| is_done(world, row)))?,
-            )?;
-            cut_off(&mut simulation, &mut followers, &is_done)?;
-        }
-        simulation.run_for(PAUSE_US)?;
-        require((0..servers).all(|row| is_done(simulation.world(), row)))?;
     }
     for vote in votes {
         let voter = server(simulation.world(), vote.voter).or_reject()?;
@@ -201,10 +215,47 @@ async fn play(
     Ok(simulation.replay(start).spec)
 }
 
+/// Elects the leader of `term`, lets it append its entries, and cuts each follower off once that has its intended log.
+///
+/// Each entry writes the number after `last_value`, so that all entries differ.
+fn play_term(
+    simulation: &mut Simulation<Raft>,
+    servers: usize,
+    term: &Term,
+    last_value: &mut u32,
+) -> Result<(), Rejection> {
+    let leader = server_at(term.leader);
+    let mut followers = Vec::from_iter((0..servers).filter(|&row| row != term.leader));
+    let is_done = |world: World<'_>, row: usize| {
+        let wanted = term.logs[row].iter().copied();
+        server(world, row).is_some_and(|it| it.log.iter().map(|entry| entry.term).eq(wanted))
+    };
+    cut_off(simulation, &mut followers, &|world, row| is_done(world, row) && !term.voters.contains(&row))?;
+    stand(simulation, term.leader, term.number)?;
+    require(simulation.run_until(PAUSE_US, |world, _| query::leader(world).is_some())?)?;
+    cut_off(simulation, &mut followers, &is_done)?;
+    for _ in term.logs[term.leader].iter().filter(|&&it| it == term.number) {
+        *last_value += 1;
+        simulation.act(format!("do.{leader}.write.x.{last_value}"))?;
+    }
+    while !followers.is_empty() {
+        require(
+            simulation.run_until(REPAIR_US, |world, _| followers.iter().any(|&row| is_done(world, row)))?,
+        )?;
+        cut_off(simulation, &mut followers, &is_done)?;
+    }
+    simulation.run_for(PAUSE_US)?;
+    require((0..servers).all(|row| is_done(simulation.world(), row)))?;
+    Ok(())
+}
+
 /// Times a server out until it is a candidate in `term`.
 fn stand(simulation: &mut Simulation<Raft>, row: usize, term: u64) -> Result<(), Rejection> {
     let current = server(simulation.world(), row).or_reject()?.current_term;
-    (current..term).try_for_each(|_| simulation.act(Action::Fire { node: server_at(row), index: 0 }))
+    for _ in current..term {
+        simulation.act(Action::Fire { node: server_at(row), index: 0 })?;
+    }
+    Ok(())
 }
 
 /// Lets a candidate reach only the servers that must vote for it, and loses their replies.
@@ -240,9 +291,12 @@ fn cut_off(
         return Ok(());
     }
     simulation.act(Action::Partition { from: nodes.clone(), to: Vec::new(), one_way: false })?;
-    // A partition spares the messages that are more than halfway.
+    // A partition still delivers the messages that are more than halfway, so those are dropped one by one.
     let arriving = simulation.world().messages_in_flight().filter(|it| it.outcome == DeliveryOutcome::Arrive);
     let drops =
         Vec::from_iter(arriving.filter(|it| nodes.contains(&it.to)).map(|it| Action::Drop(it.message_id())));
-    drops.iter().try_for_each(|action| simulation.act(action))
+    for action in drops {
+        simulation.act(action)?;
+    }
+    Ok(())
 }

@@ -147,7 +147,7 @@ impl Progress {
 
     /// Returns the term that the servers of `case` must have reached, although it was not typed.
     fn further_term(&self, case: &Case) -> Option<u64> {
-        self.verdict()?.further_term.filter(|_| case.contradictions.is_none())
+        if case.contradictions.is_some() { None } else { self.verdict()?.further_term }
     }
 
     fn verdict(&self) -> Option<&Rc<Verdict>> {
@@ -188,12 +188,9 @@ fn decides_elections(key: &str) -> bool {
     key == DISABLED_RULES_KEY || key == setting::LEADER_NOOP.key
 }
 
-/// Runs the election of every running server of a valid case.
-fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSetup, Text> {
-    if let Some(term) = progress.further_term(&case) {
-        case.initial.terms = vec![term; case.initial.logs.len()];
-    }
-    let mut ideal = Case { variant: voting_variant(lab, &case), ..case.clone() };
+/// Returns the case whose elections give the answers. It lacks the run's delays and lost messages.
+fn ideal_case(lab: &'static Lab, case: &Case) -> Case {
+    let mut ideal = Case { variant: voting_variant(lab, case), ..case.clone() };
     ideal.settings.retain(|(key, _)| decides_elections(key));
     if let Subject::Repair(rule) = case.subject {
         // A heartbeat during the repair would be rejected too.
@@ -204,17 +201,30 @@ fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSet
         ];
         ideal.settings.extend(quiet.map(|(key, value)| (key.to_owned(), value.to_owned())));
     }
+    ideal
+}
+
+/// Runs the election of every running server of a valid case.
+fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSetup, Text> {
+    if let Some(term) = progress.further_term(&case) {
+        case.initial.terms = vec![term; case.initial.logs.len()];
+    }
+    let ideal = ideal_case(lab, &case);
     let (ideal, actual) = (boot(lab, &ideal)?, boot(lab, &case)?);
     let spec = actual.replay(actual.position()).spec;
-    let run = |row| (!case.down.contains(&row)).then(|| Election::run(ideal.clone(), server_at(row)));
-    let mut elections: Vec<_> =
-        (0..case.initial.logs.len()).map(|row| run(row).transpose()).collect::<Result<_, _>>()?;
+    let mut elections = Vec::new();
+    for row in 0..case.initial.logs.len() {
+        if case.down.contains(&row) {
+            elections.push(None);
+        } else {
+            elections.push(Some(Election::run(ideal.clone(), server_at(row))?));
+        }
+    }
     // The election is played with all of the run's settings, unless it would then contradict the answer.
     if let Some(chosen) = &mut elections[case.candidate]
         && !matches!(case.subject, Subject::Repair(_))
         && let Ok(played) = Election::run(actual, server_at(case.candidate))
-        && (&played.voters, &played.refusals, played.is_won)
-            == (&chosen.voters, &chosen.refusals, chosen.is_won)
+        && played.has_same_result(chosen)
     {
         chosen.spec = played.spec;
     }
@@ -242,13 +252,17 @@ impl LogSetup {
 
     /// Returns the history and its run, if that is the subject and there is one.
     fn history(&self) -> Option<&(Vec<sections::Section>, RunSpec)> {
-        self.progress.verdict().filter(|_| self.case.subject == Subject::History)?.history.as_ref()
+        if self.case.subject != Subject::History {
+            return None;
+        }
+        self.progress.verdict()?.history.as_ref()
     }
 
     /// Returns the rejections during the repair, if that is the subject and the candidate wins.
     fn rejections(&self) -> Option<&[(NodeId, u64)]> {
         let is_subject = matches!(self.case.subject, Subject::Repair(_));
-        Some(&self.chosen().filter(|it| is_subject && it.is_won)?.rejections)
+        let election = self.chosen()?;
+        if is_subject && election.is_won { Some(&election.rejections) } else { None }
     }
 
     fn name(&self, row: usize) -> String {
@@ -284,7 +298,10 @@ impl LogSetup {
 
     /// Says which side of the partition has a majority, if there is a partition.
     fn partition_outcome(&self) -> Option<Text> {
-        let mut sides = Some(self.case.sides()).filter(|sides| !sides.is_empty())?;
+        let mut sides = self.case.sides();
+        if sides.is_empty() {
+            return None;
+        }
         for side in &mut sides {
             side.retain(|row| !self.case.down.contains(row));
         }
@@ -308,7 +325,10 @@ impl LogSetup {
             return text!(strings::NO_REPAIR, outcome);
         }
         let partition = self.partition_outcome();
-        let outcome = partition.iter().fold(outcome, |outcome, it| two_sentences(&outcome, it));
+        let outcome = match &partition {
+            Some(partition) => two_sentences(&outcome, partition),
+            None => outcome,
+        };
         if self.progress.verdict().is_none_or(|it| it.history.is_none()) {
             return text!(strings::HYPOTHETICAL, outcome);
         }
@@ -337,7 +357,9 @@ impl LogSetup {
         if !self.case.side_of(*candidate).contains(&row) {
             return Some(text!(strings::CUT_OFF, node));
         }
-        if let Some(rejections) = self.rejections().filter(|_| !self.case.down.contains(&row)) {
+        if let Some(rejections) = self.rejections()
+            && !self.case.down.contains(&row)
+        {
             let own = rejections.iter().filter(|(node, _)| *node == server_at(row));
             let indexes = Vec::from_iter(own.map(|(_, index)| index.to_string()));
             let template = if indexes.is_empty() { strings::NO_REJECTIONS } else { strings::REJECTIONS };
@@ -364,8 +386,10 @@ impl LogSetup {
         };
         if election.voters.contains(&server_at(row)) {
             Some(text!(strings::GRANTS, node, why))
+        } else if refusal.is_some() {
+            Some(text!(strings::REFUSES, node, why))
         } else {
-            refusal.map(|_| text!(strings::REFUSES, node, why))
+            None
         }
     }
 

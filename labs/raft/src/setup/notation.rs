@@ -26,57 +26,15 @@ impl TypedLogs {
         let text = half_width(text).replace("<-", "←").replace("->", "→").replace(":=", "=");
         let text = text.replace(['<', '⟨', '〈', '{'], "(").replace(['>', '⟩', '〉', '}'], ")");
         let is_link_form = text.trim().chars().all(|ch| ch.is_ascii_digit() || "._".contains(ch));
-        let is_named = |line: &str| !split_label(line.trim()).0.is_empty();
-        let lines = text.split(if is_link_form { '_' } else { '\n' }).map(str::trim);
-        // Without a name after it, a dash may stand for a missing entry instead of a bullet.
-        let lines = lines.map(|line| line.strip_prefix("- ").filter(|rest| is_named(rest)).unwrap_or(line));
-        let lines = Vec::from_iter(lines.filter(|line| !line.is_empty()));
-        if text.trim().lines().any(|line| line.trim().is_empty()) && !lines.iter().any(|line| is_named(line))
-        {
-            return Err(text!(strings::BLANK_LINE));
-        }
-        for (above, line) in text.lines().zip(text.lines().skip(1)) {
-            if is_named(above)
-                && !is_index_heading(split_label(above.trim()).0)
-                && !is_named(line)
-                && line.starts_with([' ', '\t'])
-                && words(line).any(|it| it != "0")
-            {
-                return Err(text!(strings::CONTINUED, line = excerpt(line.trim())));
-            }
-        }
-        for (row, line) in lines.iter().enumerate() {
-            if has_several_lists(line) {
-                return Err(text!(strings::SEVERAL_LISTS, line = excerpt(line)));
-            }
-            // A name above other lines may be their heading.
-            if has_blank_cell(line) || (line.ends_with([':', '=']) && row + 1 < lines.len()) {
-                return Err(text!(strings::BLANK, line = excerpt(line)));
-            }
-        }
+        let lines = log_lines(&text, is_link_form)?;
         let (mut labels, mut entries): (Vec<_>, Vec<_>) = lines.into_iter().map(split_line).unzip();
-        if let Some(first) = entries.get(..1).and_then(|first| parse_terms(first).ok())
-            && starts_with_indexes(&labels, &first)
-        {
-            // Under any other heading, the answers would name the wrong indexes.
-            if !first[0].iter().zip(1..).all(|(&written, index)| written == index) {
-                return Err(text!(strings::INDEX_LINE));
-            }
-            labels.remove(0);
-            entries.remove(0);
-        }
+        remove_index_heading(&mut labels, &mut entries)?;
         if let Some(label) = labels.iter().find(|label| !label.is_empty() && !is_name(label)) {
             return Err(text!(strings::NOT_A_NAME, label = excerpt(label)));
         }
-        let (mut tuples, mut holes) = (Vec::new(), Vec::new());
-        // Beside other separators, a dot joins a term and an index. On a single line, `1.1 1.2` could also be two logs.
-        let is_dotted = |line: &String| entries.len() > 1 && line.contains('.') && words(line).count() > 1;
-        // Where no line has more, `2.1` could be one entry or two.
-        let has_lone_pairs =
-            !is_link_form && entries.iter().map(|line| line.matches('.').count()).max() == Some(1);
-        let logs = if has_lone_pairs
-            || entries.iter().any(|line| line.contains(['(', ':']) || is_dotted(line))
-        {
+        let mut tuples = Vec::new();
+        let mut holes = Vec::new();
+        let logs = if has_tuples(&entries, is_link_form) {
             for line in &entries {
                 tuples.push(
                     parse_tuples(line).ok_or_else(|| text!(strings::BAD_ENTRIES, line = excerpt(line)))?,
@@ -84,13 +42,9 @@ impl TypedLogs {
             }
             terms_of(&tuples).ok_or_else(|| text!(strings::BAD_PAIRS))?
         } else {
-            holes.extend(
-                (0..entries.len())
-                    .filter(|&row| entries[row].trim_end_matches(['_', ' ', ',']).contains('_')),
-            );
-            if let Some(word) =
-                entries.iter().flat_map(|line| words(line)).find(|it| it.starts_with(char::is_alphabetic))
-            {
+            holes.extend((0..entries.len()).filter(|&row| has_hole(&entries[row])));
+            let mut all_words = entries.iter().flat_map(|line| words(line));
+            if let Some(word) = all_words.find(|it| it.starts_with(char::is_alphabetic)) {
                 return Err(text!(strings::NOT_AN_ENTRY, word = excerpt(word)));
             }
             parse_terms(&entries)?
@@ -99,22 +53,92 @@ impl TypedLogs {
             return Err(text!(strings::NUMBERED_LINES));
         }
         let mut initial = InitialLogs { logs, labels, ..InitialLogs::default() };
-        let mut unquoted = Vec::new();
-        for row in 0..initial.logs.len().min(InitialState::MAX_SERVERS) {
-            match tokens(&initial.name(row), &[])[..] {
-                [Token::Quoted(name)] => name.clone_into(&mut initial.labels[row]),
-                _ => unquoted.push(initial.name(row)),
-            }
-        }
-        check_ids(&unquoted)?;
+        unquote_names(&mut initial)?;
         check_names(&initial)?;
         Ok(Self { initial, holes, tuples })
     }
 
     /// Returns the command of the entry at a 0-based place, if one was typed.
     pub(super) fn command(&self, row: usize, column: usize) -> Option<&str> {
-        Some(self.tuples.get(row)?.get(column)?.command.as_str()).filter(|it| !it.is_empty())
+        let command = &self.tuples.get(row)?.get(column)?.command;
+        if command.is_empty() { None } else { Some(command) }
     }
+}
+
+/// Splits a text into one line per log, and refuses layouts that could be read in several ways.
+///
+/// In the form of a link, such as `1.1.2_1.1`, underscores separate the logs.
+fn log_lines(text: &str, is_link_form: bool) -> Result<Vec<&str>, Text> {
+    let is_named = |line: &str| !label_of(line).is_empty();
+    let lines = text.split(if is_link_form { '_' } else { '\n' }).map(str::trim);
+    // Without a name after it, a dash may stand for a missing entry instead of a bullet.
+    let lines = lines.map(|line| line.strip_prefix("- ").filter(|rest| is_named(rest)).unwrap_or(line));
+    let lines = Vec::from_iter(lines.filter(|line| !line.is_empty()));
+    if text.trim().lines().any(|line| line.trim().is_empty()) && !lines.iter().any(|line| is_named(line)) {
+        return Err(text!(strings::BLANK_LINE));
+    }
+    for (above, line) in text.lines().zip(text.lines().skip(1)) {
+        if is_named(above)
+            && !is_index_heading(label_of(above))
+            && !is_named(line)
+            && line.starts_with([' ', '\t'])
+            && words(line).any(|it| it != "0")
+        {
+            return Err(text!(strings::CONTINUED, line = excerpt(line.trim())));
+        }
+    }
+    for (row, line) in lines.iter().enumerate() {
+        if has_several_lists(line) {
+            return Err(text!(strings::SEVERAL_LISTS, line = excerpt(line)));
+        }
+        // A name above other lines may be their heading.
+        if has_blank_cell(line) || (line.ends_with([':', '=']) && row + 1 < lines.len()) {
+            return Err(text!(strings::BLANK, line = excerpt(line)));
+        }
+    }
+    Ok(lines)
+}
+
+/// Removes the first row if it only numbers the columns.
+fn remove_index_heading(labels: &mut Vec<String>, entries: &mut Vec<String>) -> Result<(), Text> {
+    if let Some(first) = entries.get(..1).and_then(|first| parse_terms(first).ok())
+        && starts_with_indexes(labels, &first)
+    {
+        // Under any other heading, the answers would name the wrong indexes.
+        if !first[0].iter().zip(1..).all(|(&written, index)| written == index) {
+            return Err(text!(strings::INDEX_LINE));
+        }
+        labels.remove(0);
+        entries.remove(0);
+    }
+    Ok(())
+}
+
+/// Returns whether the entries, of which each log has one line, are tuples rather than terms.
+fn has_tuples(entries: &[String], is_link_form: bool) -> bool {
+    // Beside other separators, a dot joins a term and an index. On a single line, `1.1 1.2` could also be two logs.
+    let is_dotted = |line: &String| entries.len() > 1 && line.contains('.') && words(line).count() > 1;
+    // If no line has more than one dot, `2.1` could be one entry or two.
+    let has_lone_pairs =
+        !is_link_form && entries.iter().map(|line| line.matches('.').count()).max() == Some(1);
+    has_lone_pairs || entries.iter().any(|line| line.contains(['(', ':']) || is_dotted(line))
+}
+
+/// Returns whether a log has an empty slot before an entry, as in `1 _ 2`.
+fn has_hole(entries: &str) -> bool {
+    entries.trim_end_matches(['_', ' ', ',']).contains('_')
+}
+
+/// Removes the quotation marks around names, and checks the names that have none.
+fn unquote_names(initial: &mut InitialLogs) -> Result<(), Text> {
+    let mut unquoted = Vec::new();
+    for row in 0..initial.logs.len().min(InitialState::MAX_SERVERS) {
+        match tokens(&initial.name(row), &[])[..] {
+            [Token::Quoted(name)] => name.clone_into(&mut initial.labels[row]),
+            _ => unquoted.push(initial.name(row)),
+        }
+    }
+    check_ids(&unquoted)
 }
 
 /// Refuses a name that a run cannot hold, or that is repeated, as in `Server 2 1 1`.
@@ -159,7 +183,8 @@ pub(super) fn write_name(name: &str) -> String {
 
 /// Returns whether a table's row skips a cell, as in `1,,2`.
 fn has_blank_cell(line: &str) -> bool {
-    let cells = split_label(line).1.replace(' ', "");
+    let (_, entries) = split_label(line);
+    let cells = entries.replace(' ', "");
     [",,", "||", "\t\t", "[]["]
         .iter()
         .any(|blank| cells.trim_matches([',', '|', '\t', '[', ']']).contains(blank))
@@ -174,7 +199,7 @@ fn has_several_lists(line: &str) -> bool {
     let (_, entries) = split_line(line);
     let joins_numbers = |it: &[u8]| matches!(it, [b'0'..=b'9', b'_', b'0'..=b'9']);
     line.split_once('[').is_some_and(|(_, rest)| is_grouped(rest, ']'))
-        || !entries.contains('(') && ",;".chars().any(|it| is_grouped(&entries, it))
+        || !entries.contains('(') && [',', ';'].into_iter().any(|it| is_grouped(&entries, it))
         || entries.contains(' ') && entries.as_bytes().windows(3).any(joins_numbers)
 }
 
@@ -286,22 +311,41 @@ fn parse_tuples(line: &str) -> Option<Vec<Tuple>> {
     let (mut rest, mut tuples) = (if line == "0" { "" } else { line.as_str() }, Vec::new());
     while !rest.is_empty() {
         let (item, after) = rest.split_at(end_of_item(rest, &SEPARATORS)?);
-        let inner = item.strip_prefix('(').and_then(|it| it.strip_suffix(')'));
         let is_pair = item.split_once('.').is_some_and(|(_, second)| second.parse::<u64>().is_ok());
-        tuples.push(Tuple::parse(inner.or((is_pair || starts_with_command(item)).then_some(item))?)?);
+        let content = match item.strip_prefix('(').and_then(|it| it.strip_suffix(')')) {
+            Some(inner) => inner,
+            None if is_pair || starts_with_command(item) => item,
+            None => return None,
+        };
+        tuples.push(Tuple::parse(content)?);
         rest = after.trim_start_matches(SEPARATORS);
     }
     Some(tuples)
+}
+
+/// Which numbers a tuple has, and in which order.
+#[derive(Clone, Copy)]
+enum TupleForm {
+    Term,
+    IndexAndTerm,
+    TermAndIndex,
 }
 
 /// Returns the terms of tuples that all have one form. An index is the number that counts from 1 in every line.
 fn terms_of(lines: &[Vec<Tuple>]) -> Option<Vec<Vec<u64>>> {
     // A single "(1, 2)" could as well be two entries.
     let is_clear = lines.iter().any(|line| line.len() > 1 || line.iter().any(|it| !it.command.is_empty()));
-    [None, Some(0), Some(1)].into_iter().filter(|_| is_clear).find_map(|side: Option<usize>| {
-        let term = |(tuple, index): (&Tuple, u64)| match (side, &tuple.numbers[..]) {
-            (None, &[term]) => Some(term),
-            (Some(side), pair @ [_, _]) if pair[side] == index => Some(pair[1 - side]),
+    if !is_clear {
+        return None;
+    }
+    [TupleForm::Term, TupleForm::IndexAndTerm, TupleForm::TermAndIndex].into_iter().find_map(|form| {
+        let term = |(tuple, index): (&Tuple, u64)| match (form, &tuple.numbers[..]) {
+            (TupleForm::Term, &[term]) => Some(term),
+            (TupleForm::IndexAndTerm, &[written, term]) | (TupleForm::TermAndIndex, &[term, written])
+                if written == index =>
+            {
+                Some(term)
+            }
             _ => None,
         };
         lines.iter().map(|line| line.iter().zip(1..).map(term).collect::<Option<Vec<u64>>>()).collect()
@@ -329,6 +373,12 @@ fn split_label(line: &str) -> (&str, &str) {
         (is_numbered || !is_term) && label.matches('(').count() <= label.matches(')').count()
     });
     marked.or(first_word).unwrap_or(("", line))
+}
+
+/// Returns a line's name, which is empty if it has none.
+fn label_of(line: &str) -> &str {
+    let (label, _) = split_label(line.trim());
+    label
 }
 
 /// Returns a line's name, and its entries without square brackets.

@@ -93,9 +93,14 @@ impl<'a> LogPicture<'a> {
         let (log, is_down) = (&case.initial.logs[row], case.down.contains(&row));
         let short = |row| case.initial.short_name(row);
         let has_room = SMALL.width_of(&node) <= SERVER_WIDTH - NOTES_X;
-        let mut notes = Vec::from_iter((has_room && short(row) != bare_name(&node)).then(|| node.to_text()));
+        let mut notes = Vec::new();
+        if has_room && short(row) != bare_name(&node) {
+            notes.push(node.to_text());
+        }
         notes.push(text!(strings::TERM, term = case.initial.term(row)));
-        notes.extend(case.initial.vote(row).map(|vote| text!(strings::VOTED, node = short(vote))));
+        if let Some(vote) = case.initial.vote(row) {
+            notes.push(text!(strings::VOTED, node = short(vote)));
+        }
         let circle = self.grid.server(row, &short(row), is_down, &notes);
         let action = if is_down { strings::MARK_UP } else { strings::MARK_DOWN };
         self.server_target(circle, fill!(action, lang, node), key::DOWN, row);
@@ -121,7 +126,8 @@ impl<'a> LogPicture<'a> {
         for slot in 0..self.case.initial.logs.len() {
             let center = self.grid.beside_server(row, self.votes_x + self.vote_pitch * (slot as f64 + 0.5));
             let voter = tally.voters.get(slot);
-            self.grid.pen().circle(center, radius, voter.map_or_else(empty_slot, |_| Style::fill(color)));
+            let style = if voter.is_some() { Style::fill(color) } else { empty_slot() };
+            self.grid.pen().circle(center, radius, style);
             if let Some(voter) = voter {
                 let mut name = self.case.initial.short_name(usize::from(voter.number()) - 1);
                 if radius < 10.0 && name.ends_with(&voter.number().to_string()) {

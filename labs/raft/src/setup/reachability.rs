@@ -23,6 +23,8 @@ const COMPARED_FAILURES: usize = 64;
 type LogSet = u128;
 // The empty log and every prefix of the given logs must fit.
 const _: () = assert!(InitialState::MAX_SERVERS * InitialState::MAX_ENTRIES < LogSet::BITS as usize);
+/// The set that contains just the empty log, whose index is 0.
+const ONLY_EMPTY_LOG: LogSet = 1;
 
 /// What happens in one term. Servers are 0-based rows.
 pub(super) struct Term {
@@ -69,16 +71,15 @@ pub(super) async fn decide(
     budget: &Budget,
 ) -> Reachability {
     let mut search = Search { votes, budget: budget.clone(), ..Search::new(logs, terms) };
-    let written =
-        Vec::from_iter((1..=search.highest_term).filter_map(|term| Some((term, search.span(term)?.0))));
-    for &(term, base) in &written {
+    let written = search.written_terms();
+    for &WrittenTerm { term, base } in &written {
         let mut starts = logs.iter().filter_map(|log| log.iter().position(|&it| it == term));
         if starts.any(|start| start != search.known[base].entries.len()) {
             return Reachability::TwoLeaders(term);
         }
     }
     search.set_last_changes(logs, None);
-    if let Some((term, base, opponents)) = search.lost_election(&written) {
+    if let Some(LostElection { term, base, opponents }) = search.lost_election(&written) {
         return Reachability::Impossible { term, base: search.known[base].entries.clone(), opponents };
     }
     if search.highest_term > MAX_TERM {
@@ -86,21 +87,22 @@ pub(super) async fn decide(
     }
     // The last term's leader keeps its log. If it leaves no entry, choosing that log first shows whom it cannot repair.
     let choices = if search.span(search.highest_term).is_some() { 1 } else { logs.len() };
+    let empty_logs = vec![ONLY_EMPTY_LOG; logs.len()];
     // Simple histories are easier to find and to read.
     for extras in [0, 1, 2, 2 * MAX_TERM] {
         for row in (0..choices).filter(|&row| !logs[..row].contains(&logs[row])) {
             search.set_last_changes(logs, Some(search.goals[row]));
             search.failures = vec![Vec::new(); search.highest_term as usize + 1];
-            if let Some((term, ..)) = search.lost_election(&written) {
+            if let Some(LostElection { term, .. }) = search.lost_election(&written) {
                 search.deepest_term = search.deepest_term.max(term);
-            } else if search.visit(1, &vec![1; logs.len()], extras).await.is_some() {
+            } else if search.visit(1, &empty_logs, extras).await.is_some() {
                 search.history.reverse();
                 return Reachability::Possible(search.history);
             }
         }
     }
-    match written.into_iter().rfind(|&(term, _)| term <= search.deepest_term) {
-        Some((term, base)) if !search.is_incomplete => {
+    match written.into_iter().rfind(|it| it.term <= search.deepest_term) {
+        Some(WrittenTerm { term, base }) if !search.is_incomplete => {
             Reachability::Impossible { term, base: search.known[base].entries.clone(), opponents: Vec::new() }
         }
         _ => Reachability::Undecided,
@@ -130,6 +132,64 @@ struct KnownLog {
     supporters: LogSet,
 }
 
+/// The leader's log at the start and the end of a term's entries, as indexes into [`Search::known`].
+#[derive(Clone, Copy)]
+struct Span {
+    /// The log with which the leader was elected.
+    base: usize,
+    /// The longest given log that ends in the term.
+    longest: usize,
+}
+
+/// A term of which a given log has an entry.
+#[derive(Clone, Copy)]
+struct WrittenTerm {
+    term: u64,
+    /// The log with which its leader was elected.
+    base: usize,
+}
+
+/// A term whose leader cannot have won a majority with the log `base`.
+struct LostElection {
+    term: u64,
+    base: usize,
+    /// The servers that cannot have voted for it.
+    opponents: Vec<usize>,
+}
+
+/// A state from which the search has found no history.
+#[derive(Clone)]
+struct Failure {
+    sets: Vec<LogSet>,
+    /// The extras that were left: see [`Search::visit`].
+    extras: u64,
+}
+
+/// A server's part in an election.
+#[derive(Clone, Copy)]
+enum Role {
+    Abstains,
+    Votes,
+    Leads,
+}
+
+/// The logs that a server can have after a term, in each role. An empty set rules the role out.
+struct Outcomes {
+    abstaining: LogSet,
+    voting: LogSet,
+    leading: LogSet,
+}
+
+impl Outcomes {
+    fn of(&self, role: Role) -> LogSet {
+        match role {
+            Role::Abstains => self.abstaining,
+            Role::Votes => self.voting,
+            Role::Leads => self.leading,
+        }
+    }
+}
+
 #[derive(Default)]
 struct Search<'a> {
     terms: &'a [u64],
@@ -140,12 +200,12 @@ struct Search<'a> {
     known: Vec<KnownLog>,
     /// Each server's given log.
     goals: Vec<usize>,
-    /// By term, the log with which its leader was elected and the longest that ends in it, if a given log has that term.
-    spans: Vec<Option<(usize, usize)>>,
+    /// Each term's span, if a given log has that term.
+    spans: Vec<Option<Span>>,
     /// The last term in which each server could receive its given log.
     last_change: Vec<u64>,
-    /// By term, the states from which there is no history, each with the extras that it had left.
-    failures: Vec<Vec<(Vec<LogSet>, u64)>>,
+    /// Each term's failures, oldest first.
+    failures: Vec<Vec<Failure>>,
     /// The history that was found, last term first.
     history: Vec<Term>,
     elections: usize,
@@ -163,8 +223,8 @@ impl<'a> Search<'a> {
             for (index, &term) in log.iter().enumerate() {
                 let parent = id;
                 id = search.intern(&log[..=index], false);
-                let (_, longest) = search.spans[term as usize].get_or_insert((parent, id));
-                *longest = id.max(*longest);
+                let span = search.spans[term as usize].get_or_insert(Span { base: parent, longest: id });
+                span.longest = span.longest.max(id);
             }
             search.goals.push(id);
         }
@@ -173,27 +233,40 @@ impl<'a> Search<'a> {
 
     /// Computes [`Self::last_change`]. `last_log` is that of the last term's leader, if it has been chosen.
     fn set_last_changes(&mut self, logs: &[Vec<u64>], last_log: Option<usize>) {
-        let sent = |term| self.span(term).map(|it| it.1).or(last_log.filter(|_| term == self.highest_term));
+        let sent = |term| match self.span(term) {
+            Some(span) => Some(span.longest),
+            None if term == self.highest_term => last_log,
+            None => None,
+        };
         let last_change = |(log, &current): (&Vec<u64>, &u64)| {
+            if log.is_empty() {
+                return 0;
+            }
             let can_send = |&term: &u64| sent(term).is_none_or(|it| self.known[it].entries.starts_with(log));
-            (1..=current).rfind(can_send).filter(|_| !log.is_empty()).unwrap_or(0)
+            (1..=current).rfind(can_send).unwrap_or(0)
         };
         self.last_change = logs.iter().zip(self.terms).map(last_change).collect();
     }
 
-    /// Returns the first of these terms, each with its leader's log, in which too many servers cannot have voted, and those servers.
-    fn lost_election(&self, written: &[(u64, usize)]) -> Option<(u64, usize, Vec<usize>)> {
-        written.iter().find_map(|&(term, base)| {
+    fn written_terms(&self) -> Vec<WrittenTerm> {
+        (1..=self.highest_term)
+            .filter_map(|term| Some(WrittenTerm { term, base: self.span(term)?.base }))
+            .collect()
+    }
+
+    /// Returns the first of these terms in which too many servers cannot have voted for the leader.
+    fn lost_election(&self, written: &[WrittenTerm]) -> Option<LostElection> {
+        written.iter().find_map(|&WrittenTerm { term, base }| {
             let is_ahead = |row: usize| {
                 self.last_change[row] < term && self.known[base].supporters & (1 << self.goals[row]) == 0
             };
             let opponents =
                 Vec::from_iter((0..self.goals.len()).filter(|&row| self.terms[row] < term || is_ahead(row)));
-            (2 * opponents.len() >= self.goals.len()).then_some((term, base, opponents))
+            (2 * opponents.len() >= self.goals.len()).then_some(LostElection { term, base, opponents })
         })
     }
 
-    fn span(&self, term: u64) -> Option<(usize, usize)> {
+    fn span(&self, term: u64) -> Option<Span> {
         self.spans[term as usize]
     }
 
@@ -209,7 +282,10 @@ impl<'a> Search<'a> {
         for (id, other) in self.known.iter_mut().enumerate() {
             if entries.starts_with(&other.entries) {
                 new.prefixes |= 1 << id;
-                other.extensions |= if other.extensions == 0 { 0 } else { bit };
+                let is_other_transient = other.extensions == 0;
+                if !is_other_transient {
+                    other.extensions |= bit;
+                }
             }
             if rank(&other.entries) < rank(entries) {
                 new.supporters |= 1 << id;
@@ -230,8 +306,8 @@ impl<'a> Search<'a> {
             return is_reached.then(|| self.goals.clone());
         }
         let extras = extras.min(2 * (self.highest_term + 1 - term));
-        let covers = |(failed, left): &(Vec<LogSet>, u64)| {
-            *left >= extras && sets.iter().zip(failed).all(|(set, failed)| set & !failed == 0)
+        let covers = |failure: &Failure| {
+            failure.extras >= extras && sets.iter().zip(&failure.sets).all(|(set, failed)| set & !failed == 0)
         };
         if !self.count_election().await
             || self.failures[term as usize].iter().rev().take(COMPARED_FAILURES).any(covers)
@@ -239,7 +315,7 @@ impl<'a> Search<'a> {
             return None;
         }
         let found = Box::pin(self.cast_votes(term, sets, extras, self.votes)).await;
-        self.failures[term as usize].push((sets.to_vec(), extras));
+        self.failures[term as usize].push(Failure { sets: sets.to_vec(), extras });
         found
     }
 
@@ -286,28 +362,34 @@ impl<'a> Search<'a> {
         // Only a leader that leaves no entry can pass on a transient one. It may also earn a required vote.
         let mut later = self.spans[term as usize..].iter().skip_while(|it| it.is_none());
         let can_matter = later.any(Option::is_none) || self.votes.iter().any(|it| it.term > term);
-        if let Some((base, longest)) = self.span(term) {
-            if let Some(found) = self.elect(term, sets, [base, longest], extras).await {
+        if let Some(Span { base, longest }) = self.span(term) {
+            if let Some(found) = self.elect(term, sets, base, longest, extras).await {
                 return Some(found);
             }
-            let extras = extras.checked_sub(1).filter(|_| can_matter)?;
+            if !can_matter {
+                return None;
+            }
+            let extras = extras.checked_sub(1)?;
             let log = self.with_transient_entry(longest, term)?;
-            return self.elect(term, sets, [base, log], extras).await;
+            return self.elect(term, sets, base, log, extras).await;
         }
         if let Some(found) = self.visit(term + 1, sets, extras).await {
             return Some(found);
         }
         let held = sets.iter().fold(0, |all, set| all | set);
         // While all logs are empty, there is nothing to copy or to overwrite.
-        let extras = extras.checked_sub(1).filter(|_| held != 1 || can_matter)?;
+        if held == ONLY_EMPTY_LOG && !can_matter {
+            return None;
+        }
+        let extras = extras.checked_sub(1)?;
         for base in members(held) {
-            if let Some(found) = self.elect(term, sets, [base, base], extras).await {
+            if let Some(found) = self.elect(term, sets, base, base, extras).await {
                 return Some(found);
             }
             if extras > 0
                 && term < self.highest_term
                 && let Some(log) = self.with_transient_entry(base, term)
-                && let Some(found) = self.elect(term, sets, [base, log], extras - 1).await
+                && let Some(found) = self.elect(term, sets, base, log, extras - 1).await
             {
                 return Some(found);
             }
@@ -316,9 +398,33 @@ impl<'a> Search<'a> {
     }
 
     fn with_transient_entry(&mut self, log: usize, term: u64) -> Option<usize> {
-        let has_room = self.known.len() < LogSet::BITS as usize;
-        self.is_incomplete |= !has_room;
-        has_room.then(|| self.intern(&[&self.known[log].entries[..], &[term]].concat(), true))
+        if self.known.len() >= LogSet::BITS as usize {
+            self.is_incomplete = true;
+            return None;
+        }
+        let mut entries = self.known[log].entries.clone();
+        entries.push(term);
+        Some(self.intern(&entries, true))
+    }
+
+    /// Returns what the server in `row`, which has one of the logs in `set`, can have after a term whose leader is elected
+    /// with `base` and extends it to `log`.
+    fn outcomes(&self, term: u64, row: usize, set: LogSet, base: usize, log: usize) -> Outcomes {
+        let allowed = if term < self.last_change[row] { LogSet::MAX } else { 1 << self.goals[row] };
+        if term > self.terms[row] {
+            // The server never hears of this term.
+            return Outcomes { abstaining: set & allowed, voting: 0, leading: 0 };
+        }
+        let receive = |set: LogSet| {
+            let sent = members(self.known[log].prefixes).filter(|&it| set & !self.known[it].extensions != 0);
+            sent.fold(set, |set, prefix| set | (1 << prefix))
+        };
+        let can_lead = set & (1 << base) != 0;
+        Outcomes {
+            abstaining: receive(set) & allowed,
+            voting: receive(set & self.known[base].supporters) & allowed,
+            leading: if can_lead { (1 << log) & allowed } else { 0 },
+        }
     }
 
     /// Tries each leader and majority of a term whose leader is elected with `base`, and extends it to `log`.
@@ -326,49 +432,45 @@ impl<'a> Search<'a> {
         &mut self,
         term: u64,
         sets: &[LogSet],
-        [base, log]: [usize; 2],
+        base: usize,
+        log: usize,
         extras: u64,
     ) -> Option<Vec<usize>> {
         self.budget.spend(1).await;
         let (rows, supporters) = (0..sets.len(), self.known[base].supporters);
-        let allowed =
-            |row: usize| if term < self.last_change[row] { LogSet::MAX } else { 1 << self.goals[row] };
-        let receive = |set: LogSet| {
-            let sent = members(self.known[log].prefixes).filter(|&it| set & !self.known[it].extensions != 0);
-            sent.fold(set, |set, prefix| set | (1 << prefix))
-        };
-        // What each server can have afterwards if it abstains, votes or leads.
-        let outcomes = Vec::from_iter(rows.clone().map(|row| {
-            let set = sets[row];
-            let as_leader = ((set >> base) & 1) << log;
-            let roles = if term > self.terms[row] {
-                [set, 0, 0]
-            } else {
-                [receive(set), receive(set & supporters), as_leader]
-            };
-            roles.map(|it| it & allowed(row))
-        }));
+        let outcomes: Vec<Outcomes> =
+            rows.clone().map(|row| self.outcomes(term, row, sets[row], base, log)).collect();
         let given = self.votes;
         let may_vote = |row, leader| required_vote(given, term, row).is_none_or(|it| it == leader);
         let mut leaders =
-            Vec::from_iter(rows.clone().filter(|&row| outcomes[row][2] != 0 && may_vote(row, row)));
+            Vec::from_iter(rows.clone().filter(|&row| outcomes[row].leading != 0 && may_vote(row, row)));
         // A server that keeps this log is the likeliest leader.
         if let Some(index) = leaders.iter().position(|&row| self.goals[row] == log) {
             leaders.swap(0, index);
         }
         for leader in leaders {
             // A vote that rules out none of the voter's logs needs no alternative.
-            let able =
-                rows.clone().filter(|&row| row != leader && outcomes[row][1] != 0 && may_vote(row, leader));
+            let able = rows
+                .clone()
+                .filter(|&row| row != leader && outcomes[row].voting != 0 && may_vote(row, leader));
             let (mut free, costly): (Vec<_>, Vec<_>) =
-                able.partition(|&row| outcomes[row][0] == outcomes[row][1]);
+                able.partition(|&row| outcomes[row].abstaining == outcomes[row].voting);
             free.truncate(sets.len() / 2);
             let needed = sets.len() / 2 - free.len();
+            // Each bit of `choice` says whether one of the costly servers votes.
             for choice in (0..1_u32 << costly.len()).filter(|it| it.count_ones() as usize == needed) {
                 let chosen = Vec::from_iter(members(choice.into()).map(|index| costly[index]));
                 let votes = |row: &usize| free.contains(row) || chosen.contains(row);
-                let role = |row: usize| if row == leader { 2 } else { usize::from(votes(&row)) };
-                let next = Vec::from_iter(rows.clone().map(|row| outcomes[row][role(row)]));
+                let role = |row: usize| {
+                    if row == leader {
+                        Role::Leads
+                    } else if votes(&row) {
+                        Role::Votes
+                    } else {
+                        Role::Abstains
+                    }
+                };
+                let next = Vec::from_iter(rows.clone().map(|row| outcomes[row].of(role(row))));
                 if next.contains(&0) || self.elections > MAX_ELECTIONS {
                     break;
                 }
@@ -382,7 +484,11 @@ impl<'a> Search<'a> {
                     logs,
                 });
                 let before = |row: usize| {
-                    let set = sets[row] & [LogSet::MAX, supporters, 1 << base][role(row)];
+                    let set = match role(row) {
+                        Role::Abstains => sets[row],
+                        Role::Votes => sets[row] & supporters,
+                        Role::Leads => sets[row] & (1 << base),
+                    };
                     members(set & (1 << after[row]))
                         .chain(members(set & !self.known[after[row]].extensions))
                         .next()

@@ -34,7 +34,7 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     if !spec.actions.is_empty() || spec.settings.iter().any(|(key, _)| !LINK_KEYS.contains(&key.as_str())) {
         return Err(text!(strings::NOT_A_TIMES_LINK));
     }
-    let read = |key: &str, default: &str| match spec.settings.iter().find(|it| it.0 == key) {
+    let read = |key: &str, default: &str| match spec.settings.iter().find(|(known, _)| known == key) {
         Some((_, value)) => {
             Vec::from_iter(value.split("+-+").map(|line| text_setting::parse(line, TextForm::VERBATIM)))
                 .join("\n")
@@ -140,7 +140,7 @@ impl Setup for TimeSetup {
             link += &format!(";{key}={}", text_setting::encode(&Vec::from_iter(lines).join("\n")));
         }
         // Text that is too long for a link, or has a mistake, stays in the history entry.
-        link.parse().ok().filter(|_| self.mistake.is_none())
+        if self.mistake.is_some() { None } else { link.parse().ok() }
     }
 
     fn panel(&self) -> Panel {
@@ -195,7 +195,13 @@ impl Setup for TimeSetup {
         let typed = if edit.key == TIMEOUTS { &mut setup.timeouts } else { &mut setup.delays };
         typed.clone_from(&edit.text);
         let solution = Solution::new(self.lab, Servers::parse(&setup.timeouts)?, &setup.delays);
-        setup.mistake = solution.map(|solution| setup.solution = solution).err();
+        match solution {
+            Ok(solution) => {
+                setup.solution = solution;
+                setup.mistake = None;
+            }
+            Err(mistake) => setup.mistake = Some(mistake),
+        }
         Ok(Box::new(setup))
     }
 
@@ -204,7 +210,11 @@ impl Setup for TimeSetup {
     }
 
     fn resume(&mut self) -> Result<(), Text> {
-        // The run with the lowest timeout remains.
-        self.solution.resume().inspect_err(|_| self.solution.sweep = None)
+        let result = self.solution.resume();
+        if result.is_err() {
+            // The search is abandoned, and the run with the lowest timeout remains.
+            self.solution.sweep = None;
+        }
+        result
     }
 }

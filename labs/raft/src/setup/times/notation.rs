@@ -47,6 +47,13 @@ pub(super) struct Servers {
 /// A delay in microseconds, or `None` for a link that is cut.
 pub(super) type Delay = Option<u64>;
 
+/// The rows of the ends of a link.
+struct TypedLink {
+    from: usize,
+    to: usize,
+    is_one_way: bool,
+}
+
 /// The typed delays.
 #[derive(Clone, Default)]
 pub(super) struct Delays {
@@ -125,6 +132,37 @@ fn starts_value(rest: &[Token<'_>]) -> bool {
         .is_some_and(|next| !matches!(next, Token::Word(word) if time_us(&format!("1{word}")).is_ok()))
 }
 
+/// Removes the separators before a timeout and the brackets around it. `entry` is the text that the tokens come from.
+fn bare_value<'a>(value: &'a [Token<'a>], entry: &str) -> &'a [Token<'a>] {
+    let is_separator = |token: &&Token<'_>| **token == Token::Colon || token.is(strings::TIMEOUT_WORDS);
+    let value = &value[value.iter().take_while(is_separator).count()..];
+    // `A > 150` could be a comparison.
+    let value = match value {
+        [Token::Arrow, value @ ..] if entry.contains("->") || entry.contains('→') => value,
+        value => value,
+    };
+    match value {
+        [Token::Open, value @ .., Token::Close]
+            if !value.iter().all(|it| matches!(it, Token::Number(_))) || value.len() == 1 =>
+        {
+            value
+        }
+        value => value,
+    }
+}
+
+/// Splits an entry of the delays into the tokens of its link and its delay. Returns `None` if it ends in no delay.
+fn split_delay<'a>(all: &'a [Token<'a>]) -> Result<Option<(&'a [Token<'a>], Delay)>, Text> {
+    if let [link @ .., word] = all
+        && word.is(strings::LINK_CUT)
+    {
+        return Ok(Some((link, None)));
+    }
+    let Some(start) = all.iter().rposition(|it| matches!(it, Token::Number(_))) else { return Ok(None) };
+    let (link, time) = all.split_at(start);
+    Ok(read_time_us(time)?.map(|us| (link, Some(us))))
+}
+
 impl Servers {
     pub(super) fn parse(text: &str) -> Result<Self, Text> {
         let text = without_heading(text);
@@ -139,29 +177,15 @@ impl Servers {
         let is_bare = words.iter().all(is_value)
             && (entries.len() == 1 || has_ellipsis || words.len() == entries.len());
         let (mut servers, mut unquoted) = (Self::default(), Vec::new());
-        for (row, entry) in if is_bare { &words } else { &entries }.iter().enumerate() {
+        let entries = if is_bare { words } else { entries };
+        for (row, entry) in entries.iter().enumerate() {
             let malformed = || unreadable(entry, strings::TIMEOUTS_HELP);
             let all = tokens(entry, &KEYWORDS);
             let (name, value) = match is_bare {
                 true => (server_at(row.min(InitialState::MAX_SERVERS)).to_string(), &all[..]),
                 false => read_name(&all).ok_or_else(malformed)?,
             };
-            let is_separator =
-                |token: &&Token<'_>| **token == Token::Colon || token.is(strings::TIMEOUT_WORDS);
-            let value = &value[value.iter().take_while(is_separator).count()..];
-            // `A > 150` could be a comparison.
-            let value = match value {
-                [Token::Arrow, value @ ..] if entry.contains("->") || entry.contains('→') => value,
-                value => value,
-            };
-            let value = match value {
-                [Token::Open, value @ .., Token::Close]
-                    if !value.iter().all(|it| matches!(it, Token::Number(_))) || value.len() == 1 =>
-                {
-                    value
-                }
-                value => value,
-            };
+            let value = bare_value(value, entry);
             servers.timeouts.push(read_timeout(value)?.ok_or_else(malformed)?);
             if servers.row(&name).is_ok() {
                 return Err(text!(strings::REPEATED_NAME, label = excerpt(&name)));
@@ -175,17 +199,22 @@ impl Servers {
         if is_bare {
             check_not_a_table(text)?;
         }
-        let has_timeout =
-            servers.timeouts.iter().any(|it| matches!(it, Timeout::After(_) | Timeout::Within(_)));
-        if servers.initial.check_logs().is_err() || !has_timeout {
-            return Err(text!(strings::SERVER_COUNT));
-        }
-        if servers.timeouts.iter().filter(|it| matches!(it, Timeout::Within(_))).count() > 1 {
-            return Err(text!(strings::SEVERAL_RANGES));
-        }
+        servers.check_counts()?;
         check_ids(&unquoted)?;
         check_names(&servers.initial)?;
         Ok(servers)
+    }
+
+    /// Checks the number of servers, that at least one has a timeout, and that at most one has a range.
+    fn check_counts(&self) -> Result<(), Text> {
+        let has_timeout = self.timeouts.iter().any(|it| matches!(it, Timeout::After(_) | Timeout::Within(_)));
+        if self.initial.check_logs().is_err() || !has_timeout {
+            return Err(text!(strings::SERVER_COUNT));
+        }
+        if self.timeouts.iter().filter(|it| matches!(it, Timeout::Within(_))).count() > 1 {
+            return Err(text!(strings::SEVERAL_RANGES));
+        }
+        Ok(())
     }
 
     fn row(&self, name: &str) -> Result<usize, Text> {
@@ -225,14 +254,14 @@ impl Servers {
         listed(self.timeouts.iter().enumerate().map(describe).collect())
     }
 
-    /// Reads the ends of a link, and whether it has one direction. Returns `None` for any other tokens.
-    fn read_link(&self, all: &[Token<'_>]) -> Result<Option<(usize, usize, bool)>, Text> {
+    /// Reads a link such as `A B`, `A-B` or `A > B`. Returns `None` for any other tokens.
+    fn read_link(&self, all: &[Token<'_>]) -> Result<Option<TypedLink>, Text> {
         // A hyphen after a long name is a part of the word, as in `Alice-Bob`.
         if let [Token::Word(pair)] = all {
             let ends = pair
                 .match_indices('-')
                 .find_map(|(at, _)| self.row(&pair[..at]).ok().zip(self.row(&pair[at + 1..]).ok()));
-            return Ok(ends.map(|(from, to)| (from, to, false)));
+            return Ok(ends.map(|(from, to)| TypedLink { from, to, is_one_way: false }));
         }
         let name = |all: &[Token<'_>]| match all {
             [noun, Token::Number(number)] if noun.is_noun() => Some(format!("S{number}")),
@@ -247,7 +276,7 @@ impl Servers {
         };
         let Some((from, to)) = ends else { return Ok(None) };
         let (from, to) = (self.row(&from)?, self.row(&to)?);
-        Ok((from != to).then_some((from, to, all.contains(&Token::Arrow))))
+        Ok((from != to).then_some(TypedLink { from, to, is_one_way: all.contains(&Token::Arrow) }))
     }
 }
 
@@ -261,16 +290,7 @@ impl Delays {
                 let malformed = || unreadable(entry, strings::DELAYS_HELP);
                 let mut all = tokens(entry, &KEYWORDS);
                 all.retain(|token| !matches!(token, Token::Colon | Token::Open | Token::Close));
-                let (link, delay) = match all.split_last() {
-                    Some((word, link)) if word.is(strings::LINK_CUT) => (link, None),
-                    _ => {
-                        let start = all
-                            .iter()
-                            .rposition(|it| matches!(it, Token::Number(_)))
-                            .ok_or_else(malformed)?;
-                        (&all[..start], Some(read_time_us(&all[start..])?.ok_or_else(malformed)?))
-                    }
-                };
+                let (link, delay) = split_delay(&all)?.ok_or_else(malformed)?;
                 // After a comma, a lone number could be the delay back.
                 let is_other = if link.is_empty() {
                     index == 0
@@ -281,7 +301,8 @@ impl Delays {
                 if is_other {
                     replaced.push(delays.other.replace(delay));
                 } else {
-                    let (from, to, is_one_way) = servers.read_link(link)?.ok_or_else(malformed)?;
+                    let TypedLink { from, to, is_one_way } =
+                        servers.read_link(link)?.ok_or_else(malformed)?;
                     replaced.push(delays.named.insert((from, to), delay));
                     if !is_one_way {
                         replaced.push(delays.named.insert((to, from), delay));
@@ -320,7 +341,9 @@ impl Delays {
             }
         }
         let rest = if links.is_empty() { strings::EVERY_LINK } else { strings::OTHER_LINKS };
-        links.extend(self.other.map(|delay| describe(rest.to_text(), delay)));
+        if let Some(delay) = self.other {
+            links.push(describe(rest.to_text(), delay));
+        }
         listed(links)
     }
 }

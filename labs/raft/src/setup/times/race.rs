@@ -85,7 +85,9 @@ impl Cluster {
                 }
             }
         }
-        down.iter().try_for_each(|&row| simulation.act(Action::crash(server_at(row))))?;
+        for &row in &down {
+            simulation.act(Action::crash(server_at(row)))?;
+        }
         Ok(Self { servers, delays, links, old_leader, starts_us, simulation })
     }
 
@@ -101,7 +103,7 @@ impl Cluster {
             let starts: Vec<Text> = running.iter().map(start).collect();
             remarks.push(text!(strings::STARTS_AT_HEARTBEAT, node = name(leader), starts));
         }
-        // The other direction of a typed link is no value of its own.
+        // `A B 10` sets both directions. If the heartbeat of A uses one, the other is not reported as unused.
         let is_used = |&(from, to): &(usize, usize)| {
             let is_heartbeat =
                 |from, to| Some(from) == self.old_leader && self.delays.named.get(&(from, to)).is_some();
@@ -139,7 +141,8 @@ impl Cluster {
             };
             // A leader has only its heartbeat timer, which is due long before.
             let reset_us = node.timers().next()?.fires_us.checked_sub(OWN_TIMEOUT_US)?;
-            Some((if reset_us == 0 { self.starts_us[row] } else { reset_us } + timeout_us, node.id))
+            let started_us = if reset_us == 0 { self.starts_us[row] } else { reset_us };
+            Some((started_us + timeout_us, node.id))
         };
         world.servers().enumerate().filter_map(deadline).collect()
     }
@@ -149,8 +152,8 @@ impl Cluster {
         let view = |id| world.node(id)?.machine()?.as_server().map(|it| (it.leader_id, it.current_term));
         world.servers().any(|node| {
             let mut outgoing = self.links.iter().filter(|it| it.from == node.id && it.delay.is_some());
-            view(node.id)
-                .is_some_and(|own| own.0 == Some(node.id) && outgoing.all(|it| view(it.to) == Some(own)))
+            let Some((leader, term)) = view(node.id) else { return false };
+            leader == Some(node.id) && outgoing.all(|link| view(link.to) == Some((leader, term)))
         })
     }
 
@@ -168,10 +171,15 @@ impl Cluster {
         !is_open
     }
 
-    /// Runs the elections. `chosen_us` is the timeout of a server that has a range.
-    pub(super) fn race(&self, chosen_us: u64, extent: Extent) -> Result<Race, Text> {
-        let mut simulation = self.simulation.clone();
-        let (start, mut timeouts, mut ties) = (simulation.position(), 0, Vec::new());
+    /// Fires each election timer when it is due. Returns each time and server at which a message arrives at that same instant.
+    fn run_timers(
+        &self,
+        simulation: &mut Simulation<Raft>,
+        chosen_us: u64,
+        extent: Extent,
+    ) -> Result<Vec<(u64, NodeId)>, Text> {
+        let mut timeouts = 0;
+        let mut ties = Vec::new();
         let is_over = |world: World<'_>| match extent {
             Extent::FirstTerm => self.is_first_term_over(world),
             Extent::Settled => self.is_settled(world),
@@ -182,9 +190,12 @@ impl Cluster {
             // Any step may reset a timer.
             let has_stepped =
                 simulation.run_until(due_us.saturating_sub(simulation.now_us()), |_, step| {
-                    let arrival =
-                        step.node.filter(|_| step.kind == StepKind::Deliver).map(|it| (step.at_us, it));
-                    ties.extend(arrival.filter(|it| deadlines_us.contains(it)));
+                    if let Some(receiver) = step.node
+                        && step.kind == StepKind::Deliver
+                        && deadlines_us.contains(&(step.at_us, receiver))
+                    {
+                        ties.push((step.at_us, receiver));
+                    }
                     true
                 })?;
             if !has_stepped {
@@ -192,6 +203,14 @@ impl Cluster {
                 timeouts += 1;
             }
         }
+        Ok(ties)
+    }
+
+    /// Runs the elections. `chosen_us` is the timeout of a server that has a range.
+    pub(super) fn race(&self, chosen_us: u64, extent: Extent) -> Result<Race, Text> {
+        let mut simulation = self.simulation.clone();
+        let start = simulation.position();
+        let mut ties = self.run_timers(&mut simulation, chosen_us, extent)?;
         let (mut votes, mut wins) = (Vec::<Event>::new(), Vec::new());
         let mut inputs = vec![Vec::new(); self.starts_us.len()];
         simulation.steps_since(start, |_, step| {
@@ -300,7 +319,9 @@ impl Race {
                 if vote.server == vote.candidate { strings::TIMES_OUT_AT } else { strings::VOTES_AT };
             let mut notes = vec![self.tell(template, vote)];
             let win = self.wins.iter().find(|it| (it.term, it.server) == (term, vote.server));
-            notes.extend(win.map(|win| self.tell(strings::LEADS_AT, win)));
+            if let Some(win) = win {
+                notes.push(self.tell(strings::LEADS_AT, win));
+            }
             Row { server: vote.server, notes, log: Vec::new() }
         };
         let heading = text!(strings::TERM_VOTES, term, tallies, needed = self.initial.logs.len() / 2 + 1);

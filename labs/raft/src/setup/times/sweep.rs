@@ -13,8 +13,12 @@ use super::race::{Cluster, Extent, Race};
 /// The number of runs in one slice of the work.
 const RUNS_PER_SLICE: usize = 8;
 
-/// A timeout in microseconds, and term 1 with it.
-type Sample = (u64, Rc<Race>);
+/// A timeout, and the run of term 1 with it.
+#[derive(Clone)]
+struct Sample {
+    timeout_us: u64,
+    race: Rc<Race>,
+}
 
 /// Timeouts with one winner.
 #[derive(Clone)]
@@ -38,7 +42,10 @@ pub(super) struct Sweep {
 impl Sweep {
     pub(super) fn new(cluster: &Cluster, range_us: RangeInclusive<u64>) -> Result<Self, Text> {
         let reached = sample(cluster, *range_us.start())?;
-        let first = Interval { timeouts_us: reached.0..=reached.0, winner: reached.1.first_winner() };
+        let first = Interval {
+            timeouts_us: reached.timeout_us..=reached.timeout_us,
+            winner: reached.race.first_winner(),
+        };
         Ok(Self { reached, ahead: vec![sample(cluster, *range_us.end())?], intervals: vec![first] })
     }
 
@@ -51,12 +58,13 @@ impl Sweep {
     pub(super) fn resume(&mut self, cluster: &Cluster) -> Result<(), Text> {
         let mut runs = 0;
         while let Some(next) = self.ahead.pop() {
-            if next.0 - self.reached.0 <= 1 || next.1.has_same_order(&self.reached.1) {
+            if next.timeout_us - self.reached.timeout_us <= 1 || next.race.has_same_order(&self.reached.race)
+            {
                 self.extend_to(&next);
                 self.reached = next;
                 continue;
             }
-            let middle_us = self.reached.0.midpoint(next.0);
+            let middle_us = self.reached.timeout_us.midpoint(next.timeout_us);
             self.ahead.push(next);
             self.ahead.push(sample(cluster, middle_us)?);
             runs += 1;
@@ -67,14 +75,16 @@ impl Sweep {
         Ok(())
     }
 
-    fn extend_to(&mut self, (timeout_us, race): &Sample) {
+    fn extend_to(&mut self, Sample { timeout_us, race }: &Sample) {
         let winner = race.first_winner();
-        // Of two adjacent microseconds, the one with simultaneous events is a sum of typed times, and so the rounder.
-        let boundary_us = if self.reached.0.is_multiple_of(10) { self.reached.0 } else { *timeout_us };
+        // If the winner changes between 139,999 and 140,000 µs, the boundary is the rounder number: events coincide
+        // there, so it is a sum of typed times.
+        let boundary_us =
+            if self.reached.timeout_us.is_multiple_of(10) { self.reached.timeout_us } else { *timeout_us };
         if let Some(last) = self.intervals.last_mut().filter(|last| last.winner != winner) {
             let start_us = *last.timeouts_us.start();
             last.timeouts_us = start_us..=boundary_us;
-            // The order of simultaneous events is the simulator's choice.
+            // An interval of one instant is dropped, because its winner depends on how the simulator orders simultaneous events.
             if start_us == boundary_us {
                 self.intervals.pop();
             }
@@ -85,7 +95,7 @@ impl Sweep {
         if let Some(last) = self.intervals.last_mut() {
             last.timeouts_us = *last.timeouts_us.start()..=*timeout_us;
         }
-        // So it is at the high end of the range.
+        // For the same reason, an interval of one instant is dropped at the high end of the range.
         if self.ahead.is_empty() && self.intervals.len() > 1 {
             self.intervals.pop_if(|last| last.timeouts_us.start() == timeout_us);
         }
@@ -93,5 +103,5 @@ impl Sweep {
 }
 
 fn sample(cluster: &Cluster, timeout_us: u64) -> Result<Sample, Text> {
-    Ok((timeout_us, Rc::new(cluster.race(timeout_us, Extent::FirstTerm)?)))
+    Ok(Sample { timeout_us, race: Rc::new(cluster.race(timeout_us, Extent::FirstTerm)?) })
 }
