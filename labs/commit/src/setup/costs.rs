@@ -40,8 +40,18 @@ const RETURNS: &str = "returns";
 const WORK: &str = "work";
 const VARIANT: &str = "variant";
 
-/// The variants that are compared, with their headings.
-const COLUMNS: [(&str, LocalizedText); 2] = [("2pc-basic", strings::BASIC), ("2pc", strings::PRESUMED_ABORT)];
+/// A variant that the table compares.
+struct Column {
+    variant: &'static str,
+    heading: LocalizedText,
+}
+
+const COLUMNS: [Column; 2] = [
+    Column { variant: "2pc-basic", heading: strings::BASIC },
+    Column { variant: "2pc", heading: strings::PRESUMED_ABORT },
+];
+/// The index of presumed abort in [`COLUMNS`].
+const PRESUMED_ABORT: usize = 1;
 
 /// What the user has entered. The lists may not yet suit the number of votes.
 #[derive(Clone)]
@@ -100,7 +110,8 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
         work_us: checked(work_us)?,
     };
     let names = nodes().map(|node| name_in(spec, node)).collect::<Option<Vec<_>>>().unwrap_or_default();
-    let entries = Entries { timing, names, played: usize::from(spec.variant != COLUMNS[0].0) };
+    let played = COLUMNS.iter().position(|column| column.variant == spec.variant).unwrap_or(PRESUMED_ABORT);
+    let entries = Entries { timing, names, played };
     let rounds = entries.simulate(lab)?;
     Ok(Box::new(CostSetup { lab, entries, rounds }))
 }
@@ -132,9 +143,14 @@ fn condensed(mut times_us: Vec<u64>) -> Result<Vec<u64>, Text> {
 }
 
 pub(super) fn parse_votes(text: &str) -> Result<Vec<bool>, Text> {
-    let vote = |word: &String| match is_among(word, strings::YES_WORDS) {
-        false if !is_among(word, strings::NO_WORDS) => Err(text!(strings::NOT_A_VOTE, word)),
-        is_yes => Ok(is_yes),
+    let vote = |word: &String| {
+        if is_among(word, strings::YES_WORDS) {
+            Ok(true)
+        } else if is_among(word, strings::NO_WORDS) {
+            Ok(false)
+        } else {
+            Err(text!(strings::NOT_A_VOTE, word))
+        }
     };
     let mut words = items(text)?;
     // As in `yyn`.
@@ -151,21 +167,26 @@ pub(super) fn parse_votes(text: &str) -> Result<Vec<bool>, Text> {
 impl Entries {
     /// Returns the first list that does not suit the number of votes.
     fn mistake(&self) -> Option<(&'static str, Text)> {
-        let (timing, banks) = (&self.timing, self.timing.votes.len());
-        let lists = [
-            (DELAYS, timing.delays_us.len(), [1, banks], strings::DELAY_COUNT),
-            (WRITES, timing.writes_us.len(), [1, banks + 1], strings::WRITE_COUNT),
-            (RETURNS, timing.returns_us.len().max(1), [1, banks], strings::DELAY_COUNT),
-            (NAMES, self.names.len(), [0, banks + 1], strings::NAME_COUNT),
-        ];
-        let (key, _, [_, count], reason) =
-            lists.into_iter().find(|(_, len, allowed, _)| !allowed.contains(len))?;
-        Some((key, text!(reason, count)))
+        let timing = &self.timing;
+        let banks = timing.votes.len();
+        let nodes = banks + 1;
+        if ![1, banks].contains(&timing.delays_us.len()) {
+            Some((DELAYS, text!(strings::DELAY_COUNT, count = banks)))
+        } else if ![1, nodes].contains(&timing.writes_us.len()) {
+            Some((WRITES, text!(strings::WRITE_COUNT, count = nodes)))
+        } else if ![0, 1, banks].contains(&timing.returns_us.len()) {
+            Some((RETURNS, text!(strings::DELAY_COUNT, count = banks)))
+        } else if ![0, nodes].contains(&self.names.len()) {
+            Some((NAMES, text!(strings::NAME_COUNT, count = nodes)))
+        } else {
+            None
+        }
     }
 
     fn simulate(&self, lab: &'static Lab) -> Result<[TimedRound; 3], Text> {
-        let [basic, presumed] = COLUMNS.map(|(variant, _)| TimedRound::simulate(lab, variant, &self.timing));
-        let paper = TimedRound::simulate(lab, COLUMNS[1].0, &self.timing.with_instant_no());
+        let [basic, presumed] = COLUMNS.map(|column| TimedRound::simulate(lab, column.variant, &self.timing));
+        let paper =
+            TimedRound::simulate(lab, COLUMNS[PRESUMED_ABORT].variant, &self.timing.with_instant_no());
         let mut rounds = [basic?, presumed?, paper?];
         for round in &mut rounds {
             set_node_names(&mut round.spec, &Vec::from_iter(self.timing.nodes().zip(self.names.clone())));
@@ -207,6 +228,17 @@ impl CostSetup {
     }
 
     fn figure(&self) -> Figure {
+        let headings = vec![Text::default(), COLUMNS[0].heading.to_text(), COLUMNS[1].heading.to_text()];
+        let mut rows = self.time_rows();
+        rows.extend(self.message_rows());
+        rows.extend(self.write_rows());
+        let mut parts = vec![Part::Table(Table { headings, rows })];
+        parts.extend(self.captions().into_iter().map(Part::Caption));
+        Figure(parts)
+    }
+
+    /// Returns the rows that say when each node decides, and when the round ends.
+    fn time_rows(&self) -> Vec<Row> {
         let [basic, presumed, paper] = &self.rounds;
         let times = |time_us: &dyn Fn(&TimedRound) -> u64| {
             let (own_us, paper_us) = (time_us(presumed), time_us(paper));
@@ -214,58 +246,82 @@ impl CostSetup {
                 text!(strings::WITH_PAPER, count = millis(own_us), paper = format_scaled(paper_us, 3));
             [millis(time_us(basic)), if own_us == paper_us { millis(own_us) } else { compared }]
         };
-        let row = |label: Text, [left, right]: [Text; 2]| {
-            Vec::from([label, left, right].map(|it| vec![Item::plain(it)]))
-        };
-        let both = |cell: &dyn Fn(&TimedRound) -> Text| [cell(basic), cell(presumed)];
-        let total = |label: LocalizedText, [left, right]: [Text; 2]| {
-            Vec::from([label.to_text(), left, right].map(|it| vec![Item::chip(it, Tint::owner(0))]))
-        };
-        let no_votes = presumed.count("No");
-        let mut rows = vec![total(strings::LAST_DECISION, times(&TimedRound::last_decision_us))];
-        let decides = if no_votes == 0 { strings::COMMITS_AT } else { strings::ABORTS_AT };
+        let mut rows = vec![total_row(strings::LAST_DECISION, times(&TimedRound::last_decision_us))];
+        let decides = if presumed.count("No") == 0 { strings::COMMITS_AT } else { strings::ABORTS_AT };
         for (index, node) in basic.nodes.iter().enumerate() {
-            rows.push(row(text!(decides, node = node.name), times(&|it| it.nodes[index].decided_us)));
+            rows.push(plain_row(text!(decides, node = node.name), times(&|it| it.nodes[index].decided_us)));
         }
         // Nothing waits for the end record, but some courses count its write.
         let write_us = self.entries.timing.writes_us.first().copied().unwrap_or(0);
         for (label, extra_us) in [(strings::LAST_ACK, 0), (strings::END_RECORD, write_us)] {
             let time =
                 |it: &TimedRound| it.ended_us.map_or_else(|| "–".to_text(), |us| millis(us + extra_us));
-            rows.push(row(label.to_text(), both(&time)));
+            rows.push(plain_row(label.to_text(), [time(basic), time(presumed)]));
         }
-        rows.push(total(strings::MESSAGES, both(&|it| it.messages.len().to_text())));
+        rows
+    }
+
+    fn message_rows(&self) -> Vec<Row> {
+        let [basic, presumed, _] = &self.rounds;
+        let mut rows =
+            vec![total_row(strings::MESSAGES, [basic, presumed].map(|it| it.messages.len().to_text()))];
         for name in ["Prepare", "Yes", "No", "Commit", "Abort", "Ack"] {
             if basic.count(name) + presumed.count(name) > 0 {
-                rows.push(row(message_label(name).to_text(), both(&|it| it.count(name).to_text())));
+                let counts = [basic, presumed].map(|it| it.count(name).to_text());
+                rows.push(plain_row(message_label(name).to_text(), counts));
             }
         }
+        rows
+    }
+
+    fn write_rows(&self) -> Vec<Row> {
+        let [basic, presumed, _] = &self.rounds;
         let writes = |left: u32, right, no_votes| [left.to_text(), with_papers_figure(right, no_votes)];
-        rows.push(total(
-            strings::FORCED_WRITES,
-            writes(basic.forced_writes(), presumed.forced_writes(), no_votes),
-        ));
+        let totals = writes(basic.forced_writes(), presumed.forced_writes(), presumed.count("No"));
+        let mut rows = vec![total_row(strings::FORCED_WRITES, totals)];
         for ((left, right), number) in basic.nodes.iter().zip(&presumed.nodes).zip(1..) {
             let no_votes = usize::from(presumed.messages.contains(&("No", NodeId::server(number))));
-            rows.push(row(
-                text!(strings::WRITES_OF, node = left.name),
-                writes(left.forced_writes, right.forced_writes, no_votes),
+            let counts = writes(left.forced_writes, right.forced_writes, no_votes);
+            rows.push(plain_row(text!(strings::WRITES_OF, node = left.name), counts));
+        }
+        rows
+    }
+
+    /// Returns the notes below the table.
+    fn captions(&self) -> Vec<Text> {
+        let [basic, presumed, _] = &self.rounds;
+        let timing = &self.entries.timing;
+        let mut captions = Vec::new();
+        if presumed.count("No") > 0 {
+            captions.push(text!(strings::FORCED_NO));
+        }
+        if basic.extra_messages + presumed.extra_messages > 0 {
+            captions.push(text!(
+                strings::LATE_VOTES,
+                basic = basic.extra_messages,
+                presumed = presumed.extra_messages
             ));
         }
-        let headings = vec![Text::default(), COLUMNS[0].1.to_text(), COLUMNS[1].1.to_text()];
-        let timing = &self.entries.timing;
-        let notes = [
-            (no_votes > 0).then(|| text!(strings::FORCED_NO)),
-            (basic.extra_messages + presumed.extra_messages > 0).then(|| {
-                text!(strings::LATE_VOTES, basic = basic.extra_messages, presumed = presumed.extra_messages)
-            }),
-            (timing.work_us > 0).then(|| text!(strings::WITH_WORK, time = millis(timing.work_us))),
-            (!timing.returns_us.is_empty())
-                .then(|| text!(strings::WITH_RETURNS, times = write_times(&timing.returns_us))),
-        ];
-        let table = Part::Table(Table { headings, rows });
-        Figure([table].into_iter().chain(notes.into_iter().flatten().map(Part::Caption)).collect())
+        if timing.work_us > 0 {
+            captions.push(text!(strings::WITH_WORK, time = millis(timing.work_us)));
+        }
+        if !timing.returns_us.is_empty() {
+            captions.push(text!(strings::WITH_RETURNS, times = write_times(&timing.returns_us)));
+        }
+        captions
     }
+}
+
+/// The cells of a row of the table: a label, and a value for each of [`COLUMNS`].
+type Row = Vec<Vec<Item>>;
+
+fn plain_row(label: Text, [left, right]: [Text; 2]) -> Row {
+    [label, left, right].into_iter().map(|it| vec![Item::plain(it)]).collect()
+}
+
+/// Returns a highlighted row, which sums up those below it.
+fn total_row(label: LocalizedText, [left, right]: [Text; 2]) -> Row {
+    [label.to_text(), left, right].into_iter().map(|it| vec![Item::chip(it, Tint::owner(0))]).collect()
 }
 
 pub(super) fn draw_figure(figure: &Figure, lang: Lang, width: f64) -> Drawing {
@@ -302,33 +358,34 @@ impl Setup for CostSetup {
     fn panel(&self) -> Panel {
         let Entries { timing, names, played } = &self.entries;
         let nodes = &self.rounds[0].nodes;
-        // The first node is the coordinator.
-        let times = |key, label: LocalizedText, template: LocalizedText, times_us: &[u64], first: usize| {
+        let banks = &nodes[1..];
+        let times = |key,
+                     label: LocalizedText,
+                     template: LocalizedText,
+                     times_us: &[u64],
+                     owners: &[NodeCost]| {
             let of_node =
                 |(node, &us): (&NodeCost, &u64)| text!(strings::TIME_OF, node = node.name, time = millis(us));
             let reading = match times_us {
                 [] => Text::default(),
                 [us] => text!(template, times = millis(*us)),
-                _ => text!(
-                    template,
-                    times = nodes[first..].iter().zip(times_us).map(of_node).collect::<Vec<_>>()
-                ),
+                _ => text!(template, times = owners.iter().zip(times_us).map(of_node).collect::<Vec<_>>()),
             };
             let help = if key == WORK { strings::TIME_HELP } else { strings::TIMES_HELP };
             Field::line(key, label.to_text(), write_times(times_us), help, reading)
         };
-        let variants = COLUMNS.map(|(id, title)| (id.to_owned(), title.to_text())).to_vec();
+        let variants = COLUMNS.map(|column| (column.variant.to_owned(), column.heading.to_text())).to_vec();
         Panel {
             answer: self.answer(),
             play: self.spec().map(|spec| (text!(strings::PLAY_ROUND), spec)),
             fields: vec![
                 votes_field(&timing.votes, names),
-                times(DELAYS, strings::DELAYS, strings::READ_DELAYS, &timing.delays_us, 1),
-                times(WRITES, strings::WRITES, strings::READ_WRITES, &timing.writes_us, 0),
-                times(RETURNS, strings::RETURNS, strings::READ_RETURNS, &timing.returns_us, 1),
-                times(WORK, strings::WORK, strings::READ_WORK, &[timing.work_us], 1),
+                times(DELAYS, strings::DELAYS, strings::READ_DELAYS, &timing.delays_us, banks),
+                times(WRITES, strings::WRITES, strings::READ_WRITES, &timing.writes_us, nodes),
+                times(RETURNS, strings::RETURNS, strings::READ_RETURNS, &timing.returns_us, banks),
+                times(WORK, strings::WORK, strings::READ_WORK, &[timing.work_us], banks),
                 names_field(names),
-                Field::menu(VARIANT, text!(strings::PLAYED), COLUMNS[*played].0.to_owned(), variants),
+                Field::menu(VARIANT, text!(strings::PLAYED), COLUMNS[*played].variant.to_owned(), variants),
             ],
             hint: text!(strings::COSTS_HINT),
         }
@@ -361,7 +418,9 @@ impl Setup for CostSetup {
             RETURNS => timing.returns_us = times_us(text)?,
             WORK => timing.work_us = if text.trim().is_empty() { 0 } else { time_us(text)? },
             NAMES => *names = parse_names(text)?,
-            VARIANT => *played = COLUMNS.iter().position(|(id, _)| *id == text).ok_or_else(unknown)?,
+            VARIANT => {
+                *played = COLUMNS.iter().position(|column| column.variant == text).ok_or_else(unknown)?
+            }
             _ => return Err(unknown()),
         }
         if next.entries.mistake().is_none() {

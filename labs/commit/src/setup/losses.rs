@@ -23,8 +23,13 @@ pub(super) const EDITOR: Editor = Editor { id: "losses", title: strings::LOSSES_
 const LOST: &str = "lost";
 const VARIANTS: [&str; 3] = ["2pc", "2pc-basic", "2pc-cooperative"];
 
-/// A message's name, and the bank that sends or receives it, or `None` for every bank.
-type Loss = (&'static str, Option<NodeId>);
+/// The messages that are lost.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Loss {
+    name: &'static str,
+    /// The bank that sends or receives the message, or `None` for every bank.
+    bank: Option<NodeId>,
+}
 
 /// What the user has entered, and the round that follows.
 #[derive(Clone)]
@@ -55,14 +60,18 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
         variant: VARIANTS.into_iter().find(|id| *id == spec.variant).unwrap_or(VARIANTS[0]),
         votes: bank_ids().take(count).map(votes_yes).collect(),
         names: nodes.map(|node| name_in(spec, node)).collect::<Option<_>>().unwrap_or_default(),
-        loss: (if is_new { "Yes" } else { "Prepare" }, bank_ids().nth(1)),
+        loss: Loss { name: if is_new { "Yes" } else { "Prepare" }, bank: bank_ids().nth(1) },
         options: Vec::new(),
         spec: None,
         answer: Text::default(),
         steps: Table::default(),
     }
     .solved()?;
-    for (loss, _) in setup.options.clone().into_iter().filter(|_| !is_new) {
+    if is_new {
+        return Ok(Box::new(setup));
+    }
+    // A link does not name its loss, so look for the one that gives the same actions.
+    for (loss, _) in setup.options.clone() {
         let other = LossSetup { loss, ..setup.clone() }.solved()?;
         if other.spec.as_ref().is_some_and(|it| it.actions == spec.actions) {
             setup = other;
@@ -72,20 +81,41 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     Ok(Box::new(setup))
 }
 
-fn loss_id((name, bank): Loss) -> String {
+fn loss_id(Loss { name, bank }: Loss) -> String {
     bank.map_or_else(|| name.to_owned(), |bank| format!("{name}.{bank}"))
 }
 
 /// Drops every copy of a message until just before the first timeout, and then lets the round end.
-fn lose(run: &mut Simulation<Commit>, (name, bank): Loss) -> Result<(), Rejection> {
+fn lose(run: &mut Simulation<Commit>, Loss { name, bank }: Loss) -> Result<(), Rejection> {
     let until_us = run.now_us() + MIN_TIMEOUT_US;
     while run.run_until(until_us - run.now_us(), |_, _| true)? {
         let copies = run.world().messages_in_flight().filter(|it| it.body.name() == name);
         let copies = copies.filter(|it| bank.is_none_or(|bank| [it.from, it.to].contains(&bank)));
         let ids = Vec::from_iter(copies.map(|it| it.message_id()));
-        ids.into_iter().try_for_each(|id| run.act(Action::Drop(id)))?;
+        for id in ids {
+            run.act(Action::Drop(id))?;
+        }
     }
     run.run_for(3 * MIN_TIMEOUT_US)
+}
+
+/// Returns each loss that a round allows, with its label.
+fn loss_options(round: &TimedRound) -> Vec<(Loss, Text)> {
+    let mut options = Vec::new();
+    for kind in ["Prepare", "Yes", "No", "Commit", "Abort", "Ack"] {
+        let name = message_label(kind);
+        let label = if matches!(kind, "Yes" | "No" | "Ack") { strings::SENT_BY } else { strings::SENT_TO };
+        for &(_, bank) in round.messages.iter().filter(|(sent, _)| *sent == kind) {
+            options.push((
+                Loss { name: kind, bank: Some(bank) },
+                text!(label, name, node = round.name_of(bank)),
+            ));
+        }
+        if round.count(kind) > 1 {
+            options.push((Loss { name: kind, bank: None }, text!(strings::EVERY, name)));
+        }
+    }
+    options
 }
 
 impl LossSetup {
@@ -103,19 +133,10 @@ impl LossSetup {
         for (node, name) in round.nodes.iter_mut().zip(&self.names) {
             node.name = name.to_text();
         }
-        let name_of = |node: NodeId| round.nodes[usize::from(node.number()) - 1].name.clone();
         let loss = self.loss;
-        let previous = std::mem::take(&mut self.options).into_iter().find(|it| it.0 == loss);
-        for kind in ["Prepare", "Yes", "No", "Commit", "Abort", "Ack"] {
-            let name = message_label(kind);
-            let label =
-                if matches!(kind, "Yes" | "No" | "Ack") { strings::SENT_BY } else { strings::SENT_TO };
-            for &(_, bank) in round.messages.iter().filter(|it| it.0 == kind) {
-                self.options.push(((kind, Some(bank)), text!(label, name, node = name_of(bank))));
-            }
-            self.options.extend((round.count(kind) > 1).then(|| ((kind, None), text!(strings::EVERY, name))));
-        }
-        let Some((_, message)) = self.options.iter().find(|it| it.0 == loss).cloned() else {
+        let previous = self.options.iter().find(|(option, _)| *option == loss).cloned();
+        self.options = loss_options(&round);
+        let Some((_, message)) = self.options.iter().find(|(option, _)| *option == loss).cloned() else {
             self.options.extend(previous);
             return Ok(Self { spec: None, ..self });
         };
@@ -128,7 +149,7 @@ impl LossSetup {
         let (mut rows, mut reaction, mut ending) = (Vec::new(), None, strings::ENDS_ABORTED);
         run.steps_since(start, |_, step| {
             let Some(id) = step.node.filter(|it| !it.is_client()) else { return };
-            let (node, mut items) = (name_of(id), Vec::new());
+            let (node, mut items) = (round.name_of(id), Vec::new());
             if step.kind == StepKind::Timer && step.at_us >= start.now_us + MIN_TIMEOUT_US {
                 let template = match step.sent().next().map(|it| it.body.name()) {
                     _ if id != COORDINATOR => strings::BANK_ASKS,
@@ -139,24 +160,27 @@ impl LossSetup {
                 items.push(Item::chip(strings::TIMES_OUT, Tint::owner(1)));
             }
             for (_, decision) in step.notes().filter_map(Note::decision) {
-                let verb;
-                (verb, ending) = match decision {
+                let (verb, outcome) = match decision {
                     Decision::Commit => (strings::COMMITS, strings::ENDS_COMMITTED),
                     Decision::Abort => (strings::ABORTS, strings::ENDS_ABORTED),
                 };
+                ending = outcome;
                 items.push(Item::chip(verb, Tint::owner(0)));
             }
             for sent in
                 step.sent().filter(|it| !it.to.is_client() && !matches!(it.body, Message::Forget { .. }))
             {
-                let message =
-                    text!(strings::SENT_TO, name = message_label(sent.body.name()), node = name_of(sent.to));
-                items.push(
-                    match spec.actions.iter().any(|it| it.action == Action::Drop(message_id(&sent))) {
-                        true => Item::chip(text!(strings::IS_LOST, message), Tint::owner(1)),
-                        false => Item::plain(text!(strings::IS_SENT, message)),
-                    },
+                let message = text!(
+                    strings::SENT_TO,
+                    name = message_label(sent.body.name()),
+                    node = round.name_of(sent.to)
                 );
+                let is_lost = spec.actions.iter().any(|it| it.action == Action::Drop(message_id(&sent)));
+                if is_lost {
+                    items.push(Item::chip(text!(strings::IS_LOST, message), Tint::owner(1)));
+                } else {
+                    items.push(Item::plain(text!(strings::IS_SENT, message)));
+                }
             }
             if !items.is_empty() {
                 let actor = if self.names.is_empty() { run.name(id) } else { node };
@@ -215,7 +239,14 @@ impl Setup for LossSetup {
         let (mut next, option) = (self.clone(), edit.text.as_str());
         let unknown = || text!(strings::UNKNOWN_OPTION, option);
         match edit.key {
-            LOST => next.loss = self.options.iter().find(|it| loss_id(it.0) == option).ok_or_else(unknown)?.0,
+            LOST => {
+                next.loss = self
+                    .options
+                    .iter()
+                    .map(|(loss, _)| *loss)
+                    .find(|&loss| loss_id(loss) == option)
+                    .ok_or_else(unknown)?
+            }
             VOTES => next.votes = parse_votes(option)?,
             VARIANT => next.variant = VARIANTS.into_iter().find(|id| *id == option).ok_or_else(unknown)?,
             NAMES => next.names = parse_names(option)?,

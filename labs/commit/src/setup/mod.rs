@@ -72,10 +72,12 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     let has_three = spec.actions.iter().any(|it| matches!(it.action, Action::Crash { .. }))
         && spec.settings.iter().any(|(key, value)| key == setting::PARTICIPANTS.key && value == "3");
     let banks = || bank_ids().take(if has_three { 3 } else { 2 });
-    let victim = match crashes(COORDINATOR) {
-        true if crashes(FIRST_BANK) => Victim::Both,
-        true => Victim::One(COORDINATOR),
-        false => Victim::One(banks().find(|&bank| crashes(bank)).unwrap_or(COORDINATOR)),
+    let victim = if !crashes(COORDINATOR) {
+        Victim::One(banks().find(|&bank| crashes(bank)).unwrap_or(COORDINATOR))
+    } else if crashes(FIRST_BANK) {
+        Victim::Both
+    } else {
+        Victim::One(COORDINATOR)
     };
     let votes = banks().map(|bank| !has(Action::command(bank, "refuse"))).collect();
     let choices = Choices { variant: spec.variant.clone(), votes, victim };
@@ -175,8 +177,8 @@ impl Setup for CrashSetup {
             server: None,
         }));
         let banks = self.crash().meanwhile.iter().map(|&(bank, status)| {
-            text!(strings::MEANWHILE, node = round.name(bank), status = picture::appearance(status).0)
-                .localize(lang)
+            let (status, _) = picture::appearance(status);
+            text!(strings::MEANWHILE, node = round.name(bank), status).localize(lang)
         });
         let description =
             banks.chain(notes).chain(targets.iter().map(|target| target.label.clone())).collect();

@@ -4,6 +4,8 @@
 //! that the crash prevents are dashed. Time runs to the right if that fits, and otherwise downwards. Lengths are in
 //! pixels, either *along* time or *across* the lanes.
 
+use std::ops::Range;
+
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use faultscope_lab::i18n::{Lang, LocalizedText};
@@ -39,8 +41,8 @@ pub(super) struct Picture<'a> {
     events: Vec<f64>,
     /// The position of each crash along time.
     moments: Vec<f64>,
-    /// Where the lanes start and end.
-    span: (f64, f64),
+    /// Where the lanes start and end along time.
+    span: Range<f64>,
     /// The size of a band along time.
     pitch: f64,
     /// The size of all lanes across.
@@ -52,10 +54,10 @@ pub(super) struct Picture<'a> {
 impl<'a> Picture<'a> {
     pub(super) fn new(round: &'a Round, selected: usize, lang: Lang, width: f64) -> Self {
         let nodes = round.events.iter().map(|event| event.node).chain(round.choices.banks());
-        let lanes = Vec::from_iter(VecSet::from_iter(nodes).iter().copied());
+        let lanes: Vec<NodeId> = nodes.collect::<VecSet<_>>().into_iter().collect();
         let room = width - NAMES_WIDTH - MARGIN;
-        let is_vertical = width < NARROW_WIDTH || schedule(round, false).2 > room;
-        let (mut events, mut moments, length) = schedule(round, is_vertical);
+        let is_vertical = width < NARROW_WIDTH || schedule(round, false).length > room;
+        let Schedule { mut events, mut moments, length } = schedule(round, is_vertical);
         let (start, scale, breadth) = match is_vertical {
             true => (44.0, 1.0, width - 2.0 * ANSWER_SIZE - MARGIN),
             false => (NAMES_WIDTH, room / length, (110.0 * lanes.len() as f64).min(430.0)),
@@ -63,7 +65,8 @@ impl<'a> Picture<'a> {
         for along in events.iter_mut().chain(&mut moments) {
             *along = start + *along * scale;
         }
-        let (span, pitch) = ((start, start + length * scale), PITCH * scale);
+        let span = start..start + length * scale;
+        let pitch = PITCH * scale;
         Self { round, selected, lang, is_vertical, lanes, events, moments, span, pitch, breadth, top: 0.0 }
     }
 
@@ -76,7 +79,7 @@ impl<'a> Picture<'a> {
     ) -> Vec<(usize, Rect)> {
         let mut picture = Self { top: scene.height, ..Self::new(round, 0, lang, scene.width) };
         picture.breadth = if picture.is_vertical { scene.width - MARGIN } else { picture.breadth.min(360.0) };
-        scene.height = picture.point(picture.span.1 + MARGIN, picture.breadth).y;
+        scene.height = picture.point(picture.span.end + MARGIN, picture.breadth).y;
         picture.draw_round(scene);
         let areas = choices.iter().map(|&bank| {
             let area = Rect::from_center(picture.heading_at(picture.across(bank)), 68.0, 40.0);
@@ -98,7 +101,7 @@ impl<'a> Picture<'a> {
 
     /// Draws the round with its answers, and `notes` below it.
     pub(super) fn draw_setup(&self, notes: &[String]) -> Scene {
-        let end = self.span.1 + if self.is_vertical { 44.0 } else { MARGIN };
+        let end = self.span.end + if self.is_vertical { 44.0 } else { MARGIN };
         let size = self.point(end, self.breadth + 2.0 * ANSWER_SIZE + MARGIN);
         let mut scene = Scene::new(size.x, size.y, strings::TITLE.get(self.lang));
         let highlight = Style::fill(ColorToken::Wash).with_stroke(ColorToken::Accent, 1.5);
@@ -237,8 +240,8 @@ impl<'a> Picture<'a> {
         write(scene, self.heading_at(across), name, font, ColorToken::Ink, room);
 
         let (crash, line) = (self.crash_of(node), Style::stroke(ColorToken::Control, 1.5));
-        let [start, stop, end] =
-            [self.span.0, crash.unwrap_or(self.span.1), self.span.1].map(|along| self.point(along, across));
+        let [start, stop, end] = [self.span.start, crash.unwrap_or(self.span.end), self.span.end]
+            .map(|along| self.point(along, across));
         pen(scene, Layer::Links).line(start, stop, line);
         if crash.is_some() {
             pen(scene, Layer::Links).line(stop, end, line.dashed(2.0, 4.0));
@@ -246,6 +249,12 @@ impl<'a> Picture<'a> {
                 draw_cross(scene, stop, true);
             }
         }
+        self.draw_records(scene, node);
+    }
+
+    /// Draws a node's forced writes. Those that the crash prevents are dashed.
+    fn draw_records(&self, scene: &mut Scene, node: NodeId) {
+        let across = self.across(node);
         for (event, along) in
             self.placed().filter(|(event, _)| event.node == node && event.kind == EventKind::ForcedWrite)
         {
@@ -286,27 +295,36 @@ impl<'a> Picture<'a> {
         {
             let label = label.get(self.lang);
             let mut arrows = self.arrows().filter(|(send, ..)| self.crash().sending(send) == sending);
-            let place = arrows.find_map(|(_, from, to)| {
-                // Only a label on the arrow itself cannot be mistaken for that of a neighbour.
-                let places = [0.5, 0.7, 0.3, 0.8, 0.2, 0.6, 0.4]
-                    .map(|part| from.lerp(to, part) + Point::new(0.0, 4.0));
-                let is_on_lane =
-                    |at: &Point| self.lanes.iter().any(|&lane| (at.y - 4.0 - self.across(lane)).abs() < 12.0);
-                let places =
-                    Vec::from_iter(places.into_iter().filter(|at| self.is_vertical || !is_on_lane(at)));
-                let beside = self.forwards(if self.is_vertical { 0.0 } else { SMALL.width_of(label) / 2.0 });
-                let is_clear = |at: &Point| !self.crosses_other_arrow(SMALL.bounds_of(*at, label), sending);
-                let clear =
-                    places.iter().copied().chain(places.iter().map(|&at| at + beside)).filter(is_clear);
-                self.first_free(scene, &Vec::from_iter(clear), 0.0, label)
-                    .or_else(|| self.first_free(scene, &places, 1.0, label))
-                    .or_else(|| self.free_place(scene, to, from, label))
-            });
+            let place = arrows.find_map(|(_, from, to)| self.place_on_arrow(scene, from, to, label, sending));
             if let Some(at) = place {
                 let ink = Style::fill(ColorToken::InkSoft).with_halo(ColorToken::Sheet);
                 pen(scene, Layer::Labels).text(at, label, SMALL, ink);
             }
         }
+    }
+
+    /// Returns a place for the label of an arrow of the kind `sending`, preferably clear of other kinds of arrow.
+    fn place_on_arrow(
+        &self,
+        scene: &Scene,
+        from: Point,
+        to: Point,
+        label: &str,
+        sending: Sending,
+    ) -> Option<Point> {
+        // Only a label on the arrow itself cannot be mistaken for that of a neighbour.
+        let places =
+            [0.5, 0.7, 0.3, 0.8, 0.2, 0.6, 0.4].map(|part| from.lerp(to, part) + Point::new(0.0, 4.0));
+        let is_on_lane =
+            |at: &Point| self.lanes.iter().any(|&lane| (at.y - 4.0 - self.across(lane)).abs() < 12.0);
+        let places = Vec::from_iter(places.into_iter().filter(|at| self.is_vertical || !is_on_lane(at)));
+        let beside = self.forwards(if self.is_vertical { 0.0 } else { SMALL.width_of(label) / 2.0 });
+        let is_clear = |at: &Point| !self.crosses_other_arrow(SMALL.bounds_of(*at, label), sending);
+        let clear: Vec<Point> =
+            places.iter().copied().chain(places.iter().map(|&at| at + beside)).filter(is_clear).collect();
+        self.first_free(scene, &clear, 0.0, label)
+            .or_else(|| self.first_free(scene, &places, 1.0, label))
+            .or_else(|| self.free_place(scene, to, from, label))
     }
 
     /// Returns whether an arrow that is not of the kind `sending` passes through `bounds`.
@@ -389,7 +407,7 @@ impl<'a> Picture<'a> {
                 events.find(|(event, _)| !event.is_locked).map(|(_, along)| along).or(self.crash_of(bank));
             // A lock that is released after a timeout outlasts the round, but stops short of the lane's end.
             let to =
-                release.unwrap_or(self.span.1 - if status == Status::Locked { 0.0 } else { PITCH / 2.0 });
+                release.unwrap_or(self.span.end - if status == Status::Locked { 0.0 } else { PITCH / 2.0 });
             pen(scene, Layer::Links).line(
                 self.point(from, across),
                 self.point(to, across),
@@ -398,17 +416,25 @@ impl<'a> Picture<'a> {
         }
         let (label, color) = appearance(status);
         let (at, font) = match self.is_vertical {
-            true => (self.point(self.span.1 + 20.0, across), SMALL),
-            false => (self.point(self.span.1 - 3.0, across - 20.0), TextStyle::sans(12.0).bold().end()),
+            true => (self.point(self.span.end + 20.0, across), SMALL),
+            false => (self.point(self.span.end - 3.0, across - 20.0), TextStyle::sans(12.0).bold().end()),
         };
         write(scene, at, label.get(self.lang), font, color, self.lane_size().max(46.0));
     }
 }
 
-/// Places each event and moment as early as causality and their sizes allow. Also returns the total length.
-fn schedule(round: &Round, is_vertical: bool) -> (Vec<f64>, Vec<f64>, f64) {
-    let at_start = round.crashes.iter().filter(|crash| crash.after.is_none()).map(|_| PITCH / 2.0);
-    let (mut events, mut moments) = (Vec::<f64>::new(), Vec::from_iter(at_start));
+/// The positions along time of a round's events and crashes, before scaling.
+struct Schedule {
+    events: Vec<f64>,
+    moments: Vec<f64>,
+    length: f64,
+}
+
+/// Places each event and moment as early as causality and their sizes allow.
+fn schedule(round: &Round, is_vertical: bool) -> Schedule {
+    let crashes_at_start = round.crashes.iter().filter(|crash| crash.after.is_none()).count();
+    let mut moments = vec![PITCH / 2.0; crashes_at_start];
+    let mut events: Vec<f64> = Vec::new();
     let half_size =
         |event: &Event| if event.kind == EventKind::ForcedWrite { RECORD_SIZE / 2.0 } else { 1.5 };
     let mut moment = moments.first().copied().unwrap_or(0.0);
@@ -434,7 +460,7 @@ fn schedule(round: &Round, is_vertical: bool) -> (Vec<f64>, Vec<f64>, f64) {
         }
     }
     let length = events.iter().copied().fold(moment, f64::max) + PITCH / 2.0;
-    (events, moments, length)
+    Schedule { events, moments, length }
 }
 
 /// Returns the word and the colour of a status.

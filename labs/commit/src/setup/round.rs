@@ -154,7 +154,9 @@ impl Recovery {
         let log = records(run.world().node(node).or_reject()?);
         let inbound = run.world().messages_in_flight().filter(|message| message.to == node);
         let inbound = Vec::from_iter(inbound.map(|message| message.message_id()));
-        inbound.into_iter().try_for_each(|id| run.act(Action::Drop(id)))?;
+        for id in inbound {
+            run.act(Action::Drop(id))?;
+        }
         run.act(Action::Restart(node))?;
         run.run_for(WRITE_US)?;
         let outbound = run.world().messages_in_flight().filter(|message| message.from == node);
@@ -338,6 +340,7 @@ impl Faultless {
         };
         let mut moments = Vec::new();
         for batch in own.chunk_by(is_same_batch) {
+            // A crash can fall between the sends of a broadcast, whereas a batch of receipts is one moment.
             let first = if matches!(events[batch[0]].kind, EventKind::Send(_)) { 1 } else { batch.len() };
             for count in first..=batch.len() {
                 let peers =
@@ -374,7 +377,9 @@ impl Faultless {
         let (victim, start) = (self.choices.victim, self.start.position());
         let (crashed_at, mut down) = (run.position(), vec![victim.first()]);
         run.act(Action::Crash { node: victim.first(), keep: 0 })?;
-        unsent.iter().try_for_each(|&id| run.act(Action::Drop(id)))?;
+        for &id in unsent {
+            run.act(Action::Drop(id))?;
+        }
         if victim == Victim::Both {
             run.run_for(HOP_US)?;
             run.act(Action::Crash { node: FIRST_BANK, keep: 0 })?;
@@ -382,7 +387,9 @@ impl Faultless {
         }
         let outage = settle(&mut run, crashed_at)?;
         let waiting = run.clone();
-        down.iter().rev().try_for_each(|&node| run.act(Action::Restart(node)))?;
+        for &node in down.iter().rev() {
+            run.act(Action::Restart(node))?;
+        }
         let repair = settle(&mut run, waiting.position())?;
 
         let (mut events, steps) = trace(&run, start);

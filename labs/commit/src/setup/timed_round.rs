@@ -63,7 +63,7 @@ impl Timing {
         let mut run = Simulation::boot(lab, &spec)?;
         // Nodes write to their disks when they boot.
         run.run_for(3 * WRITE_US)?;
-        for (node, us) in self.nodes().zip(self.writes_us.iter().cycle()).filter(|it| *it.1 != WRITE_US) {
+        for (node, us) in self.nodes().zip(self.writes_us.iter().cycle()).filter(|(_, us)| **us != WRITE_US) {
             run.act(format!("disk.{node}.{us}-{us}"))?;
         }
         let returns_us = if self.returns_us.is_empty() { &self.delays_us } else { &self.returns_us };
@@ -133,14 +133,19 @@ impl TimedRound {
             }
         }
         let cost = |id| {
+            let &(_, decided_us) = decisions.iter().find(|(node, _)| *node == Some(id))?;
             Some(NodeCost {
                 name: run.name(id),
-                decided_us: decisions.iter().find(|(node, _)| *node == Some(id))?.1,
+                decided_us,
                 forced_writes: run.world().node(id)?.durable().map_or(0, |disk| disk.forced_writes(TRANSFER)),
             })
         };
         let nodes = timing.nodes().map(cost).collect::<Option<Vec<_>>>().or_reject()?;
         Ok(Self { spec, nodes, ended_us, extra_messages: sent.len() - messages.len(), messages })
+    }
+
+    pub(super) fn name_of(&self, node: NodeId) -> Text {
+        self.nodes[usize::from(node.number()) - 1].name.clone()
     }
 
     pub(super) fn last_decision_us(&self) -> u64 {
