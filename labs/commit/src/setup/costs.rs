@@ -76,9 +76,10 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     let settings = resolve(lab, spec)?.settings;
     let actions = || spec.actions.iter().rev().map(|scheduled| &scheduled.action);
     // A new case is simpler than the lab's default run.
-    let (count, work_us) = match is_new(spec) {
-        true => (2, 0),
-        false => (settings.read(setting::PARTICIPANTS), settings.read(setting::PREPARE_WORK_US)),
+    let (count, work_us) = if is_new(spec) {
+        (2, 0)
+    } else {
+        (settings.read(setting::PARTICIPANTS), settings.read(setting::PREPARE_WORK_US))
     };
     let banks = || bank_ids().take(usize::from(count));
     let nodes = || [COORDINATOR].into_iter().chain(banks());
@@ -189,7 +190,7 @@ impl Entries {
             TimedRound::simulate(lab, COLUMNS[PRESUMED_ABORT].variant, &self.timing.with_instant_no());
         let mut rounds = [basic?, presumed?, paper?];
         for round in &mut rounds {
-            set_node_names(&mut round.spec, &Vec::from_iter(self.timing.nodes().zip(self.names.clone())));
+            set_node_names(&mut round.spec, &self.timing.nodes().zip(self.names.clone()).collect::<Vec<_>>());
             for (node, name) in round.nodes.iter_mut().zip(&self.names) {
                 node.name = name.to_text();
             }
@@ -213,7 +214,8 @@ fn with_papers_figure(count: u32, no_votes: usize) -> Text {
 impl CostSetup {
     fn answer(&self) -> Text {
         let [basic, presumed, _] = &self.rounds;
-        let (messages, writes) = (basic.messages.len(), basic.forced_writes());
+        let messages = basic.messages.len();
+        let writes = basic.forced_writes();
         if basic.count("No") == 0 {
             return text!(strings::COMMIT_COSTS, time = millis(basic.last_decision_us()), messages, writes);
         }
@@ -241,7 +243,8 @@ impl CostSetup {
     fn time_rows(&self) -> Vec<Row> {
         let [basic, presumed, paper] = &self.rounds;
         let times = |time_us: &dyn Fn(&TimedRound) -> u64| {
-            let (own_us, paper_us) = (time_us(presumed), time_us(paper));
+            let own_us = time_us(presumed);
+            let paper_us = time_us(paper);
             let compared =
                 text!(strings::WITH_PAPER, count = millis(own_us), paper = format_scaled(paper_us, 3));
             [millis(time_us(basic)), if own_us == paper_us { millis(own_us) } else { compared }]
@@ -330,7 +333,7 @@ pub(super) fn draw_figure(figure: &Figure, lang: Lang, width: f64) -> Drawing {
 }
 
 pub(super) fn write_votes(votes: &[bool]) -> String {
-    Vec::from_iter(votes.iter().map(|&is_yes| if is_yes { "yes" } else { "no" })).join(" ")
+    votes.iter().map(|&is_yes| if is_yes { "yes" } else { "no" }).collect::<Vec<_>>().join(" ")
 }
 
 /// Returns the field of the `votes`, in a round whose nodes have these typed `names`, if any.
@@ -347,7 +350,7 @@ pub(super) fn votes_field(votes: &[bool], names: &[String]) -> Field {
 }
 
 fn write_times(times_us: &[u64]) -> String {
-    Vec::from_iter(times_us.iter().map(|&us| format_scaled(us, 3))).join(", ")
+    times_us.iter().map(|&us| format_scaled(us, 3)).collect::<Vec<_>>().join(", ")
 }
 
 impl Setup for CostSetup {
@@ -408,7 +411,8 @@ impl Setup for CostSetup {
     }
 
     fn edit(&self, edit: &Edit) -> SetupResult {
-        let (mut next, text) = (self.clone(), edit.text.as_str());
+        let mut next = self.clone();
+        let text = edit.text.as_str();
         let Entries { timing, names, played } = &mut next.entries;
         let unknown = || text!(strings::UNKNOWN_OPTION, option = text);
         match edit.key {

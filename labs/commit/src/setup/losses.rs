@@ -91,7 +91,7 @@ fn lose(run: &mut Simulation<Commit>, Loss { name, bank }: Loss) -> Result<(), R
     while run.run_until(until_us - run.now_us(), |_, _| true)? {
         let copies = run.world().messages_in_flight().filter(|it| it.body.name() == name);
         let copies = copies.filter(|it| bank.is_none_or(|bank| [it.from, it.to].contains(&bank)));
-        let ids = Vec::from_iter(copies.map(|it| it.message_id()));
+        let ids: Vec<_> = copies.map(|it| it.message_id()).collect();
         for id in ids {
             run.act(Action::Drop(id))?;
         }
@@ -145,11 +145,14 @@ impl LossSetup {
         let start = run.position();
         lose(&mut run, loss)?;
         let mut spec = run.replay(start).spec;
-        set_node_names(&mut spec, &Vec::from_iter(timing.nodes().zip(self.names.clone())));
-        let (mut rows, mut reaction, mut ending) = (Vec::new(), None, strings::ENDS_ABORTED);
+        set_node_names(&mut spec, &timing.nodes().zip(self.names.clone()).collect::<Vec<_>>());
+        let mut rows = Vec::new();
+        let mut reaction = None;
+        let mut ending = strings::ENDS_ABORTED;
         run.steps_since(start, |_, step| {
             let Some(id) = step.node.filter(|it| !it.is_client()) else { return };
-            let (node, mut items) = (round.name_of(id), Vec::new());
+            let node = round.name_of(id);
+            let mut items = Vec::new();
             if step.kind == StepKind::Timer && step.at_us >= start.now_us + MIN_TIMEOUT_US {
                 let template = match step.sent().next().map(|it| it.body.name()) {
                     _ if id != COORDINATOR => strings::BANK_ASKS,
@@ -236,7 +239,8 @@ impl Setup for LossSetup {
     }
 
     fn edit(&self, edit: &Edit) -> SetupResult {
-        let (mut next, option) = (self.clone(), edit.text.as_str());
+        let mut next = self.clone();
+        let option = edit.text.as_str();
         let unknown = || text!(strings::UNKNOWN_OPTION, option);
         match edit.key {
             LOST => {

@@ -115,9 +115,9 @@ impl CrashSetup {
 
 impl Setup for CrashSetup {
     fn spec(&self) -> Option<RunSpec> {
-        let (mut spec, nodes) =
-            (self.crash().spec.clone(), [COORDINATOR].into_iter().chain(self.round.choices.banks()));
-        set_node_names(&mut spec, &Vec::from_iter(nodes.zip(self.round.own_names.clone())));
+        let mut spec = self.crash().spec.clone();
+        let nodes = [COORDINATOR].into_iter().chain(self.round.choices.banks());
+        set_node_names(&mut spec, &nodes.zip(self.round.own_names.clone()).collect::<Vec<_>>());
         Some(spec)
     }
 
@@ -167,15 +167,20 @@ impl Setup for CrashSetup {
     fn draw(&self, lang: Lang, width: f64) -> Drawing {
         let round = &*self.round;
         let picture = Picture::new(round, self.selected, lang, width);
-        let notes =
-            Vec::from_iter(self.crash().recoveries.iter().map(|it| recovery(round, it).localize(lang)));
+        let notes: Vec<_> =
+            self.crash().recoveries.iter().map(|it| recovery(round, it).localize(lang)).collect();
         let scene = picture.draw_setup(&notes);
-        let targets = Vec::from_iter(round.crashes.iter().enumerate().map(|(index, crash)| Target {
-            bounds: picture.band(index),
-            label: answer(round, crash).localize(lang),
-            edit: Edit { key: MOMENT, text: index.to_string() },
-            server: None,
-        }));
+        let targets: Vec<_> = round
+            .crashes
+            .iter()
+            .enumerate()
+            .map(|(index, crash)| Target {
+                bounds: picture.band(index),
+                label: answer(round, crash).localize(lang),
+                edit: Edit { key: MOMENT, text: index.to_string() },
+                server: None,
+            })
+            .collect();
         let banks = self.crash().meanwhile.iter().map(|&(bank, status)| {
             let (status, _) = picture::appearance(status);
             text!(strings::MEANWHILE, node = round.name(bank), status).localize(lang)
@@ -188,7 +193,8 @@ impl Setup for CrashSetup {
     fn edit(&self, edit: &Edit) -> SetupResult {
         let option = edit.text.as_str();
         let unknown = || text!(strings::UNKNOWN_OPTION, option);
-        let (mut choices, mut names) = (self.round.choices.clone(), self.round.own_names.clone());
+        let mut choices = self.round.choices.clone();
+        let mut names = self.round.own_names.clone();
         match edit.key {
             MOMENT => {
                 let selected = option
@@ -260,12 +266,12 @@ fn moment(round: &Round, crash: &Crash) -> Text {
         EventKind::Send(_) => strings::AFTER_SEND,
         EventKind::Receipt(_) => strings::AFTER_RECEIPT,
     };
-    let nodes = Vec::from_iter(crash.peers.iter().map(|&peer| name(round, peer)));
+    let nodes: Vec<_> = crash.peers.iter().map(|&peer| name(round, peer)).collect();
     text!(template, name = picture::message_label(event.name), nodes)
 }
 
 fn answer(round: &Round, crash: &Crash) -> Text {
-    let names = |banks, status| Vec::from_iter(banks_with(banks, status).map(|bank| round.name(bank)));
+    let names = |banks, status| banks_with(banks, status).map(|bank| round.name(bank)).collect::<Vec<_>>();
     let banks = names(&crash.meanwhile, Status::Locked);
     let meanwhile = match banks.len() {
         0 => text!(strings::NONE_BLOCKED),
@@ -297,12 +303,12 @@ pub(crate) fn describe_crash(round: &Round, crash: &Crash) -> Text {
 fn recovery(round: &Round, recovery: &Recovery) -> Text {
     let records = match recovery.log.as_slice() {
         [] => text!(strings::NO_RECORD),
-        log => Vec::from_iter(log.iter().map(|name| text!(strings::RECORD, name))).to_text(),
+        log => log.iter().map(|name| text!(strings::RECORD, name)).collect::<Vec<_>>().to_text(),
     };
     let action = match (recovery.sends.first(), recovery.reply) {
         (Some(&(message, _)), _) => {
             let template = if recovery.has_locks { strings::LOCKS_AND_SENDS } else { strings::SENDS_AT_ONCE };
-            let nodes = Vec::from_iter(recovery.sends.iter().map(|&(_, to)| name(round, to)));
+            let nodes: Vec<_> = recovery.sends.iter().map(|&(_, to)| name(round, to)).collect();
             text!(template, name = picture::message_label(message), nodes)
         }
         (None, Some((request, reply))) => {

@@ -58,9 +58,10 @@ impl<'a> Picture<'a> {
         let room = width - NAMES_WIDTH - MARGIN;
         let is_vertical = width < NARROW_WIDTH || schedule(round, false).length > room;
         let Schedule { mut events, mut moments, length } = schedule(round, is_vertical);
-        let (start, scale, breadth) = match is_vertical {
-            true => (44.0, 1.0, width - 2.0 * ANSWER_SIZE - MARGIN),
-            false => (NAMES_WIDTH, room / length, (110.0 * lanes.len() as f64).min(430.0)),
+        let (start, scale, breadth) = if is_vertical {
+            (44.0, 1.0, width - 2.0 * ANSWER_SIZE - MARGIN)
+        } else {
+            (NAMES_WIDTH, room / length, (110.0 * lanes.len() as f64).min(430.0))
         };
         for along in events.iter_mut().chain(&mut moments) {
             *along = start + *along * scale;
@@ -92,7 +93,8 @@ impl<'a> Picture<'a> {
 
     /// Returns the area of a moment.
     pub(super) fn band(&self, index: usize) -> Rect {
-        let (along, half) = (self.moments[index], self.pitch / 2.0);
+        let along = self.moments[index];
+        let half = self.pitch / 2.0;
         Rect::from_corners(
             self.point(along - half, 2.0),
             self.point(along + half, self.breadth + 2.0 * ANSWER_SIZE + 2.0),
@@ -224,7 +226,8 @@ impl<'a> Picture<'a> {
     }
 
     fn draw_lane(&self, scene: &mut Scene, node: NodeId) {
-        let (across, name) = (self.across(node), self.round.name(node));
+        let across = self.across(node);
+        let name = self.round.name(node);
         let (font, room) = if self.is_vertical {
             (SMALL.bold(), self.lane_size())
         } else {
@@ -239,7 +242,8 @@ impl<'a> Picture<'a> {
         };
         write(scene, self.heading_at(across), name, font, ColorToken::Ink, room);
 
-        let (crash, line) = (self.crash_of(node), Style::stroke(ColorToken::Control, 1.5));
+        let crash = self.crash_of(node);
+        let line = Style::stroke(ColorToken::Control, 1.5);
         let [start, stop, end] = [self.span.start, crash.unwrap_or(self.span.end), self.span.end]
             .map(|along| self.point(along, across));
         pen(scene, Layer::Links).line(start, stop, line);
@@ -259,9 +263,10 @@ impl<'a> Picture<'a> {
             self.placed().filter(|(event, _)| event.node == node && event.kind == EventKind::ForcedWrite)
         {
             let mut at = self.point(along, across);
-            let (ink, outline) = match self.crash().events.contains(event) {
-                true => (ColorToken::Ink, Style::stroke(ColorToken::Ink, 1.2)),
-                false => (ColorToken::Quiet, Style::stroke(ColorToken::Rule, 1.0).dashed(3.0, 2.0)),
+            let (ink, outline) = if self.crash().events.contains(event) {
+                (ColorToken::Ink, Style::stroke(ColorToken::Ink, 1.2))
+            } else {
+                (ColorToken::Quiet, Style::stroke(ColorToken::Rule, 1.0).dashed(3.0, 2.0))
             };
             let outline = outline.with_fill(ColorToken::Sheet);
             if self.is_vertical {
@@ -317,7 +322,7 @@ impl<'a> Picture<'a> {
             [0.5, 0.7, 0.3, 0.8, 0.2, 0.6, 0.4].map(|part| from.lerp(to, part) + Point::new(0.0, 4.0));
         let is_on_lane =
             |at: &Point| self.lanes.iter().any(|&lane| (at.y - 4.0 - self.across(lane)).abs() < 12.0);
-        let places = Vec::from_iter(places.into_iter().filter(|at| self.is_vertical || !is_on_lane(at)));
+        let places: Vec<_> = places.into_iter().filter(|at| self.is_vertical || !is_on_lane(at)).collect();
         let beside = self.forwards(if self.is_vertical { 0.0 } else { SMALL.width_of(label) / 2.0 });
         let is_clear = |at: &Point| !self.crosses_other_arrow(SMALL.bounds_of(*at, label), sending);
         let clear: Vec<Point> =
@@ -415,9 +420,10 @@ impl<'a> Picture<'a> {
             );
         }
         let (label, color) = appearance(status);
-        let (at, font) = match self.is_vertical {
-            true => (self.point(self.span.end + 20.0, across), SMALL),
-            false => (self.point(self.span.end - 3.0, across - 20.0), TextStyle::sans(12.0).bold().end()),
+        let (at, font) = if self.is_vertical {
+            (self.point(self.span.end + 20.0, across), SMALL)
+        } else {
+            (self.point(self.span.end - 3.0, across - 20.0), TextStyle::sans(12.0).bold().end())
         };
         write(scene, at, label.get(self.lang), font, color, self.lane_size().max(46.0));
     }

@@ -153,14 +153,14 @@ impl Recovery {
     fn observe(mut run: Run, node: NodeId, later: &[Event]) -> Result<Self, Rejection> {
         let log = records(run.world().node(node).or_reject()?);
         let inbound = run.world().messages_in_flight().filter(|message| message.to == node);
-        let inbound = Vec::from_iter(inbound.map(|message| message.message_id()));
+        let inbound: Vec<_> = inbound.map(|message| message.message_id()).collect();
         for id in inbound {
             run.act(Action::Drop(id))?;
         }
         run.act(Action::Restart(node))?;
         run.run_for(WRITE_US)?;
         let outbound = run.world().messages_in_flight().filter(|message| message.from == node);
-        let mut sends = Vec::from_iter(outbound.map(|message| (message.body.name(), message.to)));
+        let mut sends: Vec<_> = outbound.map(|message| (message.body.name(), message.to)).collect();
         sort_by_key(&mut sends, |&(_, to)| to);
         let machine = run.world().node(node).and_then(TypedNode::machine).or_reject()?;
         let has_locks = machine.as_participant().is_some_and(|bank| !bank.locks.is_empty());
@@ -314,7 +314,7 @@ impl Faultless {
         for (bank, _) in choices.banks().zip(&choices.votes).filter(|(_, is_yes)| !**is_yes) {
             run.act(format!("do.{bank}.refuse"))?;
         }
-        let banks = String::from_iter(choices.banks().map(|bank| format!(".{bank}")));
+        let banks: String = choices.banks().map(|bank| format!(".{bank}")).collect();
         run.act(format!("do.c1.transfer.20{banks}"))?;
         let start = run.clone();
         run.run_for(SETTLE_US)?;
@@ -329,9 +329,8 @@ impl Faultless {
 
     fn moments(&self) -> Vec<Moment> {
         let events = &self.events;
-        let own = Vec::from_iter(
-            (0..events.len()).filter(|&index| events[index].node == self.choices.victim.first()),
-        );
+        let own: Vec<_> =
+            (0..events.len()).filter(|&index| events[index].node == self.choices.victim.first()).collect();
         let is_same_batch = |&one: &usize, &next: &usize| match (events[one].kind, events[next].kind) {
             (EventKind::Receipt(_), EventKind::Receipt(_)) | (EventKind::Send(_), EventKind::Send(_)) => {
                 events[one].name == events[next].name
@@ -343,8 +342,8 @@ impl Faultless {
             // A crash can fall between the sends of a broadcast, whereas a batch of receipts is one moment.
             let first = if matches!(events[batch[0]].kind, EventKind::Send(_)) { 1 } else { batch.len() };
             for count in first..=batch.len() {
-                let peers =
-                    VecSet::from_iter(batch[..count].iter().filter_map(|&index| events[index].peer()));
+                let peers: VecSet<_> =
+                    batch[..count].iter().filter_map(|&index| events[index].peer()).collect();
                 let peers = peers.iter().copied().collect();
                 moments.push(Moment {
                     after: batch[count - 1],
@@ -363,7 +362,8 @@ impl Faultless {
 
     /// Runs to the end of an event's step, and also returns the messages that the step sends after that event.
     fn run_to(&self, event: Event, step_number: u64) -> Result<(Run, Vec<MessageId>), Rejection> {
-        let (mut run, mut sent) = (self.start.clone(), Vec::new());
+        let mut run = self.start.clone();
+        let mut sent = Vec::new();
         run.run_until(SETTLE_US, |_, step| {
             sent = step.sent.iter().map(message_id).collect();
             step.number == step_number
@@ -374,8 +374,10 @@ impl Faultless {
 
     /// Crashes the victim now and restarts it later. Steps are atomic, so `unsent` are dropped instead.
     fn crash(&self, mut run: Run, unsent: &[MessageId]) -> Result<Crash, Rejection> {
-        let (victim, start) = (self.choices.victim, self.start.position());
-        let (crashed_at, mut down) = (run.position(), vec![victim.first()]);
+        let victim = self.choices.victim;
+        let start = self.start.position();
+        let crashed_at = run.position();
+        let mut down = vec![victim.first()];
         run.act(Action::Crash { node: victim.first(), keep: 0 })?;
         for &id in unsent {
             run.act(Action::Drop(id))?;
@@ -426,7 +428,10 @@ pub(super) fn message_id(message: &SentMessage) -> MessageId {
 
 /// Returns the servers' events since `start`, without garbage collection, and the step number of each.
 fn trace(run: &Run, start: CursorPosition) -> (Vec<Event>, Vec<u64>) {
-    let (mut events, mut steps, mut sent, mut forcing) = (Vec::new(), Vec::new(), Vec::new(), VecSet::new());
+    let mut events = Vec::new();
+    let mut steps = Vec::new();
+    let mut sent = Vec::new();
+    let mut forcing = VecSet::new();
     run.steps_since(start, |world, step| {
         let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else { return };
         let mut push = |kind, name| {
@@ -471,18 +476,26 @@ fn trace(run: &Run, start: CursorPosition) -> (Vec<Event>, Vec<u64>) {
 fn records(node: Node<'_>) -> Vec<&'static str> {
     let decided = |decision| if decision == Some(Decision::Commit) { "commit" } else { "abort" };
     let mut names = match node.durable() {
-        Some(Stable::Coordinator(disk)) => Vec::from_iter(disk.log.iter().map(|(_, record)| match record {
-            CoordinatorRecord::Start { .. } => "start",
-            CoordinatorRecord::Promised { .. } => "promised",
-            CoordinatorRecord::Accepted { .. } => "accepted",
-            CoordinatorRecord::End { .. } => "end",
-            _ => decided(record.decision()),
-        })),
-        Some(Stable::Participant(disk)) => Vec::from_iter(disk.log.iter().map(|(_, record)| match record {
-            ParticipantRecord::Prepared { .. } => "prepared",
-            ParticipantRecord::PreCommitted { .. } => "pre-commit",
-            _ => decided(record.decision()),
-        })),
+        Some(Stable::Coordinator(disk)) => disk
+            .log
+            .iter()
+            .map(|(_, record)| match record {
+                CoordinatorRecord::Start { .. } => "start",
+                CoordinatorRecord::Promised { .. } => "promised",
+                CoordinatorRecord::Accepted { .. } => "accepted",
+                CoordinatorRecord::End { .. } => "end",
+                _ => decided(record.decision()),
+            })
+            .collect::<Vec<_>>(),
+        Some(Stable::Participant(disk)) => disk
+            .log
+            .iter()
+            .map(|(_, record)| match record {
+                ParticipantRecord::Prepared { .. } => "prepared",
+                ParticipantRecord::PreCommitted { .. } => "pre-commit",
+                _ => decided(record.decision()),
+            })
+            .collect::<Vec<_>>(),
         _ => Vec::new(),
     };
     names.dedup();

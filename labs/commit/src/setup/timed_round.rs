@@ -52,7 +52,9 @@ impl Timing {
 
     /// Returns the run just after the client's request.
     pub(super) fn start(&self, lab: &'static Lab, variant: &str) -> Result<Simulation<Commit>, Rejection> {
-        let (banks, work_us, timeout_us) = (self.votes.len(), self.work_us, self.timeout_us());
+        let banks = self.votes.len();
+        let work_us = self.work_us;
+        let timeout_us = self.timeout_us();
         // After a loss, each timeout then has its effect before the next is due.
         let [inquiry_us, retry_us] = [5, 10].map(|delays| timeout_us.max(MIN_TIMEOUT_US + delays * DELAY_US));
         let spec = format!(
@@ -110,7 +112,10 @@ impl TimedRound {
     pub(super) fn simulate(lab: &'static Lab, variant: &str, timing: &Timing) -> Result<Self, Rejection> {
         let mut run = timing.start(lab, variant)?;
         let spec = run.replay(run.position()).spec;
-        let (mut began_us, mut ended_us, mut decisions, mut sent) = (0, None, Vec::new(), Vec::new());
+        let mut began_us = 0;
+        let mut ended_us = None;
+        let mut decisions = Vec::new();
+        let mut sent = Vec::new();
         run.observe(timing.timeout_us(), |_, step| {
             for note in step.notes() {
                 match note {

@@ -100,17 +100,18 @@ impl Case {
 
     /// Writes the partition as it is typed, such as `n1, n2 | n3`.
     pub(super) fn partition_text(&self) -> String {
-        Vec::from_iter(self.sides().iter().map(|side| self.initial.names(side).join(", "))).join(" | ")
+        self.sides().iter().map(|side| self.initial.names(side).join(", ")).collect::<Vec<_>>().join(" | ")
     }
 
     /// Replaces the partition. The servers that are not named form one more side.
     fn read_partition(&mut self, text: &str) -> Result<(), Text> {
-        let names = Vec::from_iter((0..self.initial.logs.len()).map(|row| self.initial.name(row)));
+        let names: Vec<_> = (0..self.initial.logs.len()).map(|row| self.initial.name(row)).collect();
         let row_of = |word: &str| names.iter().position(|it| it == word || bare_name(it) == word);
         let mut seen = Vec::new();
         self.cut_off.clear();
         for side in half_width(text).split(['|', '/', ';', '{', '}']) {
-            let (start, mut members) = (seen.len(), phrases(side)?);
+            let start = seen.len();
+            let mut members = phrases(side)?;
             if let [only] = &members[..]
                 && row_of(only).is_none()
             {
@@ -137,7 +138,7 @@ impl Case {
             [] => "0".to_owned(),
             // Without the comma, each digit would be read as an entry.
             [term] if term > 9 => format!("{term},"),
-            _ => Vec::from_iter(log.iter().map(u64::to_string)).join(" "),
+            _ => log.iter().map(u64::to_string).collect::<Vec<_>>().join(" "),
         };
         let InitialLogs { labels, logs, .. } = &self.initial;
         let needs_names = starts_with_indexes(labels, logs) || starts_with_numbers(labels, logs);
@@ -145,7 +146,7 @@ impl Case {
             None if !needs_names => line(log),
             _ => format!("{}: {}", write_name(&self.initial.name(row)), line(log)),
         };
-        Vec::from_iter(self.initial.logs.iter().enumerate().map(labelled)).join("\n")
+        self.initial.logs.iter().enumerate().map(labelled).collect::<Vec<_>>().join("\n")
     }
 
     /// Writes the terms and votes as they are typed, such as `2 3:n2`.
@@ -155,7 +156,7 @@ impl Case {
             Some(vote) => format!("{}:{}", initial.term(row), bare_name(&initial.name(vote))),
             None => initial.term(row).to_string(),
         };
-        Vec::from_iter((0..initial.logs.len()).map(word)).join(" ")
+        (0..initial.logs.len()).map(word).collect::<Vec<_>>().join(" ")
     }
 
     /// Says which terms each server's entries have.
@@ -170,7 +171,8 @@ impl Case {
     pub(super) fn describe_terms(&self) -> Text {
         let initial = &self.initial;
         let describe = |row| {
-            let (node, term) = (initial.name(row), initial.term(row));
+            let node = initial.name(row);
+            let term = initial.term(row);
             match initial.vote(row) {
                 Some(vote) => text!(strings::READ_VOTE, node, term, candidate = initial.name(vote)),
                 None => text!(strings::READ_TERM, node, term),
@@ -188,9 +190,11 @@ impl Case {
 
     /// Replaces the terms and votes. A single word applies to every server.
     fn read_terms(&mut self, text: &str) -> Result<(), Text> {
-        let (initial, mut terms, mut votes) = (&mut self.initial, Vec::new(), Vec::new());
+        let initial = &mut self.initial;
+        let mut terms = Vec::new();
+        let mut votes = Vec::new();
         let count = initial.logs.len();
-        let names = Vec::from_iter((0..count).map(|row| bare_name(&initial.name(row))));
+        let names: Vec<_> = (0..count).map(|row| bare_name(&initial.name(row))).collect();
         for word in words(&half_width(text).replace(['_', '[', ']'], " ")) {
             // A vote is stored as the candidate's 1-based number, or as 0 if there is none.
             let (term, vote) = match word.split_once(':') {
@@ -210,7 +214,8 @@ impl Case {
             votes.push(vote as u64);
         }
         let copies = if terms.len() == 1 { count } else { 1 };
-        (initial.terms, initial.voted_for) = (terms.repeat(copies), votes.repeat(copies));
+        initial.terms = terms.repeat(copies);
+        initial.voted_for = votes.repeat(copies);
         initial.check_terms()?;
         initial.check_votes()
     }
@@ -297,7 +302,8 @@ impl Case {
         let Some(log) = self.initial.logs.get(row).filter(|log| column <= log.len()) else { return };
         let mut trial = self.initial.clone();
         trial.logs[row].truncate(column);
-        let (min, max) = (last_term(&log[..column]).max(1), trial.highest_term() + 1);
+        let min = last_term(&log[..column]).max(1);
+        let max = trial.highest_term() + 1;
         let old = log.get(column).copied().unwrap_or(min - 1);
         for term in (old + 1..=max).chain(min..old) {
             // Later entries of the same term change too, so that a full cycle restores them.

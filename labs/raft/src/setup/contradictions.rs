@@ -30,7 +30,9 @@ impl Contradictions {
         {
             return None;
         }
-        let (mut rest, mut legal, mut sections) = (initial.clone(), Vec::new(), Vec::new());
+        let mut rest = initial.clone();
+        let mut legal = Vec::new();
+        let mut sections = Vec::new();
         for (row, log) in rest.logs.iter_mut().enumerate() {
             match offence(typed, row, &legal) {
                 Some(reason) => {

@@ -35,7 +35,9 @@ impl Election {
         simulation.run_for(BOOT_US)?;
         let start = simulation.position();
         let timeout = Action::Fire { node: candidate, index: 0 };
-        let (mut voters, mut refusals, mut is_won) = (VecSet::from([candidate]), VecMap::new(), false);
+        let mut voters = VecSet::from([candidate]);
+        let mut refusals = VecMap::new();
+        let mut is_won = false;
         simulation.act(&timeout)?;
         simulation.observe(ATTEMPT_US, |_, step| {
             let Some(node) = step.node else { return };

@@ -36,11 +36,12 @@ pub(super) struct Verdict {
 impl Verdict {
     /// Judges a valid case, one [slice](Budget) per poll.
     pub(super) async fn new(lab: &'static Lab, initial: InitialLogs) -> Self {
-        let (initial, budget) = (&initial, &Budget::default());
-        let terms = Vec::from_iter((0..initial.logs.len()).map(|row| initial.term(row)));
+        let initial = &initial;
+        let budget = &Budget::default();
+        let terms: Vec<_> = (0..initial.logs.len()).map(|row| initial.term(row)).collect();
         let highest = terms.iter().copied().max().unwrap_or(0);
         let vote = |voter: usize| Some(Vote { term: terms[voter], voter, candidate: initial.vote(voter)? });
-        let votes = Vec::from_iter((0..terms.len()).filter_map(vote));
+        let votes: Vec<_> = (0..terms.len()).filter_map(vote).collect();
         let possible = async |text: Text, history: &[Term]| {
             let Ok(spec) = play(lab, initial.logs.len(), history, &votes, budget).await else {
                 return Self::without_history(text!(strings::UNPLAYED));
@@ -56,7 +57,8 @@ impl Verdict {
             if matches!(found, Reachability::Possible(_)) {
                 found = decide(&initial.logs, &terms, &votes[..=index], budget).await;
                 if matches!(found, Reachability::Impossible { .. }) {
-                    let (voter, node) = (initial.name(vote.voter), initial.name(vote.candidate));
+                    let voter = initial.name(vote.voter);
+                    let node = initial.name(vote.candidate);
                     return Self::without_history(text!(
                         strings::IMPOSSIBLE_VOTE,
                         voter,
@@ -165,8 +167,8 @@ fn sections(initial: &InitialLogs, history: &[Term]) -> Vec<Section> {
             let role = if row == term.leader { strings::LEADS } else { strings::COPIES };
             Row { server: row, notes: vec![role.to_text()], log: term.logs[row].clone() }
         };
-        let (node, voters) =
-            (initial.name(term.leader), initial.names(&[&[term.leader], &term.voters[..]].concat()));
+        let node = initial.name(term.leader);
+        let voters = initial.names(&[&[term.leader], &term.voters[..]].concat());
         Section {
             heading: text!(strings::HISTORY_TERM, term = term.number, node, voters),
             rows: [term.leader].into_iter().chain(followers).map(row).collect(),
@@ -184,7 +186,9 @@ async fn play(
     budget: &Budget,
 ) -> Result<RunSpec, Rejection> {
     let mut simulation = Simulation::boot(lab, &format!("{RUN};servers={servers}"))?;
-    let (start, mut previous_leader, mut last_value) = (simulation.position(), None, 0);
+    let start = simulation.position();
+    let mut previous_leader = None;
+    let mut last_value = 0;
     for number in 1..=MAX_TERM {
         let term = history.iter().find(|it| it.number == number);
         if term.is_none() && votes.iter().all(|it| it.term != number) {
@@ -225,7 +229,7 @@ fn play_term(
     last_value: &mut u32,
 ) -> Result<(), Rejection> {
     let leader = server_at(term.leader);
-    let mut followers = Vec::from_iter((0..servers).filter(|&row| row != term.leader));
+    let mut followers: Vec<_> = (0..servers).filter(|&row| row != term.leader).collect();
     let is_done = |world: World<'_>, row: usize| {
         let wanted = term.logs[row].iter().copied();
         server(world, row).is_some_and(|it| it.log.iter().map(|entry| entry.term).eq(wanted))
@@ -265,7 +269,7 @@ fn lose_election(
     term: u64,
     votes: &[Vote],
 ) -> Result<(), Rejection> {
-    let mut rows = Vec::from_iter(0..simulation.world().servers().count());
+    let mut rows: Vec<_> = (0..simulation.world().servers().count()).collect();
     cut_off(simulation, &mut rows, &|_, row| required_vote(votes, term, row) != Some(candidate))?;
     stand(simulation, candidate, term)?;
     simulation.run_for(REQUEST_US)?;
@@ -286,15 +290,16 @@ fn cut_off(
     rows: &mut Vec<usize>,
     is_chosen: &dyn Fn(World<'_>, usize) -> bool,
 ) -> Result<(), Rejection> {
-    let nodes = Vec::from_iter(rows.extract_if(.., |row| is_chosen(simulation.world(), *row)).map(server_at));
+    let nodes: Vec<_> =
+        rows.extract_if(.., |row| is_chosen(simulation.world(), *row)).map(server_at).collect();
     if nodes.is_empty() {
         return Ok(());
     }
     simulation.act(Action::Partition { from: nodes.clone(), to: Vec::new(), one_way: false })?;
     // A partition still delivers the messages that are more than halfway, so those are dropped one by one.
     let arriving = simulation.world().messages_in_flight().filter(|it| it.outcome == DeliveryOutcome::Arrive);
-    let drops =
-        Vec::from_iter(arriving.filter(|it| nodes.contains(&it.to)).map(|it| Action::Drop(it.message_id())));
+    let drops: Vec<_> =
+        arriving.filter(|it| nodes.contains(&it.to)).map(|it| Action::Drop(it.message_id())).collect();
     for action in drops {
         simulation.act(action)?;
     }

@@ -65,7 +65,7 @@ const DEFAULT: &str = "raft:basic;r1;s1;logs=1.1.2.2_1.1.2_1.1.1.1_1.1_1;@3000fi
 fn with_names(spec: &RunSpec, initial: &InitialLogs) -> RunSpec {
     let names = (0..initial.logs.len()).map(|row| (server_at(row), initial.name(row)));
     let mut spec = spec.clone();
-    set_node_names(&mut spec, &Vec::from_iter(names.filter(|(id, name)| id.to_string() != *name)));
+    set_node_names(&mut spec, &names.filter(|(id, name)| id.to_string() != *name).collect::<Vec<_>>());
     spec
 }
 
@@ -93,14 +93,16 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
         return open(lab, &RunSpec { variant: spec.variant.clone(), seed: spec.seed, ..default });
     }
     let row_of = |node| (0..initial.logs.len()).find(|&row| server_at(row) == node);
-    let (mut down, mut cut_off, mut candidate) = (Vec::new(), Vec::new(), None);
+    let mut down = Vec::new();
+    let mut cut_off = Vec::new();
+    let mut candidate = None;
     for scheduled in &spec.actions {
         match scheduled.action {
             Action::Crash { node, .. } if scheduled.time.at_us == 0 => down.extend(row_of(node)),
             Action::Partition { ref from, ref to, one_way: false }
                 if scheduled.time.at_us == 0 && to.is_empty() =>
             {
-                cut_off.push(Vec::from_iter(from.iter().copied().filter_map(row_of)));
+                cut_off.push(from.iter().copied().filter_map(row_of).collect::<Vec<_>>());
             }
             Action::Fire { node, .. } => candidate = candidate.or(row_of(node)),
             _ => {}
@@ -210,7 +212,8 @@ fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSet
         case.initial.terms = vec![term; case.initial.logs.len()];
     }
     let ideal = ideal_case(lab, &case);
-    let (ideal, actual) = (boot(lab, &ideal)?, boot(lab, &case)?);
+    let ideal = boot(lab, &ideal)?;
+    let actual = boot(lab, &case)?;
     let spec = actual.replay(actual.position()).spec;
     let mut elections = Vec::new();
     for row in 0..case.initial.logs.len() {
@@ -283,10 +286,11 @@ impl LogSetup {
     }
 
     fn outcome(&self) -> Text {
-        let (node, needed) = (self.name(self.case.candidate), self.case.majority());
+        let node = self.name(self.case.candidate);
+        let needed = self.case.majority();
         let Some(election) = self.chosen() else { return text!(strings::IS_DOWN, node) };
         let is_voter = |&row: &usize| row != self.case.candidate && election.voters.contains(&server_at(row));
-        let voters = Vec::from_iter((0..self.elections.len()).filter(is_voter).map(|row| self.name(row)));
+        let voters: Vec<_> = (0..self.elections.len()).filter(is_voter).map(|row| self.name(row)).collect();
         match (election.is_won, election.is_retried) {
             (false, _) => text!(strings::LOSES, node, votes = election.voters.len(), needed),
             (true, true) if election.voters.len() >= needed => text!(strings::STEPS_DOWN, node, voters),
@@ -312,7 +316,8 @@ impl LogSetup {
     }
 
     fn answer(&self) -> Text {
-        let (outcome, initial) = (self.outcome(), &self.case.initial);
+        let outcome = self.outcome();
+        let initial = &self.case.initial;
         if self.history().is_some() {
             return text!(strings::ONE_HISTORY);
         }
@@ -333,11 +338,10 @@ impl LogSetup {
             return text!(strings::HYPOTHETICAL, outcome);
         }
         let own = &initial.logs[self.case.candidate];
-        let servers = Vec::from_iter(
-            (0..initial.logs.len())
-                .filter(|&row| !own.starts_with(&initial.logs[row]))
-                .map(|row| self.name(row)),
-        );
+        let servers: Vec<_> = (0..initial.logs.len())
+            .filter(|&row| !own.starts_with(&initial.logs[row]))
+            .map(|row| self.name(row))
+            .collect();
         match self.chosen() {
             Some(election) if election.is_won && !servers.is_empty() && partition.is_none() => {
                 text!(strings::REPLACES, outcome, servers)
@@ -349,7 +353,8 @@ impl LogSetup {
     /// Explains how the server in `row` responded to the chosen candidate, if it did.
     fn reason(&self, row: usize) -> Option<Text> {
         let Case { initial, candidate, .. } = &self.case;
-        let (election, node) = (self.chosen()?, initial.fitted_name(*candidate));
+        let election = self.chosen()?;
+        let node = initial.fitted_name(*candidate);
         let new_term = initial.term(*candidate) + 1;
         if row == *candidate {
             return Some(text!(strings::CAMPAIGNS, term = new_term));
@@ -361,7 +366,7 @@ impl LogSetup {
             && !self.case.down.contains(&row)
         {
             let own = rejections.iter().filter(|(node, _)| *node == server_at(row));
-            let indexes = Vec::from_iter(own.map(|(_, index)| index.to_string()));
+            let indexes: Vec<_> = own.map(|(_, index)| index.to_string()).collect();
             let template = if indexes.is_empty() { strings::NO_REJECTIONS } else { strings::REJECTIONS };
             return Some(text!(template, count = indexes.len(), indexes = indexes.join(", ")));
         }
@@ -374,7 +379,8 @@ impl LogSetup {
             text!(template, own, sign, other)
         };
         let refusal = election.refusals.get(&server_at(row));
-        let (own, other) = (&initial.logs[row], &initial.logs[*candidate]);
+        let own = &initial.logs[row];
+        let other = &initial.logs[*candidate];
         let why = if refusal == Some(&VoteDenialReason::StaleTerm) {
             text!(strings::BY_TERM, term = initial.term(row))
         } else if let (Some(VoteDenialReason::VotedForAnother), Some(vote)) = (refusal, initial.vote(row)) {

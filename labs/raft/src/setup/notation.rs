@@ -73,7 +73,7 @@ fn log_lines(text: &str, is_link_form: bool) -> Result<Vec<&str>, Text> {
     let lines = text.split(if is_link_form { '_' } else { '\n' }).map(str::trim);
     // Without a name after it, a dash may stand for a missing entry instead of a bullet.
     let lines = lines.map(|line| line.strip_prefix("- ").filter(|rest| is_named(rest)).unwrap_or(line));
-    let lines = Vec::from_iter(lines.filter(|line| !line.is_empty()));
+    let lines: Vec<_> = lines.filter(|line| !line.is_empty()).collect();
     if text.trim().lines().any(|line| line.trim().is_empty()) && !lines.iter().any(|line| is_named(line)) {
         return Err(text!(strings::BLANK_LINE));
     }
@@ -257,7 +257,8 @@ impl Tuple {
     fn parse(text: &str) -> Option<Self> {
         let text = text.replace(['"', '\'', '“', '”'], "").to_lowercase();
         let all = tokens(&text, &[strings::TERM_WORD, strings::INDEX_WORDS]);
-        let (mut numbers, mut rest) = (Vec::new(), &all[..]);
+        let mut numbers = Vec::new();
+        let mut rest = &all[..];
         while let [Token::Number(written), after @ ..] = rest {
             for number in written.split('.') {
                 numbers.push(number.parse().ok()?);
@@ -308,7 +309,8 @@ fn end_of_item(text: &str, separators: &[char]) -> Option<usize> {
 fn parse_tuples(line: &str) -> Option<Vec<Tuple>> {
     const SEPARATORS: [char; 3] = [' ', '\t', ','];
     let line = line.replace(")(", ") (");
-    let (mut rest, mut tuples) = (if line == "0" { "" } else { line.as_str() }, Vec::new());
+    let mut rest = if line == "0" { "" } else { line.as_str() };
+    let mut tuples = Vec::new();
     while !rest.is_empty() {
         let (item, after) = rest.split_at(end_of_item(rest, &SEPARATORS)?);
         let is_pair = item.split_once('.').is_some_and(|(_, second)| second.parse::<u64>().is_ok());

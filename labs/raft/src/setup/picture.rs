@@ -82,7 +82,9 @@ impl<'a> LogPicture<'a> {
 
     /// Draws a server with its term and log.
     pub(super) fn server(&mut self, row: usize) {
-        let (case, lang, area) = (self.case, self.grid.lang, self.grid.row(row));
+        let case = self.case;
+        let lang = self.grid.lang;
+        let area = self.grid.row(row);
         let node = case.initial.name(row);
         if row == case.candidate {
             self.grid.highlight(row);
@@ -90,7 +92,8 @@ impl<'a> LogPicture<'a> {
             self.grid.pen().line(area.at(0.0, 1.0), area.at(1.0, 1.0), Style::stroke(ColorToken::Hair, 1.0));
         }
         self.server_target(area, fill!(strings::CHOOSE, lang, node), key::CANDIDATE, row);
-        let (log, is_down) = (&case.initial.logs[row], case.down.contains(&row));
+        let log = &case.initial.logs[row];
+        let is_down = case.down.contains(&row);
         let short = |row| case.initial.short_name(row);
         let has_room = SMALL.width_of(&node) <= SERVER_WIDTH - NOTES_X;
         let mut notes = Vec::new();
@@ -104,7 +107,7 @@ impl<'a> LogPicture<'a> {
         let circle = self.grid.server(row, &short(row), is_down, &notes);
         let action = if is_down { strings::MARK_UP } else { strings::MARK_DOWN };
         self.server_target(circle, fill!(action, lang, node), key::DOWN, row);
-        let notes = Vec::from_iter(notes.iter().map(|note| note.get(lang))).join(", ");
+        let notes = notes.iter().map(|note| note.get(lang)).collect::<Vec<_>>().join(", ");
         self.description.push(fill!(strings::SERVER, lang, node, notes, log = format!("{log:?}")));
         self.grid.log(row, log);
         for column in 0..(log.len() + 1).min(InitialState::MAX_ENTRIES) {
@@ -144,7 +147,7 @@ impl<'a> LogPicture<'a> {
         self.grid.label(at, &tally.verdict, if tally.is_won { plain.bold() } else { plain }, color);
         let verdict = tally.verdict.get(self.grid.lang);
         let name = |voter: &NodeId| self.case.initial.name(usize::from(voter.number()) - 1);
-        let voters = Vec::from_iter(tally.voters.iter().map(name)).join(", ");
+        let voters = tally.voters.iter().map(name).collect::<Vec<_>>().join(", ");
         self.description.push(fill!(
             strings::TALLY,
             self.grid.lang,
@@ -191,7 +194,8 @@ impl<'a> LogPicture<'a> {
         } else {
             strings::SHARED_NOW
         };
-        let (caption, large) = (text!(caption, node), TextStyle::serif(15.0).italic());
+        let caption = text!(caption, node);
+        let large = TextStyle::serif(15.0).italic();
         let fits = from.x + large.width_of(caption.get(self.grid.lang)) <= self.grid.scene.width - MARGIN;
         self.grid.label(
             from + Point::new(0.0, 18.0),

@@ -260,8 +260,8 @@ impl<'a> Search<'a> {
             let is_ahead = |row: usize| {
                 self.last_change[row] < term && self.known[base].supporters & (1 << self.goals[row]) == 0
             };
-            let opponents =
-                Vec::from_iter((0..self.goals.len()).filter(|&row| self.terms[row] < term || is_ahead(row)));
+            let opponents: Vec<_> =
+                (0..self.goals.len()).filter(|&row| self.terms[row] < term || is_ahead(row)).collect();
             (2 * opponents.len() >= self.goals.len()).then_some(LostElection { term, base, opponents })
         })
     }
@@ -437,13 +437,14 @@ impl<'a> Search<'a> {
         extras: u64,
     ) -> Option<Vec<usize>> {
         self.budget.spend(1).await;
-        let (rows, supporters) = (0..sets.len(), self.known[base].supporters);
+        let rows = 0..sets.len();
+        let supporters = self.known[base].supporters;
         let outcomes: Vec<Outcomes> =
             rows.clone().map(|row| self.outcomes(term, row, sets[row], base, log)).collect();
         let given = self.votes;
         let may_vote = |row, leader| required_vote(given, term, row).is_none_or(|it| it == leader);
-        let mut leaders =
-            Vec::from_iter(rows.clone().filter(|&row| outcomes[row].leading != 0 && may_vote(row, row)));
+        let mut leaders: Vec<_> =
+            rows.clone().filter(|&row| outcomes[row].leading != 0 && may_vote(row, row)).collect();
         // A server that keeps this log is the likeliest leader.
         if let Some(index) = leaders.iter().position(|&row| self.goals[row] == log) {
             leaders.swap(0, index);
@@ -459,7 +460,7 @@ impl<'a> Search<'a> {
             let needed = sets.len() / 2 - free.len();
             // Each bit of `choice` says whether one of the costly servers votes.
             for choice in (0..1_u32 << costly.len()).filter(|it| it.count_ones() as usize == needed) {
-                let chosen = Vec::from_iter(members(choice.into()).map(|index| costly[index]));
+                let chosen: Vec<_> = members(choice.into()).map(|index| costly[index]).collect();
                 let votes = |row: &usize| free.contains(row) || chosen.contains(row);
                 let role = |row: usize| {
                     if row == leader {
@@ -470,7 +471,7 @@ impl<'a> Search<'a> {
                         Role::Abstains
                     }
                 };
-                let next = Vec::from_iter(rows.clone().map(|row| outcomes[row].of(role(row))));
+                let next: Vec<_> = rows.clone().map(|row| outcomes[row].of(role(row))).collect();
                 if next.contains(&0) || self.elections > MAX_ELECTIONS {
                     break;
                 }

@@ -41,18 +41,20 @@ pub(super) fn draw(sections: &[Section], servers: &InitialLogs, lang: Lang, widt
         first_row: Rect::new(2.0, 0.0, width - 4.0, ROW_HEIGHT),
         first_cell: Rect::new(LOG_X, 0.0, pitch, CELL_HEIGHT),
     };
-    let (mut description, mut y) = (Vec::new(), MARGIN);
+    let mut description = Vec::new();
+    let mut y = MARGIN;
     for Section { heading, rows } in sections {
         description.push(heading.get(lang).to_owned());
         for line in HEADING.wrap(heading.get(lang), width - 2.0 * MARGIN) {
             grid.label(Point::new(MARGIN, y + LINE_HEIGHT / 2.0), &line, HEADING, ColorToken::Ink);
             y += LINE_HEIGHT;
         }
-        (grid.first_row.y, grid.first_cell.y) = (y, y + 6.0);
+        grid.first_row.y = y;
+        grid.first_cell.y = y + 6.0;
         for (index, Row { server, notes, log }) in rows.iter().enumerate() {
             grid.server(index, &servers.short_name(*server), false, notes);
             grid.log(index, log);
-            let notes = Vec::from_iter(notes.iter().map(|note| note.get(lang))).join(", ");
+            let notes = notes.iter().map(|note| note.get(lang)).collect::<Vec<_>>().join(", ");
             let template = match (notes.is_empty(), log.is_empty()) {
                 (true, _) => strings::SERVER_WITHOUT_NOTES,
                 (false, true) => strings::SERVER_WITHOUT_LOG,

@@ -35,10 +35,11 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
         return Err(text!(strings::NOT_A_TIMES_LINK));
     }
     let read = |key: &str, default: &str| match spec.settings.iter().find(|(known, _)| known == key) {
-        Some((_, value)) => {
-            Vec::from_iter(value.split("+-+").map(|line| text_setting::parse(line, TextForm::VERBATIM)))
-                .join("\n")
-        }
+        Some((_, value)) => value
+            .split("+-+")
+            .map(|line| text_setting::parse(line, TextForm::VERBATIM))
+            .collect::<Vec<_>>()
+            .join("\n"),
         None => default.to_owned(),
     };
     let timeouts = read(LINK_KEYS[0], "n1 down\nn2 200\nn3 170\nn4 300\nn5 300");
@@ -61,7 +62,8 @@ struct Solution {
 
 impl Solution {
     fn new(lab: &'static Lab, servers: Servers, delays: &str) -> Result<Self, Text> {
-        let (range, delays) = (servers.range(), Delays::parse(delays, &servers)?);
+        let range = servers.range();
+        let delays = Delays::parse(delays, &servers)?;
         let cluster = Cluster::new(lab, servers, delays)?;
         let race =
             cluster.race(range.as_ref().map_or(0, |(_, range_us)| *range_us.start()), Extent::Settled)?;
@@ -101,7 +103,8 @@ impl Solution {
         let Some((row, sweep)) = &self.sweep else { return self.race.answer() };
         let initial = &self.cluster.servers.initial;
         let describe = |Interval { timeouts_us, winner }: &Interval| {
-            let (low, high) = (format_ms(*timeouts_us.start()), format_ms(*timeouts_us.end()));
+            let low = format_ms(*timeouts_us.start());
+            let high = format_ms(*timeouts_us.end());
             match winner {
                 Some(row) => text!(strings::INTERVAL_WON, low, high, node = initial.name(*row)),
                 None => text!(strings::INTERVAL_NOT_WON, low, high),
@@ -137,7 +140,7 @@ impl Setup for TimeSetup {
         for (key, text) in LINK_KEYS.into_iter().zip([&self.timeouts, &self.delays]) {
             let lines =
                 text.lines().map(|line| TextForm::VERBATIM.normalize(line)).filter(|line| !line.is_empty());
-            link += &format!(";{key}={}", text_setting::encode(&Vec::from_iter(lines).join("\n")));
+            link += &format!(";{key}={}", text_setting::encode(&lines.collect::<Vec<_>>().join("\n")));
         }
         // Text that is too long for a link, or has a mistake, stays in the history entry.
         if self.mistake.is_some() { None } else { link.parse().ok() }

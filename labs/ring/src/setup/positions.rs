@@ -148,7 +148,8 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     let settings = resolve(lab, spec)?.settings;
     let mut layout = layout::read(&settings);
     if layout.is_empty() {
-        let (tokens, key_positions) = (vec![vec![10], vec![40], vec![75]], EXAMPLE_KEYS.to_vec());
+        let tokens = vec![vec![10], vec![40], vec![75]];
+        let key_positions = EXAMPLE_KEYS.to_vec();
         let names = ('A'..='C').map(String::from).collect();
         let layout = Layout { tokens, names, key_positions, ..Layout::default() };
         return Ok(Box::new(Positions::new(lab, Case::new(&layout), 1, None)?));
@@ -157,7 +158,7 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
         layout.tokens =
             (0..layout.size.0).step_by(layout.size.0.div_ceil(3) as usize).map(|it| vec![it]).collect();
     }
-    let actions = Vec::from_iter(spec.actions.iter().map(|it| it.action.clone()));
+    let actions: Vec<_> = spec.actions.iter().map(|it| it.action.clone()).collect();
     let change = Change::from_actions(&actions, &layout);
     Ok(Box::new(Positions::new(lab, Case::new(&layout), settings.read(setting::REPLICATION_FACTOR), change)?))
 }
@@ -172,11 +173,12 @@ fn run_name(case: &Case, server: NodeId, position: Position) -> String {
 /// Returns the run that plays a setup on `size` positions, unless that exceeds a run's limits or changes an owner.
 fn run_spec(setup: &Positions, size: u32) -> Option<RunSpec> {
     let &Positions { lab, ref before, ref after, replicas, .. } = setup;
-    let (mut layout, mut change) = (before.layout(size, setup.keeps_words(size)), setup.change.clone());
+    let mut layout = before.layout(size, setup.keeps_words(size));
+    let mut change = setup.change.clone();
     let keys = before.keys().into_iter().map(|key| key.position);
-    let positions =
-        VecSet::from_iter(before.tokens.iter().chain(&after.tokens).flatten().copied().chain(keys));
-    let scaled = VecSet::from_iter(positions.iter().map(|&it| before.scaled(it, size)));
+    let positions: VecSet<_> =
+        before.tokens.iter().chain(&after.tokens).flatten().copied().chain(keys).collect();
+    let scaled: VecSet<_> = positions.iter().map(|&it| before.scaled(it, size)).collect();
     if scaled.len() < positions.len() || replicas as usize > layout.tokens.len() {
         return None;
     }
@@ -248,7 +250,7 @@ fn listed_names(names: &[String]) -> Text {
 }
 
 fn spaced(positions: &[Position]) -> String {
-    Vec::from_iter(positions.iter().map(Position::to_string)).join(" ")
+    positions.iter().map(Position::to_string).collect::<Vec<_>>().join(" ")
 }
 
 impl Positions {
@@ -265,7 +267,8 @@ impl Positions {
             None => before.clone(),
         };
         let first = before.needed_first().min(after.needed_first());
-        (before.first, after.first) = (first, first);
+        before.first = first;
+        after.first = first;
         before.check()?;
         after.check()?;
         let mut setup =
@@ -314,10 +317,12 @@ impl Positions {
         if !self.failed.is_empty() {
             return (None, text!(strings::STALE_IS_NOT_PLAYED, hint));
         }
-        let (case, own_size) = (&self.before, [self.before.size as u32]);
+        let case = &self.before;
+        let own_size = [self.before.size as u32];
         let sizes: &[u32] = if case.fits_run() { &own_size } else { &SCALED_SIZES };
         let run = sizes.iter().find_map(|&size| Some((size, run_spec(self, size)?)));
-        let (servers, tokens) = (layout::MAX_SERVERS, layout::MAX_TOKENS);
+        let servers = layout::MAX_SERVERS;
+        let tokens = layout::MAX_TOKENS;
         let is_large =
             case.tokens.len() > servers || [case, &self.after].iter().any(|it| it.clockwise().len() > tokens);
         let hint = match run {
@@ -411,10 +416,10 @@ impl Positions {
     fn movement(&self, change: &Text) -> Text {
         let moved = self.moved_keys();
         let [from, to] = [&self.before, &self.after].map(|case| {
-            let owners = VecSet::from_iter(moved.iter().map(|key| case.owner(key.position)));
-            Vec::from_iter(owners.into_iter().map(|it| case.name(it)))
+            let owners: VecSet<_> = moved.iter().map(|key| case.owner(key.position)).collect();
+            owners.into_iter().map(|it| case.name(it)).collect::<Vec<_>>()
         });
-        let keys = Vec::from_iter(moved.iter().map(|key| key.name.clone()));
+        let keys: Vec<_> = moved.iter().map(|key| key.name.clone()).collect();
         let template = match moved.len() {
             0 => strings::NO_KEY_MOVES,
             1 => strings::ONE_KEY_MOVES,
@@ -442,7 +447,7 @@ impl Positions {
     fn first_lookup(&self) -> Text {
         let Some(key) = self.before.keys().into_iter().next() else { return text!(strings::NO_KEYS_YET) };
         let servers = self.before.replicas(key.position, self.replicas);
-        let others = Vec::from_iter(servers[1..].iter().map(|&it| self.name(it)));
+        let others: Vec<_> = servers[1..].iter().map(|&it| self.name(it)).collect();
         let template = if others.is_empty() { strings::KEY_BELONGS } else { strings::KEY_IS_REPLICATED };
         text!(template, key = key.name, owner = self.name(servers[0]), others)
     }
@@ -557,7 +562,8 @@ impl Setup for Positions {
     }
 
     fn remarks(&self) -> Vec<Text> {
-        let (case, mut remarks) = (&self.before, Vec::new());
+        let case = &self.before;
+        let mut remarks = Vec::new();
         if let Some(hash) = case.hash
             && !case.hashes_names
             && case.key_words.is_empty()

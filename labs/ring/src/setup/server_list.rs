@@ -68,7 +68,7 @@ impl Form {
             is_client_chosen: false,
             pools: Vec::new(),
             pool: None,
-            servers: Vec::from_iter((1..=5).map(|host| format!("10.0.1.{host}:11211"))).join("\n"),
+            servers: (1..=5).map(|host| format!("10.0.1.{host}:11211")).collect::<Vec<_>>().join("\n"),
             change: String::new(),
             partitions: "8".to_owned(),
             later_partitions: String::new(),
@@ -291,7 +291,9 @@ impl Solution {
             return notes.fold(text!(strings::LIST_NO_KEYS), join);
         };
         let hashed = self.before.describe_key(key);
-        let (key, from, to) = (excerpt(key), self.label(from.as_ref()), self.label(to.as_ref()));
+        let key = excerpt(key);
+        let from = self.label(from.as_ref());
+        let to = self.label(to.as_ref());
         let owner = match (moving, self.moved_share) {
             (Some(_), _) => text!(strings::LIST_KEY_MOVES, key, from, to),
             (None, Some(_)) => text!(strings::LIST_KEY_STAYS, key, to),
@@ -321,7 +323,8 @@ impl Solution {
 
     /// Says how the servers differ after the change.
     fn describe_change(&self) -> Text {
-        let (before, after) = (&self.before.list.servers, &self.after.list.servers);
+        let before = &self.before.list.servers;
+        let after = &self.after.list.servers;
         let added = after
             .iter()
             .filter(|it| !before.contains(it))
@@ -338,7 +341,7 @@ impl Solution {
     fn toggle(server: &Server, changes: &[(&str, Server)]) -> (Text, Edit) {
         let removal = format!("-{}", server.name);
         let others = changes.iter().filter(|(_, changed)| changed.identity != server.identity);
-        let mut kept = Vec::from_iter(others.map(|(entry, _)| *entry));
+        let mut kept: Vec<_> = others.map(|(entry, _)| *entry).collect();
         let label = if kept.len() < changes.len() {
             strings::LIST_UNDO
         } else {
@@ -350,7 +353,8 @@ impl Solution {
 
     fn rows(&self) -> Vec<Row<'_>> {
         let Self { form, before, after, lookups, .. } = self;
-        let (shares, later_shares) = (before.shares(), after.shares());
+        let shares = before.shares();
+        let later_shares = after.shares();
         let changes: Vec<_> = entries(&form.change)
             .filter_map(|(_, entry)| Some((entry, changed_server(&before.list, entry).ok()?)))
             .collect();
@@ -360,7 +364,7 @@ impl Solution {
                 before: identity(from.as_ref()) == identity(server),
                 after: identity(to.as_ref()) == identity(server),
             });
-            Vec::from_iter(chips.filter(|chip| chip.before || chip.after))
+            chips.filter(|chip| chip.before || chip.after).collect::<Vec<_>>()
         };
         let row = |(number, server): (usize, &Server)| Row {
             number,
@@ -371,7 +375,7 @@ impl Solution {
             tap: (!form.has_partitions()).then(|| Self::toggle(server, &changes)),
         };
         let joining = after.list.servers.iter().filter(|server| before.index_of(server).is_none());
-        let mut rows = Vec::from_iter(before.list.servers.iter().chain(joining).enumerate().map(row));
+        let mut rows: Vec<_> = before.list.servers.iter().chain(joining).enumerate().map(row).collect();
         let rest = [&shares, &later_shares].map(|shares| (1.0 - shares.iter().sum::<f64>()).max(0.0));
         let keys = chips(None);
         if !keys.is_empty() || rest.iter().any(|&share| share > ROUNDING_ERROR) {
@@ -489,7 +493,8 @@ impl Setup for ServerList {
     }
 
     fn edit(&self, edit: &Edit) -> SetupResult {
-        let (mut form, text) = (self.form.clone(), edit.text.clone());
+        let mut form = self.form.clone();
+        let text = edit.text.clone();
         let unknown = || text!(strings::LIST_UNKNOWN_OPTION);
         match edit.key {
             CLIENT => form.client = CLIENTS.iter().find(|client| client.id == text).ok_or_else(unknown)?,

@@ -84,7 +84,8 @@ fn read_timeout(value: &[Token<'_>]) -> Result<Option<Timeout>, Text> {
     let is_range_sign =
         |token: &Token<'_>| matches!(token, Token::Dash | Token::Other('~') | Token::Word("to"));
     if let Some(middle) = value.iter().position(is_range_sign) {
-        let (mut low, high) = (value[..middle].to_vec(), &value[middle + 1..]);
+        let mut low = value[..middle].to_vec();
+        let high = &value[middle + 1..];
         // As in `0.1-0.3 s`.
         if let ([Token::Number(number)], [Token::Number(last), unit @ ..]) = (&low[..], high)
             && !number.ends_with(char::is_alphabetic)
@@ -171,19 +172,22 @@ impl Servers {
                 || is_among(word, strings::TIMEOUT_NEVER)
                 || time_us(word).is_ok()
         };
-        let (words, entries) = (timed_items(text)?, phrases(text)?);
+        let words = timed_items(text)?;
+        let entries = phrases(text)?;
         // A list of values alone needs no commas, whereas `1 150, 2 300` has names.
         let has_ellipsis = text.contains("..") || text.contains('…');
         let is_bare = words.iter().all(is_value)
             && (entries.len() == 1 || has_ellipsis || words.len() == entries.len());
-        let (mut servers, mut unquoted) = (Self::default(), Vec::new());
+        let mut servers = Self::default();
+        let mut unquoted = Vec::new();
         let entries = if is_bare { words } else { entries };
         for (row, entry) in entries.iter().enumerate() {
             let malformed = || unreadable(entry, strings::TIMEOUTS_HELP);
             let all = tokens(entry, &KEYWORDS);
-            let (name, value) = match is_bare {
-                true => (server_at(row.min(InitialState::MAX_SERVERS)).to_string(), &all[..]),
-                false => read_name(&all).ok_or_else(malformed)?,
+            let (name, value) = if is_bare {
+                (server_at(row.min(InitialState::MAX_SERVERS)).to_string(), &all[..])
+            } else {
+                read_name(&all).ok_or_else(malformed)?
             };
             let value = bare_value(value, entry);
             servers.timeouts.push(read_timeout(value)?.ok_or_else(malformed)?);
@@ -275,14 +279,16 @@ impl Servers {
             None => name(&all[..all.len() / 2]).zip(name(&all[all.len() / 2..])),
         };
         let Some((from, to)) = ends else { return Ok(None) };
-        let (from, to) = (self.row(&from)?, self.row(&to)?);
+        let from = self.row(&from)?;
+        let to = self.row(&to)?;
         Ok((from != to).then_some(TypedLink { from, to, is_one_way: all.contains(&Token::Arrow) }))
     }
 }
 
 impl Delays {
     pub(super) fn parse(text: &str, servers: &Servers) -> Result<Self, Text> {
-        let (text, mut delays) = (without_heading(text), Self::default());
+        let text = without_heading(text);
+        let mut delays = Self::default();
         for line in text.lines() {
             check_decimal_commas(line)?;
             let entries = phrases(line)?;

@@ -93,7 +93,8 @@ impl Cluster {
 
     /// Says when the timers start, and which typed delays are not used.
     pub(super) fn remarks(&self) -> Vec<Text> {
-        let (servers, name) = (&self.servers, |row| self.servers.initial.name(row));
+        let servers = &self.servers;
+        let name = |row| self.servers.initial.name(row);
         let running: Vec<usize> = (0..servers.timeouts.len()).filter(|&row| !servers.is_down(row)).collect();
         let mut remarks = Vec::new();
         if let Some(leader) = self.old_leader {
@@ -211,11 +212,13 @@ impl Cluster {
         let mut simulation = self.simulation.clone();
         let start = simulation.position();
         let mut ties = self.run_timers(&mut simulation, chosen_us, extent)?;
-        let (mut votes, mut wins) = (Vec::<Event>::new(), Vec::new());
+        let mut votes = Vec::<Event>::new();
+        let mut wins = Vec::new();
         let mut inputs = vec![Vec::new(); self.starts_us.len()];
         simulation.steps_since(start, |_, step| {
             let Some(node) = step.node else { return };
-            let (at_us, server) = (step.at_us, row_of(node));
+            let at_us = step.at_us;
+            let server = row_of(node);
             inputs[server].push((step.kind, step.from));
             let event = |term, candidate| Event { at_us, term, server, candidate: row_of(candidate) };
             for note in step.notes() {
@@ -232,7 +235,8 @@ impl Cluster {
                 }
             }
         });
-        let (initial, end_us) = (self.servers.initial.clone(), simulation.now_us());
+        let initial = self.servers.initial.clone();
+        let end_us = simulation.now_us();
         let spec = with_names(&simulation.replay(start).spec, &initial);
         Ok(Race { initial, votes, wins, inputs, tie: ties.into_iter().min(), end_us, spec })
     }
@@ -313,7 +317,7 @@ impl Race {
             let count = votes().filter(|it| it.candidate == own.server).count();
             text!(strings::VOTES_FOR, count, node = self.initial.name(own.server))
         };
-        let tallies = Vec::from_iter(votes().filter(|it| it.server == it.candidate).map(tally));
+        let tallies: Vec<_> = votes().filter(|it| it.server == it.candidate).map(tally).collect();
         let row = |vote: &Event| {
             let template =
                 if vote.server == vote.candidate { strings::TIMES_OUT_AT } else { strings::VOTES_AT };

@@ -47,7 +47,8 @@ pub(crate) fn detect(text: &str) -> Option<Program> {
 /// Reads a list or a config as `client` would. The result has at least one server that is in service.
 pub(crate) fn read(client: &'static Client, text: &str, options: Options<'_>) -> Result<List, ListError> {
     let text = text.trim_start_matches('\u{feff}');
-    let (found, mut list) = (detect(text), List::new(client));
+    let found = detect(text);
+    let mut list = List::new(client);
     if let Some(program) = found
         && found != client.program()
     {

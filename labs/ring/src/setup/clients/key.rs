@@ -130,10 +130,12 @@ fn can_be_value(key: &str, expression: &str) -> bool {
     let expression = expression.replace("$is_args$args", "$is_args_and_args");
     let mut pieces = expression.split('$');
     let prefix = pieces.next().unwrap_or_default();
-    let variables = Vec::from_iter(pieces.map(|piece| {
-        let end = piece.find(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_').unwrap_or(piece.len());
-        piece.strip_prefix('{').and_then(|it| it.split_once('}')).unwrap_or_else(|| piece.split_at(end))
-    }));
+    let variables: Vec<_> = pieces
+        .map(|piece| {
+            let end = piece.find(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_').unwrap_or(piece.len());
+            piece.strip_prefix('{').and_then(|it| it.split_once('}')).unwrap_or_else(|| piece.split_at(end))
+        })
+        .collect();
     let Some(rest) = key.strip_prefix(prefix).filter(|rest| rest.len() <= MAX_VALUE_BYTES) else {
         return false;
     };

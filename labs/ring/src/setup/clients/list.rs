@@ -61,7 +61,8 @@ impl List {
 
     /// Adds the server of a numbered line, unless the client cannot have it beside the others.
     pub(crate) fn push(&mut self, line: usize, server: Server) -> Result<(), ListError> {
-        let (client, servers) = (self.client, &self.servers);
+        let client = self.client;
+        let servers = &self.servers;
         let total_weight: u64 = servers.iter().chain([&server]).map(|it| u64::from(it.weight)).sum();
         let reason = if client.names == Names::Partition && server.name != servers.len().to_string() {
             text!(strings::LIST_NOT_A_PARTITION, number = servers.len())
@@ -140,7 +141,7 @@ impl Line<'_> {
     }
 
     pub(super) fn unsupported(&self, what: &str) -> ListError {
-        let what = Vec::from_iter(what.split(' ').take(4).map(excerpt)).join(" ");
+        let what = what.split(' ').take(4).map(excerpt).collect::<Vec<_>>().join(" ");
         self.error(text!(strings::LIST_UNSUPPORTED, what))
     }
 
@@ -179,7 +180,7 @@ pub(super) fn lines(text: &str) -> Vec<Line<'_>> {
 
 /// Returns the pool with the chosen name, or else the only one.
 pub(super) fn select_pool<T>(mut pools: Vec<(&str, T)>, name: Option<&str>) -> Result<T, ListError> {
-    let names = Vec::from_iter(pools.iter().map(|(name, _)| *name));
+    let names: Vec<_> = pools.iter().map(|(name, _)| *name).collect();
     let chosen = match name {
         Some(name) => names.iter().position(|&known| known == name),
         None if names.len() == 1 => Some(0),
@@ -310,7 +311,8 @@ fn identity(client: &Client, name: &str, entry: &str) -> Result<String, Text> {
 /// Splits `NAME`, `NAME WEIGHT` or `NAME weight=WEIGHT`. The default weight is 1.
 fn split_weight(entry: &str) -> Option<(&str, &str)> {
     let mut words = entry.split_whitespace().map(|word| word.trim_matches(['"', '\'']));
-    let (name, weight) = (words.next()?, words.next().map_or("1", |word| word.trim_start_matches("weight=")));
+    let name = words.next()?;
+    let weight = words.next().map_or("1", |word| word.trim_start_matches("weight="));
     let is_syntax = |ch: char| ch.is_control() || "\"'{}<>=".contains(ch);
     let is_name = name.contains(char::is_alphanumeric) && !name.contains(is_syntax) && !name.ends_with(':');
     (is_name && words.next().is_none()).then_some((name, weight))

@@ -32,7 +32,7 @@ pub(super) fn ring(points: Points, servers: &[Server]) -> Placement {
         ketama_node_points(&server.identity, digests)
     };
     // Points do coincide in long lists. In most clients, the first server listed wins.
-    let mut ranked = Vec::from_iter((0u32..).zip(servers.iter().map(positions)));
+    let mut ranked: Vec<_> = (0u32..).zip(servers.iter().map(positions)).collect();
     match points {
         // uhashring overwrites the earlier server's point.
         Points::Md5Exact => ranked.reverse(),

@@ -129,7 +129,7 @@ impl Pool {
 
     /// Estimates the fraction of keys that have another server in `later`.
     pub(crate) fn moved_share(&self, later: &Self) -> f64 {
-        let new_indices = Vec::from_iter(self.list.servers.iter().map(|server| later.index_of(server)));
+        let new_indices: Vec<_> = self.list.servers.iter().map(|server| later.index_of(server)).collect();
         if matches!(self.list.client.rule, Rule::Rendezvous) {
             // A key stays exactly if the highest scorer of the two lists together is in both.
             let common = new_indices.iter().flatten().count();

@@ -92,9 +92,10 @@ impl Case {
 
     /// Returns a checked case as a layout with `size` positions. Words that are not kept become positions.
     pub(super) fn layout(&self, size: u32, keeps_words: bool) -> Layout {
-        let (keys, key_words) = match keeps_words {
-            false => (self.keys(), Vec::new()),
-            true => (self.placed_keys.clone(), self.key_words.clone()),
+        let (keys, key_words) = if keeps_words {
+            (self.placed_keys.clone(), self.key_words.clone())
+        } else {
+            (self.keys(), Vec::new())
         };
         // A run knows a key by its position, which several named keys may share.
         let mut seen = VecSet::new();
@@ -150,7 +151,9 @@ impl Case {
 
     /// Checks that names and positions are valid and distinct.
     pub(super) fn check(&self) -> Result<(), Text> {
-        let (first, last, tokens) = (self.first, self.last(), self.clockwise());
+        let first = self.first;
+        let last = self.last();
+        let tokens = self.clockwise();
         if let Some(position) = self.typed_positions().find(|&it| self.wrap(it) != it) {
             return Err(match tokens.iter().find(|token| token.position == position) {
                 _ if first < 0 => text!(strings::OFF_SIGNED_RING, position, first, last),
@@ -227,7 +230,7 @@ impl Case {
 
     /// Returns the tokens, from the lowest position.
     pub(super) fn clockwise(&self) -> Vec<Token> {
-        let mut tokens = Vec::from_iter(self.all_tokens());
+        let mut tokens: Vec<_> = self.all_tokens().collect();
         sort(&mut tokens);
         tokens
     }
@@ -248,8 +251,8 @@ impl Case {
         let walk = std::iter::successors(Some(self.successor(position)), |token| {
             Some(self.successor(token.position + 1))
         });
-        let (servers, mut seen) =
-            (walk.take(self.all_tokens().count()).map(|token| token.server), VecSet::new());
+        let servers = walk.take(self.all_tokens().count()).map(|token| token.server);
+        let mut seen = VecSet::new();
         servers.filter(|&server| seen.insert(server)).take(count as usize).collect()
     }
 

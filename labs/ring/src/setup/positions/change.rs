@@ -63,7 +63,8 @@ pub(super) fn find(case: &Case, word: &str) -> Result<ServerToken, Text> {
     if let Some(named) = tokens(case).find(|it| case.name(it.node).eq_ignore_ascii_case(word)) {
         return Ok(named);
     }
-    let (placed, numbered) = (find_at(case, word), find_numbered(case, word));
+    let placed = find_at(case, word);
+    let numbered = find_numbered(case, word);
     if let (Some(one), Some(other)) = (placed, numbered)
         && one.node != other.node
     {
@@ -87,7 +88,8 @@ pub(super) fn find(case: &Case, word: &str) -> Result<ServerToken, Text> {
 
 /// Removes the nouns from `words`. A number after one, as in `node 3`, becomes the name that ends in it, if there is one.
 pub(super) fn without_nouns<'a>(case: &Case, words: impl IntoIterator<Item = &'a str>) -> Vec<String> {
-    let (mut kept, mut follows_noun) = (Vec::new(), false);
+    let mut kept = Vec::new();
+    let mut follows_noun = false;
     for word in words {
         let is_noun = Token::Word(word).is_noun() && case.names.iter().all(|name| name != word);
         if !is_noun {
@@ -113,7 +115,7 @@ fn newcomer(case: &Case) -> NodeId {
 
 /// Names a server that joins in the style of the others.
 fn next_name(case: &Case, positions: &[Position]) -> String {
-    let names = Vec::from_iter(tokens(case).map(|it| case.name(it.node)));
+    let names: Vec<_> = tokens(case).map(|it| case.name(it.node)).collect();
     let is_chord = notation::has_chord_names(case);
     let numbered = names.last().and_then(|last| {
         let stem = last.trim_end_matches(|ch: char| ch.is_ascii_digit());
@@ -308,7 +310,7 @@ impl Change {
     pub(super) fn from_actions(actions: &[Action], layout: &Layout) -> Option<Self> {
         let case = &Case::new(layout);
         let name = crate::model::layout::server_name(layout, newcomer(case));
-        let phrase = match Vec::from_iter(actions.last()?.to_string().split('.'))[..] {
+        let phrase = match actions.last()?.to_string().split('.').collect::<Vec<_>>()[..] {
             [_, node, command_name::LEAVE] => format!("leave \"{}\"", case.name(node.parse().ok()?)),
             [_, _, command_name::JOIN] => {
                 format!("join \"{name}\" at {}", spaced(&widen(&layout.joining_tokens)))
@@ -388,7 +390,8 @@ impl Change {
 
     /// Returns the actions that play the change. A command carries one position, so several come from the layout.
     pub(crate) fn actions(&self) -> Vec<Action> {
-        let (node, order) = (self.server(), |command: String| Action::command(COORDINATOR, &command));
+        let node = self.server();
+        let order = |command: String| Action::command(COORDINATOR, &command);
         match self {
             Self::Join { to, .. } if to.len() == 1 => {
                 vec![Action::Join(node), order(format!("{}.{node}.{}", command_name::ADD, to[0]))]

@@ -81,8 +81,10 @@ impl<'a> Rings<'a> {
 
     /// Returns the servers that handle a lookup. The last is the key's running predecessor, unless the first owns the key.
     fn route(&self, from: Token, key: Position) -> Vec<Hop> {
-        let (case, owner) = (self.after.case, self.after.successor(key));
-        let (mut route, mut at) = (Vec::new(), from);
+        let case = self.after.case;
+        let owner = self.after.successor(key);
+        let mut route = Vec::new();
+        let mut at = from;
         while at != owner {
             let precedes = |finger: &Token| {
                 (1..case.distance(at.position, key)).contains(&case.distance(at.position, finger.position))
@@ -110,7 +112,8 @@ impl<'a> Rings<'a> {
     }
 
     fn entries(&self, Token { position, server }: Token) -> Vec<Entry> {
-        let (before, after) = (self.before.case, self.after.case);
+        let before = self.before.case;
+        let after = self.after.case;
         let earlier = before.tokens.get(usize::from(server.number() - 1)).and_then(|own| own.first());
         let old = earlier.map(|&at| self.before.fingers(at)).unwrap_or_default();
         let entry = |(number, target): (u32, Token)| {
@@ -123,8 +126,10 @@ impl<'a> Rings<'a> {
 
     /// Returns the names of the servers whose fingers a change affects, and a table of the first of those fingers.
     pub(super) fn changes(&self) -> (Vec<String>, Table) {
-        let (before, after) = (self.before.case, self.after.case);
-        let (mut names, mut rows) = (Vec::new(), Vec::new());
+        let before = self.before.case;
+        let after = self.after.case;
+        let mut names = Vec::new();
+        let mut rows = Vec::new();
         for &token in &self.after.tokens {
             for run in self.entries(token).chunk_by(Entry::is_like).filter(|run| run[0].old.is_some()) {
                 names.push(after.name(token.server));
@@ -261,9 +266,11 @@ impl Query {
     }
 
     fn name_route(&self, rings: &Rings<'_>, Key { name: key, position }: &Key) -> Text {
-        let (case, hops) = (rings.after.case, rings.route(self.from, *position));
+        let case = rings.after.case;
+        let hops = rings.route(self.from, *position);
         let route: Vec<Token> = hops.iter().map(|hop| hop.at).collect();
-        let (node, owner) = (case.name(self.from.server), case.name(case.owner(*position)));
+        let node = case.name(self.from.server);
+        let owner = case.name(case.owner(*position));
         let template = match route.len() {
             _ if owner == node => strings::ROUTE_IS_LOCAL,
             1 => strings::ROUTE_IS_SUCCESSOR,
@@ -296,7 +303,8 @@ impl Query {
     pub(super) fn arrows(&self, rings: &Rings<'_>) -> Vec<(Token, Token, Item)> {
         let mut arrows = Vec::new();
         if let Some(key) = &self.key {
-            let (route, owner) = (rings.route(self.from, key.position), rings.after.successor(key.position));
+            let route = rings.route(self.from, key.position);
+            let owner = rings.after.successor(key.position);
             for (number, hop) in (1_usize..).zip(&route) {
                 let to = route.get(number).map_or(owner, |next| next.at);
                 arrows.push((hop.at, to, Item::plain(number).dashed(to == owner)));
@@ -332,8 +340,10 @@ impl Query {
     }
 
     fn finger_table(&self, rings: &Rings<'_>) -> Table {
-        let (before, after) = (rings.before.case, rings.after.case);
-        let (all, position) = (rings.entries(self.from), self.from.position);
+        let before = rings.before.case;
+        let after = rings.after.case;
+        let all = rings.entries(self.from);
+        let position = self.from.position;
         let is_merged = all.len() > MAX_LISTED_FINGERS;
         let row = |run: &[Entry]| {
             let offset: Position = 1 << (run[0].number - 1);

@@ -36,7 +36,9 @@ fn without_noun<'a>(all: &'a [Token<'a>]) -> &'a [Token<'a>] {
 
 /// Reads an entry of the form `positions`. Numbers and names do not mix, because `K1 15` could be one key.
 fn read_positions(all: &[Token<'_>]) -> Option<Vec<Key>> {
-    let (mut keys, mut numbers, mut rest) = (Vec::new(), 0, all);
+    let mut keys = Vec::new();
+    let mut numbers = 0;
+    let mut rest = all;
     while !rest.is_empty() {
         let [token @ (Token::Number(term) | Token::Word(term)), after @ ..] = without_noun(rest) else {
             return None;
@@ -76,7 +78,8 @@ fn read_named(all: &[Token<'_>]) -> Result<Option<Vec<Key>>, Text> {
     {
         return Ok(Some(vec![key(name, term)?]));
     }
-    let (mut keys, mut rest) = (Vec::new(), all);
+    let mut keys = Vec::new();
+    let mut rest = all;
     while !rest.is_empty() {
         match read_name(without_noun(rest)) {
             Some((name, [Token::Number(term), after @ ..])) => {

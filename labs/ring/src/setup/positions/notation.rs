@@ -158,7 +158,7 @@ pub(super) fn hashed_name(word: &str) -> Result<String, Text> {
 /// Reads a number of positions that is written like `64`, `2^6`, `m=6`, `6 bits` or `0-63`.
 pub(super) fn read_size(text: &str) -> Option<Position> {
     // A pasted power of two may have lost its superscript, as in `2 6`.
-    if Vec::from_iter(words(text)).windows(2).any(|pair| is_numeric(pair[0]) && is_numeric(pair[1])) {
+    if words(text).collect::<Vec<_>>().windows(2).any(|pair| is_numeric(pair[0]) && is_numeric(pair[1])) {
         return None;
     }
     let text =

@@ -45,7 +45,9 @@ fn tables(setup: &Positions) -> Vec<Table> {
 }
 
 pub(super) fn draw(setup: &Positions, lang: Lang, width: f64) -> Drawing {
-    let (tables, tokens, keys) = (tables(setup), setup.after.clockwise(), setup.after.keys());
+    let tables = tables(setup);
+    let tokens = setup.after.clockwise();
+    let keys = setup.after.keys();
     let (Picture { mut scene, mut choices }, center, radius) =
         Picture::ring_with_tables(&ring(setup, None), &tables, lang, width);
     for (index, &Token { position, server }) in tokens.iter().enumerate() {
@@ -124,7 +126,8 @@ pub(super) fn release(
     width: f64,
 ) -> Option<(String, Edit)> {
     let (_, center, radius) = Picture::ring_with_tables(&ring(setup, None), &tables(setup), lang, width);
-    let (case, node) = (&setup.after, setup.name(setup.after.owner(from)));
+    let case = &setup.after;
+    let node = setup.name(setup.after.owner(from));
     let to = case.wrap((center.turn_to(at) * case.size as f64 + 0.5) as Position);
     let (caption, text) = if at.distance(center) < REMOVAL_RADIUS_FRACTION * radius {
         (text!(strings::DRAG_LEAVES, node).localize(lang), format!("leave \"{node}\""))
@@ -162,8 +165,10 @@ pub(crate) fn ring(setup: &Positions, choices: Option<&[Choice]>) -> Ring {
         choices.map_or(own, |choices| choices.iter().position(|choice| choice.label.get(Lang::En) == name))
     };
     let Positions { before, after, query, .. } = setup;
-    let (keys, moved, previous, current) =
-        (after.keys(), setup.moved_keys(), before.clockwise(), after.clockwise());
+    let keys = after.keys();
+    let moved = setup.moved_keys();
+    let previous = before.clockwise();
+    let current = after.clockwise();
     let degrees = |position| angle(after.size, position);
     let distinct: VecSet<Token> = previous.iter().chain(&current).copied().collect();
     let all: Vec<Token> = distinct.into_iter().collect();
@@ -194,11 +199,10 @@ pub(crate) fn ring(setup: &Positions, choices: Option<&[Choice]>) -> Ring {
     let token_label = |token: &Token| {
         let index = current.iter().position(|it| it == token);
         let name = if index.is_some() { after.name(token.server) } else { before.name(token.server) };
-        let label = match position_in(&name, 'N') == Some(token.position) {
-            true => name.clone(),
-            false => {
-                format!("{}\n{}", shorten(&after.short_name(token.server)), short_position(token.position))
-            }
+        let label = if position_in(&name, 'N') == Some(token.position) {
+            name.clone()
+        } else {
+            format!("{}\n{}", shorten(&after.short_name(token.server)), short_position(token.position))
         };
         let color = if index.is_some() { tint(token.server) } else { Tint::Neutral };
         let item = Item::node(label, color).selects(choice(&name, index));
@@ -281,11 +285,11 @@ fn caption(setup: &Positions, moved_count: usize, key_count: usize) -> Text {
 
 /// Breaks a long word into lines, since text wraps only at spaces.
 fn break_word(word: &str) -> String {
-    let chars = Vec::from_iter(word.chars());
+    let chars: Vec<_> = word.chars().collect();
     let parts = chars.split_inclusive(|&ch| "-.".contains(ch) && chars.len() > LINE_CHARS && chars[0] != '-');
     // One or two letters do not get a line of their own.
     let line_chars = if chars.len() <= LINE_CHARS + 2 { LINE_CHARS + 2 } else { LINE_CHARS };
-    Vec::from_iter(parts.flat_map(|part| part.chunks(line_chars)).map(String::from_iter)).join("\n")
+    parts.flat_map(|part| part.chunks(line_chars)).map(String::from_iter).collect::<Vec<_>>().join("\n")
 }
 
 /// Returns the numbers of the servers that have a row in the table.
@@ -323,7 +327,7 @@ fn table(setup: &Positions) -> Table {
             [old, new] if old == new => format!("{new}%"),
             [old, new] => format!("{old}% → {new}%"),
         };
-        let spans = Vec::from_iter(after.spans(server).into_iter().map(span)).join(", ");
+        let spans = after.spans(server).into_iter().map(span).collect::<Vec<_>>().join(", ");
         let choice = (before.tokens.len() > 1).then_some(FIRST_ROW + number);
         let mut cells = vec![
             vec![
@@ -338,11 +342,12 @@ fn table(setup: &Positions) -> Table {
     };
     let numbers = listed_servers(setup, &keys);
     let row_of = |server: NodeId| numbers.iter().position(|&it| it == usize::from(server.number()));
-    let mut rows = Vec::from_iter(numbers.iter().copied().map(row));
+    let mut rows: Vec<_> = numbers.iter().copied().map(row).collect();
     for (index, key) in keys.iter().enumerate() {
-        let name = match is_named_by_position(key) {
-            true => break_word(&key.name),
-            false => format!("{} ({})", break_word(&key.name), break_word(&key.position.to_string())),
+        let name = if is_named_by_position(key) {
+            break_word(&key.name)
+        } else {
+            format!("{} ({})", break_word(&key.name), break_word(&key.position.to_string()))
         };
         let [old, new] = [before, after].map(|case| case.replicas(key.position, *replicas));
         let chip = Item::chip(name, tint(new[0])).selects(setup.has_fingers().then_some(FIRST_KEY + index));

@@ -56,7 +56,8 @@ fn skip_separators<'a>(all: &'a [Token<'a>]) -> &'a [Token<'a>] {
 
 /// Reads the positions at the start of `all`, and returns them with the tokens that follow.
 fn read_positions<'a>(all: &'a [Token<'a>]) -> Result<(Vec<Position>, &'a [Token<'a>]), Text> {
-    let (mut positions, mut rest) = (Vec::new(), all);
+    let mut positions = Vec::new();
+    let mut rest = all;
     while let [Token::Number(number), after @ ..] = rest {
         positions.push(position(number).ok_or_else(|| not_a_position(number))?);
         rest = after;
@@ -145,7 +146,8 @@ fn read_entry(all: &[Token<'_>], is_whole_list: bool) -> Result<Option<(Form, Ve
     if is_whole_list && matches!(all, [noun, Token::Number(_), Token::Number(_)] if noun.is_noun()) {
         return Ok(None);
     }
-    let (mut servers, mut rest) = (Vec::new(), all);
+    let mut servers = Vec::new();
+    let mut rest = all;
     while !rest.is_empty() && (servers.is_empty() || is_whole_list) {
         let Some((server, after)) = read_named(rest)? else { return Ok(None) };
         servers.push(server);
@@ -157,7 +159,8 @@ fn read_entry(all: &[Token<'_>], is_whole_list: bool) -> Result<Option<(Form, Ve
 /// Reads a list in which every server has positions.
 fn read_list(text: &str) -> Result<Vec<Server>, Text> {
     let is_one_entry = phrases(text)?.len() == 1;
-    let (mut servers, mut list_form) = (Vec::<Server>::new(), None);
+    let mut servers = Vec::<Server>::new();
+    let mut list_form = None;
     // Brackets around the whole list may be on different lines.
     let enclosed = text.trim().strip_prefix(['[', '{']).and_then(|it| it.strip_suffix([']', '}']));
     let text = enclosed.filter(|inner| inner.contains('\n') && !inner.contains([']', '}'])).unwrap_or(text);

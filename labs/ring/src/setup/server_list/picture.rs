@@ -56,7 +56,8 @@ impl Chart<'_> {
     pub(super) fn draw(mut self, lang: Lang, width: f64) -> Drawing {
         let summary = format!("{} {}", self.headline, self.caption.get(lang));
         let mut scene = Scene::new(width, 0.0, summary.clone());
-        let (mut description, mut targets) = (vec![summary], Vec::new());
+        let mut description = vec![summary];
+        let mut targets = Vec::new();
         let mut pen = scene.pen(Layer::Nodes, HitTarget::None);
         pen.text(
             Point::new(MARGIN, 48.0),
@@ -115,7 +116,9 @@ impl Row<'_> {
 
     /// Draws the name and the bar: solid for the share that remains, pale for a gain and dashed for a loss.
     fn draw_share(&self, pen: &mut Pen<'_>, lang: Lang, bounds: Rect, largest: f64) {
-        let (tint, label, baseline) = (Tint::owner(self.number), self.share_label(lang), bounds.y + 22.0);
+        let tint = Tint::owner(self.number);
+        let label = self.share_label(lang);
+        let baseline = bounds.y + 22.0;
         let name =
             shorten(self.name.get(lang), NAME_FONT, bounds.width - DETAIL_FONT.width_of(&label) - CHIP_GAP);
         let ink = if self.after.is_some() { ColorToken::Ink } else { ColorToken::Quiet };
@@ -127,7 +130,8 @@ impl Row<'_> {
             DETAIL_FONT.end(),
             Style::fill(ColorToken::InkSoft),
         );
-        let (before, after) = (self.before.unwrap_or(0.0), self.after.unwrap_or(0.0));
+        let before = self.before.unwrap_or(0.0);
+        let after = self.after.unwrap_or(0.0);
         let outline = Style::stroke(tint.stroke(), 1.0);
         let changed = if after < before { outline.dashed(3.0, 3.0) } else { outline.with_fill(tint.fill()) };
         for (share, style) in
@@ -145,8 +149,10 @@ impl Row<'_> {
 
     /// Draws the keys below `bounds`, and returns the row's lower edge.
     fn draw_keys(&self, pen: &mut Pen<'_>, bounds: Rect) -> f64 {
-        let (tint, padding) = (Tint::owner(self.number), 16.0);
-        let (mut at, mut bottom) = (bounds.at(0.0, 1.0), bounds.bottom());
+        let tint = Tint::owner(self.number);
+        let padding = 16.0;
+        let mut at = bounds.at(0.0, 1.0);
+        let mut bottom = bounds.bottom();
         for chip in &self.keys {
             let key = shorten(chip.key, DETAIL_FONT, bounds.width - 3.0 * padding);
             let (label, style) = match (chip.before, chip.after) {
@@ -177,10 +183,10 @@ fn shorten(text: &str, font: TextStyle, width: f64) -> String {
     if font.width_of(text) <= width {
         return text.to_owned();
     }
-    let chars = Vec::from_iter(text.chars());
+    let chars: Vec<_> = text.chars().collect();
     let keeping = |count: usize| {
-        String::from_iter(chars[..count].iter().chain(&['…']).chain(&chars[chars.len() - count..]))
+        chars[..count].iter().chain(&['…']).chain(&chars[chars.len() - count..]).collect::<String>()
     };
-    let counts = Vec::from_iter(1..chars.len() / 2);
+    let counts: Vec<_> = (1..chars.len() / 2).collect();
     keeping(counts.partition_point(|&count| font.width_of(&keeping(count)) <= width))
 }

@@ -266,7 +266,8 @@ fn sections<'a>(lines: &'a [Line<'a>]) -> impl Iterator<Item = &'a [Line<'a>]> {
 
 /// Returns the sections that have servers. Lines before the first heading form one without a name.
 fn backends<'a>(lines: &'a [Line<'a>]) -> Result<Vec<Section<'a>>, ListError> {
-    let (mut backends, mut defaults) = (Vec::new(), Vec::<Section<'a>>::new());
+    let mut backends = Vec::new();
+    let mut defaults = Vec::<Section<'a>>::new();
     for section in sections(lines) {
         let heading = &section[0];
         let kind = heading.words[0];
@@ -315,7 +316,9 @@ fn inherited_directives<'a>(
 
 /// Reads a server from its lines of options, of which later ones override earlier ones.
 fn read_server(name: &str, options: &[(&Line<'_>, &[&str])]) -> Result<Server, ListError> {
-    let (mut server, mut is_disabled, mut is_backup) = (Server::named(name), false, false);
+    let mut server = Server::named(name);
+    let mut is_disabled = false;
+    let mut is_backup = false;
     for (line, options) in options {
         let mut words = options.iter().copied();
         while let Some(option) = words.next() {
@@ -347,7 +350,9 @@ fn key_part(balance: &Line<'_>) -> Result<Part, ListError> {
         ["url_param", name] => Part::Parameter { name: name.to_owned(), is_nginx: false },
         [header] | ["hash", header] if is_header(header) => Part::Header,
         ["uri", ref options @ ..] => {
-            let (mut len, mut depth, mut words) = (usize::MAX, usize::MAX, options.iter().copied());
+            let mut len = usize::MAX;
+            let mut depth = usize::MAX;
+            let mut words = options.iter().copied();
             while let Some(option) = words.next() {
                 let mut number =
                     || balance.number_within(option, words.next().unwrap_or_default(), 1, u32::MAX / 2);

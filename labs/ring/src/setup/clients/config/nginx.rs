@@ -179,7 +179,8 @@ fn key_part(expression: &str) -> Option<Part> {
 
 /// Splits a config into directives, without quotes or comments. A brace is the last word of its directive.
 fn directives(text: &str) -> Result<Vec<Line<'_>>, ListError> {
-    let (mut found, mut rest) = (Vec::new(), text);
+    let mut found = Vec::new();
+    let mut rest = text;
     let mut line = Line { number: 1, words: Vec::new() };
     // Lines that were typed from memory may have no semicolons at all.
     let terminator = if text.contains(';') { ';' } else { '\n' };
@@ -207,7 +208,8 @@ fn token_len(text: &str, first: char) -> Option<usize> {
     if first.is_whitespace() || matches!(first, ';' | '{' | '}') {
         return Some(first.len_utf8());
     }
-    let (is_quoted, mut previous) = (matches!(first, '"' | '\''), first);
+    let is_quoted = matches!(first, '"' | '\'');
+    let mut previous = first;
     for (at, ch) in text.char_indices().skip(1) {
         let is_end = match first {
             '#' => ch == '\n',

@@ -17,7 +17,7 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
             || line.words[0].starts_with('=')
             || line.is_prompt("ring") && !is_own(&line.words) && !line.words.contains(&"Normal")
     };
-    let lines = Vec::from_iter(lines.iter().filter(|line| !is_remark(line)));
+    let lines: Vec<_> = lines.iter().filter(|line| !is_remark(line)).collect();
     let datacenters: Vec<_> = lines
         .chunk_by(|_, next| next.words[0] != "Datacenter:")
         .map(|rows| match rows[0].words[..] {
@@ -29,7 +29,8 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
         list.notes.push(text!(strings::LIST_SEVERAL_DATACENTERS));
     }
     // The table begins by repeating its last token.
-    let (mut announced, mut previous) = (None, None);
+    let mut announced = None;
+    let mut previous = None;
     for line in select_pool(datacenters, pool)? {
         match line.words[..] {
             [token] if previous.is_none() && token.parse::<i128>().is_ok() => {

@@ -22,8 +22,8 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>]) -> Result<(), ListError>
         }
         let has_flag = |flag: &str| line.words[2].split(',').any(|it| it == flag);
         let name = line.words[1].split(['@', ',']).next().unwrap_or_default();
-        let (mut server, mut ranges) =
-            (Server { is_down: has_flag("fail"), ..Server::named(name) }, Vec::new());
+        let mut server = Server { is_down: has_flag("fail"), ..Server::named(name) };
+        let mut ranges = Vec::new();
         for &field in &line.words[FIXED_FIELDS..] {
             // A slot in brackets is also listed for its current owner.
             if let Some(migration) = field.strip_prefix('[') {

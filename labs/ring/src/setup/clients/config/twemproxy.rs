@@ -93,7 +93,8 @@ pub(super) fn read(list: &mut List, text: &str, options: Options<'_>) -> Result<
     }
     let pools =
         settings.chunk_by(|one, next| one.words[0] == next.words[0]).map(|pool| (pool[0].words[0], pool));
-    let (mut hash, mut tag) = (None, None);
+    let mut hash = None;
+    let mut tag = None;
     for line in select_pool(pools.collect(), options.pool)? {
         match line.words[1..] {
             ["servers", entry] => {
@@ -143,7 +144,8 @@ struct OpenCollection {
 /// Returns each scalar value of a YAML text after the keys that lead to it, with its line number.
 fn values(text: &str) -> Result<Vec<(usize, Vec<String>)>, ListError> {
     let invalid = |line, reason: &str| ListError::at(line, text!(strings::LIST_BAD_YAML, reason));
-    let (mut parser, mut values) = (Parser::new_from_str(text), Vec::new());
+    let mut parser = Parser::new_from_str(text);
+    let mut values = Vec::new();
     let mut open: Vec<OpenCollection> = Vec::new();
     let mut paths = Vec::new();
     loop {
