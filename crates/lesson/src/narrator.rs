@@ -39,7 +39,7 @@ use faultscope_sim::{Action, SimState};
 use self::condition::{Context, Line, Role};
 pub use self::control::to_id;
 use self::evaluator::Evaluator;
-use self::event::Event;
+use self::event::{Event, Selection};
 use self::forecast::Forecast;
 pub use self::plan::PlannedMove;
 pub use self::retarget::retargeted_spec;
@@ -113,9 +113,14 @@ impl Remark {
         let with_article = |id| script.noun(session, id, lang).unwrap_or_else(|| session.node_name(id, lang));
         // A clause has no markup, and may quote any text, such as a key that the user has typed.
         let sentence = strings::NARRATOR_SENTENCE.fill(lang, &[("clause", clause)]);
-        let value = |key: &str| match key {
-            placeholders::BRACE_KEY => Some(key.to_owned()),
-            _ => node(key).map(with_article).or_else(|| Some(quoted_setting::parse(key)?.1.to_owned())),
+        let value = |key: &str| {
+            if key == placeholders::BRACE_KEY {
+                Some(key.to_owned())
+            } else if let Some(id) = node(key) {
+                Some(with_article(id))
+            } else {
+                quoted_setting::parse(key).map(|(_, text)| text.to_owned())
+            }
         };
         let role = |key: &str| match quoted_setting::parse(key) {
             Some((key, _)) => {
@@ -124,13 +129,7 @@ impl Remark {
             None => node(key).map(sentence::Role::Node),
         };
         let mut text = MarkedText::plain(&sentence).fill(&value, &role);
-        let mut starts_sentence = true;
-        for (_, span) in &mut text.0 {
-            if starts_sentence && span.starts_with("the ") {
-                span.replace_range(..1, "T");
-            }
-            starts_sentence = span.ends_with(". ");
-        }
+        capitalise_articles(&mut text);
         Self { kind, line, is_superseded: false, text }
     }
 
@@ -142,6 +141,17 @@ impl Remark {
     /// Returns the sentence without its presentation.
     pub fn text(&self) -> String {
         self.text.text()
+    }
+}
+
+/// Capitalises the article of a node's name, as in "the coordinator", wherever it starts a sentence.
+fn capitalise_articles(text: &mut MarkedText) {
+    let mut starts_sentence = true;
+    for (_, span) in &mut text.0 {
+        if starts_sentence && span.starts_with("the ") {
+            span.replace_range(..1, "T");
+        }
+        starts_sentence = span.ends_with(". ");
     }
 }
 
@@ -166,18 +176,121 @@ impl Voice<'_> {
             Some((Remark::new(kind, Some(line.number), clause.get(self.lang), self), line))
         })
     }
+
+    /// Makes a sentence of a clause that does not come from the script.
+    fn general_remark(self, kind: RemarkKind, clause: &str) -> Remark {
+        Remark::new(kind, None, &self.session.template(clause, self.lang), self)
+    }
+
+    /// Returns the one or two sentences that introduce the run.
+    fn opening_remarks(self) -> Vec<Remark> {
+        let Self { script, session, lang } = self;
+        // An opening describes its variant's own rules, so once those are changed, only one that tests them is valid.
+        let changed_rules = general::describe_changed_rules(session, lang);
+        let lines =
+            script.lines(Role::Opening, session).filter(|it| changed_rules.is_none() || it.tests_rules());
+        let opening = match self.first_remark(RemarkKind::Opening, lines) {
+            Some((remark, _)) => remark,
+            None => {
+                let clause =
+                    changed_rules.as_deref().unwrap_or_else(|| session.lab().description.clause(lang));
+                self.general_remark(RemarkKind::Opening, clause)
+            }
+        };
+
+        // An opening that the lab's first variant shares does not say what is different about this one.
+        let variant = session.variant().info();
+        let first_variant = session.lab().variants[0].info();
+        let mut first_lines = script.sections_for(first_variant.id).flat_map(|it| &it.lines);
+        let is_shared =
+            variant.id != first_variant.id && first_lines.any(|it| Some(it.number) == opening.line);
+        let mut remarks = vec![opening];
+        // A description may state default values, such as the number of replicas.
+        if is_shared && !script.has_custom_settings(session) {
+            remarks.push(self.general_remark(RemarkKind::Opening, variant.description.clause(lang)));
+        }
+        remarks
+    }
+}
+
+/// Who made a move.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    /// The user, in this run.
+    User,
+    /// It came with a run that was made from the user's own setup.
+    OwnSetup,
+    /// It came with any other run, such as one from a link.
+    Link,
+}
+
+/// A situation that holds in some state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Situation {
+    /// The one-based line of the script.
+    line: usize,
+    clause: LocalizedString,
+}
+
+/// A challenge that the moves meet.
+#[derive(Clone, Debug)]
+struct Success {
+    challenge_id: String,
+    /// The step from which it is met.
+    step: u64,
+}
+
+/// Finds the challenges that the latest moves meet.
+struct Judge<'a> {
+    /// The challenges that are still unmet.
+    open: Vec<&'a Challenge>,
+    successes: Vec<Success>,
+}
+
+impl<'a> Judge<'a> {
+    fn new(script: &'a Script, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Self {
+        let open = script.challenges(session).filter(|challenge| !is_met(&challenge.id)).collect();
+        Self { open, successes: Vec::new() }
+    }
+
+    /// Tests the open challenges on the effects of one move.
+    fn test(&mut self, forecast: &Forecast<'_>) {
+        for challenge in std::mem::take(&mut self.open) {
+            match challenge.reach.iter().find_map(|conditions| forecast.test(conditions)) {
+                Some(step) => self.successes.push(Success { challenge_id: challenge.id.clone(), step }),
+                None => self.open.push(challenge),
+            }
+        }
+    }
+
+    /// Tests them on the few moves before the latest, simulated in `copy`. `moves` has the latest first.
+    fn test_earlier_moves(&mut self, copy: &mut Session, moves: &[&Move], present_step: u64) {
+        // Rescheduled actions arrive one by one, and each would repeat this work.
+        let judged = moves.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
+        for (index, earlier) in judged.enumerate().skip(1) {
+            if earlier.kind.is_chosen() && self.may_be_met_by(earlier) {
+                self.test(&Forecast::new(copy, &moves[index..], present_step));
+            }
+        }
+    }
+
+    /// Returns whether a move is of a kind that an open challenge asks for, and so is worth simulating.
+    fn may_be_met_by(&self, made: &Move) -> bool {
+        let mut ways = self.open.iter().flat_map(|challenge| &challenge.reach);
+        ways.any(|conditions| forecast::may_apply(conditions, made))
+    }
 }
 
 /// The clauses that say what the user did.
 #[derive(Clone, Debug)]
 struct Acknowledgement {
-    /// For the history, with what a replay has changed.
+    /// The entry in the history. It is `own` for this move alone, and also says what a replay has changed.
     full: LocalizedString,
     /// About the move alone, or about its whole burst.
     own: LocalizedString,
-    /// For the time in which the move plays.
+    /// Shown while the move plays.
     brief: LocalizedString,
-    /// For the place before the result, which may not mention the move.
+    /// Put before the result, because that need not mention the move: "You crashed n3" before "The write is lost".
     cause: LocalizedString,
     /// The line of the script that has `own`, if any.
     line: Option<usize>,
@@ -222,117 +335,82 @@ pub struct Story {
     rest: CursorPosition,
     /// The line of the situation there, if any.
     rest_line: Option<usize>,
-    /// The last step that was forecast, and the situation there once the cursor has passed it.
-    horizon: (u64, OnceCell<Option<(usize, LocalizedString)>>),
+    /// The last step that was forecast.
+    horizon_step: u64,
+    /// The situation at that step, which is computed once the cursor has passed it.
+    horizon_situation: OnceCell<Option<Situation>>,
     /// Whether the words at rest differ from those of the situation before the move.
     is_situation_new: bool,
-    /// The id of each challenge that the moves meet, and the step at which they do.
-    successes: Vec<(String, u64)>,
+    /// The challenges that the moves meet.
+    successes: Vec<Success>,
 }
 
 impl Story {
     /// Follows the latest move before the session's cursor. `is_met` tells whether the challenge with an id has been met
     /// before. This simulates up to a few thousand steps on a copy of the session.
     pub fn new(script: &Script, log: &MoveLog, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Self {
-        let own = log.leading_to(session);
-        let linked = own.is_empty().then(|| linked_move(script, session)).flatten();
-        let moves: Vec<&Move> = own.iter().copied().chain(&linked).collect();
+        let own_moves = log.leading_to(session);
+        let linked = if own_moves.is_empty() { linked_move(script, session) } else { None };
+        let origin = match linked {
+            None => Origin::User,
+            Some(_) if log.is_own_setup => Origin::OwnSetup,
+            Some(_) => Origin::Link,
+        };
+        let moves: Vec<&Move> = own_moves.iter().copied().chain(&linked).collect();
+
+        // Each forecast moves the cursor of the copy, so those of earlier moves must come first.
         let mut copy = working_copy(session, !moves.is_empty());
-        let mut open = Vec::from_iter(script.challenges(session).filter(|challenge| !is_met(&challenge.id)));
-        let mut successes = Vec::new();
-        let mut judge = |forecast: &Forecast<'_>, open: &mut Vec<&Challenge>| {
-            open.retain(|challenge| {
-                let step = challenge.reach.iter().find_map(|conditions| forecast.test(conditions));
-                successes.extend(step.map(|step| (challenge.id.clone(), step)));
-                step.is_none()
-            });
-        };
-        // Rescheduled actions arrive one by one, and each would repeat this work.
-        let judged = own.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
-        for (index, earlier) in judged.enumerate().skip(1).filter(|(_, it)| it.kind.is_chosen()) {
-            if open.iter().flat_map(|challenge| &challenge.reach).any(|it| forecast::may_apply(it, earlier)) {
-                judge(&Forecast::new(&mut copy, &own[index..], session.step()), &mut open);
-            }
-        }
-        // A request that follows a button's fault is not a move of its own, so the sentence about the fault stays.
-        let fault = match own[..] {
-            [Move { kind: MoveKind::Automatic { follows_fault: true, .. }, .. }, ..] => {
-                own.iter().position(|it| it.kind.is_chosen())
-            }
-            _ => None,
-        };
-        let fault_words = fault.map(|index| {
-            let forecast = Forecast::new(&mut copy, &own[index..], session.step());
-            acknowledge(script, &forecast, own[index], None, true, 0)
-        });
+        let mut judge = Judge::new(script, session, is_met);
+        judge.test_earlier_moves(&mut copy, &own_moves, session.step());
+        let earlier_fault = acknowledge_earlier_fault(script, &mut copy, &own_moves, session.step());
         let forecast = Forecast::new(&mut copy, &moves, session.step());
-        if own.first().is_some_and(|it| it.kind.is_chosen()) {
-            judge(&forecast, &mut open);
+        if own_moves.first().is_some_and(|it| it.kind.is_chosen()) {
+            judge.test(&forecast);
         }
-        let changed = forecast.changed_requests(script.start_actions(session));
-        let (mut events, mut second_outcome) = event::choose(script, &forecast, session, changed.last());
-        let told_step =
-            events.iter().chain(&second_outcome).map(Event::last_step).fold(forecast.move_step(), u64::max);
-        let is_own_setup = linked.is_some().then_some(log.is_own_setup);
-        let mut acknowledgement = fault_words.or_else(|| {
-            Some(acknowledge(
-                script,
-                &forecast,
-                forecast.made()?,
-                is_own_setup,
-                !events.is_empty(),
-                changed.len(),
-            ))
+
+        let changed_requests = forecast.changed_requests(script.start_actions(session));
+        let mut selection = event::choose(script, &forecast, session, changed_requests.last());
+        let mut acknowledgement = earlier_fault.or_else(|| {
+            let has_events = !selection.events.is_empty();
+            Some(acknowledge(script, &forecast, forecast.made()?, origin, has_events, changed_requests.len()))
         });
         if let Some(made) = &mut acknowledgement {
             let is_automatic = |made: &&Move| matches!(made.kind, MoveKind::Automatic { .. });
             made.has_request |= forecast.moves_since_rest().iter().any(is_automatic);
         }
-        let button = match forecast.made().map(|made| &made.kind) {
-            Some(MoveKind::Actions(_, label)) => {
-                label.map(|it| script.control_id(session, &Control::button(it, [])))
-            }
-            _ => None,
-        };
+
         let ended = forecast.session();
-        let rest = ended.position_after(rest_step(script, &forecast, told_step));
-        let evaluator = Evaluator::new(ended);
-        let situation_at = |step| situation_in(script, &evaluator, &ended.run().state_after(step));
-        let at_rest = situation_at(rest.step);
-        // An outcome has been undone if its node has done more, and has ceased to be what the situation is about.
-        for event in events.iter_mut().filter(|it| it.is_outcome && it.superseded_step.is_some()) {
-            let name = event.node().map(|node| format!("{{{node}}}")).unwrap_or_default();
-            let is_named = |step| situation_at(step).is_some_and(|(_, clause)| clause.en.contains(&name));
-            if is_named(event.step()) && !is_named(ended.step()) {
-                (event.is_outcome, event.is_routine) = (false, true);
-            }
-        }
-        let is_decisive = script
+        let situations = Situations::new(script, ended);
+        let told_step = selection.last_step().max(forecast.move_step());
+        let rest = ended.position_after(situations.rest_step(told_step));
+        let at_rest = situations.after(rest.step);
+        let rest_line = at_rest.as_ref().map(|it| it.line);
+        demote_undone_outcomes(&mut selection.events, &situations);
+
+        let is_rest_outcome = script
             .lines(Role::Situation, ended)
-            .any(|line| line.is_outcome && at_rest.as_ref().is_some_and(|it| it.0 == line.number));
+            .any(|line| line.is_outcome && Some(line.number) == rest_line);
         // A replay may reach the same words in another way.
         let is_replayed = acknowledgement.as_ref().is_some_and(|it| it.is_replayed);
-        let is_situation_new = (is_decisive && is_replayed)
-            || own.first().and_then(|made| earlier_situation(script, &forecast, made)) != at_rest;
-        if is_situation_new && is_decisive {
-            for event in events.iter_mut().filter(|event| event.is_outcome) {
-                if general::is_burst_with_request(&forecast) {
-                    second_outcome = Some(event.clone());
-                }
-                event.is_outcome = false;
-            }
+        let is_situation_new = (is_rest_outcome && is_replayed)
+            || own_moves.first().and_then(|made| earlier_situation(script, &forecast, made)) != at_rest;
+        if is_situation_new && is_rest_outcome {
+            selection.demote_outcome(&forecast);
         }
-        let is_settled = |event: &&Event| is_situation_new && situation_at(event.step()) == at_rest;
-        let result =
-            answer::result_event(&events).or_else(|| events.iter().rev().take_while(is_settled).last());
+
+        let Selection { events, second_outcome } = selection;
+        let mut result = answer::result_event(&events);
+        if result.is_none() && is_situation_new {
+            // The situation is the result, which is known from the first of the last events at which it holds.
+            result = events.iter().rev().take_while(|event| situations.after(event.step()) == at_rest).last();
+        }
         let is_result_transient = result.is_some_and(|event| {
             script.lines(Role::Event, ended).any(|line| line.is_transient && Some(line.number) == event.line)
         });
         let result = result.map_or(rest, |event| event.position);
-        let rest_line = at_rest.map(|(line, _)| line);
         Self {
             acknowledgement,
-            button,
+            button: forecast.made().and_then(|made| pressed_button(script, session, made)),
             events,
             second_outcome,
             is_result_transient,
@@ -340,23 +418,24 @@ impl Story {
             result,
             rest,
             rest_line,
-            horizon: (ended.step(), OnceCell::new()),
+            horizon_step: ended.step(),
+            horizon_situation: OnceCell::new(),
             is_situation_new,
-            successes,
+            successes: judge.successes,
         }
     }
 
     /// Returns the number of [stops](Self::next_stop) after the session's cursor, up to that at which the result is told.
     pub fn stops_to_result(&self, session: &Session) -> usize {
-        let mut steps = Vec::from_iter(self.events.iter().map(Event::step).chain([self.rest.step]));
+        let mut steps: Vec<u64> = self.events.iter().map(Event::step).chain([self.rest.step]).collect();
         steps.dedup();
         steps.into_iter().filter(|&step| session.step() < step && step <= self.result.step).count()
     }
 
     /// Returns the next position at which there is more to say, or `None` once the run has come to rest.
     pub fn next_stop(&self, session: &Session) -> Option<CursorPosition> {
-        let stops = self.events.iter().map(|event| event.position).chain([self.rest]);
-        stops.filter(|_| self.acknowledgement.is_some()).find(|stop| stop.step > session.step())
+        let mut stops = self.events.iter().map(|event| event.position).chain([self.rest]);
+        if self.acknowledgement.is_some() { stops.find(|stop| stop.step > session.step()) } else { None }
     }
 
     /// Returns the label of the latest event at the session's cursor, until the run rests.
@@ -374,47 +453,25 @@ impl Story {
     /// Returns what has been said by the session's cursor, oldest first: the move, its events, and then the situation.
     pub fn remarks(&self, script: &Script, session: &Session, lang: Lang) -> Vec<Remark> {
         let voice = Voice { script, session, lang };
-        let general = |kind, clause: &str| Remark::new(kind, None, &session.template(clause, lang), voice);
-        let mut remarks = vec![match &self.acknowledgement {
-            Some(made) => made.remark(&made.full, voice),
-            None => {
-                // An opening describes its variant's own rules, unless it tests them.
-                let changed = general::describe_changed_rules(session, lang);
-                let lines =
-                    script.lines(Role::Opening, session).filter(|it| changed.is_none() || it.tests_rules());
-                let clause = changed.as_deref().unwrap_or_else(|| session.lab().description.clause(lang));
-                let own = voice.first_remark(RemarkKind::Opening, lines);
-                own.map_or_else(|| general(RemarkKind::Opening, clause), |(remark, _)| remark)
-            }
-        }];
-        // An opening that the lab's first variant shares does not say what is different about this one.
-        let (own, first) = (session.variant().info(), session.lab().variants[0].info());
-        let is_shared = || {
-            script
-                .sections_for(first.id)
-                .flat_map(|it| &it.lines)
-                .any(|it| Some(it.number) == remarks[0].line)
+        let mut remarks = match &self.acknowledgement {
+            Some(made) => vec![made.remark(&made.full, voice)],
+            None => voice.opening_remarks(),
         };
-        // A description may state default values, such as the number of replicas.
-        if self.acknowledgement.is_none()
-            && own.id != first.id
-            && is_shared()
-            && !script.has_custom_settings(session)
-        {
-            remarks.push(general(RemarkKind::Opening, own.description.clause(lang)));
-        }
-        remarks.extend(self.events.iter().filter(|event| event.step() <= session.step()).map(|event| {
+        for event in self.events.iter().filter(|event| event.step() <= session.step()) {
             let clause = event.clause(session.step(), session, lang);
-            Remark {
+            remarks.push(Remark {
                 is_superseded: event.is_superseded_at(session.step()),
                 ..Remark::new(RemarkKind::Event(event.step()), event.line, &clause, voice)
-            }
-        }));
+            });
+        }
         if self.acknowledgement.is_some() && self.next_stop(session).is_none() {
-            let fallback = || general(RemarkKind::Situation, general::describe_rest(session, lang));
-            let situation = script.situation(session, lang);
             let needs_ending = self.events.is_empty() || remarks.last().is_some_and(|it| it.is_superseded);
-            remarks.extend(situation.or_else(|| needs_ending.then(fallback)));
+            if let Some(situation) = script.situation(session, lang) {
+                remarks.push(situation);
+            } else if needs_ending {
+                remarks
+                    .push(voice.general_remark(RemarkKind::Situation, general::describe_rest(session, lang)));
+            }
         }
         remarks
     }
@@ -428,7 +485,7 @@ impl Story {
         let last = remarks.iter().rfind(|it| is_wanted(it.kind))?;
         let simultaneous = self.events.iter().filter(|it| RemarkKind::Event(it.step()) == last.kind);
         let Some(main) = simultaneous.min_by_key(|it| (!it.is_violation, it.line)) else { return Some(last) };
-        remarks.iter().find(|it| (it.kind, it.line) == (last.kind, main.line))
+        remarks.iter().find(|it| it.kind == last.kind && it.line == main.line)
     }
 
     /// Returns the sentence of the latest event at the session's cursor, unless the picture has moved on from it.
@@ -458,7 +515,7 @@ impl Story {
         if has_violated || self.next_stop(session).is_some() {
             return None;
         }
-        let is_under_way = |id: &str| self.successes.iter().any(|(met, _)| met == id);
+        let is_under_way = |id: &str| self.successes.iter().any(|it| it.challenge_id == id);
         let open = script.challenges(session).filter(|it| !is_met(&it.id) && !is_under_way(&it.id));
         let is_new = |line: &&Line| self.button.is_none() || line.button != self.button;
         let lines = open.flat_map(|challenge| &challenge.suggestions).filter(is_new);
@@ -468,21 +525,22 @@ impl Story {
 
     /// Returns whether the situation has changed since the end of the forecast, so that its events may no longer hold.
     fn is_outdated(&self, script: &Script, session: &Session) -> bool {
-        let ((step, known), evaluator) = (&self.horizon, Evaluator::new(session));
-        let situation = |state: &SimState| situation_in(script, &evaluator, state);
-        session.step() > *step
-            && *known.get_or_init(|| situation(&session.run().state_after(*step)))
-                != situation(session.state())
+        if session.step() <= self.horizon_step {
+            return false;
+        }
+        let situations = Situations::new(script, session);
+        let at_horizon = self.horizon_situation.get_or_init(|| situations.after(self.horizon_step));
+        *at_horizon != situations.in_state(session.state())
     }
 
     /// Returns the step by which the run rests and the moves have met their challenges.
     fn last_step(&self) -> u64 {
-        self.successes.iter().map(|(_, step)| *step).fold(self.rest.step, u64::max)
+        self.successes.iter().map(|it| it.step).fold(self.rest.step, u64::max)
     }
 
     /// Returns the ids of the challenges that the moves have met by `step`.
     pub fn met_challenges(&self, step: u64) -> impl Iterator<Item = &str> {
-        self.successes.iter().filter(move |(_, at)| *at <= step).map(|(id, _)| id.as_str())
+        self.successes.iter().filter(move |it| it.step <= step).map(|it| it.challenge_id.as_str())
     }
 }
 
@@ -498,13 +556,15 @@ impl Script {
     /// Returns the lab's own words on what can be touched in the picture, if it has any.
     pub fn hint(&self, session: &Session, lang: Lang) -> Option<String> {
         let voice = Voice { script: self, session, lang };
-        Some(voice.first_remark(RemarkKind::Suggestion, self.lines(Role::Hint, session))?.0.text())
+        let (remark, _) = voice.first_remark(RemarkKind::Suggestion, self.lines(Role::Hint, session))?;
+        Some(remark.text())
     }
 
     /// Returns the first situation that holds at the session's cursor.
     pub fn situation(&self, session: &Session, lang: Lang) -> Option<Remark> {
         let voice = Voice { script: self, session, lang };
-        Some(voice.first_remark(RemarkKind::Situation, self.lines(Role::Situation, session))?.0)
+        let (remark, _) = voice.first_remark(RemarkKind::Situation, self.lines(Role::Situation, session))?;
+        Some(remark)
     }
 
     /// Returns the position at which a press of the button at `index` acts, or `None` if it is refused. That is the cursor's,
@@ -524,17 +584,14 @@ impl Script {
         if control.kind != ControlKind::Button(Vec::new()) {
             return None;
         }
-        let (voice, id) = (Voice { script: self, session, lang }, self.control_id(session, &control));
+        let voice = Voice { script: self, session, lang };
+        let id = self.control_id(session, &control);
         let lines = self.lines(Role::Refusal, session).filter(|line| line.button.as_ref() == Some(&id));
-        let written = voice.first_remark(RemarkKind::Refusal, lines).map(|(remark, _)| remark);
-        written.or_else(|| {
-            Some(Remark::new(
-                RemarkKind::Refusal,
-                None,
-                &general::describe_refusal(&control, session, lang),
-                voice,
-            ))
-        })
+        if let Some((written, _)) = voice.first_remark(RemarkKind::Refusal, lines) {
+            return Some(written);
+        }
+        let clause = general::describe_refusal(&control, session, lang);
+        Some(Remark::new(RemarkKind::Refusal, None, &clause, voice))
     }
 }
 
@@ -551,13 +608,20 @@ fn linked_move(script: &Script, session: &Session) -> Option<Move> {
 /// Returns a copy of the session that calls each node by its placeholder, so that every name in a generated text gets
 /// its colour. With `drops_future`, it lacks the actions after the cursor, which the user had not yet chosen.
 fn working_copy(session: &Session, drops_future: bool) -> Session {
-    let (mut copy, applied) = (session.fork(), applied_actions(session));
+    let mut copy = session.fork();
+    let applied = applied_actions(session);
     if drops_future && applied.len() < session.run().actions().len() {
         copy.switch_to_actions(applied, false);
         copy.go_to(session.cursor_position(), u64::MAX);
     }
     copy.name_nodes_by_placeholders();
     copy
+}
+
+/// Returns the id of the lab's button with which the user made a move, if any.
+fn pressed_button(script: &Script, session: &Session, made: &Move) -> Option<String> {
+    let MoveKind::Actions(_, Some(label)) = made.kind else { return None };
+    Some(script.control_id(session, &Control::button(label, [])))
 }
 
 /// Returns whether the forecast's move is a fault for which its button has first made a request.
@@ -574,36 +638,69 @@ fn is_brief(clause: &LocalizedString) -> bool {
     clause.en.split(' ').count() <= MAX_BRIEF_WORDS
 }
 
-/// Returns the script's words for a move, or else general ones. `is_own_setup` is `None` unless the move came with the run.
+/// Returns the words for a button's fault, if the latest of `moves` is a request that the button has made after it. The user
+/// did not choose that request, so the sentence about the fault stays.
+fn acknowledge_earlier_fault(
+    script: &Script,
+    copy: &mut Session,
+    moves: &[&Move],
+    present_step: u64,
+) -> Option<Acknowledgement> {
+    if !matches!(moves.first()?.kind, MoveKind::Automatic { follows_fault: true, .. }) {
+        return None;
+    }
+    let index = moves.iter().position(|it| it.kind.is_chosen())?;
+    let forecast = Forecast::new(copy, &moves[index..], present_step);
+    Some(acknowledge(script, &forecast, moves[index], Origin::User, true, 0))
+}
+
+/// Returns the clause of the script's first `move` line that applies, and that line.
+fn written_move<'a>(
+    script: &'a Script,
+    forecast: &Forecast<'_>,
+    made: &Move,
+    origin: Origin,
+) -> Option<(LocalizedString, &'a Line)> {
+    let is_users = match origin {
+        Origin::User => true,
+        // The general words would quote the text of the setup's command.
+        Origin::OwnSetup => general::has_command(made.actions()),
+        Origin::Link => false,
+    };
+    if !is_users || !made.kind.is_chosen() || !general::has_changed_anything(forecast, made) {
+        return None;
+    }
+    let session = forecast.session();
+    let state = session.run().state_after(forecast.move_step());
+    let evaluator = Evaluator::new(session);
+    let mut lines = script.lines(Role::Move, session);
+    lines.find_map(|line| {
+        let clause = Context::of_move(&evaluator, &state, forecast.before(), made).apply(line)?;
+        Some((clause, line))
+    })
+}
+
+/// Returns the script's words for a move, or else general ones.
 fn acknowledge(
     script: &Script,
     forecast: &Forecast<'_>,
     made: &Move,
-    is_own_setup: Option<bool>,
+    origin: Origin,
     has_events: bool,
     changed_requests: usize,
 ) -> Acknowledgement {
-    let session = forecast.session();
-    let state = session.run().state_after(forecast.move_step());
-    // The general words would quote a setup's command.
-    let has_command = general::has_command(made.actions());
-    let is_users = made.kind.is_chosen() && is_own_setup.is_none_or(|is_own| is_own && has_command);
-    let mut lines = script
-        .lines(Role::Move, session)
-        .filter(|_| is_users && general::has_changed_anything(forecast, made));
-    let evaluator = Evaluator::new(session);
-    let written = lines.find_map(|line| {
-        Some((Context::of_move(&evaluator, &state, forecast.before(), made).apply(line)?, line))
-    });
-    let (own, line) = match (written, is_own_setup) {
-        (Some((clause, line)), _) => (clause, Some(line)),
-        (None, Some(is_own)) => (general::describe_linked_move(forecast, made, is_own), None),
-        (None, None) => (general::describe_move(script, forecast, made, has_events), None),
+    let is_linked = origin != Origin::User;
+    let (own, line) = match written_move(script, forecast, made, origin) {
+        Some((clause, line)) => (clause, Some(line)),
+        None if is_linked => {
+            (general::describe_linked_move(forecast, made, origin == Origin::OwnSetup), None)
+        }
+        None => (general::describe_move(script, forecast, made, has_events), None),
     };
+    let is_outcome = line.is_some_and(|it| it.is_outcome);
     let name = LocalizedString::from_fn(&|lang| general::describe_kind(script, forecast, &made.kind, lang));
-    let (is_outcome, is_linked) = (line.is_some_and(|it| it.is_outcome), is_own_setup.is_some());
     let short = if is_brief(&own) { &own } else { &name };
-    let brief = if is_outcome || is_linked || has_command { &own } else { short };
+    let brief = if is_outcome || is_linked || general::has_command(made.actions()) { &own } else { short };
     let cause = match made.kind {
         MoveKind::Change(..) => name.clone(),
         // The result may be that of a request that the user does not know about.
@@ -612,9 +709,13 @@ fn acknowledge(
         }),
         _ => general::describe_repair(forecast, made).unwrap_or_else(|| short.clone()),
     };
+    let stops_node = match made.actions() {
+        [only] => matches!(only.action, Action::Crash { .. } | Action::Pause(_)),
+        _ => false,
+    };
     let burst_actions = || forecast.burst().into_iter().flat_map(Move::actions);
     let mut acknowledgement = Acknowledgement {
-        full: general::mention_replay(own.clone(), script, session, made, changed_requests),
+        full: general::mention_replay(own.clone(), script, forecast.session(), made, changed_requests),
         cause,
         has_reason: own != name,
         brief: brief.clone(),
@@ -622,29 +723,39 @@ fn acknowledge(
         line: line.map(|it| it.number),
         is_outcome,
         is_linked,
-        stops_node: matches!(made.actions(), [only] if matches!(only.action, Action::Crash { .. } | Action::Pause(_))),
+        stops_node,
         has_request: burst_actions().any(general::is_command),
         has_fault: burst_actions().any(|it| forecast::is_fault(&it.action)),
         is_burst: forecast.burst().len() > 1,
         is_replayed: matches!(made.kind, MoveKind::Change(..)),
         is_switch: matches!(made.kind, MoveKind::Change(VARIANT_KEY, _)),
     };
-    if let Some(burst) = quote_burst(script, forecast).or_else(|| general::describe_burst(forecast)) {
-        acknowledgement.cause = burst.clone();
+    acknowledgement.cover_burst(script, forecast);
+    acknowledgement
+}
+
+impl Acknowledgement {
+    /// Makes the clauses name every move of the burst, if the forecast's move ends one.
+    fn cover_burst(&mut self, script: &Script, forecast: &Forecast<'_>) {
+        let Some(burst) = quote_burst(script, forecast).or_else(|| general::describe_burst(forecast)) else {
+            return;
+        };
+        self.cause = burst.clone();
         // The words about one move would hide what the faults before it have caused.
-        if !is_outcome || !forecast.burst().iter().all(|it| general::has_command(it.actions())) {
-            acknowledgement.own = burst;
-            acknowledgement.has_reason = false;
-            acknowledgement.is_outcome = false;
+        let has_only_requests = forecast.burst().iter().all(|it| general::has_command(it.actions()));
+        if !self.is_outcome || !has_only_requests {
+            self.own = burst;
+            self.has_reason = false;
+            self.is_outcome = false;
         }
     }
-    acknowledgement
 }
 
 /// Returns a sentence for each move of a burst that has a request without a button, if the script has brief words for every such
 /// request. The general words could only say "made a request".
 fn quote_burst(script: &Script, forecast: &Forecast<'_>) -> Option<LocalizedString> {
-    let (session, burst) = (forecast.session(), forecast.burst());
+    let session = forecast.session();
+    let burst = forecast.burst();
     let is_unnamed = |made: &Move| made.label().is_none() && general::has_command(made.actions());
     if burst.len() != 2 || !burst.iter().any(|made| is_unnamed(made)) {
         return None;
@@ -664,64 +775,102 @@ fn quote_burst(script: &Script, forecast: &Forecast<'_>) -> Option<LocalizedStri
             .find_map(|line| Context::of_move(&evaluator, &after, &before, made).apply(line))
             .filter(is_brief)
     };
-    let (first, second) = (clause(burst[0])?, clause(burst[1])?);
+    let first = clause(burst[0])?;
+    let second = clause(burst[1])?;
     Some(LocalizedString::from_fn(&|lang| {
         fill!(strings::NARRATOR_TWO_MOVES, lang, first = first.get(lang), second = second.get(lang))
     }))
 }
 
-/// Returns the line and the clause of the first situation that holds in `state`.
-fn situation_in(
-    script: &Script,
-    evaluator: &Evaluator<'_>,
-    state: &SimState,
-) -> Option<(usize, LocalizedString)> {
-    let mut lines = script.lines(Role::Situation, evaluator.session);
-    lines.find_map(|line| Some((line.number, Context::new(evaluator, state).apply(line)?)))
+/// Finds the script's situation in the states of one run.
+struct Situations<'a> {
+    script: &'a Script,
+    evaluator: Evaluator<'a>,
 }
 
-/// Returns the situation just before a move or its burst, if that is known.
-fn earlier_situation(
-    script: &Script,
-    forecast: &Forecast<'_>,
-    made: &Move,
-) -> Option<(usize, LocalizedString)> {
-    match made.kind {
-        _ if forecast.has_lost_rest() => None,
-        MoveKind::Actions(..) | MoveKind::Automatic { .. } => {
-            let session = forecast.session();
-            situation_in(script, &Evaluator::new(session), &session.run().state_after(forecast.rest_step()))
-        }
-        MoveKind::Change(..) => {
-            let previous = working_copy(forecast.session().before_reopening()?, false);
-            situation_in(script, &Evaluator::new(&previous), previous.state())
-        }
-        MoveKind::Reschedule | MoveKind::Undo(..) => None,
+impl<'a> Situations<'a> {
+    const fn new(script: &'a Script, session: &'a Session) -> Self {
+        Self { script, evaluator: Evaluator::new(session) }
+    }
+
+    /// Returns the first situation that holds in `state`.
+    fn in_state(&self, state: &SimState) -> Option<Situation> {
+        let mut lines = self.script.lines(Role::Situation, self.evaluator.session);
+        lines.find_map(|line| {
+            let clause = Context::new(&self.evaluator, state).apply(line)?;
+            Some(Situation { line: line.number, clause })
+        })
+    }
+
+    /// Returns the first situation that holds after `step`.
+    fn after(&self, step: u64) -> Option<Situation> {
+        self.in_state(&self.evaluator.session.run().state_after(step))
+    }
+
+    /// Returns the step at which the run rests: the first, from `told_step` on, that has the same situation as the cursor,
+    /// which must be at the end of the move's effects. If no situation lasts, that is `told_step`.
+    fn rest_step(&self, told_step: u64) -> u64 {
+        let session = self.evaluator.session;
+        let last = self.after(session.step());
+        let last_line = last.as_ref().map(|it| it.line);
+        let has_same_words = |step| self.after(step) == last;
+        let has_same_line = |step| self.after(step).map(|it| it.line) == last_line;
+        // The words may change for longer than the line does, as when it lists the nodes that are suspected.
+        first_lasting_step(session, told_step, &has_same_words)
+            .or_else(|| first_lasting_step(session, told_step, &has_same_line))
+            .unwrap_or(told_step)
     }
 }
 
-/// Returns the first step, from `told_step` on, at which the run is in the situation in which the move's effects end. If
-/// that is late and the run goes on, it is probably one of many that alternate, and the run rests at `told_step`.
-fn rest_step(script: &Script, forecast: &Forecast<'_>, told_step: u64) -> u64 {
-    let session = forecast.session();
-    let evaluator = Evaluator::new(session);
-    let situation = |step| situation_in(script, &evaluator, &session.run().state_after(step));
-    let last = situation(session.step());
-    let lasting_from = |is_last: &dyn Fn(u64) -> bool| {
-        let (mut early, mut late) = (told_step, session.step());
-        if early >= late || is_last(early) {
-            return Some(told_step);
+/// Finds by bisection the step between `from_step` and the cursor from which `holds` is true. Returns `None` if that is in the
+/// second half and the run goes on, because then the situation is probably one of many that alternate.
+fn first_lasting_step(session: &Session, from_step: u64, holds: &dyn Fn(u64) -> bool) -> Option<u64> {
+    let mut early = from_step;
+    let mut late = session.step();
+    if early >= late || holds(early) {
+        return Some(from_step);
+    }
+    while early + 1 < late {
+        let middle = early.midpoint(late);
+        if holds(middle) {
+            late = middle;
+        } else {
+            early = middle;
         }
-        while early + 1 < late {
-            let middle = early.midpoint(late);
-            *(if is_last(middle) { &mut late } else { &mut early }) = middle;
+    }
+    let is_lasting = session.world().is_quiescent() || late <= from_step.midpoint(session.step());
+    is_lasting.then_some(late)
+}
+
+/// Makes routine events of the outcomes that have been undone, such as the election of a leader that has since stepped down.
+/// That shows in its node having done more, and the situation having ceased to name it.
+fn demote_undone_outcomes(events: &mut [Event], situations: &Situations<'_>) {
+    let last_step = situations.evaluator.session.step();
+    for event in events.iter_mut().filter(|it| it.is_outcome && it.superseded_step.is_some()) {
+        let name = event.node().map(|node| format!("{{{node}}}")).unwrap_or_default();
+        let is_named = |step| situations.after(step).is_some_and(|it| it.clause.en.contains(&name));
+        if is_named(event.step()) && !is_named(last_step) {
+            event.is_outcome = false;
+            event.is_routine = true;
         }
-        (session.world().is_quiescent() || late <= told_step.midpoint(session.step())).then_some(late)
-    };
-    // The words may change for longer than the line does, as when it lists the nodes that are suspected.
-    lasting_from(&|step| situation(step) == last)
-        .or_else(|| lasting_from(&|step| situation(step).map(|it| it.0) == last.as_ref().map(|it| it.0)))
-        .unwrap_or(told_step)
+    }
+}
+
+/// Returns the situation just before a move or its burst, if that is known.
+fn earlier_situation(script: &Script, forecast: &Forecast<'_>, made: &Move) -> Option<Situation> {
+    if forecast.has_lost_rest() {
+        return None;
+    }
+    match made.kind {
+        MoveKind::Actions(..) | MoveKind::Automatic { .. } => {
+            Situations::new(script, forecast.session()).after(forecast.rest_step())
+        }
+        MoveKind::Change(..) => {
+            let previous = working_copy(forecast.session().before_reopening()?, false);
+            Situations::new(script, &previous).in_state(previous.state())
+        }
+        MoveKind::Reschedule | MoveKind::Undo(..) => None,
+    }
 }
 
 #[cfg(test)]

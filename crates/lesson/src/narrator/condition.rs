@@ -107,8 +107,8 @@ impl Line {
 
     /// Returns the keys of the placeholders in both languages, without repeats.
     pub(super) fn placeholder_keys(&self) -> Vec<&str> {
-        let mut keys =
-            Vec::from_iter(placeholders::keys(&self.text.en).chain(placeholders::keys(&self.text.zh)));
+        let mut keys: Vec<&str> =
+            placeholders::keys(&self.text.en).chain(placeholders::keys(&self.text.zh)).collect();
         keys.sort_unstable();
         keys.dedup();
         keys
@@ -153,7 +153,11 @@ impl Trigger {
             return scope.state_predicate(rest).map(Self::Becomes);
         }
         let quoted = rest.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
-        let name = quoted.or_else(|| (!rest.contains([' ', '"'])).then_some(rest)).map(str::to_owned);
+        let name = match quoted {
+            Some(name) => Some(name.to_owned()),
+            None if rest.contains([' ', '"']) => None,
+            None => Some(rest.to_owned()),
+        };
         Ok(match (keyword, name) {
             ("note", Some(name)) => Self::Note(name),
             ("message", Some(name)) => Self::Sends(name),
@@ -181,7 +185,8 @@ pub(super) fn parse_conditions(
         Some(Role::Event) => (Topic::Event, &EVENT_NODES),
         Some(_) => (Topic::State, &[]),
     };
-    let (mut scope, to_error) = (Scope::default(), |kind| entry.error(kind));
+    let to_error = |kind| entry.error(kind);
+    let mut scope = Scope::default();
     for name in names {
         scope.declare(name);
     }
@@ -197,7 +202,17 @@ pub(super) fn parse_conditions(
 /// Binds `MOVED` to the first node that the move's last action names.
 pub(super) fn moved_binding(made: Option<&Move>) -> Vec<(String, NodeId)> {
     let last = made.and_then(|it| it.actions().last());
-    Vec::from_iter(last.and_then(|it| Some((MOVED.to_owned(), *it.action.nodes().first()?))))
+    match last.and_then(|it| it.action.nodes().first().copied()) {
+        Some(node) => vec![(MOVED.to_owned(), node)],
+        None => Vec::new(),
+    }
+}
+
+/// The states before and after one step.
+#[derive(Clone, Copy)]
+pub(super) struct Transition<'a> {
+    pub(super) before: &'a SimState,
+    pub(super) after: &'a SimState,
 }
 
 /// What the conditions and placeholders of one line refer to.
@@ -237,16 +252,16 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Creates the context of a step that led from `before` to `state`. `nodes` are those of [`EVENT_NODES`].
+    /// Creates the context of a step. `nodes` are those of [`EVENT_NODES`].
     pub(super) fn of_event(
         evaluator: &'a Evaluator<'a>,
-        [before, state]: [&'a SimState; 2],
+        states: Transition<'a>,
         nodes: [Option<NodeId>; 3],
         body: Option<Payload>,
     ) -> Self {
         let bound =
             EVENT_NODES.into_iter().zip(nodes).filter_map(|(name, node)| Some((name.to_owned(), node?)));
-        Self { before, body, bindings: bound.collect(), ..Self::new(evaluator, state) }
+        Self { before: states.before, body, bindings: bound.collect(), ..Self::new(evaluator, states.after) }
     }
 
     /// Returns a line's text if its conditions hold and its placeholders have values. Nodes become placeholders such as
@@ -283,7 +298,9 @@ impl<'a> Context<'a> {
             }
             Test::BodyNode(path, name) => {
                 let node = self.field(path).and_then(|value| value.as_str()?.parse().ok());
-                self.bindings.extend(node.map(|node| (name.clone(), node)));
+                if let Some(node) = node {
+                    self.bindings.push((name.clone(), node));
+                }
                 Some(node.is_some())
             }
             _ => test.of_move(self.made, &self.bindings),
@@ -310,7 +327,8 @@ impl<'a> Context<'a> {
     }
 
     fn field(&self, path: &str) -> Option<Value> {
-        value_at(&self.fields(), &Vec::from_iter(path.split('.').map(str::to_owned)))
+        let keys: Vec<String> = path.split('.').map(str::to_owned).collect();
+        value_at(&self.fields(), &keys)
     }
 
     /// Returns the text for a placeholder of `template`. One in quotation marks is data, in which no id stands for a node.
@@ -321,9 +339,12 @@ impl<'a> Context<'a> {
             return placeholders::named_node(name, &self.bindings).map(|_| format!("{{{key}}}"));
         }
         let is_quoted = template.contains(&format!("“{{{key}}}”"));
-        let with_names = |text: &str| match is_quoted {
-            true => placeholders::escape(text),
-            false => session.template(&session.with_node_placeholders(text), lang),
+        let with_names = |text: &str| {
+            if is_quoted {
+                placeholders::escape(text)
+            } else {
+                session.template(&session.with_node_placeholders(text), lang)
+            }
         };
         let text = if let Some(path) = name.strip_prefix(BODY) {
             placeholders::describe(&self.field(path)?, path.ends_with("_us"), &with_names, lang)

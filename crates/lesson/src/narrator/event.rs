@@ -10,7 +10,7 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_list};
 use faultscope_sim::{Action, Payload, Run, SimState, Step, StepKind};
 
-use super::condition::{Context, EVENT_NODES, Line, Role, Trigger};
+use super::condition::{Context, EVENT_NODES, Line, Role, Transition, Trigger};
 use super::evaluator::Evaluator;
 use super::forecast::{Forecast, is_repair, violation_step};
 use super::general;
@@ -29,6 +29,21 @@ const TESTED_STEPS: u64 = 400;
 
 /// The nodes of [`EVENT_NODES`] in one occurrence of an event.
 type Nodes = [Option<NodeId>; 3];
+
+/// One step at which an event happened.
+#[derive(Clone, Copy, Debug)]
+struct Occurrence {
+    step: u64,
+    nodes: Nodes,
+}
+
+impl Occurrence {
+    /// Returns the node at which it happened.
+    const fn node(&self) -> Option<NodeId> {
+        let [node, _from, _to] = self.nodes;
+        node
+    }
+}
 
 /// Says that an event is not about what the picture shows now.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,8 +66,8 @@ pub(super) struct Event {
     pub(super) is_violation: bool,
     /// Whether it is the main one of the move's consequences that the script marks as an `outcome`.
     pub(super) is_outcome: bool,
-    /// Whether it is no result of the move. Usually, its line would also have been told without that: at the same time, if the
-    /// move is a request.
+    /// Whether it is no result of the move, like a heartbeat after a crash. Usually that means that its line would have been
+    /// told without the move too. After a request, it must also have been told at the same time.
     pub(super) is_routine: bool,
     /// Its words in the picture, beside the node of the first occurrence.
     pub(super) label: Option<FocusNote>,
@@ -60,8 +75,8 @@ pub(super) struct Event {
     text: LocalizedString,
     /// What is put before the clause. There is at most one, because two would be hard to read.
     prefix: Option<Prefix>,
-    /// The step and the nodes of each occurrence.
-    occurrences: Vec<(u64, Nodes)>,
+    /// The occurrences that have been merged, in order.
+    occurrences: Vec<Occurrence>,
     /// The first later step at which its node emits another note, which may undo what the clause says.
     pub(super) superseded_step: Option<u64>,
 }
@@ -74,17 +89,22 @@ impl Event {
 
     /// Returns the node of the first occurrence.
     pub(super) fn node(&self) -> Option<NodeId> {
-        self.occurrences.first()?.1[0]
+        self.occurrences.first()?.node()
     }
 
     /// Returns the step of the last occurrence, from which the clause is complete.
     pub(super) fn last_step(&self) -> u64 {
-        self.occurrences.last().map_or_else(|| self.step(), |(step, _)| *step)
+        self.occurrences.last().map_or_else(|| self.step(), |it| it.step)
     }
 
     /// Returns whether one of `nodes` has any role in it.
     fn involves(&self, nodes: &[NodeId]) -> bool {
-        self.occurrences.iter().flat_map(|(_, own)| own).flatten().any(|node| nodes.contains(node))
+        self.occurrences.iter().flat_map(|it| &it.nodes).flatten().any(|node| nodes.contains(node))
+    }
+
+    /// Returns whether one of `others` has the same line and time.
+    fn is_among(&self, others: &[Self]) -> bool {
+        others.iter().any(|it| it.line == self.line && it.position.now_us == self.position.now_us)
     }
 
     /// Returns whether its node has done more by `step`.
@@ -108,8 +128,11 @@ impl Event {
             if let Some(aside) = placeholders::aside(key, &nodes, session, lang) {
                 return Some(aside);
             }
-            let list = || format_list(&Vec::from_iter(nodes.iter().map(|node| format!("{{{node}}}"))), lang);
-            Some(placeholders::plural_form(key, nodes.len() == 1).map_or_else(list, str::to_owned))
+            if let Some(form) = placeholders::plural_form(key, nodes.len() == 1) {
+                return Some(form.to_owned());
+            }
+            let names: Vec<String> = nodes.iter().map(|node| format!("{{{node}}}")).collect();
+            Some(format_list(&names, lang))
         })
     }
 
@@ -120,8 +143,8 @@ impl Event {
 
     /// Returns the distinct nodes that have had the role with this index in [`EVENT_NODES`] by `step`.
     fn nodes(&self, role: usize, step: u64) -> Vec<NodeId> {
-        let earlier = self.occurrences.iter().filter(|(at, _)| *at <= step);
-        let mut nodes: Vec<NodeId> = earlier.filter_map(|(_, nodes)| nodes[role]).collect();
+        let earlier = self.occurrences.iter().filter(|it| it.step <= step);
+        let mut nodes: Vec<NodeId> = earlier.filter_map(|it| it.nodes[role]).collect();
         sort_by_key(&mut nodes, |node| *node);
         nodes.dedup();
         nodes
@@ -129,7 +152,7 @@ impl Event {
 
     /// Adds an occurrence, unless the sentence would then have two lists and so not say who did what.
     fn merge(&mut self, step: u64, nodes: Nodes) {
-        self.occurrences.push((step, nodes));
+        self.occurrences.push(Occurrence { step, nodes });
         let mut roles: Vec<usize> = placeholders::keys(self.text.get(Lang::En)).filter_map(role_of).collect();
         roles.retain(|&role| self.nodes(role, step).len() > 1);
         let has_two_lists = roles.windows(2).any(|pair| pair[0] != pair[1]);
@@ -144,106 +167,200 @@ fn role_of(key: &str) -> Option<usize> {
     EVENT_NODES.iter().position(|name| key.split('|').next() == Some(name))
 }
 
-/// Returns the events to tell, in order: the move's first consequence, and the most important others: violations, further
-/// consequences, and then those whose lines come first.
-/// `present` is the user's session, whose cursor may be beyond the forecast. The events of `changed`, a replayed request
-/// with another outcome, displace all but violations and the outcome.
-/// Also returns a second outcome to tell with the result, such as that of another move of a burst.
+/// What is told after a move.
+pub(super) struct Selection {
+    /// The events, in order.
+    pub(super) events: Vec<Event>,
+    /// Another outcome to tell with the result, such as that of another move of a burst.
+    pub(super) second_outcome: Option<Event>,
+}
+
+impl Selection {
+    /// Returns the step by which everything has been told, or 0 if there is nothing.
+    pub(super) fn last_step(&self) -> u64 {
+        self.events.iter().chain(&self.second_outcome).map(Event::last_step).max().unwrap_or(0)
+    }
+
+    /// Makes an ordinary event of the outcome, so that the situation is the result. In a burst with a request, it becomes
+    /// the second outcome.
+    pub(super) fn demote_outcome(&mut self, forecast: &Forecast<'_>) {
+        for event in self.events.iter_mut().filter(|event| event.is_outcome) {
+            if general::is_burst_with_request(forecast) {
+                self.second_outcome = Some(event.clone());
+            }
+            event.is_outcome = false;
+        }
+    }
+}
+
+/// Chooses what to tell about the forecast's move.
+///
+/// `present` is the user's session, whose cursor may be beyond the forecast. `changed` is a request that the move has
+/// replayed with another outcome, if there is one.
 pub(super) fn choose(
     script: &Script,
     forecast: &Forecast<'_>,
     present: &Session,
     changed: Option<&Request>,
-) -> (Vec<Event>, Option<Event>) {
+) -> Selection {
     let session = forecast.session();
     let lines: Vec<&Line> =
         script.lines(Role::Event, session).chain(script.lines(Role::Scope, session)).collect();
-    let (mut events, replaced) =
-        scan_with_replaced(session, &lines, session.run(), forecast.before().world.steps()..session.step());
-    let mut reasons = changed.map(|request| explain(forecast, &lines, request)).unwrap_or_default();
-    if let Some(request_step) =
-        replayed_request(script, forecast).filter(|_| events.is_empty() && reasons.is_empty())
-    {
-        events = scan(session, &lines, session.run(), request_step..session.step());
-        for event in &mut events {
-            event.prefix.get_or_insert(Prefix::Replay);
-        }
+    let steps = forecast.before().world.steps()..session.step();
+    let Scan { mut events, replaced } = scan_with_replaced(session, &lines, session.run(), steps);
+    let reasons = changed.map(|request| explain(forecast, &lines, request)).unwrap_or_default();
+    if events.is_empty() && reasons.is_empty() {
+        events = replayed_events(script, forecast, &lines);
     }
-    let later = present.state().properties.iter().filter(|it| violation_step(it) > Some(session.step()));
-    let violations = forecast.violations().map(|it| (it, session)).chain(later.map(|it| (it, present)));
-    for (property, run) in violations {
+    add_violations(&mut events, &lines, forecast, present);
+    let unrelated = events_without_move(forecast, &lines, &events);
+    remove_leftovers(&mut events, &unrelated, script, forecast);
+
+    let mut candidates = Candidates { forecast, lines: &lines, events, replaced, unrelated };
+    candidates.mark_routine();
+    let main_line = main_outcome(&candidates.outcomes(), candidates.is_request());
+    let second_outcome = candidates.second_outcome(main_line);
+    for event in &mut candidates.events {
+        event.is_outcome = main_line.is_some() && event.line == main_line;
+    }
+    Selection { events: candidates.most_important(reasons), second_outcome }
+}
+
+/// Returns the events since the request that a switch of variant has [replayed](replayed_request), if there is one.
+fn replayed_events(script: &Script, forecast: &Forecast<'_>, lines: &[&Line]) -> Vec<Event> {
+    let Some(request_step) = replayed_request(script, forecast) else { return Vec::new() };
+    let session = forecast.session();
+    let mut events = scan(session, lines, session.run(), request_step..session.step());
+    for event in &mut events {
+        event.prefix.get_or_insert(Prefix::Replay);
+    }
+    events
+}
+
+/// Adds the violations in the forecast, and those that the user's session has reached beyond it. Each that has a line is
+/// added. Otherwise only the first is, because one cause often breaks many guarantees.
+fn add_violations(events: &mut Vec<Event>, lines: &[&Line], forecast: &Forecast<'_>, present: &Session) {
+    let ended = forecast.session();
+    let later = present.state().properties.iter().filter(|it| violation_step(it) > Some(ended.step()));
+    let violations = forecast.violations().map(|it| (it, ended)).chain(later.map(|it| (it, present)));
+    for (property, session) in violations {
         let step = violation_step(property).unwrap_or_default();
-        let written = violation(run, &lines, property.id, step);
-        // One line of the lab's says more than a list of every guarantee that its cause breaks.
-        if written.is_some() || !events.iter().any(|event| event.is_violation) {
+        if let Some(written) = violation(session, lines, property.id, step) {
             events.retain(|event| !event.is_violation || event.line.is_some());
-            events.push(written.unwrap_or_else(|| Event {
+            events.push(written);
+        } else if !events.iter().any(|event| event.is_violation) {
+            events.push(Event {
                 line: None,
-                position: run.position_after(step),
+                position: session.position_after(step),
                 is_violation: true,
                 is_outcome: false,
                 is_routine: false,
                 label: None,
-                text: general::describe_violation(run, property),
+                text: general::describe_violation(session, property),
                 prefix: None,
                 occurrences: Vec::new(),
                 superseded_step: None,
-            }));
+            });
         }
     }
-    let unrelated = events_without_move(forecast, &lines, &events);
-    remove_leftovers(&mut events, &unrelated, script, forecast);
-    let is_unrelated = |event: &Event| {
-        unrelated.iter().any(|it| (it.line, it.position.now_us) == (event.line, event.position.now_us))
-    };
-    let is_request = forecast.made().is_some_and(|made| general::has_command(made.actions()));
-    let has_consequence = !events.iter().all(is_unrelated);
-    for event in &mut events {
-        event.is_routine = if event.prefix == Some(Prefix::Replay) {
-            event.step() <= step_before_last_action(forecast)
-        } else if is_request {
-            has_consequence && is_unrelated(event)
+}
+
+/// All the events that could be told after a move.
+struct Candidates<'a> {
+    forecast: &'a Forecast<'a>,
+    lines: &'a [&'a Line],
+    events: Vec<Event>,
+    /// The outcomes that later ones of the same line have replaced.
+    replaced: Vec<Event>,
+    /// The events that would happen without the move.
+    unrelated: Vec<Event>,
+}
+
+impl Candidates<'_> {
+    /// Returns whether the move gives a node a command.
+    fn is_request(&self) -> bool {
+        self.forecast.made().is_some_and(|made| general::has_command(made.actions()))
+    }
+
+    /// Sets [`Event::is_routine`].
+    fn mark_routine(&mut self) {
+        let is_request = self.is_request();
+        let has_consequence = self.events.iter().any(|event| !event.is_among(&self.unrelated));
+        for event in &mut self.events {
+            event.is_routine = if event.prefix == Some(Prefix::Replay) {
+                event.step() <= step_before_last_action(self.forecast)
+            } else if is_request {
+                has_consequence && event.is_among(&self.unrelated)
+            } else {
+                self.unrelated.iter().any(|it| it.line == event.line)
+            };
+        }
+    }
+
+    /// Returns the consequences of the move whose lines are marked as an `outcome`.
+    fn outcomes(&self) -> Vec<&Event> {
+        let is_marked =
+            |event: &Event| self.lines.iter().any(|it| it.is_outcome && Some(it.number) == event.line);
+        let is_consequence =
+            |event: &Event| !event.is_among(&self.unrelated) && event.prefix != Some(Prefix::Replay);
+        self.events.iter().filter(|it| is_marked(it) && is_consequence(it)).collect()
+    }
+
+    /// Returns an event to tell together with the outcome of `main_line`, if there is one.
+    fn second_outcome(&self, main_line: Option<usize>) -> Option<Event> {
+        if general::is_burst_with_request(self.forecast) {
+            self.second_outcome_of_burst(main_line)
+        } else if self.is_request() {
+            None
         } else {
-            unrelated.iter().any(|it| it.line == event.line)
-        };
+            second_outcome_of_move(&self.outcomes(), main_line, self.forecast).cloned()
+        }
     }
-    let is_marked = |event: &Event| lines.iter().any(|it| it.is_outcome && Some(it.number) == event.line);
-    let outcomes =
-        events.iter().filter(|it| is_marked(it) && !is_unrelated(it) && it.prefix != Some(Prefix::Replay));
-    let outcomes: Vec<&Event> = outcomes.collect();
-    let main_line = main_outcome(&outcomes, is_request);
-    let second = if general::is_burst_with_request(forecast) {
-        let earlier =
-            scan(session, &lines, session.run(), forecast.rest_step()..forecast.before().world.steps());
-        let all = earlier.iter().chain(&replaced).chain(&events);
-        let consequences: Vec<&Event> = all.filter(|it| !is_unrelated(it) && !it.is_violation).collect();
+
+    /// Looks for it among the consequences of all the moves of a burst.
+    fn second_outcome_of_burst(&self, main_line: Option<usize>) -> Option<Event> {
+        let session = self.forecast.session();
+        let earlier_steps = self.forecast.rest_step()..self.forecast.before().world.steps();
+        let earlier = scan(session, self.lines, session.run(), earlier_steps);
+        let all = earlier.iter().chain(&self.replaced).chain(&self.events);
+        let consequences: Vec<&Event> =
+            all.filter(|it| !it.is_among(&self.unrelated) && !it.is_violation).collect();
         // A violation takes the place of the main outcome.
-        let has_violation = events.iter().any(|event| event.is_violation);
-        let main = outcomes.iter().copied().find(|event| !has_violation && event.line == main_line);
-        second_result_of_burst(&consequences, &lines, main, forecast).cloned()
-    } else if is_request {
-        None
-    } else {
-        second_outcome_of_move(&outcomes, main_line, forecast).cloned()
-    };
-    for event in &mut events {
-        event.is_outcome = main_line.is_some() && event.line == main_line;
+        let main = if self.events.iter().any(|event| event.is_violation) {
+            None
+        } else {
+            self.outcomes().into_iter().find(|event| event.line == main_line)
+        };
+        second_result_of_burst(&consequences, self.lines, main, self.forecast).cloned()
     }
-    let first = (0..events.len()).min_by_key(|&index| (is_unrelated(&events[index]), events[index].step()));
-    let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
-    sort_by_key(&mut ranked, |(index, event)| {
-        (Some(*index) != first, !event.is_violation, is_unrelated(event), event.line)
-    });
-    let violation_count = ranked.iter().filter(|(_, event)| event.is_violation).count();
-    reasons.truncate(MAX_EVENTS.saturating_sub(violation_count));
-    if !reasons.is_empty() {
-        sort_by_key(&mut ranked, |(_, event)| !event.is_violation);
+
+    /// Returns, in order of time, the outcome and up to [`MAX_EVENTS`] others. The move's first consequence ranks highest, then
+    /// violations, then further consequences, and among equals the earlier line.
+    ///
+    /// The `reasons` why a replayed request has ended differently displace all but violations and the outcome.
+    fn most_important(self, mut reasons: Vec<Event>) -> Vec<Event> {
+        let Self { events, unrelated, .. } = self;
+        let first_consequence =
+            (0..events.len()).min_by_key(|&index| (events[index].is_among(&unrelated), events[index].step()));
+        // The indices restore the order of the events at one step. In the keys, `false` sorts first.
+        let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
+        sort_by_key(&mut ranked, |(index, event)| {
+            (Some(*index) != first_consequence, !event.is_violation, event.is_among(&unrelated), event.line)
+        });
+
+        let violation_count = ranked.iter().filter(|(_, event)| event.is_violation).count();
+        reasons.truncate(MAX_EVENTS.saturating_sub(violation_count));
+        if !reasons.is_empty() {
+            sort_by_key(&mut ranked, |(_, event)| !event.is_violation);
+        }
+
+        let room = MAX_EVENTS - reasons.len();
+        let untold = ranked.split_off(ranked.len().min(room));
+        ranked.extend(untold.into_iter().filter(|(_, event)| event.is_outcome));
+        ranked.extend(reasons.into_iter().enumerate());
+        sort_by_key(&mut ranked, |(index, event)| (event.step(), *index));
+        ranked.into_iter().map(|(_, event)| event).collect()
     }
-    let untold = ranked.split_off(ranked.len().min(MAX_EVENTS - reasons.len()));
-    ranked.extend(untold.into_iter().filter(|(_, event)| event.is_outcome));
-    ranked.extend(reasons.into_iter().enumerate());
-    sort_by_key(&mut ranked, |(index, event)| (event.step(), *index));
-    (ranked.into_iter().map(|(_, event)| event).collect(), second)
 }
 
 /// Returns the line of the outcome that answers a move. A request ends with its last. Otherwise each node's latest outcome
@@ -274,7 +391,7 @@ fn second_result_of_burst<'a>(
     // Several nodes may emit the same note about one request, as when each learns the chosen value.
     let is_main = |event: &Event| {
         main.is_some_and(|main| {
-            (event.line, event.step()) == (main.line, main.step())
+            (event.line == main.line && event.step() == main.step())
                 || (has_one_request && note_of(event).is_some() && note_of(event) == note_of(main))
         })
     };
@@ -326,14 +443,15 @@ fn requesters(moves: &[&Move]) -> Vec<NodeId> {
 /// Returns the events before the move that tell how a replayed request ended: the most important one while it was open, and
 /// its reply.
 fn explain(forecast: &Forecast<'_>, lines: &[&Line], request: &Request) -> Vec<Event> {
-    let (session, move_step) = (forecast.session(), forecast.move_step());
+    let session = forecast.session();
+    let move_step = forecast.move_step();
     let events_in = |steps| scan(session, lines, session.run(), steps).into_iter();
     let reply_step = request.reply_step.filter(|&step| step <= move_step);
     let open_steps = request.step - 1..reply_step.map_or(move_step, |step| step - 1);
     let cause = events_in(open_steps).min_by_key(|event| event.line);
     let reply = reply_step.and_then(|step| events_in(step - 1..step).next());
     let mut events: Vec<Event> = cause.into_iter().chain(reply).collect();
-    // A picture that needs scopes shows one request, and has moved on if the user made another.
+    // A lab with `scope` lines draws only the latest request, so the picture no longer shows the events of an earlier one.
     let history = forecast.made().map_or(&[][..], |made| &made.history);
     let is_request = |action: &Action| {
         matches!(action, Action::Command { .. }) && action.nodes().iter().any(|node| node.is_client())
@@ -371,8 +489,8 @@ fn remove_leftovers(events: &mut Vec<Event>, unrelated: &[Event], script: &Scrip
                 && other.clause(other.step(), session, Lang::En)
                     == event.clause(event.step(), session, Lang::En)
         };
-        !event.is_violation
-            && (is_undo || event.step() > forecast.move_step() && unrelated.iter().any(is_same))
+        let was_coming = || event.step() > forecast.move_step() && unrelated.iter().any(is_same);
+        !event.is_violation && (is_undo || was_coming())
     };
     match events.iter().filter(|event| !is_leftover(event)).map(Event::step).min() {
         Some(first_step) => events.retain(|event| event.step() >= first_step),
@@ -389,52 +507,47 @@ fn merged_us(state: &SimState) -> u64 {
 /// Returns the first event of each line after step `steps.start` of `run`, up to and including `steps.end`. An outcome
 /// counts as new once a reply has ended one request, while the user waits for another.
 fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec<Event> {
-    scan_with_replaced(session, lines, run, steps).0
+    scan_with_replaced(session, lines, run, steps).events
+}
+
+/// The result of [`scan_with_replaced`].
+struct Scan {
+    events: Vec<Event>,
+    /// The outcomes that later ones of the same line have replaced.
+    replaced: Vec<Event>,
 }
 
 /// Like [`scan`], but also returns the outcomes that later ones of the same line have replaced.
-fn scan_with_replaced(
-    session: &Session,
-    lines: &[&Line],
-    run: &Run,
-    steps: Range<u64>,
-) -> (Vec<Event>, Vec<Event>) {
-    let (mut scanner, mut before) = (
-        Scanner {
-            evaluator: Evaluator::new(session),
-            lines,
-            events: Vec::new(),
-            replaced: Vec::new(),
-            closed_step: 0,
-        },
-        run.state_after(steps.start),
-    );
+fn scan_with_replaced(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Scan {
+    let mut scanner = Scanner {
+        evaluator: Evaluator::new(session),
+        lines,
+        events: Vec::new(),
+        replaced: Vec::new(),
+        closed_step: 0,
+    };
+    let mut before = run.state_after(steps.start);
     // Copying a state takes longer than a step.
     let reads_before = lines.iter().any(|line| line.reads_earlier_state());
     run.replay(steps.start + 1, steps.end, |state, step| {
         let is_notable = step.number - steps.start <= TESTED_STEPS
             || !step.notes.is_empty()
             || step.kind == StepKind::Reply;
-        scanner.observe([&before, state], step, is_notable);
+        scanner.observe(Transition { before: &before, after: state }, step, is_notable);
         if step.kind == StepKind::Reply {
-            let is_users = |called_us: u64| run.actions().iter().any(|it| it.time.at_us == called_us);
-            let mut open = state.world.pending_commands();
-            if !open.any(|(_, it)| step.node == Some(it.node) && is_users(it.called_us)) {
-                scanner.closed_step = 0;
-            } else if step.called_us.is_some_and(is_users) {
-                scanner.closed_step = step.number;
-            }
+            scanner.observe_reply(run, state, step);
         }
         if reads_before {
             before = state.clone();
         }
     });
-    (scanner.events, scanner.replaced)
+    Scan { events: scanner.events, replaced: scanner.replaced }
 }
 
 /// Returns the events that would happen without the actions of the move or its burst, up to the last of `events`.
 fn events_without_move(forecast: &Forecast<'_>, lines: &[&Line], events: &[Event]) -> Vec<Event> {
-    let (session, start) = (forecast.session(), forecast.rest_step());
+    let session = forecast.session();
+    let start = forecast.rest_step();
     if forecast.made().is_none_or(|made| made.actions().is_empty()) || session.traits().restores_by_replay {
         return Vec::new();
     }
@@ -458,16 +571,16 @@ fn replayed_request(script: &Script, forecast: &Forecast<'_>) -> Option<u64> {
 
 /// Returns the event of the first line that is about the violation of `property` at `step`.
 fn violation(session: &Session, lines: &[&Line], property: &str, step: u64) -> Option<Event> {
-    let (before, mut found) = (session.run().state_after(step.saturating_sub(1)), None);
+    let before = session.run().state_after(step.saturating_sub(1));
     let evaluator = Evaluator::new(session);
+    let mut found = None;
     session.run().replay(step, step, |state, step| {
+        let fact = Fact::of_input(Transition { before: &before, after: state }, step);
         let is_about = |line: &&&Line| matches!(&line.trigger, Some(Trigger::Violates(id)) if id == property);
         found = lines.iter().filter(is_about).find_map(|line| {
-            let nodes = [step.node, step.from, step.node];
-            let text =
-                Context::of_event(&evaluator, [&before, state], nodes, step.body.clone()).apply(line)?;
+            let text = fact.apply(line, &evaluator)?;
             let prefix = scope(&evaluator, lines, state);
-            Some(Event { is_violation: true, prefix, ..first_occurrence(line, text, step, nodes) })
+            Some(Event { is_violation: true, prefix, ..first_occurrence(line, text, fact) })
         });
     });
     found
@@ -479,19 +592,61 @@ fn scope(evaluator: &Evaluator<'_>, lines: &[&Line], state: &SimState) -> Option
     scopes.find_map(|line| Context::new(evaluator, state).apply(line)).map(Prefix::Scope)
 }
 
-fn first_occurrence(line: &Line, text: LocalizedString, step: &Step, nodes: Nodes) -> Event {
-    let position = CursorPosition { step: step.number, now_us: step.at_us };
+fn first_occurrence(line: &Line, text: LocalizedString, fact: Fact<'_>) -> Event {
+    let occurrence = fact.occurrence();
     Event {
         line: Some(line.number),
-        position,
+        position: CursorPosition { step: fact.step.number, now_us: fact.step.at_us },
         is_violation: false,
         is_outcome: false,
         is_routine: false,
-        label: line.label.clone().map(|text| FocusNote { node: nodes[0], part: None, text, is_label: true }),
+        label: line.label.clone().map(|text| FocusNote {
+            node: occurrence.node(),
+            part: None,
+            text,
+            is_label: true,
+        }),
         text,
         prefix: None,
-        occurrences: vec![(step.number, nodes)],
+        occurrences: vec![occurrence],
         superseded_step: None,
+    }
+}
+
+/// One thing that a step does, such as sending a message, which a line may tell.
+#[derive(Clone, Copy)]
+struct Fact<'a> {
+    states: Transition<'a>,
+    step: &'a Step,
+    nodes: Nodes,
+    /// The message, note, command or reply.
+    body: Option<&'a Payload>,
+}
+
+impl<'a> Fact<'a> {
+    /// Returns the fact that the step handles its input.
+    const fn of_input(states: Transition<'a>, step: &'a Step) -> Self {
+        Self { states, step, nodes: [step.node, step.from, step.node], body: step.body.as_ref() }
+    }
+
+    const fn occurrence(self) -> Occurrence {
+        Occurrence { step: self.step.number, nodes: self.nodes }
+    }
+
+    /// Returns a line's clause about this fact, if its conditions hold.
+    fn apply(self, line: &Line, evaluator: &Evaluator<'_>) -> Option<LocalizedString> {
+        Context::of_event(evaluator, self.states, self.nodes, self.body.cloned()).apply(line)
+    }
+
+    /// Returns whether this comes too long after `event` to merge with it.
+    fn is_long_after(self, event: &Event) -> bool {
+        self.step.at_us - event.position.now_us > merged_us(self.states.after)
+    }
+
+    /// Returns whether this happens at another node than `event`, whose own node has done more since. Once a leader has
+    /// stepped down, for example, the election of another is news.
+    fn succeeds(self, event: &Event) -> bool {
+        event.superseded_step.is_some() && event.node() != self.occurrence().node()
     }
 }
 
@@ -506,13 +661,13 @@ struct Scanner<'a> {
     closed_step: u64,
 }
 
-impl Scanner<'_> {
-    /// Offers each thing that a step does to the lines: its input, its change of state, its notes and its messages.
-    fn observe(&mut self, states: [&SimState; 2], step: &Step, tests_changes: bool) {
+impl<'a> Scanner<'a> {
+    /// Offers each thing that a step does to the lines: its input, its notes, its messages and its change of state.
+    fn observe(&mut self, states: Transition<'_>, step: &Step, tests_changes: bool) {
         let is_named = |name: &str, actual: &str| name == "any" || name == actual;
         let has_body = |name: &str| step.body.as_ref().is_some_and(|body| is_named(name, body.name()));
-        let nodes = [step.node, step.from, step.node];
-        self.offer(states, step, nodes, step.body.as_ref(), &|trigger| match trigger {
+        let input = Fact::of_input(states, step);
+        self.offer(input, &|trigger| match trigger {
             Trigger::Receives(name) => step.kind == StepKind::Deliver && has_body(name),
             Trigger::Loses(name) => step.kind == StepKind::Lost && step.action.is_none() && has_body(name),
             Trigger::Reply(name) => step.kind == StepKind::Reply && has_body(name),
@@ -522,75 +677,92 @@ impl Scanner<'_> {
         for note in &step.notes {
             let is_match =
                 |trigger: &Trigger| matches!(trigger, Trigger::Note(name) if is_named(name, note.name()));
-            self.offer(states, step, nodes, Some(note), &is_match);
+            self.offer(Fact { body: Some(note), ..input }, &is_match);
         }
         for sent in &step.sent {
             let is_match = |trigger: &Trigger| matches!(trigger, Trigger::Sends(name) if is_named(name, sent.body.name()));
-            self.offer(
-                states,
-                step,
-                [Some(sent.from), Some(sent.from), Some(sent.to)],
-                Some(&sent.body),
-                &is_match,
-            );
+            let nodes = [Some(sent.from), Some(sent.from), Some(sent.to)];
+            self.offer(Fact { nodes, body: Some(&sent.body), ..input }, &is_match);
         }
         if tests_changes {
-            self.offer(states, step, nodes, step.body.as_ref(), &|trigger| {
-                matches!(trigger, Trigger::Becomes(_))
-            });
+            self.offer(input, &|trigger| matches!(trigger, Trigger::Becomes(_)));
         }
-        for event in self.events.iter_mut().filter(|_| !step.notes.is_empty()) {
-            let is_own = event.occurrences.iter().any(|(_, [node, ..])| *node == step.node);
+        if !step.notes.is_empty() {
+            self.supersede_events(step);
+        }
+    }
+
+    /// Marks the earlier events of the step's node as superseded.
+    fn supersede_events(&mut self, step: &Step) {
+        for event in &mut self.events {
+            let is_own = event.occurrences.iter().any(|it| it.node() == step.node);
             if is_own && step.number > event.last_step() && step.at_us > event.position.now_us {
                 event.superseded_step.get_or_insert(step.number);
             }
         }
     }
 
+    /// Updates `closed_step` after a reply. If that ends one of the user's requests while its node has another open, the
+    /// outcomes so far belong to the first.
+    fn observe_reply(&mut self, run: &Run, state: &SimState, step: &Step) {
+        let is_users = |called_us: u64| run.actions().iter().any(|it| it.time.at_us == called_us);
+        let has_open_request = state
+            .world
+            .pending_commands()
+            .any(|(_, it)| step.node == Some(it.node) && is_users(it.called_us));
+        if !has_open_request {
+            self.closed_step = 0;
+        } else if step.called_us.is_some_and(is_users) {
+            self.closed_step = step.number;
+        }
+    }
+
     /// Records an occurrence for the first line that has a matching trigger and applies.
-    fn offer(
-        &mut self,
-        states: [&SimState; 2],
-        step: &Step,
-        nodes: Nodes,
-        body: Option<&Payload>,
+    fn offer(&mut self, fact: Fact<'_>, is_match: &dyn Fn(&Trigger) -> bool) {
+        let Some((line, text)) = self.first_line(fact, is_match) else { return };
+        let prefix = scope(&self.evaluator, self.lines, fact.states.after);
+        if let Some(index) = self.standing_event(line, fact) {
+            let event = &mut self.events[index];
+            if event.text == text && event.prefix == prefix {
+                event.merge(fact.step.number, fact.nodes);
+                return;
+            }
+            if !line.is_outcome || !fact.succeeds(event) {
+                return;
+            }
+        }
+        self.replaced.extend(self.events.extract_if(.., |it| it.line == Some(line.number)));
+        self.events.push(Event { prefix, ..first_occurrence(line, text, fact) });
+    }
+
+    /// Returns the first line that has a matching trigger and applies, and its clause. Returns `None` if that line has been told
+    /// too long ago to merge.
+    fn first_line(
+        &self,
+        fact: Fact<'_>,
         is_match: &dyn Fn(&Trigger) -> bool,
-    ) {
-        let merged_us = merged_us(states[1]);
-        let closed_step = self.closed_step;
-        // Once a leader has stepped down, for example, another's election is news.
-        let has_passed = |event: &Event| event.superseded_step.is_some() && event.node() != nodes[0];
-        let told = |events: &[Event], line: &Line| {
-            let index = events.iter().position(|it| it.line == Some(line.number))?;
-            let event = &events[index];
-            let is_replaceable = has_passed(event) && step.at_us - event.position.now_us > merged_us;
-            (!line.is_outcome || event.step() > closed_step && !is_replaceable).then_some(index)
+    ) -> Option<(&'a Line, LocalizedString)> {
+        let lines = self.lines.iter().copied().filter(|line| line.trigger.as_ref().is_some_and(is_match));
+        let is_repetition = |line: &Line| {
+            self.standing_event(line, fact).is_some_and(|index| fact.is_long_after(&self.events[index]))
         };
-        let lines = self.lines.iter().filter(|line| line.trigger.as_ref().is_some_and(is_match));
-        let is_over = |line: &&Line| {
-            told(&self.events, line)
-                .is_some_and(|index| step.at_us - self.events[index].position.now_us > merged_us)
-        };
-        let apply =
-            |line: &Line| Context::of_event(&self.evaluator, states, nodes, body.cloned()).apply(line);
-        // Routine traffic repeats the same events. Their lines matter again only if they precede one that applies.
-        let applied =
-            lines.clone().filter(|line| !is_over(line)).find_map(|line| Some((*line, apply(line)?)));
-        let Some((line, text)) = applied else { return };
-        let mut earlier = lines.take_while(|other| !std::ptr::eq(**other, line));
-        if earlier.any(|other| is_over(other) && apply(other).is_some()) {
-            return;
+        let apply = |line: &Line| fact.apply(line, &self.evaluator);
+        // Routine traffic repeats the same events, so testing their lines is put off until a later line applies.
+        let (line, text) =
+            lines.clone().filter(|line| !is_repetition(line)).find_map(|line| Some((line, apply(line)?)))?;
+        let mut earlier = lines.take_while(|other| !std::ptr::eq(*other, line));
+        if earlier.any(|other| is_repetition(other) && apply(other).is_some()) {
+            return None;
         }
-        let prefix = scope(&self.evaluator, self.lines, states[1]);
-        match told(&self.events, line) {
-            Some(index) if self.events[index].text == text && self.events[index].prefix == prefix => {
-                self.events[index].merge(step.number, nodes);
-            }
-            Some(index) if !line.is_outcome || !has_passed(&self.events[index]) => {}
-            _ => {
-                self.replaced.extend(self.events.extract_if(.., |it| it.line == Some(line.number)));
-                self.events.push(Event { prefix, ..first_occurrence(line, text, step, nodes) });
-            }
-        }
+        Some((line, text))
+    }
+
+    /// Returns the index of the event that a line has already told, unless that is an outcome which `fact` may replace.
+    fn standing_event(&self, line: &Line, fact: Fact<'_>) -> Option<usize> {
+        let index = self.events.iter().position(|it| it.line == Some(line.number))?;
+        let event = &self.events[index];
+        let is_of_earlier_request = event.step() <= self.closed_step;
+        let has_successor = fact.succeeds(event) && fact.is_long_after(event);
+        if line.is_outcome && (is_of_earlier_request || has_successor) { None } else { Some(index) }
     }
 }
