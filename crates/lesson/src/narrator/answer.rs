@@ -22,6 +22,11 @@ impl Remark {
         self.columns() <= MAX_COLUMNS
     }
 
+    /// Returns whether there is room for this as the whole answer: a move and its results.
+    fn fits_answer(&self) -> bool {
+        self.columns() <= MAX_ANSWER_COLUMNS
+    }
+
     fn columns(&self) -> usize {
         let text = self.text();
         text.chars().count() + text.matches(is_chinese).count()
@@ -40,12 +45,14 @@ impl Remark {
 
     /// Returns whether the sentence names every node that `other` does, or `None` if that names none.
     fn names_nodes_of(&self, other: &Self) -> Option<bool> {
-        other.nodes().map(|node| self.names(node)).min()
+        let has_nodes = other.nodes().next().is_some();
+        has_nodes.then(|| other.nodes().all(|node| self.names(node)))
     }
 
     /// Puts a few words before this sentence, whatever its length.
     fn with_prefix(&self, prefix: LocalizedText, lang: Lang) -> Self {
-        let (mut text, space) = (self.text.clone(), if lang == Lang::En { " " } else { "" });
+        let space = if lang == Lang::En { " " } else { "" };
+        let mut text = self.text.clone();
         text.0.insert(0, (Role::Plain, prefix.get(lang).to_owned() + space));
         Self { text, ..*self }
     }
@@ -63,12 +70,14 @@ impl Remark {
     /// Puts `first` before this sentence, whatever their length.
     fn joined_after(&self, first: &Self, lang: Lang) -> Self {
         let mut text = first.text.clone();
-        // "to 5. 1 of 12" would read as one number.
-        let is_digit = |it: char| it.is_ascii_digit();
-        let joins_numbers =
-            first.text().trim_end_matches('.').ends_with(is_digit) && self.text().starts_with(is_digit);
-        let space = if joins_numbers { " Now " } else { " " };
-        text.0.extend((lang == Lang::En).then(|| (Role::Plain, space.to_owned())));
+        if lang == Lang::En {
+            // "to 5. 1 of 12" would read as one number.
+            let is_digit = |it: char| it.is_ascii_digit();
+            let joins_numbers =
+                first.text().trim_end_matches('.').ends_with(is_digit) && self.text().starts_with(is_digit);
+            let space = if joins_numbers { " Now " } else { " " };
+            text.0.push((Role::Plain, space.to_owned()));
+        }
         text.0.extend_from_slice(&self.text.0);
         Self { text, ..*self }
     }
@@ -111,6 +120,11 @@ fn as_result(event: &Event, voice: Voice<'_>) -> Remark {
         is_superseded: event.is_superseded_at(step),
         ..Remark::new(RemarkKind::Event(event.step()), event.line, &clause, voice)
     }
+}
+
+/// Returns an event as a result, if the cursor has reached it.
+fn reached_result(event: &Event, voice: Voice<'_>) -> Option<Remark> {
+    (event.step() <= voice.session.step()).then(|| as_result(event, voice))
 }
 
 impl Story {
@@ -159,47 +173,79 @@ impl Story {
             return None;
         }
         // There is none until the run rests.
-        let (situation, lang) = (situation_among(remarks), voice.lang);
-        let main = match result {
-            Some(event) => as_result(event, voice),
-            None => situation?.clone(),
+        let situation = situation_among(remarks);
+        let both = match result {
+            Some(event) => self.event_with_second_result(event, situation, made, cause, voice)?,
+            None => self.situation_with_second_result(situation?, made, voice)?,
         };
-        let second = self.second_outcome.as_ref().map(|event| (event.step(), as_result(event, voice)));
-        let second = second.filter(|(_, remark)| remark.text != main.text);
+        let with_cause = both.joined_after(cause, voice.lang);
+        if with_cause.fits_answer() {
+            return Some(with_cause);
+        }
+        // The move can be left out if it has no fault, because the outcome of a request says what was requested, or if the
+        // results name its nodes. A transient result is kept in any case, because alone it would pass for the present state.
+        let can_omit_cause =
+            !made.has_fault || self.is_result_transient || both.names_nodes_of(cause) == Some(true);
+        (can_omit_cause && both.fits_answer()).then_some(both)
+    }
+
+    /// Returns the sentence of the second outcome, unless it is the same as `main`.
+    fn second_result(&self, main: &Remark, voice: Voice<'_>) -> Option<Remark> {
+        let second = as_result(self.second_outcome.as_ref()?, voice);
+        (second.text != main.text).then_some(second)
+    }
+
+    /// Joins the result `event` with the situation or the second outcome, if one of them adds to it.
+    fn event_with_second_result(
+        &self,
+        event: &Event,
+        situation: Option<&Remark>,
+        made: &Acknowledgement,
+        cause: &Remark,
+        voice: Voice<'_>,
+    ) -> Option<Remark> {
+        let lang = voice.lang;
+        let main = as_result(event, voice);
+        let in_turn = |first: &Remark, next: &Remark| {
+            let text = next.with_prefix(strings::NARRATOR_NEXT, lang).joined_after(first, lang).text;
+            Remark { text, ..main }
+        };
+        if self.is_result_transient {
+            return Some(in_turn(&main, situation?));
+        }
+        let second = self.second_result(&main, voice);
         let is_told = |node| {
             main.names(node)
-                || second.as_ref().is_some_and(|(_, remark)| remark.names(node))
+                || second.as_ref().is_some_and(|it| it.names(node))
                 || (cause.names(node) && !made.has_request && !made.is_burst)
         };
         // The outcome of a request says nothing of a fault beside it, and a fault may reach further than its outcome says.
-        let untold_fault =
-            situation.filter(|it| made.has_fault && self.is_situation_new && !it.nodes().all(is_told));
-        let in_turn = |first: &Remark, next: &Remark| {
-            let text = next.with_prefix(strings::NARRATOR_NEXT, lang).joined_after(first, lang).text;
-            Remark { text, ..main.clone() }
-        };
-        let both = match (main.kind, second, untold_fault) {
-            (RemarkKind::Event(_), ..) if self.is_result_transient => in_turn(&main, situation?),
-            (RemarkKind::Event(_), _, Some(situation)) => main.followed_by(situation, lang),
-            (RemarkKind::Event(step), Some((second_step, second)), _) if step <= second_step => {
-                in_turn(&main, &second)
-            }
-            (RemarkKind::Event(_), Some((_, second)), _) => in_turn(&second, &main),
-            (_, Some((_, second)), _) => main.joined_after(&second, lang),
-            (RemarkKind::Situation, None, _) if made.is_burst && self.has_unanswered_request => {
-                main.with_prefix(strings::NARRATOR_UNANSWERED, lang)
-            }
-            _ => return None,
-        };
-        let with_cause = both.joined_after(cause, lang);
-        if with_cause.columns() <= MAX_ANSWER_COLUMNS {
-            return Some(with_cause);
+        if let Some(situation) = situation
+            && made.has_fault
+            && self.is_situation_new
+            && !situation.nodes().all(is_told)
+        {
+            return Some(main.followed_by(situation, lang));
         }
-        // The outcome of a request says what was requested, so only the faulty nodes must still be named. Nor may a
-        // state that is over pass for the present state.
-        let names_cause =
-            !made.has_fault || self.is_result_transient || both.names_nodes_of(cause) == Some(true);
-        (names_cause && both.columns() <= MAX_ANSWER_COLUMNS).then_some(both)
+        let second = second?;
+        let is_main_first = self.second_outcome.as_ref().is_some_and(|it| event.step() <= it.step());
+        Some(if is_main_first { in_turn(&main, &second) } else { in_turn(&second, &main) })
+    }
+
+    /// Puts the second outcome before a situation that is the result, or else says that a burst's request has no answer.
+    fn situation_with_second_result(
+        &self,
+        situation: &Remark,
+        made: &Acknowledgement,
+        voice: Voice<'_>,
+    ) -> Option<Remark> {
+        if let Some(second) = self.second_result(situation, voice) {
+            Some(situation.joined_after(&second, voice.lang))
+        } else if made.is_burst && self.has_unanswered_request {
+            Some(situation.with_prefix(strings::NARRATOR_UNANSWERED, voice.lang))
+        } else {
+            None
+        }
     }
 
     /// Returns whether the run has come to another situation since its result.
@@ -210,99 +256,15 @@ impl Story {
 
     /// Returns the answer, in which `cause` comes before the result.
     fn answer_after(&self, cause: Option<&Remark>, remarks: &[Remark], voice: Voice<'_>) -> Option<Remark> {
-        let Voice { script, session, lang } = voice;
         let Some(made) = &self.acknowledgement else {
             return remarks.last().filter(|it| it.fits()).or_else(|| remarks.first()).cloned();
         };
-        let introduce = |result: &Remark| {
-            let Some(cause) = cause.filter(|cause| !made.is_linked && !made.is_implied_by(result, cause))
-            else {
-                return result.clone();
-            };
-            let both = result.joined_after(cause, lang);
-            if both.columns() <= MAX_ANSWER_COLUMNS {
-                both
-            } else {
-                result.with_prefix(strings::NARRATOR_AFTER_MOVES, lang)
-            }
-        };
-        let told = |event: &Event| (event.step() <= session.step()).then(|| as_result(event, voice));
-        let result = result_event(&self.events);
-        if self.next_stop(session).is_some() {
-            let early = match result {
-                Some(event) => told(event),
-                None if made.is_outcome || session.step() < self.result.step => None,
-                None => script.situation(session, lang).filter(|it| it.line == self.rest_line),
-            };
-            return early.as_ref().map(introduce).or_else(|| self.brief_move(script, session, lang));
+        let composer = Composer { story: self, made, cause, voice };
+        if self.next_stop(voice.session).is_some() {
+            composer.while_playing()
+        } else {
+            composer.at_rest(remarks)
         }
-        let situation = situation_among(remarks);
-        if self.has_moved_on(remarks, voice) {
-            return situation.map(introduce);
-        }
-        if let Some(event) = result {
-            return told(event).as_ref().map(introduce);
-        }
-        let mut action = made.remark(&made.own, voice);
-        if let Some(cause) = cause.filter(|it| !made.has_reason && action.names_nodes_of(it) == Some(false)) {
-            action.clone_from(cause);
-        }
-        if made.is_switch && !action.fits() {
-            // An opening without conditions gives the variant's idea in fewer words.
-            let openings =
-                script.lines(condition::Role::Opening, session).filter(|it| it.conditions.is_empty());
-            action = voice.first_remark(RemarkKind::Opening, openings).map_or(action, |(opening, _)| opening);
-        }
-        let consequences = self.events.iter().filter(|it| !it.is_routine);
-        let event = consequences.max_by_key(|it| (it.step(), Reverse(it.line))).and_then(told);
-        Some(match (situation, event) {
-            _ if made.is_outcome => action,
-            (Some(situation), _) if self.is_situation_new => {
-                // "n2 is down" already tells the move.
-                let is_implied = match cause {
-                    Some(cause) => made.is_implied_by(situation, cause),
-                    None => {
-                        made.stops_node && !made.has_reason && situation.names_nodes_of(&action) == Some(true)
-                    }
-                };
-                let is_move_unread = self.events.is_empty() && !made.is_linked && !is_implied;
-                situation
-                    .after(&action, lang)
-                    .filter(|_| is_move_unread)
-                    .unwrap_or_else(|| introduce(situation))
-            }
-            (None, Some(event)) => introduce(&event),
-            // An event that is no outcome does not say how things stand.
-            (Some(situation), Some(event)) => {
-                let alone = introduce(&event);
-                let both = alone.followed_by(situation, lang);
-                if cause.is_some() && both.columns() <= MAX_ANSWER_COLUMNS { both } else { alone }
-            }
-            (Some(situation), None) => {
-                // A replay may have changed what the situation does not mention.
-                let old = if made.is_replayed {
-                    situation.clone()
-                } else {
-                    Remark {
-                        kind: RemarkKind::Unchanged,
-                        ..situation.with_prefix(strings::NARRATOR_AS_BEFORE, lang)
-                    }
-                };
-                let both = old.joined_after(&action, lang);
-                // A figure has less room, and there a reason of more than a few words is enough.
-                let has_room = match cause {
-                    Some(_) => both.columns() <= MAX_ANSWER_COLUMNS,
-                    None => both.fits() && (!made.has_reason || is_brief(&made.own)),
-                };
-                match (has_room, made.has_reason) {
-                    (true, true) => Remark { text: both.text, ..action },
-                    (true, false) => both,
-                    (false, true) => action,
-                    (false, false) => introduce(&old),
-                }
-            }
-            (None, None) => remarks.last()?.after(&action, lang).unwrap_or(action),
-        })
     }
 
     /// Returns the sentence of a figure, which has no history and so tells each event. It ends with the [answer](Self::answer).
@@ -314,5 +276,141 @@ impl Story {
             self.bare_answer(&remarks, script, session, lang)
         };
         remark.as_ref().map(Remark::text).unwrap_or_default()
+    }
+}
+
+/// Composes an answer from a move and one result.
+struct Composer<'a> {
+    story: &'a Story,
+    made: &'a Acknowledgement,
+    /// The words about the move that go before the result. A figure has none.
+    cause: Option<&'a Remark>,
+    voice: Voice<'a>,
+}
+
+impl Composer<'_> {
+    /// Returns the answer before the run rests: the result if it is known already, or else the move.
+    fn while_playing(&self) -> Option<Remark> {
+        let Voice { script, session, lang } = self.voice;
+        let result = match result_event(&self.story.events) {
+            Some(event) => reached_result(event, self.voice),
+            None if self.made.is_outcome || session.step() < self.story.result.step => None,
+            None => script.situation(session, lang).filter(|it| it.line == self.story.rest_line),
+        };
+        match result {
+            Some(result) => Some(self.introduce(&result)),
+            None => self.story.brief_move(script, session, lang),
+        }
+    }
+
+    /// Returns the answer once the run rests. The cases are in order of preference.
+    fn at_rest(&self, remarks: &[Remark]) -> Option<Remark> {
+        let situation = situation_among(remarks);
+        if self.story.has_moved_on(remarks, self.voice) {
+            return Some(self.introduce(situation?));
+        }
+        if let Some(event) = result_event(&self.story.events) {
+            return Some(self.introduce(&reached_result(event, self.voice)?));
+        }
+        let action = self.action();
+        if self.made.is_outcome {
+            return Some(action);
+        }
+        Some(match (situation, self.last_consequence()) {
+            (Some(situation), _) if self.story.is_situation_new => self.new_situation(situation, &action),
+            (None, Some(event)) => self.introduce(&event),
+            (Some(situation), Some(event)) => self.event_and_situation(&event, situation),
+            (Some(situation), None) => self.unchanged_situation(situation, action),
+            (None, None) => remarks.last()?.after(&action, self.voice.lang).unwrap_or(action),
+        })
+    }
+
+    /// Puts the cause before a result, unless the result implies it. If both do not fit, a few general words replace the cause.
+    fn introduce(&self, result: &Remark) -> Remark {
+        let Some(cause) = self.cause else { return result.clone() };
+        if self.made.is_linked || self.made.is_implied_by(result, cause) {
+            return result.clone();
+        }
+        let both = result.joined_after(cause, self.voice.lang);
+        if both.fits_answer() {
+            both
+        } else {
+            result.with_prefix(strings::NARRATOR_AFTER_MOVES, self.voice.lang)
+        }
+    }
+
+    /// Returns the sentence about the move itself.
+    fn action(&self) -> Remark {
+        let mut action = self.made.remark(&self.made.own, self.voice);
+        // After a press of *Heal*, for example, only the cause says which nodes are back.
+        if let Some(cause) = self.cause
+            && !self.made.has_reason
+            && action.names_nodes_of(cause) == Some(false)
+        {
+            action.clone_from(cause);
+        }
+        if self.made.is_switch && !action.fits() {
+            // An opening without conditions gives the variant's idea in fewer words.
+            let Voice { script, session, .. } = self.voice;
+            let openings =
+                script.lines(condition::Role::Opening, session).filter(|it| it.conditions.is_empty());
+            if let Some((opening, _)) = self.voice.first_remark(RemarkKind::Opening, openings) {
+                return opening;
+            }
+        }
+        action
+    }
+
+    /// Returns the latest event that the move has caused. Of several at one step, that is the first in the file.
+    fn last_consequence(&self) -> Option<Remark> {
+        let consequences = self.story.events.iter().filter(|it| !it.is_routine);
+        reached_result(consequences.max_by_key(|it| (it.step(), Reverse(it.line)))?, self.voice)
+    }
+
+    /// Tells a situation that the move has brought about. Without events, the run rests before the user can have read the
+    /// `action`, so that comes first.
+    fn new_situation(&self, situation: &Remark, action: &Remark) -> Remark {
+        let made = self.made;
+        // "n2 is down" already tells the move.
+        let is_implied = match self.cause {
+            Some(cause) => made.is_implied_by(situation, cause),
+            None => made.stops_node && !made.has_reason && situation.names_nodes_of(action) == Some(true),
+        };
+        let is_move_unread = self.story.events.is_empty() && !made.is_linked && !is_implied;
+        if is_move_unread && let Some(both) = situation.after(action, self.voice.lang) {
+            return both;
+        }
+        self.introduce(situation)
+    }
+
+    /// Tells an event that is no outcome, and so does not say how things stand. The situation follows if there is room.
+    fn event_and_situation(&self, event: &Remark, situation: &Remark) -> Remark {
+        let alone = self.introduce(event);
+        let both = alone.followed_by(situation, self.voice.lang);
+        if self.cause.is_some() && both.fits_answer() { both } else { alone }
+    }
+
+    /// Tells a move that has had no consequence, and then the situation if there is room.
+    fn unchanged_situation(&self, situation: &Remark, action: Remark) -> Remark {
+        let made = self.made;
+        let lang = self.voice.lang;
+        // "As before" could be untrue after a replay, which may have changed what the situation does not mention.
+        let old = if made.is_replayed {
+            situation.clone()
+        } else {
+            Remark { kind: RemarkKind::Unchanged, ..situation.with_prefix(strings::NARRATOR_AS_BEFORE, lang) }
+        };
+        let both = old.joined_after(&action, lang);
+        // A figure has less room, and there a reason of more than a few words is enough.
+        let has_room = match self.cause {
+            Some(_) => both.fits_answer(),
+            None => both.fits() && (!made.has_reason || is_brief(&made.own)),
+        };
+        match (has_room, made.has_reason) {
+            (true, true) => Remark { text: both.text, ..action },
+            (true, false) => both,
+            (false, true) => action,
+            (false, false) => self.introduce(&old),
+        }
     }
 }
