@@ -84,8 +84,17 @@ pub(crate) fn check_message_field(text: &str, name: &str, messages: Shape) -> Re
     check_among(text, fields_of_bodies(alternatives(messages, name)))
 }
 
-fn check_among(text: &str, mut known: Vec<(&'static str, Shape)>) -> Result<(), NameError> {
+fn check_among(text: &str, known: Vec<(&'static str, Shape)>) -> Result<(), NameError> {
     let (path, test) = text.split_once(' ').unwrap_or((text, ""));
+    let shapes = shapes_at(path, known)?;
+    match test.trim().split_once(' ') {
+        Some((operator, value)) => check_value(path, operator, value.trim(), &shapes),
+        None => Ok(()),
+    }
+}
+
+/// Returns the shapes that a path such as `entries.last.term` can lead to from the `known` fields.
+fn shapes_at(path: &str, mut known: Vec<(&'static str, Shape)>) -> Result<Vec<Shape>, NameError> {
     let mut shapes = Vec::new();
     for key in path.split('.') {
         let is_key = |own: &str| own == key || own.is_empty() || (own == LAST && key.parse::<u64>().is_ok());
@@ -103,8 +112,12 @@ fn check_among(text: &str, mut known: Vec<(&'static str, Shape)>) -> Result<(), 
         }
         known = shapes.iter().copied().flat_map(fields).collect();
     }
-    let Some((operator, value)) = test.trim().split_once(' ') else { return Ok(()) };
-    let (value, is_binding) = (value.trim(), operator == "as");
+    Ok(shapes)
+}
+
+/// Checks that one of the `shapes` at `path` can have `value` or, after the operator `as`, is a node.
+fn check_value(path: &str, operator: &str, value: &str, shapes: &[Shape]) -> Result<(), NameError> {
+    let is_binding = operator == "as";
     let is_number = value.parse::<i128>().is_ok();
     let fits = |shape: &Shape| match *shape {
         Shape::Unknown => true,

@@ -14,9 +14,9 @@ use super::condition::{Line, Role, Trigger};
 use super::control::{CRASH_ID, ISOLATE_ID, initial_controls, reachable_controls};
 use super::forecast::Forecast;
 use super::retarget::retargeted_spec;
-use super::script::Section;
+use super::script::{Section, TrafficSetting};
 use super::start::{open_leniently, set};
-use super::words::Words;
+use super::words::{SettingOption, Words};
 use super::{Challenge, Remark, RemarkKind, Script, Story, body, numbers, random_moves, working_copy};
 use crate::condition::{BODY, Condition, Test};
 use crate::moves::{Actor, Instruction, InstructionKind, Place, Scope, find_button_id};
@@ -111,7 +111,8 @@ struct Visitor<'a> {
 impl<'a> Visitor<'a> {
     /// Creates a user who has met nothing.
     fn new(lab: &'static Lab, script: &'a Script, variant: &str, lang: Lang) -> Result<Self, String> {
-        let (session, log) = (script.open_start(lab, variant, None)?, MoveLog::default());
+        let session = script.open_start(lab, variant, None)?;
+        let log = MoveLog::default();
         let story = Story::new(script, &log, &session, &|_| false);
         Ok(Self {
             script,
@@ -153,7 +154,8 @@ impl<'a> Visitor<'a> {
     }
 
     fn report(&mut self) -> Report {
-        let (mut rested, story) = (self.session.fork(), &self.story);
+        let story = &self.story;
+        let mut rested = self.session.fork();
         play_to(&mut rested, story.last_step());
         let met: Vec<String> = story.met_challenges(u64::MAX).map(str::to_owned).collect();
         let is_met = |id: &str| self.has_met(id) || met.iter().any(|met| met == id);
@@ -161,7 +163,9 @@ impl<'a> Visitor<'a> {
         let answer = story.answer(&remarks, self.script, &rested, self.lang);
         let result = story.bare_answer(&remarks, self.script, &rested, self.lang);
         let is_long = result.as_ref().is_some_and(|it| !it.fits());
-        remarks.extend(story.suggestion(self.script, &rested, &is_met, self.lang).map(|(remark, _)| remark));
+        if let Some((suggestion, _)) = story.suggestion(self.script, &rested, &is_met, self.lang) {
+            remarks.push(suggestion);
+        }
         let made = self.latest.as_ref().map(|(_, kind)| kind);
         let mut unverifiable_numbers = answer
             .as_ref()
@@ -206,13 +210,14 @@ impl<'a> Visitor<'a> {
         };
         if !last.met.contains(&challenge.id) {
             let reason = if self.met.contains(&challenge.id) { "is not needed" } else { "does not meet it" };
-            let said = Vec::from_iter(last.remarks.iter().map(Remark::text)).join(" ");
+            let said = last.remarks.iter().map(Remark::text).collect::<Vec<_>>().join(" ");
             return Err(Problem::failed(format!(
                 "the solution's last move {reason}; the narrator says: {said}"
             )));
         }
         // The move is recorded without having been made.
-        let (mut log, mut copy) = (MoveLog::default(), working_copy(&idle, true));
+        let mut copy = working_copy(&idle, true);
+        let mut log = MoveLog::default();
         log.record(Some(kind), &idle);
         let moves = log.leading_to(&idle);
         let forecast = Forecast::new(&mut copy, &moves, idle.step());
@@ -235,10 +240,13 @@ impl<'a> Visitor<'a> {
             // A value of a slider may not suit the moves before it, which the page then omits.
             match self.follow(&instruction) {
                 Ok(report) => reports.extend(report),
-                Err(_) => _ = self.moves.pop(),
+                Err(_) => {
+                    self.moves.pop();
+                }
             }
             let draw = |purpose| KeyedRandom::new(seed, purpose, 0, index);
-            let (now_us, rest_us) = (self.session.now_us(), self.story.rest.now_us);
+            let now_us = self.session.now_us();
+            let rest_us = self.story.rest.now_us;
             let pause = if rest_us > now_us + 1 && draw("interrupt").below(3) == 0 {
                 InstructionKind::Until(PredicateTemplate::from_time(
                     draw("time").in_range(&(now_us + 1..rest_us)),
@@ -258,7 +266,8 @@ impl<'a> Visitor<'a> {
         if let Some(traffic) = self.script.traffic(&self.session).filter(|traffic| traffic.is_on) {
             self.set(traffic.key, &traffic.other_value).map_err(|kind| kind.message(Lang::En))?;
         }
-        let (from, session) = (self.session.step() as usize, &mut self.session);
+        let session = &mut self.session;
+        let from = session.step() as usize;
         session.play_ahead(session.now_us() + QUIET_US, MAX_QUIET_STEPS);
         Ok(session.run().index().iter().skip(from).any(|it| it.kind == StepKind::Command || it.is_action()))
     }
@@ -290,20 +299,24 @@ impl Actor for Visitor<'_> {
         let moves =
             self.script.plan_press(&self.session, index, self.story.next_stop(&self.session).is_none());
         if moves.is_empty() {
-            let remarks = Vec::from_iter(self.script.refusal(&self.session, index, self.lang));
+            let answer = self.script.refusal(&self.session, index, self.lang);
+            let remarks = answer.iter().cloned().collect();
             let moves = std::mem::take(&mut self.moves).join("; ");
-            self.pending =
-                Some(Report { moves, answer: remarks.first().cloned(), remarks, ..Report::default() });
+            self.pending = Some(Report { moves, answer, remarks, ..Report::default() });
         }
         for planned in moves {
             self.session.go_to(planned.position, u64::MAX);
-            let (before, earlier, latest) = (self.session.fork(), self.pending.take(), self.latest.take());
+            let before = self.session.fork();
+            let earlier = self.pending.take();
+            let latest = self.latest.take();
             self.session.apply_actions(&planned.actions).map_err(LessonErrorKind::Run)?;
             self.record(before, planned.kind(&self.session));
             if !planned.is_chosen {
                 self.latest = latest;
             }
-            if let Some((report, earlier)) = self.pending.as_mut().zip(earlier) {
+            if let Some(report) = &mut self.pending
+                && let Some(earlier) = earlier
+            {
                 // Only the last move of a press comes to rest.
                 let is_past = |it: &Remark| match it.kind {
                     RemarkKind::Event(step) => step <= planned.position.step,
@@ -317,7 +330,8 @@ impl Actor for Visitor<'_> {
     }
 
     fn set(&mut self, key: &'static str, value: &str) -> Result<(), LessonErrorKind> {
-        let (lab, mut spec) = (self.session.lab(), self.session.spec_without_cursor());
+        let lab = self.session.lab();
+        let mut spec = self.session.spec_without_cursor();
         let open = |spec| open_leniently(lab, &spec).map_err(LessonErrorKind::Refused);
         let opened = if key == VARIANT_KEY {
             open(self.script.with_variant(lab, spec, value))?
@@ -344,7 +358,8 @@ impl Actor for Visitor<'_> {
 fn check_one_challenge_per_move(reports: &[Report]) -> Result<(), Problem> {
     for (index, report) in reports.iter().enumerate() {
         let is_new = |id: &&String| reports[..index].iter().all(|earlier| !earlier.met.contains(id));
-        if let [first, second, ..] = Vec::from_iter(report.met.iter().filter(is_new))[..] {
+        let newly_met: Vec<&String> = report.met.iter().filter(is_new).collect();
+        if let [first, second, ..] = newly_met[..] {
             return Err(Problem::failed(format!("“{}” meets both {first} and {second}", report.moves)));
         }
     }
@@ -369,49 +384,77 @@ fn all_lines(script: &Script) -> impl Iterator<Item = &Line> {
 
 /// Returns the mistakes that show without a move, each with its line number.
 pub fn text_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
-    let mut problems = Vec::from_iter(name_problems(lab, script).iter().map(ToString::to_string));
+    let mut problems: Vec<String> = name_problems(lab, script).iter().map(ToString::to_string).collect();
     problems.extend(body_problems(lab, script));
-    if let Some(Words { line, setting: (key, option), .. }) = &script.words {
-        let has_option = |kind| matches!(kind, SettingKind::Choice { options } if options.iter().any(|(id, _)| id == option));
-        if !lab.variants.iter().flat_map(|it| it.settings()).any(|it| it.key == key && has_option(it.kind)) {
-            problems.push(format!("line {line}: there is no setting “{key}” with the option “{option}”"));
-        }
+    if let Some(Words { line, setting: SettingOption { key, option }, .. }) = &script.words
+        && !has_option(lab, key, option)
+    {
+        problems.push(format!("line {line}: there is no setting “{key}” with the option “{option}”"));
     }
     for section in &script.sections {
-        let unknown = section.variants.iter().filter(|id| lab.variant(id).is_none());
-        problems.extend(unknown.map(|id| format!("line {}: there is no variant “{id}”", section.line)));
-        for challenge in &section.challenges {
-            let names_move =
-                |it: &Condition| it.is_expected && matches!(it.test, Test::Made(_) | Test::Changed(_));
-            if !challenge.reach.iter().all(|conditions| conditions.iter().any(names_move)) {
-                problems
-                    .push(format!("line {}: “reach” needs a “made” or “changed” condition", challenge.line));
-            }
-        }
+        problems.extend(section_problems(lab, section));
     }
-    let timers = Vec::from_iter(lab.timers.iter().map(|(name, _)| *name).chain(["any"]));
+    let timers: Vec<&str> = lab.timers.iter().map(|(name, _)| *name).chain(["any"]).collect();
     for line in all_lines(script) {
-        let mut report = |what: &str| problems.push(format!("line {}: {what}", line.number));
-        if let Some(Trigger::Timer(name)) = &line.trigger
-            && !timers.contains(&name.as_str())
-        {
-            report(&unknown_name_message("timer", name, &timers));
-        }
-        if Lang::ALL.iter().any(|&lang| line.text.get(lang).ends_with(['.', ';', '!', '。', '；', '！'])) {
-            report("remove the final punctuation, which the narrator adds");
-        }
-        if let Some(label) = &line.label
-            && (label.en.split(' ').count() > MAX_LABEL_WORDS
-                || label.en.contains('{')
-                || label.zh.contains('{'))
-        {
-            report(&format!("a label has at most {MAX_LABEL_WORDS} words, and no placeholder"));
-        }
-        if line.text.get(Lang::En).starts_with(|ch: char| ch.is_ascii_lowercase()) {
-            report("start the sentence with a capital letter");
+        problems.extend(line_problems(line, &timers));
+    }
+    problems
+}
+
+/// Returns whether one of the lab's variants has a setting with this key and option.
+fn has_option(lab: &Lab, key: &str, option: &str) -> bool {
+    lab.variants.iter().flat_map(|it| it.settings()).any(|setting| match setting.kind {
+        SettingKind::Choice { options } => setting.key == key && options.iter().any(|(id, _)| *id == option),
+        _ => false,
+    })
+}
+
+/// Checks that a section's variants exist, and that each way to meet one of its challenges needs a move.
+fn section_problems(lab: &Lab, section: &Section) -> Vec<String> {
+    let mut problems = Vec::new();
+    for id in section.variants.iter().filter(|id| lab.variant(id).is_none()) {
+        problems.push(format!("line {}: there is no variant “{id}”", section.line));
+    }
+    let names_move = |it: &Condition| it.is_expected && matches!(it.test, Test::Made(_) | Test::Changed(_));
+    for challenge in &section.challenges {
+        if !challenge.reach.iter().all(|conditions| conditions.iter().any(names_move)) {
+            problems.push(format!("line {}: “reach” needs a “made” or “changed” condition", challenge.line));
         }
     }
     problems
+}
+
+/// Checks a line's timer, and the style of its sentence and its label.
+fn line_problems(line: &Line, timers: &[&str]) -> Vec<String> {
+    let mut problems = Vec::new();
+    let mut report = |what: &str| problems.push(format!("line {}: {what}", line.number));
+    if let Some(Trigger::Timer(name)) = &line.trigger
+        && !timers.contains(&name.as_str())
+    {
+        report(&unknown_name_message("timer", name, timers));
+    }
+    if Lang::ALL.iter().any(|&lang| line.text.get(lang).ends_with(['.', ';', '!', '。', '；', '！'])) {
+        report("remove the final punctuation, which the narrator adds");
+    }
+    if let Some(label) = &line.label
+        && (label.en.split(' ').count() > MAX_LABEL_WORDS || label.en.contains('{') || label.zh.contains('{'))
+    {
+        report(&format!("a label has at most {MAX_LABEL_WORDS} words, and no placeholder"));
+    }
+    if line.text.get(Lang::En).starts_with(|ch: char| ch.is_ascii_lowercase()) {
+        report("start the sentence with a capital letter");
+    }
+    problems
+}
+
+/// Returns the first error if every one of the `results` is an error. A name is valid if any variant has it.
+fn error_if_all_fail<E>(results: impl Iterator<Item = Result<(), E>>) -> Option<E> {
+    let mut first = None;
+    for result in results {
+        let Err(error) = result else { return None };
+        first.get_or_insert(error);
+    }
+    first
 }
 
 /// Returns each `body.FIELD` whose field or value no variant to which it applies has, with its line number.
@@ -430,10 +473,9 @@ pub fn body_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
                 .filter_map(|key| key.strip_prefix(BODY)?.split('|').next());
             for text in tests.chain(quoted.map(str::to_owned)) {
                 let own = lab.variants.iter().filter(|variant| section.applies_to(variant.info().id));
-                let errors: Option<Vec<_>> =
-                    own.map(|variant| body::check(&text, line, *variant).err()).collect();
-                let error = errors.into_iter().flatten().next();
-                problems.extend(error.map(|what| format!("line {}: {BODY}{text}: {what}", line.number)));
+                if let Some(what) = error_if_all_fail(own.map(|variant| body::check(&text, line, *variant))) {
+                    problems.push(format!("line {}: {BODY}{text}: {what}", line.number));
+                }
             }
         }
     }
@@ -442,7 +484,7 @@ pub fn body_problems(lab: &'static Lab, script: &Script) -> Vec<String> {
 
 /// Checks a placeholder. A line is never told while one of them has no value.
 fn check_placeholder(key: &str, line: &Line, run: &Session) -> Result<(), LessonErrorKind> {
-    let resolve = |name: &str| line.binds(name).then_some(PLACEHOLDER).or_else(|| name.parse().ok());
+    let resolve = |name: &str| if line.binds(name) { Some(PLACEHOLDER) } else { name.parse().ok() };
     // A second part is a map of the run's summary, unless there is a third, as in `{NODE|is|are}`.
     let count = if key.matches('|').count() == 1 { 2 } else { 1 };
     for name in key.split('|').take(count).filter(|name| !name.starts_with(BODY)) {
@@ -462,8 +504,11 @@ fn check_placeholder(key: &str, line: &Line, run: &Session) -> Result<(), Lesson
 /// Checks a setting of a `start` or a `traffic` line, which a variant that lacks it ignores.
 fn check_setting(key: &str, value: &str, run: &Session) -> Result<(), LessonErrorKind> {
     let setting = run.schema().iter().find(|it| it.key == key).ok_or_else(|| unknown_setting(run, key))?;
-    let invalid = || format!("“{key}” cannot be “{value}”; expected {}", setting.expected(Lang::En));
-    setting.parse(value).map(drop).ok_or_else(|| LessonErrorKind::Refused(invalid()))
+    if setting.parse(value).is_none() {
+        let expected = setting.expected(Lang::En);
+        return Err(LessonErrorKind::Refused(format!("“{key}” cannot be “{value}”; expected {expected}")));
+    }
+    Ok(())
 }
 
 /// Returns the names in starts, triggers, conditions, placeholders and `press` lines that no variant to which they apply has.
@@ -477,57 +522,89 @@ fn name_problems(lab: &'static Lab, script: &Script) -> Vec<LessonError> {
             .chain(enlarged(&start))
             .chain(with_tested_numbers(script, &start))
     });
-    let runs = Vec::from_iter(runs.map(|run| (script.button_ids(&run), run)));
+    let runs: Vec<NamedRun> = runs.map(|run| NamedRun { button_ids: script.button_ids(&run), run }).collect();
     let mut problems = Vec::new();
     for section in &script.sections {
-        let own = runs.iter().filter(|(_, run)| section.applies_to(run.variant().info().id));
-        let mut check = |line, validate: Validator<'_>| {
-            let errors: Option<Vec<_>> = own.clone().map(|(ids, run)| validate(run, ids).err()).collect();
-            problems.extend(errors.into_iter().flatten().next().map(|kind| LessonError::new(line, kind)));
-        };
+        let own = runs.iter().filter(|it| section.applies_to(it.run.variant().info().id));
+        let mut checker = NameChecker { runs: own.collect(), problems: Vec::new() };
+        checker.check_section(section);
+        problems.extend(checker.problems);
+    }
+    problems
+}
+
+/// A run in which a script's names are looked up.
+struct NamedRun {
+    run: Session,
+    button_ids: Vec<String>,
+}
+
+/// Checks the names in one section.
+struct NameChecker<'a> {
+    /// The runs of the variants to which the section applies.
+    runs: Vec<&'a NamedRun>,
+    problems: Vec<LessonError>,
+}
+
+impl NameChecker<'_> {
+    /// Reports a problem at `line` if `validate` fails in every run.
+    fn check(&mut self, line: usize, validate: Validator<'_>) {
+        if let Some(kind) = error_if_all_fail(self.runs.iter().map(|it| validate(&it.run, &it.button_ids))) {
+            self.problems.push(LessonError::new(line, kind));
+        }
+    }
+
+    fn check_section(&mut self, section: &Section) {
         for line in section.all_lines() {
-            for key in line.placeholder_keys() {
-                check(line.number, &|run, _| check_placeholder(key, line, run));
-            }
-            if let Some(trigger) = &line.trigger {
-                check(line.number, &|run, _| trigger.validate(run));
-            }
-            for condition in &line.conditions {
-                check(line.number, &|run, _| condition.validate(run));
-            }
-            // The buttons for a user's program depend on that program.
-            if let Some(id) =
-                line.button.as_ref().filter(|_| own.clone().all(|(_, run)| !run.traits().is_untested))
-            {
-                check(line.number, &|_, ids| find_button_id(id, ids).map(drop));
-            }
+            self.check_line(line);
         }
         for challenge in &section.challenges {
             for condition in challenge.reach.iter().flatten() {
-                check(challenge.line, &|run, _| condition.validate(run));
+                self.check(challenge.line, &|run, _| condition.validate(run));
             }
         }
-        if let Some([key, off, on]) = &section.traffic {
-            check(section.line, &|run, _| check_setting(key, off, run).and(check_setting(key, on, run)));
+        if let Some(TrafficSetting { key, off, on }) = &section.traffic {
+            self.check(section.line, &|run, _| check_setting(key, off, run).and(check_setting(key, on, run)));
         }
         if let Some(start) = &section.start {
             for (key, value) in &start.spec.settings {
-                check(section.line, &|run, _| check_setting(key, value, run));
+                self.check(section.line, &|run, _| check_setting(key, value, run));
             }
             for scheduled in &start.spec.actions {
-                check(section.line, &|run, _| {
+                self.check(section.line, &|run, _| {
                     run.check_action(&scheduled.action).map_err(LessonErrorKind::Name)
                 });
             }
         }
-        for (line, until) in section.controls.iter().filter_map(|it| Some((it.line, it.until.as_ref()?))) {
-            check(line, &|run, _| until.validate(run));
+        for rule in &section.controls {
+            if let Some(until) = &rule.until {
+                self.check(rule.line, &|run, _| until.validate(run));
+            }
         }
-        for until in section.start.iter().flat_map(|start| start.figure_until.iter().chain(&start.until)) {
-            check(until.line, &|run, ids| until.validate(run, ids).map_err(|error| error.kind));
+        if let Some(start) = &section.start {
+            for until in start.figure_until.iter().chain(&start.until) {
+                self.check(until.line, &|run, ids| until.validate(run, ids).map_err(|error| error.kind));
+            }
         }
     }
-    problems
+
+    fn check_line(&mut self, line: &Line) {
+        for key in line.placeholder_keys() {
+            self.check(line.number, &|run, _| check_placeholder(key, line, run));
+        }
+        if let Some(trigger) = &line.trigger {
+            self.check(line.number, &|run, _| trigger.validate(run));
+        }
+        for condition in &line.conditions {
+            self.check(line.number, &|run, _| condition.validate(run));
+        }
+        // The buttons for a user's program depend on that program.
+        if let Some(id) = &line.button
+            && self.runs.iter().all(|it| !it.run.traits().is_untested)
+        {
+            self.check(line.number, &|_, ids| find_button_id(id, ids).map(drop));
+        }
+    }
 }
 
 /// A check of names against a run and the ids of its buttons.
@@ -535,7 +612,10 @@ type Validator<'a> = &'a dyn Fn(&Session, &[String]) -> Result<(), LessonErrorKi
 
 /// Returns the run of a start, and those that differ from it in the traffic or one choice, which may have other controls.
 pub fn start_variations(script: &Script, start: &Session) -> Vec<Session> {
-    let mut changes = Vec::from_iter(script.traffic(start).map(|it| (it.key, it.other_value)));
+    let mut changes = Vec::new();
+    if let Some(traffic) = script.traffic(start) {
+        changes.push((traffic.key, traffic.other_value));
+    }
     for setting in start.schema() {
         if let SettingKind::Choice { options, .. } = setting.kind {
             changes.extend(options.iter().map(|(id, _)| (setting.key, (*id).to_owned())));
@@ -620,7 +700,8 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
         Ok(visitor) => visitor,
         Err(error) => return vec![Problem::invalid(error)],
     };
-    let (session, mut problems) = (&visitor.session, control_problems(script, &visitor.session));
+    let session = &visitor.session;
+    let mut problems = control_problems(script, session);
     match visitor.clone().has_requests() {
         Ok(false) => {}
         Ok(true) => {
@@ -628,22 +709,10 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
         }
         Err(error) => problems.push(Problem::failed(format!("traffic: {error}"))),
     }
-    let controls = random_moves::control_moves(script, session);
-    for press in controls.chunks(1).filter(|it| matches!(it[0].kind, InstructionKind::Press(_))) {
-        let reports = visitor.clone().follow_all(press);
-        let stale = reports.iter().flatten().filter(|it| it.is_unchanged());
-        problems.extend(stale.map(|it| {
-            Problem::failed(format!("“{}” is answered only by the situation before it", it.moves))
-        }));
-        for report in reports.iter().flatten() {
-            problems.extend(report.unverifiable_numbers.iter().map(|number| {
-                Problem::failed(format!(
-                    "the answer to “{}” quotes {number}, which is not drawn",
-                    report.moves
-                ))
-            }));
+    for instruction in random_moves::control_moves(script, session) {
+        if matches!(instruction.kind, InstructionKind::Press(_)) {
+            problems.extend(press_problems(visitor.clone(), instruction));
         }
-        problems.extend(reports.and_then(|reports| check_one_challenge_per_move(&reports)).err());
     }
     let challenges: Vec<&Challenge> = script.challenges(session).collect();
     let count = challenges.len();
@@ -655,24 +724,60 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
     }
     let button_ids = script.button_ids(session);
     for (index, challenge) in challenges.iter().enumerate() {
-        let mut report = |problem: Problem| {
+        for problem in challenge_problems(visitor.clone(), challenge, &challenges[..index], &button_ids) {
             let message = format!("line {}: {}: {}", challenge.line, challenge.id, problem.message);
             problems.push(Problem { message, ..problem });
-        };
-        if challenges[..index].iter().any(|earlier| earlier.id == challenge.id) {
-            report(Problem::failed("an earlier challenge has the same id"));
         }
-        if !challenge.suggestions.iter().any(|line| line.conditions.is_empty()) {
-            report(Problem::failed("there is no “try” without conditions"));
+    }
+    problems
+}
+
+/// Checks that the answer to a press of a button is new and can be verified, and that it meets at most one challenge.
+fn press_problems(mut visitor: Visitor<'_>, press: Instruction) -> Vec<Problem> {
+    let reports = match visitor.follow_all(&[press]) {
+        Ok(reports) => reports,
+        Err(problem) => return vec![problem],
+    };
+    let mut problems = Vec::new();
+    for report in reports.iter().filter(|it| it.is_unchanged()) {
+        problems
+            .push(Problem::failed(format!("“{}” is answered only by the situation before it", report.moves)));
+    }
+    for report in &reports {
+        for number in &report.unverifiable_numbers {
+            let moves = &report.moves;
+            problems.push(Problem::failed(format!(
+                "the answer to “{moves}” quotes {number}, which is not drawn"
+            )));
         }
-        for id in challenge.suggestions.iter().filter_map(|line| line.button.as_deref()) {
-            if let Err(kind) = find_button_id(id, &button_ids) {
-                report(Problem::invalid(kind.message(Lang::En)));
-            }
+    }
+    if let Err(problem) = check_one_challenge_per_move(&reports) {
+        problems.push(problem);
+    }
+    problems
+}
+
+/// Checks a challenge's id against the `earlier` ones, its suggestions, and its solution.
+fn challenge_problems(
+    visitor: Visitor<'_>,
+    challenge: &Challenge,
+    earlier: &[&Challenge],
+    button_ids: &[String],
+) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    if earlier.iter().any(|it| it.id == challenge.id) {
+        problems.push(Problem::failed("an earlier challenge has the same id"));
+    }
+    if !challenge.suggestions.iter().any(|line| line.conditions.is_empty()) {
+        problems.push(Problem::failed("there is no “try” without conditions"));
+    }
+    for id in challenge.suggestions.iter().filter_map(|line| line.button.as_deref()) {
+        if let Err(kind) = find_button_id(id, button_ids) {
+            problems.push(Problem::invalid(kind.message(Lang::En)));
         }
-        if let Err(error) = visitor.clone().solve(challenge) {
-            report(error);
-        }
+    }
+    if let Err(problem) = visitor.solve(challenge) {
+        problems.push(problem);
     }
     problems
 }
@@ -692,7 +797,9 @@ pub fn survey(
     let controls = random_moves::control_moves(script, &start.session);
     let solutions = script.challenges(&start.session).map(|challenge| &challenge.solution[..]);
     for instructions in controls.chunks(1).chain(solutions) {
-        games.extend(start.clone().follow_all(instructions));
+        if let Ok(reports) = start.clone().follow_all(instructions) {
+            games.push(reports);
+        }
     }
     Ok(games)
 }

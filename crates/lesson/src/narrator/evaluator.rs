@@ -38,10 +38,13 @@ impl<'a> Evaluator<'a> {
     ) -> Option<bool> {
         let source = substitute_bindings(template.as_str(), bindings).ok()?;
         let mut parsed = self.parsed.borrow_mut();
-        let index = parsed.iter().position(|(known, _)| *known == source).unwrap_or(parsed.len());
-        if index == parsed.len() {
-            parsed.push((source, template.resolve(bindings).ok()?));
-        }
+        let index = match parsed.iter().position(|(known, _)| *known == source) {
+            Some(index) => index,
+            None => {
+                parsed.push((source, template.resolve(bindings).ok()?));
+                parsed.len() - 1
+            }
+        };
         let (_, predicate) = &parsed[index];
         let value = predicate.holds(self, state, None);
         bind(bindings, predicate, value.flatten());

@@ -92,7 +92,8 @@ fn burst<'a>(moves: &[&'a Move]) -> Vec<&'a Move> {
 impl<'a> Forecast<'a> {
     /// Simulates the effects of the first of `moves` in `session`, and moves its cursor. `present_step` is the user's cursor.
     pub(super) fn new(session: &'a mut Session, moves: &'a [&'a Move], present_step: u64) -> Self {
-        let (mut start, mut end) = (present_step, present_step);
+        let mut start = present_step;
+        let mut end = present_step;
         if let Some(made) = moves.first() {
             let moved_step = session.run().steps_until(made.at_us);
             start = step_before(made, session);
@@ -200,7 +201,9 @@ impl<'a> Forecast<'a> {
     /// Returns the step at which a client answers the user's earlier request, if the move is a repair that it outlasted.
     fn late_reply(&self) -> Option<&Step> {
         let (made, earlier) = self.moves.split_first()?;
-        made.actions().last().filter(|it| is_repair(&it.action))?;
+        if !is_repair(&made.actions().last()?.action) {
+            return None;
+        }
         let is_reply_to = |step: &Step, request: &ScheduledAction| {
             matches!(request.action, Action::Command { node, .. } if node.is_client() && step.node == Some(node))
                 && step.called_us == Some(request.time.at_us)
@@ -215,7 +218,10 @@ impl<'a> Forecast<'a> {
         let is_request =
             |it: &ScheduledAction| matches!(it.action, Action::Command { node, .. } if node.is_client());
         let has_request = burst.iter().flat_map(|made| made.actions()).any(is_request);
-        let Some(first) = burst.first().filter(|_| burst.len() > 1 && has_request) else { return false };
+        if burst.len() < 2 || !has_request {
+            return false;
+        }
+        let first = burst[0];
         let skipped = first.history.len() - first.actions().len();
         let recent = Request::recent(self.session, skipped);
         !recent.is_empty() && !recent.iter().any(Request::is_answered)
@@ -249,7 +255,9 @@ impl<'a> Forecast<'a> {
     /// Tests a challenge's conditions in order, and returns the step from which they all hold. One that names an unbound node
     /// has neither value.
     pub(super) fn test(&self, conditions: &[Condition]) -> Option<u64> {
-        let (session, mut bindings, mut met_step) = (self.session, moved_binding(self.made()), 0);
+        let session = self.session;
+        let mut bindings = moved_binding(self.made());
+        let mut met_step = 0;
         // The predicates on the final state, each with its value.
         let mut finals: Vec<(Predicate, bool)> = Vec::new();
         for Condition { test, is_expected } in conditions {
@@ -258,7 +266,9 @@ impl<'a> Forecast<'a> {
                     let name = |step: &Step| step.body.as_ref().map(Payload::name);
                     let reply =
                         self.reply().filter(|step| outcome.is_none() || name(step) == outcome.as_deref());
-                    met_step = met_step.max(reply.map_or(0, |step| step.number));
+                    if let Some(step) = reply {
+                        met_step = met_step.max(step.number);
+                    }
                     reply.is_some()
                 }
                 Test::After(delay_us) => {
@@ -272,10 +282,11 @@ impl<'a> Forecast<'a> {
                         Test::Now(_) => predicate.holds(session, session.state(), None),
                         _ => {
                             let from_step = if matches!(test, Test::Then(_)) { met_step } else { 0 };
-                            self.first_match(&predicate, from_step).map(|(step, node)| {
+                            let found = self.first_match(&predicate, from_step);
+                            if let Some((step, _)) = found {
                                 met_step = met_step.max(step);
-                                node
-                            })
+                            }
+                            found.map(|(_, node)| node)
                         }
                     };
                     bind(&mut bindings, &predicate, value.flatten());
@@ -302,13 +313,18 @@ impl<'a> Forecast<'a> {
         let mut found: Option<(u64, Option<NodeId>)> = None;
         let mut matcher = PredicateMatcher::new(predicate, session);
         let mut observe = |state: &SimState, step: &Step| {
-            if found.is_none() {
-                let node = matcher.holds(state, Some(step)).filter(|_| step.number >= from_step);
-                found = node.map(|node| (step.number, node));
+            // The matcher caches results by node, so it must see the steps before `from_step` too.
+            if found.is_none()
+                && let Some(node) = matcher.holds(state, Some(step))
+                && step.number >= from_step
+            {
+                found = Some((step.number, node));
             }
         };
         if predicate.tests_only_steps() {
-            self.steps().iter().for_each(|step| observe(session.state(), step));
+            for step in self.steps() {
+                observe(session.state(), step);
+            }
         } else if predicate.summary_keys().next().is_some() {
             self.sample(&mut observe);
         } else {
@@ -320,7 +336,13 @@ impl<'a> Forecast<'a> {
     /// Returns the step from which `is_final` holds until the end of the effects, where it must hold.
     fn step_since(&self, is_final: &dyn Fn(&SimState) -> bool) -> u64 {
         let mut since = is_final(&self.before).then(|| self.start());
-        self.sample(&mut |state, step| since = is_final(state).then_some(since.unwrap_or(step.number)));
+        self.sample(&mut |state, step| {
+            if !is_final(state) {
+                since = None;
+            } else if since.is_none() {
+                since = Some(step.number);
+            }
+        });
         since.unwrap_or_else(|| self.session.step())
     }
 }

@@ -81,7 +81,8 @@ fn describe_timer(action: &str, forecast: &Forecast<'_>, made: &Move, lang: Lang
     };
     let receivers: VecSet<NodeId> =
         step.sent.iter().filter(|it| it.body.name() == message).map(|it| it.to).collect();
-    let to = format_list(&Vec::from_iter(receivers.iter().map(|node| format!("{{{node}}}"))), lang);
+    let names: Vec<String> = receivers.iter().map(|node| format!("{{{node}}}")).collect();
+    let to = format_list(&names, lang);
     Some(fill!(strings::NARRATOR_TIMER_SENDS, lang, action, message, to))
 }
 
@@ -183,7 +184,8 @@ pub(super) fn describe_linked_move(
 /// Returns a clause that says who is back after a repair, or else that the partition has ended.
 pub(super) fn describe_repair(forecast: &Forecast<'_>, made: &Move) -> Option<LocalizedString> {
     let is_up = |id: NodeId| forecast.session().world().node(id).is_some_and(|it| it.status == Status::Up);
-    let (mut nodes, mut has_healed) = (Vec::new(), false);
+    let mut nodes = Vec::new();
+    let mut has_healed = false;
     for scheduled in made.actions().iter().filter(|it| has_effect(&it.action, &forecast.before().world)) {
         match scheduled.action {
             Action::Restart(id) | Action::Resume(id) if is_up(id) => nodes.push(format!("{{{id}}}")),
@@ -232,14 +234,7 @@ pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &Mov
             )
         }
         MoveKind::Actions(actions, Some(Control::HEAL_LABEL)) if actions.len() > 1 => {
-            let has = |is_match: fn(&Action) -> bool| actions.iter().any(|it| is_match(&it.action));
-            let repairs = [
-                (has(|it| !matches!(it, Action::Restore | Action::Release(_))), strings::NARRATOR_HEALED),
-                (has(|it| matches!(it, Action::Release(_))), strings::NARRATOR_RELEASED),
-                (has(|it| *it == Action::Restore), phrases::MOVE_RESTORE),
-            ];
-            let made = repairs.iter().filter(|it| it.0).map(|it| it.1.get(lang).to_owned());
-            fill!(strings::NARRATOR_ACTED, lang, moves = join_moves(&Vec::from_iter(made), lang))
+            describe_heal(actions, lang)
         }
         // A button's label says more than the command that it sends.
         MoveKind::Actions(actions, Some(label))
@@ -271,9 +266,25 @@ pub(super) fn describe_kind(script: &Script, forecast: &Forecast<'_>, kind: &Mov
     }
 }
 
+/// Returns a clause that names the kinds of repair among the actions of *Heal*, rather than each action.
+fn describe_heal(actions: &[ScheduledAction], lang: Lang) -> String {
+    let mut repairs = Vec::new();
+    if actions.iter().any(|it| !matches!(it.action, Action::Restore | Action::Release(_))) {
+        repairs.push(strings::NARRATOR_HEALED.get(lang).to_owned());
+    }
+    if actions.iter().any(|it| matches!(it.action, Action::Release(_))) {
+        repairs.push(strings::NARRATOR_RELEASED.get(lang).to_owned());
+    }
+    if actions.iter().any(|it| it.action == Action::Restore) {
+        repairs.push(phrases::MOVE_RESTORE.get(lang).to_owned());
+    }
+    fill!(strings::NARRATOR_ACTED, lang, moves = join_moves(&repairs, lang))
+}
+
 /// Returns a clause that names all the moves of a burst, if the forecast's move ends one.
 pub(super) fn describe_burst(forecast: &Forecast<'_>) -> Option<LocalizedString> {
-    let (session, burst) = (forecast.session(), forecast.burst());
+    let session = forecast.session();
+    let burst = forecast.burst();
     if burst.len() < 2 {
         return None;
     }
@@ -289,27 +300,21 @@ pub(super) fn describe_burst(forecast: &Forecast<'_>) -> Option<LocalizedString>
         let mut phrases: Vec<String> = Vec::new();
         let mut follows_button = false;
         for group in &groups {
-            let (made, count) = (group[0], group.len());
+            let made = group[0];
+            let count = group.len();
+            // A single fault is named by its effect, as in "crashed n2", even if a button has made it.
             let is_plain_action = count == 1 && matches!(made.actions(), [only] if !is_command(only));
-            let button = made.label().filter(|_| !is_plain_action);
+            let button = if is_plain_action { None } else { made.label() };
             phrases.push(match button {
+                Some(label) if follows_button => describe_presses(label, count, session, lang),
                 Some(label) => {
-                    let label = session.template(label.get(lang), lang);
-                    let presses = match count {
-                        1 => fill!(strings::NARRATOR_BUTTON_ONCE, lang, label),
-                        2 => fill!(strings::NARRATOR_BUTTON_TWICE, lang, label),
-                        _ => fill!(strings::NARRATOR_BUTTON_OFTEN, lang, label, count),
-                    };
-                    if follows_button { presses } else { fill!(strings::NARRATOR_CHOSE, lang, presses) }
+                    fill!(
+                        strings::NARRATOR_CHOSE,
+                        lang,
+                        presses = describe_presses(label, count, session, lang)
+                    )
                 }
-                None if count > 1 => fill!(strings::NARRATOR_MADE_REQUESTS, lang, count),
-                None if has_command(made.actions()) => strings::NARRATOR_MADE_REQUEST.get(lang).to_owned(),
-                None => {
-                    let before = session.run().state_after(step_before(made, session));
-                    let describe =
-                        |it: &ScheduledAction| session.describe_move_in(&before.world, &it.action, lang);
-                    format_list(&made.actions().iter().map(describe).collect::<Vec<_>>(), lang)
-                }
+                None => describe_without_button(made, count, session, lang),
             });
             follows_button = button.is_some();
         }
@@ -317,10 +322,35 @@ pub(super) fn describe_burst(forecast: &Forecast<'_>) -> Option<LocalizedString>
     }))
 }
 
+/// Returns a phrase that names a button and says how often it was pressed.
+fn describe_presses(label: LocalizedText, count: usize, session: &Session, lang: Lang) -> String {
+    let label = session.template(label.get(lang), lang);
+    match count {
+        1 => fill!(strings::NARRATOR_BUTTON_ONCE, lang, label),
+        2 => fill!(strings::NARRATOR_BUTTON_TWICE, lang, label),
+        _ => fill!(strings::NARRATOR_BUTTON_OFTEN, lang, label, count),
+    }
+}
+
+/// Returns a phrase for a move of a burst that is made `count` times in a row. Only requests are repeated.
+fn describe_without_button(made: &Move, count: usize, session: &Session, lang: Lang) -> String {
+    if count > 1 {
+        return fill!(strings::NARRATOR_MADE_REQUESTS, lang, count);
+    }
+    if has_command(made.actions()) {
+        return strings::NARRATOR_MADE_REQUEST.get(lang).to_owned();
+    }
+    let before = session.run().state_after(step_before(made, session));
+    let phrases: Vec<String> =
+        made.actions().iter().map(|it| session.describe_move_in(&before.world, &it.action, lang)).collect();
+    format_list(&phrases, lang)
+}
+
 fn list_actions(forecast: &Forecast<'_>, actions: &[ScheduledAction], lang: Lang) -> String {
-    let (session, world) = (forecast.session(), &forecast.before().world);
-    let describe = |it: &ScheduledAction| session.describe_move_in(world, &it.action, lang);
-    join_moves(&Vec::from_iter(actions.iter().map(describe)), lang)
+    let world = &forecast.before().world;
+    let phrases: Vec<String> =
+        actions.iter().map(|it| forecast.session().describe_move_in(world, &it.action, lang)).collect();
+    join_moves(&phrases, lang)
 }
 
 fn describe_change(key: &str, session: &Session, lang: Lang) -> String {
@@ -359,7 +389,8 @@ pub(super) fn describe_value(setting: &Setting, value: SettingValue, lang: Lang)
         (SettingValue::Number(ppm), _, Unit::Ppm) => format_percent(u32::try_from(ppm).ok()?),
         (SettingValue::Number(number), _, Unit::Count) => format_thousands(number),
         (SettingValue::Choice(index, _), SettingKind::Choice { options }, _) => {
-            format!("“{}”", options.get(index)?.1.get(lang))
+            let (_, label) = options.get(index)?;
+            format!("“{}”", label.get(lang))
         }
         _ => return None,
     })
@@ -407,8 +438,9 @@ pub(super) fn describe_changed_rules(session: &Session, lang: Lang) -> Option<St
 
 /// Returns a clause about a run of which the script has nothing to say.
 pub(super) fn describe_rest(session: &Session, lang: Lang) -> &'static str {
-    if session.world().is_quiescent() { strings::NARRATOR_QUIET } else { strings::NARRATOR_CARRIES_ON }
-        .get(lang)
+    let text =
+        if session.world().is_quiescent() { strings::NARRATOR_QUIET } else { strings::NARRATOR_CARRIES_ON };
+    text.get(lang)
 }
 
 /// Returns a clause that names a violated invariant.

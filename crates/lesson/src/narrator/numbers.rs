@@ -25,39 +25,66 @@ pub(super) fn unverifiable(
     lang: Lang,
 ) -> Vec<String> {
     let plain = answer.text.0.iter().filter(|(role, _)| *role == Role::Plain);
-    let mut quoted = Vec::from_iter(plain.flat_map(|(_, text)| numbers(text)));
-    quoted.retain(|(number, has_unit)| *has_unit || !matches!(number.parse::<u8>(), Ok(0..=MAX_COUNTED)));
+    let mut quoted: Vec<Number> = plain.flat_map(|(_, text)| numbers(text)).collect();
+    quoted.retain(|number| !number.is_small_count());
     if quoted.is_empty() {
         return Vec::new();
     }
-    let ((width, height), now_us) = (PHONE_SIZE, session.now_us());
-    let scene =
-        diagram::render(session, &RenderOptions { width, height, lang, now_us, ..RenderOptions::default() });
-    let mut shown = Vec::from_iter(scene.marks().filter_map(|mark| match &mark.shape {
-        Shape::Text(text) => Some(text.content.to_string()),
-        _ => None,
-    }));
-    shown.extend(
-        remarks.iter().filter(|it| it.kind == RemarkKind::Move && it.line.is_none()).map(Remark::text),
-    );
+    let shown = numbers(&shown_texts(remarks, made, session, lang).join(" "));
+    quoted.retain(|number| shown.iter().all(|it| it.digits != number.digits));
+    quoted.into_iter().map(|it| it.digits).collect()
+}
+
+/// Returns the texts in which a reader can find a number: those of a phone's picture, of the move and of the controls.
+fn shown_texts(remarks: &[Remark], made: Option<&MoveKind>, session: &Session, lang: Lang) -> Vec<String> {
+    let (width, height) = PHONE_SIZE;
+    let options = RenderOptions { width, height, lang, now_us: session.now_us(), ..RenderOptions::default() };
+    let scene = diagram::render(session, &options);
+    let mut shown = Vec::new();
+    for mark in scene.marks() {
+        if let Shape::Text(text) = &mark.shape {
+            shown.push(text.content.to_string());
+        }
+    }
+    let general_moves = remarks.iter().filter(|it| it.kind == RemarkKind::Move && it.line.is_none());
+    shown.extend(general_moves.map(Remark::text));
     if let Some(MoveKind::Actions(actions, _)) = made {
         shown.extend(actions.iter().map(|it| session.describe_move_in(session.world(), &it.action, lang)));
     }
     for setting in session.schema() {
         let is_changed = matches!(made, Some(MoveKind::Change(key, _)) if *key == setting.key);
-        if is_changed || quoted_setting::has_control(setting.key, session) {
-            shown.extend(
-                session.settings().get(setting.key).and_then(|it| general::describe_value(setting, it, lang)),
-            );
+        if (is_changed || quoted_setting::has_control(setting.key, session))
+            && let Some(value) = session.settings().get(setting.key)
+            && let Some(text) = general::describe_value(setting, value, lang)
+        {
+            shown.push(text);
         }
     }
-    let shown = numbers(&shown.join(" "));
-    quoted.into_iter().map(|it| it.0).filter(|number| shown.iter().all(|it| it.0 != *number)).collect()
+    shown
 }
 
-/// Returns each number without its thousands separators, and whether a sentence has joined a unit to it.
-fn numbers(text: &str) -> Vec<(String, bool)> {
-    let parts = text.split_inclusive(|ch: char| !ch.is_ascii_digit() && ch != '.' && ch != ',');
-    let number = |part: &str| part.trim_matches(|ch: char| !ch.is_ascii_digit()).replace(',', "");
-    parts.map(|part| (number(part), part.ends_with(['\u{a0}', '%']))).filter(|it| !it.0.is_empty()).collect()
+/// A number in a text.
+struct Number {
+    /// The number without its thousands separators.
+    digits: String,
+    /// Whether a sentence has joined a unit to it.
+    has_unit: bool,
+}
+
+impl Number {
+    /// Returns whether a reader can check it by counting things in the picture.
+    fn is_small_count(&self) -> bool {
+        !self.has_unit && matches!(self.digits.parse::<u8>(), Ok(0..=MAX_COUNTED))
+    }
+}
+
+fn numbers(text: &str) -> Vec<Number> {
+    let mut numbers = Vec::new();
+    for part in text.split_inclusive(|ch: char| !ch.is_ascii_digit() && ch != '.' && ch != ',') {
+        let digits = part.trim_matches(|ch: char| !ch.is_ascii_digit()).replace(',', "");
+        if !digits.is_empty() {
+            numbers.push(Number { digits, has_unit: part.ends_with(['\u{a0}', '%']) });
+        }
+    }
+    numbers
 }

@@ -70,14 +70,17 @@ impl Script {
 
     /// Returns the switch that a press of the lab's button at `index` must first turn on, if any.
     pub fn missing_traffic(&self, session: &Session, index: usize) -> Option<Traffic> {
-        self.button_rule(session, index).filter(|rule| rule.needs_traffic)?;
+        if !self.button_rule(session, index)?.needs_traffic {
+            return None;
+        }
         self.traffic(session).filter(|it| !it.is_on && self.press_position(session, index).is_some())
     }
 
     /// Returns the one move of a press of the lab's button at `index`, without any request, or `None` if it is refused.
     pub fn plain_press(&self, session: &Session, index: usize) -> Option<PlannedMove> {
-        let (position, mut ready) = (self.press_position(session, index)?, session.fork());
+        let position = self.press_position(session, index)?;
         let label = lab_controls(session, session.world()).get(index).map(|it| it.label);
+        let mut ready = session.fork();
         ready.go_to(position, u64::MAX);
         Some(PlannedMove {
             position,
@@ -100,7 +103,7 @@ impl Script {
                 let label = |lang| button(session.world()).map_or("", |it| it.label.get(lang)).to_owned();
                 plan(self, session, &button, &LocalizedString::from_fn(&label), rule)
             }
-            _ => Vec::from_iter(plain),
+            _ => plain.into_iter().collect(),
         }
     }
 }
@@ -127,11 +130,13 @@ pub(crate) fn plan(
         _ = planner.make_requests(&rule.after);
         Some(planner.moves)
     };
-    // A request may already be under way. Another fault may keep the moment from coming at all.
     let until = rule.until.as_ref().and_then(|until| until.resolve(&[]).ok());
-    let until = until.as_ref();
-    let unaided = waits.then(|| attempt(&[], until)).flatten();
-    unaided.or_else(|| attempt(&rule.before, until)).or_else(|| attempt(&[], None)).unwrap_or_default()
+    // A request may already be under way, so that the moment comes without another.
+    if waits && let Some(moves) = attempt(&[], until.as_ref()) {
+        return moves;
+    }
+    // Another fault may keep the moment from coming at all. The button then acts as soon as it can.
+    attempt(&rule.before, until.as_ref()).or_else(|| attempt(&[], None)).unwrap_or_default()
 }
 
 /// Returns the moves of an author's own button, or why one of its instructions cannot be followed.
@@ -143,7 +148,9 @@ pub(crate) fn plan_sequence(
     let mut planner =
         Planner { script, session: session.fork(), button: LocalizedString::default(), moves: Vec::new() };
     let mut bindings = Vec::new();
-    instructions.iter().try_for_each(|it| it.execute(&mut planner, &mut bindings))?;
+    for instruction in instructions {
+        instruction.execute(&mut planner, &mut bindings)?;
+    }
     Ok(planner.moves.into_iter().map(|planned| PlannedMove { is_chosen: true, ..planned }).collect())
 }
 
@@ -160,7 +167,8 @@ impl Planner<'_> {
     /// Follows a control's `before` or `after` lines. Unless they say when, each move waits until the one before it has been
     /// told. Returns `None` if one is impossible.
     fn make_requests(&mut self, requests: &[Instruction]) -> Option<()> {
-        let (mut bindings, mut has_waited) = (Vec::new(), false);
+        let mut bindings = Vec::new();
+        let mut has_waited = false;
         for request in requests {
             if matches!(request.kind, InstructionKind::Do(_) | InstructionKind::Press(_)) && !has_waited {
                 self.rest();
@@ -202,7 +210,8 @@ impl Actor for Planner<'_> {
     }
 
     fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
-        let (position, kind) = (self.session.cursor_position(), ControlKind::Button(actions.to_vec()));
+        let position = self.session.cursor_position();
+        let kind = ControlKind::Button(actions.to_vec());
         let controls = lab_controls(&self.session, self.session.world());
         let label = controls.iter().find(|it| it.kind == kind).map(|it| it.label);
         self.session.apply_actions(actions).map_err(LessonErrorKind::Run)?;
@@ -223,7 +232,8 @@ impl Actor for Planner<'_> {
         if predicate.time_us().is_some() {
             return self.session.play_until(predicate);
         }
-        let (mut matcher, mut found) = (PredicateMatcher::new(predicate, &self.session), None);
+        let mut matcher = PredicateMatcher::new(predicate, &self.session);
+        let mut found = None;
         let position = buttons::first_position(&self.session, &mut |state, step| {
             found = matcher.holds(state, step);
             found.is_some()

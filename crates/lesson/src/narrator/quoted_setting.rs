@@ -7,10 +7,11 @@ use faultscope_lab::schema::SettingKind;
 /// The placeholder contains the text, so that clauses with different values differ.
 pub(super) fn mark(key: &str, text: &str, session: &Session) -> Option<String> {
     let key = key.strip_prefix("setting.")?;
-    session.schema().iter().find(|it| {
-        it.key == key && matches!(it.kind, SettingKind::Number { .. } | SettingKind::Range { .. })
-    })?;
-    (!has_control(key, session)).then(|| format!("{{setting.{key}={text}}}"))
+    let is_numeric = session
+        .schema()
+        .iter()
+        .any(|it| it.key == key && matches!(it.kind, SettingKind::Number { .. } | SettingKind::Range { .. }));
+    (is_numeric && !has_control(key, session)).then(|| format!("{{setting.{key}={text}}}"))
 }
 
 /// Returns the setting's key and the text, given the key of a placeholder from [`mark`].

@@ -37,21 +37,17 @@ pub(super) fn control_moves(script: &Script, session: &Session) -> Vec<Instructi
     session.variant().controls(session.world(), session.settings()).into_iter().flat_map(uses).collect()
 }
 
-/// Returns the first entries of each node's menu: a crash, a freeze, an isolation and a timeout, or else their repair.
+/// Returns the first entries of each running node's menu: a crash, a freeze, an isolation and its next timeout.
 fn node_moves(session: &Session) -> Vec<Action> {
-    let world = session.world();
-    let moves = world.nodes().flat_map(|node| {
+    let mut moves = Vec::new();
+    for node in session.world().nodes().filter(|node| node.status == Status::Up) {
         let isolate = Action::Partition { from: vec![node.id], to: Vec::new(), one_way: false };
-        let timers = node.timers().zip(0..).min_by_key(|(timer, _)| timer.fires_us);
-        let fire = timers.map(|(_, index)| Action::Fire { node: node.id, index });
-        match node.status {
-            Status::Up => {
-                [Action::crash(node.id), Action::Pause(node.id), isolate].into_iter().chain(fire).collect()
-            }
-            Status::Paused | Status::Down | Status::Absent => Vec::new(),
+        moves.extend([Action::crash(node.id), Action::Pause(node.id), isolate]);
+        if let Some((_, index)) = node.timers().zip(0..).min_by_key(|(timer, _)| timer.fires_us) {
+            moves.push(Action::Fire { node: node.id, index });
         }
-    });
-    moves.collect()
+    }
+    moves
 }
 
 /// Returns the faults under *More* in each node's menu.
@@ -73,6 +69,7 @@ fn rare_faults(session: &Session) -> Vec<Action> {
         .collect()
 }
 
+/// Returns the faults of each message in flight. A drop is listed twice, so that it is twice as likely.
 fn message_moves(session: &Session) -> Vec<Action> {
     let moving = session.world().messages_in_flight().filter(|message| !message.held);
     let ids = moving.map(faultscope_sim::InFlightMessage::message_id);
@@ -92,6 +89,7 @@ pub(super) fn draw(script: &Script, session: &Session, seed: u64, index: u64) ->
     let acts = |actions: Vec<Action>| -> Vec<Instruction> {
         actions.iter().filter(|action| has_effect(action, session.world())).map(Instruction::act).collect()
     };
+    // Each kind of move, with its weight.
     let kinds = [
         (4, control_moves(script, session)),
         (3, acts(node_moves(session))),

@@ -38,13 +38,23 @@ pub(super) struct Section {
     pub(super) line: usize,
     /// The variants to which it applies, or else those to which it does not.
     pub(super) variants: Vec<String>,
+    /// Whether it applies to all but those.
     is_exclusive: bool,
     pub(super) start: Option<Start>,
-    /// The key of the setting for background traffic, its value without any, and its value with some.
-    pub(super) traffic: Option<[String; 3]>,
+    pub(super) traffic: Option<TrafficSetting>,
     pub(super) controls: Vec<ControlRule>,
     pub(super) lines: Vec<Line>,
     pub(super) challenges: Vec<Challenge>,
+}
+
+/// The setting that switches background traffic on and off.
+#[derive(Clone, Debug)]
+pub(super) struct TrafficSetting {
+    pub(super) key: String,
+    /// Its value without any traffic.
+    pub(super) off: String,
+    /// Its value with some.
+    pub(super) on: String,
 }
 
 /// The run in which *Play* starts.
@@ -83,7 +93,10 @@ impl Script {
         if text.len() > MAX_LESSON_BYTES {
             return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
         }
-        let (mut lab, mut nouns, mut words, mut sections) = (None, Vec::new(), None, Vec::new());
+        let mut lab = None;
+        let mut nouns = Vec::new();
+        let mut words = None;
+        let mut sections = Vec::new();
         for entry in &parse_entries(text)? {
             let mut section = Section { line: entry.line, is_exclusive: true, ..Section::default() };
             match entry.keyword {
@@ -182,17 +195,20 @@ impl Section {
     }
 
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
-        let ids = block.rest.strip_prefix("not ").unwrap_or(block.rest);
+        let excluded = block.rest.strip_prefix("not ");
+        let ids = excluded.unwrap_or(block.rest);
         if ids.is_empty() {
             return Err(block.error(LessonErrorKind::Syntax("variants [not] ID…")));
         }
         let mut section = Self {
             line: block.line,
             variants: ids.split_whitespace().map(str::to_owned).collect(),
-            is_exclusive: ids.len() < block.rest.len(),
+            is_exclusive: excluded.is_some(),
             ..Self::default()
         };
-        block.children.iter().try_for_each(|entry| section.add(entry))?;
+        for entry in &block.children {
+            section.add(entry)?;
+        }
         Ok(section)
     }
 
@@ -223,13 +239,7 @@ impl Section {
         ];
         match entry.keyword {
             "start" => set_once(&mut self.start, Start::parse(entry)?, entry)?,
-            "traffic" => {
-                const SYNTAX: &str = "traffic KEY OFF ON";
-                let words =
-                    Vec::from_iter(entry.expect_argument(SYNTAX)?.split_whitespace().map(str::to_owned));
-                let words = words.try_into().map_err(|_| entry.error(LessonErrorKind::Syntax(SYNTAX)))?;
-                set_once(&mut self.traffic, words, entry)?;
-            }
+            "traffic" => set_once(&mut self.traffic, TrafficSetting::parse(entry)?, entry)?,
             "control" => self.controls.push(ControlRule::parse(entry)?),
             "opening" => self.lines.push(Line::parse(entry, Role::Opening)?),
             "hint" => self.lines.push(Line::parse(entry, Role::Hint)?),
@@ -246,11 +256,23 @@ impl Section {
     }
 }
 
+impl TrafficSetting {
+    fn parse(entry: &Entry<'_>) -> Result<Self, LessonError> {
+        const SYNTAX: &str = "traffic KEY OFF ON";
+        let arguments: Vec<&str> = entry.expect_argument(SYNTAX)?.split_whitespace().collect();
+        let [key, off, on] = arguments[..] else {
+            return Err(entry.error(LessonErrorKind::Syntax(SYNTAX)));
+        };
+        Ok(Self { key: key.to_owned(), off: off.to_owned(), on: on.to_owned() })
+    }
+}
+
 impl Start {
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
         let spec = format!("lab:variant;r1;{}", block.rest).parse();
         let spec = spec.map_err(|error| block.error(LessonErrorKind::Run(OpenError::Syntax(error))))?;
-        let (mut until, mut figure_until) = (None, None);
+        let mut until = None;
+        let mut figure_until = None;
         for entry in &block.children {
             if entry.keyword != "until" {
                 return Err(entry.unknown_keyword(&["until"]));
@@ -266,7 +288,9 @@ impl Start {
 
 impl Line {
     fn parse(block: &Entry<'_>, role: Role) -> Result<Self, LessonError> {
-        let (mut translations, mut button, mut is_outcome) = (Translations::default(), None, false);
+        let mut translations = Translations::default();
+        let mut button = None;
+        let mut is_outcome = false;
         let mut label = None;
         let mut is_transient = false;
         let has_button = matches!(role, Role::Suggestion | Role::Refusal);
@@ -324,7 +348,8 @@ fn accept_shared_sentence(say: &Entry<'_>, translations: &mut Translations) -> R
     static IDS: LazyLock<Vec<&str>> =
         LazyLock::new(|| SOURCE.lines().filter_map(|line| line.strip_prefix("sentence ")).collect());
 
-    let (id, sentences) = (say.expect_argument("say ID")?, parse_entries(SOURCE)?);
+    let id = say.expect_argument("say ID")?;
+    let sentences = parse_entries(SOURCE)?;
     let Some(sentence) = sentences.iter().find(|it| it.rest == id) else {
         return Err(say.error(LessonErrorKind::UnknownKeyword(faultscope_lab::i18n::excerpt(id), &IDS)));
     };
@@ -344,19 +369,22 @@ impl Challenge {
     }
 
     fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
-        let id = match Vec::from_iter(block.rest.split_whitespace())[..] {
-            [id] => id.to_owned(),
-            _ => return Err(block.error(LessonErrorKind::Syntax("challenge ID"))),
+        let arguments: Vec<&str> = block.rest.split_whitespace().collect();
+        let [id] = arguments[..] else {
+            return Err(block.error(LessonErrorKind::Syntax("challenge ID")));
         };
-        let (mut translations, mut reach, mut scope) =
-            (Translations::default(), Vec::new(), Scope::default());
-        let (mut suggestions, mut solution) = (Vec::new(), Vec::new());
+        let mut translations = Translations::default();
+        let mut reach = Vec::new();
+        let mut suggestions = Vec::new();
+        let mut solution = Vec::new();
+        let mut scope = Scope::default();
         for entry in &block.children {
             match entry.keyword {
                 _ if translations.accept(entry)? => {}
                 "reach" => {
                     entry.expect_argument("reach CONDITIONS")?;
-                    reach.push(parse_conditions(entry, None)?.1);
+                    let (_, conditions) = parse_conditions(entry, None)?;
+                    reach.push(conditions);
                 }
                 "try" => suggestions.push(Line::parse(entry, Role::Suggestion)?),
                 "solve" => {
@@ -371,7 +399,15 @@ impl Challenge {
             return Err(block.error(LessonErrorKind::Missing(keyword)));
         }
         let title = translations.finish(block)?;
-        Ok(Self { id, title, alternative_title: None, line: block.line, reach, suggestions, solution })
+        Ok(Self {
+            id: id.to_owned(),
+            title,
+            alternative_title: None,
+            line: block.line,
+            reach,
+            suggestions,
+            solution,
+        })
     }
 }
 

@@ -8,7 +8,7 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
 use faultscope_sim::RunSpec;
 
-use super::script::{Script, Start};
+use super::script::{Script, Start, TrafficSetting};
 
 /// The switch for the requests and events that a lab generates by itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,14 +47,11 @@ impl Script {
     pub(crate) fn figure_spec(&self, variant: &str, ids: &[&str]) -> Option<RunSpec> {
         let mut spec = self.start_spec(variant)?;
         let rules = self.sections_for(variant).flat_map(|section| &section.controls);
-        if rules
-            .filter(|rule| rule.needs_traffic)
-            .flat_map(|rule| &rule.ids)
-            .any(|id| ids.contains(&id.as_str()))
-            && let Some([key, _, on]) =
-                self.sections_for(variant).find_map(|section| section.traffic.as_ref())
+        let mut ids_with_traffic = rules.filter(|rule| rule.needs_traffic).flat_map(|rule| &rule.ids);
+        if ids_with_traffic.any(|id| ids.contains(&id.as_str()))
+            && let Some(traffic) = self.sections_for(variant).find_map(|section| section.traffic.as_ref())
         {
-            set(&mut spec, key, Some(on.clone()));
+            set(&mut spec, &traffic.key, Some(traffic.on.clone()));
         }
         Some(spec)
     }
@@ -64,7 +61,10 @@ impl Script {
         let start = self.start(session.variant().info().id).map_or(&[][..], |start| &start.spec.settings);
         let traffic_key = self.traffic(session).map(|it| it.key);
         let changed = session.spec_without_cursor().settings;
-        changed.iter().any(|setting| !start.contains(setting) && traffic_key != Some(setting.0.as_str()))
+        changed
+            .iter()
+            .filter(|setting| !start.contains(setting))
+            .any(|(key, _)| traffic_key != Some(key.as_str()))
     }
 
     /// Returns the number of the run's first actions that belong to its variant's start.
@@ -86,12 +86,12 @@ impl Script {
     ) -> Result<Session, String> {
         let mut spec = self.start_spec(variant).ok_or("there is no “start”")?;
         if let Some(previous) = previous {
-            spec.names = previous.spec_without_cursor().names;
-            let is_code = |key: &str| matches!(previous.settings().get(key), Some(SettingValue::Code(_)));
-            for (key, code) in
-                previous.spec_without_cursor().settings.into_iter().filter(|(key, _)| is_code(key))
-            {
-                set(&mut spec, &key, Some(code));
+            let RunSpec { names, settings, .. } = previous.spec_without_cursor();
+            spec.names = names;
+            for (key, value) in settings {
+                if matches!(previous.settings().get(&key), Some(SettingValue::Code(_))) {
+                    set(&mut spec, &key, Some(value));
+                }
             }
         }
         let mut session = open_leniently(lab, &spec)?;
@@ -106,11 +106,13 @@ impl Script {
     pub fn warm_up(&self, session: &mut Session) -> Result<(), String> {
         session.seek_step(session.boot_steps());
         let until = self.start(session.variant().info().id).and_then(|start| start.until.as_ref());
-        let result = until.map_or(Ok(()), |until| until.execute(session, &mut Vec::new()));
-        result.map_err(|error| {
+        if let Some(until) = until
+            && let Err(error) = until.execute(session, &mut Vec::new())
+        {
             session.seek_step(session.boot_steps());
-            error.to_string()
-        })
+            return Err(error.to_string());
+        }
+        Ok(())
     }
 
     /// Returns `spec` with another variant. Whatever it still has of its own variant's start becomes that of the other's.
@@ -137,10 +139,11 @@ impl Script {
     pub fn traffic(&self, session: &Session) -> Option<Traffic> {
         let sections = self.sections_for(session.variant().info().id);
         let mut switches = sections.filter_map(|section| section.traffic.as_ref());
-        switches.find_map(|[key, off, on]| {
+        switches.find_map(|TrafficSetting { key, off, on }| {
             let key = session.schema().iter().find(|setting| setting.key == key)?.key;
             let is_on = session.settings().get(key)?.to_string() != *off;
-            Some(Traffic { key, is_on, other_value: if is_on { off } else { on }.clone() })
+            let other_value = if is_on { off } else { on };
+            Some(Traffic { key, is_on, other_value: other_value.clone() })
         })
     }
 }
@@ -152,7 +155,9 @@ fn get<'a>(spec: &'a RunSpec, key: &str) -> Option<&'a str> {
 /// Replaces or removes a setting.
 pub(super) fn set(spec: &mut RunSpec, key: &str, value: Option<String>) {
     spec.settings.retain(|(other, _)| other != key);
-    spec.settings.extend(value.map(|value| (key.to_owned(), value)));
+    if let Some(value) = value {
+        spec.settings.push((key.to_owned(), value));
+    }
 }
 
 /// Opens a run without the settings and actions that do not apply to its variant, as the page does.

@@ -41,7 +41,7 @@ fn last_report(script: &str, variant: &str, moves: &str) -> Report {
 }
 
 fn said(script: &str, variant: &str, moves: &str) -> String {
-    Vec::from_iter(last_report(script, variant, moves).remarks.iter().map(Remark::text)).join(" ")
+    last_report(script, variant, moves).remarks.iter().map(Remark::text).collect::<Vec<_>>().join(" ")
 }
 
 /// Returns the events that these lines tell when the game starts again, after a move that changes nothing.
@@ -136,7 +136,7 @@ fn situation_can_name_the_node_with_a_rare_fault() {
 fn event_is_superseded_by_a_later_note_of_its_node() {
     let script = "lab ball\nstart s1;players=3\nevent note caught and body.number = 4\n  en: Again\nevent note caught\n  en: First\n";
     let remarks = last_report(script, "again", "do resume.n1").remarks;
-    assert_eq!(Vec::from_iter(remarks.iter().map(|it| it.is_superseded)), [false, true, false]);
+    assert_eq!(remarks.iter().map(|it| it.is_superseded).collect::<Vec<_>>(), [false, true, false]);
 }
 
 #[test]

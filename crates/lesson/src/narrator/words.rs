@@ -12,22 +12,36 @@ use crate::{LessonError, LessonErrorKind};
 pub(super) struct Words {
     /// The one-based line number in the file.
     pub(super) line: usize,
-    /// The key of the setting, and the option for which the alternatives apply.
-    pub(super) setting: (String, String),
+    /// The option for which the alternatives apply.
+    pub(super) setting: SettingOption,
     /// Each placeholder, which otherwise stands for itself, and its alternative.
     alternatives: Vec<(String, String)>,
+}
+
+/// One option of a setting, such as `look=services`.
+#[derive(Clone, Debug)]
+pub(super) struct SettingOption {
+    pub(super) key: String,
+    pub(super) option: String,
+}
+
+impl SettingOption {
+    fn is_chosen(&self, session: &Session) -> bool {
+        session.settings().get(&self.key).is_some_and(|value| value.to_string() == self.option)
+    }
 }
 
 /// The template that a line has instead of its own while a setting has a certain option.
 #[derive(Clone, Debug)]
 pub(super) struct Alternative {
-    setting: (String, String),
+    setting: SettingOption,
     text: LocalizedString,
 }
 
 impl Words {
     pub(super) fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
-        let [key, option] = Vec::from_iter(block.rest.split_whitespace())[..] else {
+        let arguments: Vec<&str> = block.rest.split_whitespace().collect();
+        let [key, option] = arguments[..] else {
             return Err(block.error(LessonErrorKind::Syntax("words KEY OPTION")));
         };
         let mut alternatives = Vec::new();
@@ -38,14 +52,14 @@ impl Words {
                 .ok_or_else(|| entry.error(LessonErrorKind::Syntax("WORDS = WORDS")))?;
             alternatives.push((own.to_owned(), other.to_owned()));
         }
-        Ok(Self { line: block.line, setting: (key.to_owned(), option.to_owned()), alternatives })
+        let setting = SettingOption { key: key.to_owned(), option: option.to_owned() };
+        Ok(Self { line: block.line, setting, alternatives })
     }
 
     /// Fills these placeholders in `template` with their own words. Returns the alternative, if it differs.
     pub(super) fn fill(&self, template: &mut LocalizedString) -> Option<Alternative> {
-        let [own, text] = [false, true].map(|is_alternative| {
-            LocalizedString::from_fn(&|lang| self.fill_text(template.get(lang), is_alternative))
-        });
+        let own = LocalizedString::from_fn(&|lang| self.fill_text(template.get(lang), false));
+        let text = LocalizedString::from_fn(&|lang| self.fill_text(template.get(lang), true));
         *template = own;
         (text != *template).then(|| Alternative { setting: self.setting.clone(), text })
     }
@@ -73,9 +87,8 @@ pub(super) fn choose<'a>(
     session: &Session,
     lang: Lang,
 ) -> &'a str {
-    let applies = |it: &&Alternative| {
-        let (key, option) = &it.setting;
-        session.settings().get(key).is_some_and(|value| value.to_string() == *option)
-    };
-    alternative.filter(applies).map_or(own, |it| &it.text).get(lang)
+    match alternative {
+        Some(alternative) if alternative.setting.is_chosen(session) => alternative.text.get(lang),
+        _ => own.get(lang),
+    }
 }
