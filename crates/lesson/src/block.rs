@@ -62,21 +62,12 @@ impl Block<'_> {
     pub fn open(&self, lab: &'static Lab, script: Script) -> Result<Embed, BlockError> {
         let script = script.for_figures();
         let mut session = leader::open(self, lab, &script)?;
-        let (mut scope, mut bindings) = (Scope::default(), Vec::new());
-        for line in self.scene_lines() {
-            let text = format!("{} {}", line.keyword, line.value);
-            scope.update_names(&session);
-            let instruction = Instruction::parse(&text, line.number, Place::Lesson, &mut scope)?;
-            instruction.validate(&session, &[])?;
-            instruction.execute(&mut Prologue(&mut session), &mut bindings)?;
-        }
+        self.play_scene(&mut session)?;
         self.check_names_stay(lab, session.variant())?;
         if let [_, second] = self.variants(lab)?[..] {
             if session.comparison().is_some() {
-                return Err(self
-                    .line("variant")
-                    .unwrap_or(self.source)
-                    .refusal(strings::BLOCK_COMPARED_TWICE, ""));
+                let line = self.line("variant").unwrap_or(self.source);
+                return Err(line.refusal(strings::BLOCK_COMPARED_TWICE, ""));
             }
             session.set_comparison(Some(ComparisonSpec::Variant(second.id.to_owned())));
         }
@@ -85,12 +76,27 @@ impl Block<'_> {
             return Ok(Embed::Run(Box::new(session)));
         }
         // The author's actions set the scene, so the reader starts where their effects end.
-        let ends_with_action = self.scene_lines().last().is_some_and(|line| line.keyword == "do");
-        let story = Story::new(&script, &MoveLog::default(), &session, &|_| true);
-        while let Some(stop) = story.next_stop(&session).filter(|_| ends_with_action) {
-            session.go_to(stop, u64::MAX);
+        if self.scene_lines().last().is_some_and(|line| line.keyword == "do") {
+            let story = Story::new(&script, &MoveLog::default(), &session, &|_| true);
+            while let Some(stop) = story.next_stop(&session) {
+                session.go_to(stop, u64::MAX);
+            }
         }
         Ok(Embed::Figure(Box::new(Figure::new(self, session, script)?)))
+    }
+
+    /// Follows the `do` and `until` lines, which bring the run to its first frame.
+    fn play_scene(&self, session: &mut Session) -> Result<(), BlockError> {
+        let mut scope = Scope::default();
+        let mut bindings = Vec::new();
+        for line in self.scene_lines() {
+            let text = format!("{} {}", line.keyword, line.value);
+            scope.update_names(session);
+            let instruction = Instruction::parse(&text, line.number, Place::Lesson, &mut scope)?;
+            instruction.validate(session, &[])?;
+            instruction.execute(&mut Prologue(session), &mut bindings)?;
+        }
+        Ok(())
     }
 }
 

@@ -7,7 +7,8 @@ use crate::{is_lesson, strings};
 
 /// Parses the time of a `start` or `end` attribute, such as `1.5s`.
 pub fn parse_time_us(text: &str) -> Option<u64> {
-    parse_duration_us(text).filter(|_| text == "0" || (text.is_ascii() && text.ends_with('s')))
+    let has_unit = text.is_ascii() && text.ends_with('s');
+    if has_unit || text == "0" { parse_duration_us(text) } else { None }
 }
 
 /// Checks the lines of `text` that are attributes, such as `start 2s` or `theme dark`. The last line with a keyword counts.
@@ -18,8 +19,10 @@ pub fn check_attributes(text: &str) -> Result<(), BlockError> {
     // An indented line of a lesson belongs to a step.
     let has_steps = is_lesson(text);
     let texts = text.lines().map(|text| if has_steps { text } else { text.trim() });
-    let lines = Vec::from_iter(texts.zip(1..).map(|(text, number)| Line::new(number, text)));
-    lines.iter().copied().try_for_each(check_value)?;
+    let lines: Vec<Line<'_>> = texts.zip(1..).map(|(text, number)| Line::new(number, text)).collect();
+    for line in &lines {
+        check_value(*line)?;
+    }
     let find =
         |keyword: &str| lines.iter().rfind(|it| it.keyword == keyword).filter(|it| it.value != "false");
     let Some(bound) = find("end").or_else(|| find("start")) else { return Ok(()) };

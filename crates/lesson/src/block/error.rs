@@ -76,7 +76,8 @@ impl<'a> Line<'a> {
 
     /// Creates the error that the value is not what is `expected` after the keyword.
     pub(super) fn invalid_value(self, expected: &dyn Fn(Lang) -> String) -> BlockError {
-        let (key, value) = (self.keyword, excerpt(self.value));
+        let key = self.keyword;
+        let value = excerpt(self.value);
         self.error(&|lang| fill!(strings::BLOCK_INVALID_VALUE, lang, key, value, expected = expected(lang)))
     }
 

@@ -12,7 +12,7 @@ pub fn exercise_step(lesson: &Lesson, value: &str, lang: Lang) -> Result<usize, 
     let steps = (1..=lesson.steps.len()).filter(|number| lesson.steps[number - 1].goal.is_some());
     let found = steps.clone().rfind(|number| value.is_empty() || value.parse() == Ok(*number));
     found.ok_or_else(|| {
-        let known = Vec::from_iter(steps.map(|number| number.to_string())).join(", ");
+        let known = steps.map(|number| number.to_string()).collect::<Vec<_>>().join(", ");
         let text = if known.is_empty() { strings::BLOCK_NO_EXERCISE } else { strings::BLOCK_EXERCISE_STEP };
         fill!(text, lang, word = excerpt(value), known)
     })

@@ -38,7 +38,7 @@ impl Block<'_> {
             return Err(self.source.refusal(strings::BLOCK_EXPERIMENT_HAS_RUNS, self.lab_id()));
         }
         let line = self.line("experiment").unwrap_or(self.source);
-        let known = Vec::from_iter(experiments.iter().map(|it| it.id));
+        let known: Vec<&str> = experiments.iter().map(|it| it.id).collect();
         let experiment = match experiments.iter().find(|it| it.id == line.value) {
             Some(experiment) => *experiment,
             None if known.is_empty() => {
@@ -66,7 +66,8 @@ impl ExperimentPlan {
     }
 
     fn set(&mut self, line: Line<'_>) -> Result<(), BlockError> {
-        let (key, schema) = (line.keyword.replace('-', "_"), (self.experiment.settings)());
+        let key = line.keyword.replace('-', "_");
+        let schema = (self.experiment.settings)();
         let number = line.value.parse().ok();
         match find_setting(&schema, None, &key) {
             Some(setting) if self.settings.iter().any(|(given, _)| given == setting.key) => {

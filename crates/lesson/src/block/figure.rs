@@ -81,18 +81,14 @@ pub struct ShownControl {
 
 /// Returns what the lab's *Heal* button would do, which includes the repairs of the lab's own faults.
 fn repairs(session: &Session, world: &World) -> Vec<Action> {
-    actions_of(
-        lab_controls(session, world)
-            .into_iter()
-            .find(Control::is_heal)
-            .or_else(|| Some(Control::heal(world))),
-    )
+    let own = lab_controls(session, world).into_iter().find(Control::is_heal);
+    actions_of(Some(own.unwrap_or_else(|| Control::heal(world))))
 }
 
 impl Offer {
     /// Parses an author's own button, such as `press transfer; drop Commit to n4 as Lose it`.
     fn parse_sequence(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
-        // An earlier `as` binds a name.
+        // Only the `as` in the last instruction starts the label. An earlier one binds a name.
         let last = line.value.rfind(';').unwrap_or(0);
         let malformed = || line.refusal(strings::BLOCK_SEQUENCE, "");
         let (tail, label) = line.value[last..].split_once(" as ").ok_or_else(malformed)?;
@@ -106,7 +102,9 @@ impl Offer {
             return Err(malformed());
         }
         let button_ids = script.button_ids(session);
-        instructions.iter().try_for_each(|instruction| instruction.validate(session, &button_ids))?;
+        for instruction in &instructions {
+            instruction.validate(session, &button_ids)?;
+        }
         Ok(Self {
             id: String::new(),
             kind: OfferKind::Sequence(instructions),
@@ -131,12 +129,16 @@ impl Offer {
             }
             None => (text, None),
         };
-        let (line, lab, ids) = (Line::new(line.number, text), session.lab(), script.control_ids(session));
-        let (id, has_traffic) = (to_id(text), script.traffic(session).is_some());
+        let line = Line::new(line.number, text);
+        let ids = script.control_ids(session);
+        let id = to_id(text);
+        if ids.contains(&id) {
+            return Ok(Self { id, kind: OfferKind::Lab, label, repeats_while });
+        }
+        let has_traffic = script.traffic(session).is_some();
         let kind = match (line.keyword, line.value) {
-            _ if ids.contains(&id) => return Ok(Self { id, kind: OfferKind::Lab, label, repeats_while }),
             ("variant", "") => OfferKind::Variants(session.menu_variants().map(Variant::info).collect()),
-            ("variant", _) => OfferKind::Variants(read_variants(line, lab)?),
+            ("variant", _) => OfferKind::Variants(read_variants(line, session.lab())?),
             ("traffic", "") if has_traffic => OfferKind::Traffic,
             ("heal", "") => OfferKind::Heal,
             (CRASH_ID, names) if !names.is_empty() => OfferKind::Crash(read_nodes(line, session)?),
@@ -145,19 +147,21 @@ impl Offer {
                 if let Some(action) = action_on(verb, name, session, &ids) {
                     return Err(line.error(&|lang| fill!(strings::BLOCK_OWN_BUTTON, lang, action)));
                 }
-                let general = ["crash NAME", "isolate NAME", "heal", "variant", "do ACTION as LABEL"]
-                    .into_iter()
-                    .chain(has_traffic.then_some("traffic"));
-                let general = general.filter(|word| ids.iter().all(|id| id != word));
-                return Err(line.unknown(
-                    strings::BLOCK_CONTROL,
-                    text,
-                    ids.iter().map(String::as_str).chain(general).collect(),
-                ));
+                return Err(line.unknown(strings::BLOCK_CONTROL, text, known_controls(&ids, has_traffic)));
             }
         };
         Ok(Self { id: line.keyword.to_owned(), kind, label, repeats_while })
     }
+}
+
+/// Lists what may follow `control`: the `ids` of the lab's controls, and then the controls that any figure can have.
+fn known_controls(ids: &[String], has_traffic: bool) -> Vec<&str> {
+    let mut general = vec!["crash NAME", "isolate NAME", "heal", "variant", "do ACTION as LABEL"];
+    if has_traffic {
+        general.push("traffic");
+    }
+    general.retain(|word| ids.iter().all(|id| id != word));
+    ids.iter().map(String::as_str).chain(general).collect()
 }
 
 /// Parses a predicate on the state of a run, and checks its names.
@@ -173,9 +177,10 @@ fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Optio
     let actions = match verb {
         "freeze" | "pause" => vec![Action::Pause(node)],
         "restart" => vec![Action::Restart(node)],
-        _ => actions_of(
-            lab_controls(session, session.world()).into_iter().nth(ids.iter().position(|id| id == verb)?),
-        ),
+        _ => {
+            let index = ids.iter().position(|id| id == verb)?;
+            actions_of(lab_controls(session, session.world()).into_iter().nth(index))
+        }
     };
     let (first, rest) = actions.split_first()?;
     let usual = first.node().filter(|id| id.is_client() == node.is_client())?;
@@ -189,7 +194,8 @@ fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Optio
 }
 
 fn switches_variant(control: &Control) -> bool {
-    matches!(&control.kind, ControlKind::Switch(options) if options.iter().any(|it| matches!(it.interaction, Interaction::Variant(_))))
+    let ControlKind::Switch(options) = &control.kind else { return false };
+    options.iter().any(|it| matches!(it.interaction, Interaction::Variant(_)))
 }
 
 impl Figure {
@@ -212,28 +218,7 @@ impl Figure {
                 return Err(line.refusal(SYNTAX_DUPLICATE, line.value));
             }
             let offer = Offer::parse(line, &figure.start, &figure.script)?;
-            let ids = figure.script.control_ids(&figure.start);
-            let is_control =
-                |text: &str| text.contains(" as ") || text == "heal" || ids.iter().any(|id| id == text);
-            if (Line { value: offer.label.as_deref().unwrap_or_default(), ..line })
-                .items()
-                .skip(1)
-                .any(is_control)
-            {
-                return Err(line.refusal(strings::BLOCK_ONE_CONTROL, ""));
-            }
-            let control = |session: &Session| figure.control(&offer, session, session.world());
-            if figure.start.comparison().is_some()
-                && control(&figure.start).is_some_and(|it| switches_variant(&it))
-            {
-                return Err(line.refusal(strings::BLOCK_TWO_VARIANTS, ""));
-            }
-            if let Some(second) = second.as_ref().filter(|second| control(second).is_none()) {
-                return Err(line.refusal(strings::BLOCK_CONTROL_NOT_SHARED, second.variant().info().id));
-            }
-            if figure.unnamed_join(&actions_of(control(&figure.start)), Lang::En).is_some() {
-                return Err(line.refusal(strings::BLOCK_NEEDS_SPARE_NAME, ""));
-            }
+            figure.check_offer(&offer, line, second.as_ref())?;
             figure.controls.push(offer);
             if let Some(label) = Lang::ALL.into_iter().find_map(|lang| figure.repeated_label(lang)) {
                 return Err(line.refusal(strings::BLOCK_SAME_LABEL, &label));
@@ -244,6 +229,31 @@ impl Figure {
             figure.check_targets(0, &figure.start)?;
         }
         Ok(figure)
+    }
+
+    /// Checks that the figure can have the control of `line`. `second` is the run that is shown beside its own, if any.
+    fn check_offer(&self, offer: &Offer, line: Line<'_>, second: Option<&Session>) -> Result<(), BlockError> {
+        // In `control crash n1 as Crash, heal`, the author has probably meant two controls rather than one label.
+        let ids = self.script.control_ids(&self.start);
+        let is_control =
+            |text: &str| text.contains(" as ") || text == "heal" || ids.iter().any(|id| id == text);
+        let label = Line { value: offer.label.as_deref().unwrap_or_default(), ..line };
+        if label.items().skip(1).any(is_control) {
+            return Err(line.refusal(strings::BLOCK_ONE_CONTROL, ""));
+        }
+        let control = |session: &Session| self.control(offer, session, session.world());
+        if self.start.comparison().is_some() && control(&self.start).is_some_and(|it| switches_variant(&it)) {
+            return Err(line.refusal(strings::BLOCK_TWO_VARIANTS, ""));
+        }
+        if let Some(second) = second
+            && control(second).is_none()
+        {
+            return Err(line.refusal(strings::BLOCK_CONTROL_NOT_SHARED, second.variant().info().id));
+        }
+        if self.unnamed_join(&actions_of(control(&self.start)), Lang::En).is_some() {
+            return Err(line.refusal(strings::BLOCK_NEEDS_SPARE_NAME, ""));
+        }
+        Ok(())
     }
 
     /// Returns the label of the last control, if an earlier one has it too at the first frame.
@@ -276,32 +286,43 @@ impl Figure {
     /// Returns the controls at the cursor, without any that the session's variant lacks. A button is a repair while its fault
     /// lasts in the session or in the `other` beside it. This may replay parts of the runs.
     pub fn controls(&self, session: &Session, other: Option<&Session>, lang: Lang) -> Vec<ShownControl> {
-        let show = |(index, offer): (usize, &Offer)| {
-            let own = self.control(offer, session, session.world())?;
-            let mut repair = self.repair(offer, session);
-            repair.extend(other.into_iter().flat_map(|other| self.repair(offer, other)));
-            repair.dedup();
-            let is_repair = !repair.is_empty();
-            let (label, nodes) = match (&repair[..], &offer.kind) {
-                ([], OfferKind::Crash(named) | OfferKind::Isolate(named)) => (own.label, named.clone()),
-                ([], _) => (own.label, Vec::new()),
-                ([Action::Restart(node)], _) => (strings::FIGURE_RESTART, vec![*node]),
-                ([Action::Restart(_), ..], _) => (strings::FIGURE_RESTART_ALL, Vec::new()),
-                ([Action::Resume(node)], _) => (strings::FIGURE_RESUME, vec![*node]),
-                _ if self.is_replacement(offer, session, &own) => (own.label, Vec::new()),
-                _ => (Control::HEAL_LABEL, Vec::new()),
-            };
-            let name = |id: &NodeId| self.script.noun(session, *id, lang).unwrap_or_else(|| id.to_string());
-            let names = Vec::from_iter(nodes.iter().map(name));
-            let label = match &offer.label {
-                Some(label) if !is_repair => label.clone(),
-                _ if names.is_empty() => session.with_custom_names(label.get(lang), lang),
-                _ => fill!(label, session.wording(lang), name = names.join(LIST_SEPARATOR.get(lang))),
-            };
-            let kind = if is_repair { ControlKind::Button(repair) } else { own.kind };
-            Some(ShownControl { index, label, kind, is_repair, is_waiting: false })
+        (0..self.controls.len()).filter_map(|index| self.show(index, session, other, lang)).collect()
+    }
+
+    /// Returns one of the [controls](Self::controls), or `None` if the session's variant lacks it.
+    fn show(
+        &self,
+        index: usize,
+        session: &Session,
+        other: Option<&Session>,
+        lang: Lang,
+    ) -> Option<ShownControl> {
+        let offer = self.controls.get(index)?;
+        let own = self.control(offer, session, session.world())?;
+        let mut repair = self.repair(offer, session);
+        if let Some(other) = other {
+            repair.extend(self.repair(offer, other));
+        }
+        repair.dedup();
+        let is_repair = !repair.is_empty();
+        let (label, nodes) = match (&repair[..], &offer.kind) {
+            ([], OfferKind::Crash(named) | OfferKind::Isolate(named)) => (own.label, named.clone()),
+            ([], _) => (own.label, Vec::new()),
+            ([Action::Restart(node)], _) => (strings::FIGURE_RESTART, vec![*node]),
+            ([Action::Restart(_), ..], _) => (strings::FIGURE_RESTART_ALL, Vec::new()),
+            ([Action::Resume(node)], _) => (strings::FIGURE_RESUME, vec![*node]),
+            _ if self.is_replacement(offer, session, &own) => (own.label, Vec::new()),
+            _ => (Control::HEAL_LABEL, Vec::new()),
         };
-        self.controls.iter().enumerate().filter_map(show).collect()
+        let name = |id: &NodeId| self.script.noun(session, *id, lang).unwrap_or_else(|| id.to_string());
+        let names: Vec<String> = nodes.iter().map(name).collect();
+        let label = match &offer.label {
+            Some(label) if !is_repair => label.clone(),
+            _ if names.is_empty() => session.with_custom_names(label.get(lang), lang),
+            _ => fill!(label, session.wording(lang), name = names.join(LIST_SEPARATOR.get(lang))),
+        };
+        let kind = if is_repair { ControlKind::Button(repair) } else { own.kind };
+        Some(ShownControl { index, label, kind, is_repair, is_waiting: false })
     }
 
     /// Returns what the figure leaves out of one of its runs. An idle client appears once it has something to do.
@@ -327,9 +348,8 @@ impl Figure {
 
     /// Returns the moves that a press of a button makes in a run, in order. There are none if it cannot act there.
     pub fn plan(&self, shown: &ShownControl, session: &Session) -> Vec<PlannedMove> {
-        let (Some(offer), plain) = (self.controls.get(shown.index), ControlRule::default()) else {
-            return Vec::new();
-        };
+        let Some(offer) = self.controls.get(shown.index) else { return Vec::new() };
+        let plain = ControlRule::default();
         let label = LocalizedString::from_fn(&|_| shown.label.clone());
         if shown.is_repair {
             let repair = Control::button(Control::HEAL_LABEL, self.repair(offer, session));
@@ -433,13 +453,13 @@ impl Figure {
         if offer.repeats_while.as_ref().is_some_and(|it| it.holds(session, session.state(), None).is_some()) {
             return Vec::new();
         }
-        let (run, applied, mut open) =
-            (session.run(), applied_actions(session), repairs(session, session.world()));
-        let replacement = self
-            .control(offer, session, session.world())
-            .filter(|it| self.is_replacement(offer, session, it));
+        if let Some(control) = self.control(offer, session, session.world())
+            && self.is_replacement(offer, session, &control)
+        {
+            return actions_of(Some(control));
+        }
+        let mut open = repairs(session, session.world());
         match &offer.kind {
-            _ if replacement.is_some() => return actions_of(replacement),
             OfferKind::Crash(nodes) => {
                 open.retain(|it| matches!(it, Action::Restart(node) if nodes.contains(node)));
                 if open.len() < nodes.len() {
@@ -456,29 +476,37 @@ impl Figure {
                 });
             }
             _ => {
-                let (mut broken, mut pressed_us) = (Vec::new(), 0);
-                for (first, scheduled) in applied.iter().enumerate().rev().take(MAX_SEARCHED_ACTIONS) {
-                    // The last of several crashes may look like a whole press, so all of that instant is searched.
-                    if scheduled.time.at_us < pressed_us {
-                        break;
-                    }
-                    let before = run.state_after(run.common_prefix_len(&applied[..first])).world;
-                    let own = actions_of(self.control(offer, session, &before));
-                    if !own.is_empty()
-                        && applied[first..].iter().map(|it| &it.action).take(own.len()).eq(&own)
-                    {
-                        pressed_us = scheduled.time.at_us;
-                        let end = run
-                            .steps_until(pressed_us)
-                            .min(run.common_prefix_len(&applied[..first + own.len()]));
-                        let known = repairs(session, &before);
-                        broken = repairs(session, &run.state_after(end).world);
-                        broken.retain(|it| !known.contains(it));
-                    }
-                }
-                open.retain(|it| broken.contains(it));
+                let needed = self.repairs_of_last_press(offer, session);
+                open.retain(|it| needed.contains(it));
             }
         }
         open
+    }
+
+    /// Finds the latest actions that equal those of the offered button, and returns the repairs that they made necessary.
+    fn repairs_of_last_press(&self, offer: &Offer, session: &Session) -> Vec<Action> {
+        let run = session.run();
+        let applied = applied_actions(session);
+        let mut needed = Vec::new();
+        let mut pressed_us = 0;
+        for (first, scheduled) in applied.iter().enumerate().rev().take(MAX_SEARCHED_ACTIONS) {
+            // The last of several crashes may look like a whole press, so all of that instant is searched.
+            if scheduled.time.at_us < pressed_us {
+                break;
+            }
+            let before = run.state_after(run.common_prefix_len(&applied[..first])).world;
+            let own = actions_of(self.control(offer, session, &before));
+            let is_press =
+                !own.is_empty() && applied[first..].iter().map(|it| &it.action).take(own.len()).eq(&own);
+            if is_press {
+                pressed_us = scheduled.time.at_us;
+                let end =
+                    run.steps_until(pressed_us).min(run.common_prefix_len(&applied[..first + own.len()]));
+                let needed_before = repairs(session, &before);
+                needed = repairs(session, &run.state_after(end).world);
+                needed.retain(|it| !needed_before.contains(it));
+            }
+        }
+        needed
     }
 }

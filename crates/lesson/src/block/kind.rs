@@ -51,18 +51,23 @@ impl BlockKind {
             };
         }
         let names_lesson = source.contains("lesson=") || (fragment.contains('/') && !fragment.contains(':'));
-        let own = lines.iter().find_map(|line| match line.keyword {
+        let declared = lines.iter().find_map(|line| match line.keyword {
             "setup" => Some(Self::Setup),
             "experiment" => Some(Self::Experiment),
             _ => None,
         });
-        match own {
-            _ if fragment.starts_with("practice:") => Self::Practice,
-            _ if names_lesson => Self::Lesson,
-            Some(kind) => kind,
-            None if has("lesson") || has("lesson-src") => Self::Lesson,
-            None if has("control") => Self::Figure,
-            None => Self::Clip,
+        if fragment.starts_with("practice:") {
+            Self::Practice
+        } else if names_lesson {
+            Self::Lesson
+        } else if let Some(kind) = declared {
+            kind
+        } else if has("lesson") || has("lesson-src") {
+            Self::Lesson
+        } else if has("control") {
+            Self::Figure
+        } else {
+            Self::Clip
         }
     }
 

@@ -29,7 +29,9 @@ fn first_leader(session: &Session) -> Option<NodeId> {
                 return Some(node.id);
             }
         }
-        session.step_forward().then_some(())?;
+        if !session.step_forward() {
+            break;
+        }
     }
     None
 }
@@ -75,10 +77,11 @@ fn find_seed(
     wanted: NodeId,
 ) -> Result<Option<Session>, BlockError> {
     let usual = run::open(&Block::parse(text, vec![lab.id])?, lab, script)?;
-    let (usual_winner, mut varies) = (first_leader(&usual), false);
+    let usual_winner = first_leader(&usual);
     if usual_winner == Some(wanted) {
         return Ok(Some(usual));
     }
+    let mut varies = false;
     for seed in 2..=MAX_SEEDS {
         let text = format!("{text}\nset {SEED_KEY} {seed}");
         let other = run::open(&Block::parse(&text, vec![lab.id])?, lab, script)?;

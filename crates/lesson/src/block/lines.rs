@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::{comparison, link};
-use faultscope_lab::i18n::{SYNTAX_DUPLICATE, closest_match, excerpt, fill};
+use faultscope_lab::i18n::{LocalizedText, SYNTAX_DUPLICATE, closest_match, excerpt, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::{Lab, VariantInfo};
 use faultscope_sim::RunSpec;
@@ -53,22 +53,26 @@ pub struct Block<'a> {
 }
 
 fn read_lines(text: &str) -> Vec<Line<'_>> {
-    let (has_steps, has_lab) = (is_lesson(text), text.lines().any(|line| line.starts_with("lab ")));
+    let has_steps = is_lesson(text);
+    let has_lab = text.lines().any(|line| line.starts_with("lab "));
     let is_own = |line: &Line<'_>| match line.keyword {
         "" | "#" | CHECK_KEYWORD => false,
         "run" | "lab" => true,
-        // A lesson knows no roles.
+        // A lesson reads `name n1 Alice` itself, but only the block can read a role, as in `name bank Alice, Bob`.
         "name" if has_steps => has_lab && line.inner().keyword.parse::<NodeId>().is_err(),
         "hide" => !has_steps,
         other => !has_steps || KEYWORDS.contains(&other) || DISPLAY_ATTRIBUTES.contains(&other),
     };
     let texts = text.lines().map(|text| if has_steps { text } else { text.trim() });
-    let mut lines =
-        Vec::from_iter(texts.zip(1..).map(|(text, number)| Line::new(number, text)).filter(is_own));
-    if let Some(first) =
-        lines.first_mut().filter(|it| it.value.is_empty() && !keywords().contains(&it.keyword))
+    let mut lines: Vec<Line<'_>> =
+        texts.zip(1..).map(|(text, number)| Line::new(number, text)).filter(is_own).collect();
+    // A block may start with a bare run spec or link.
+    if let Some(first) = lines.first_mut()
+        && first.value.is_empty()
+        && !keywords().contains(&first.keyword)
     {
-        (first.keyword, first.value) = ("run", first.keyword);
+        first.value = first.keyword;
+        first.keyword = "run";
     }
     lines
 }
@@ -95,14 +99,16 @@ pub(super) fn parse_link(
 ) -> Result<Option<(RunSpec, Option<ComparisonSpec>)>, BlockError> {
     let fragment =
         percent_decode_str(source.value.rsplit('#').next().unwrap_or_default()).decode_utf8_lossy();
+    if !fragment.contains([':', '.']) {
+        return Ok(None);
+    }
     let (first, second) = comparison::split(fragment.trim_start_matches("setup:"));
-    let parse =
-        || Ok((link::decode_with_names(first, names)?, second.map(ComparisonSpec::parse).transpose()?));
-    fragment
-        .contains([':', '.'])
-        .then(parse)
-        .transpose()
-        .map_err(|error: OpenError| source.open_error(&error))
+    let parse = || -> Result<_, OpenError> {
+        let spec = link::decode_with_names(first, names)?;
+        let comparison = second.map(ComparisonSpec::parse).transpose()?;
+        Ok((spec, comparison))
+    };
+    parse().map(Some).map_err(|error| source.open_error(&error))
 }
 
 /// Returns whether a value seems to end in a comment, unlike `Server #2`.
@@ -123,7 +129,8 @@ fn keywords() -> Vec<&'static str> {
 
 /// Explains a line whose first word is no keyword. Unless it resembles one, it is probably a setting without its `set`.
 fn unknown_keyword(line: Line<'_>) -> BlockError {
-    let (word, value) = (excerpt(line.keyword), excerpt(line.value));
+    let word = excerpt(line.keyword);
+    let value = excerpt(line.value);
     let closest = closest_match(line.keyword, keywords().into_iter().chain([SIZE_KEY, "seed"]));
     match closest {
         // In some labs, replicas are not servers.
@@ -139,6 +146,21 @@ fn unknown_keyword(line: Line<'_>) -> BlockError {
     }
 }
 
+/// Returns what is wrong with the form of the line at `index`, whose keyword is known.
+fn syntax_problem(kind: BlockKind, lines: &[Line<'_>], index: usize) -> Option<LocalizedText> {
+    let line = lines[index];
+    let is_repeated = lines[..index].iter().any(|it| it.keyword == line.keyword);
+    let loads_on_click = || lines.iter().any(|it| it.keyword == "loading" && it.value == "click");
+    match line.keyword {
+        other if KEYWORDS.contains(&other) && has_comment(line.value) => Some(strings::BLOCK_COMMENT),
+        other if is_repeated && !REPEATABLE.contains(&other) => Some(SYNTAX_DUPLICATE),
+        "name" | "set" if is_quoted(line.inner().value) => Some(strings::BLOCK_QUOTES),
+        "control" if line.value.split(" as ").skip(1).any(is_quoted) => Some(strings::BLOCK_QUOTES),
+        "title" if kind == BlockKind::Figure && !loads_on_click() => Some(strings::BLOCK_TITLE),
+        _ => None,
+    }
+}
+
 /// Refuses the first line for which a kind of block has no use.
 fn check_lines(kind: BlockKind, lines: &[Line<'_>]) -> Result<(), BlockError> {
     for line in lines {
@@ -146,6 +168,11 @@ fn check_lines(kind: BlockKind, lines: &[Line<'_>]) -> Result<(), BlockError> {
             return Err(line.refusal(reason, line.keyword));
         }
     }
+    check_lesson_named_once(lines)
+}
+
+/// Checks that no line contradicts the one that names the block's lesson, if there is one.
+fn check_lesson_named_once(lines: &[Line<'_>]) -> Result<(), BlockError> {
     let find = |keyword: &str| lines.iter().copied().find(|line| line.keyword == keyword);
     let Some(lesson) = find("lesson-src").or_else(|| find("lesson")) else { return Ok(()) };
     let source = lines.iter().copied().find(Line::is_source);
@@ -181,8 +208,10 @@ impl<'a> Block<'a> {
     /// # Errors
     /// Returns that line if it names another.
     pub fn check_lab(text: &str, lab: &str) -> Result<(), BlockError> {
-        let other = read_lines(text).into_iter().find(|line| line.is_source() && line.value != lab);
-        other.map_or(Ok(()), |line| Err(line.refusal(strings::BLOCK_OTHER_LAB, lab)))
+        match read_lines(text).into_iter().find(|line| line.is_source() && line.value != lab) {
+            Some(line) => Err(line.refusal(strings::BLOCK_OTHER_LAB, lab)),
+            None => Ok(()),
+        }
     }
 
     /// Returns whether a block has more than the element's attributes and a lesson file, and so must be [parsed](Self::parse).
@@ -213,22 +242,12 @@ impl<'a> Block<'a> {
         }
         let kind = BlockKind::of(text, &lines);
         for (index, line) in lines.iter().enumerate() {
-            let is_repeated = lines[..index].iter().any(|it| it.keyword == line.keyword);
-            let reason = match line.keyword {
-                other if !keywords().contains(&other) => return Err(unknown_keyword(*line)),
-                other if KEYWORDS.contains(&other) && has_comment(line.value) => strings::BLOCK_COMMENT,
-                other if is_repeated && !REPEATABLE.contains(&other) => SYNTAX_DUPLICATE,
-                "name" | "set" if is_quoted(line.inner().value) => strings::BLOCK_QUOTES,
-                "control" if line.value.split(" as ").skip(1).any(is_quoted) => strings::BLOCK_QUOTES,
-                "title"
-                    if kind == BlockKind::Figure
-                        && !lines.iter().any(|it| (it.keyword, it.value) == ("loading", "click")) =>
-                {
-                    strings::BLOCK_TITLE
-                }
-                _ => continue,
-            };
-            return Err(line.refusal(reason, line.keyword));
+            if !keywords().contains(&line.keyword) {
+                return Err(unknown_keyword(*line));
+            }
+            if let Some(reason) = syntax_problem(kind, &lines, index) {
+                return Err(line.refusal(reason, line.keyword));
+            }
         }
         check_lines(kind, &lines)?;
         let first = lines.first().copied().unwrap_or_else(|| Line::new(1, ""));

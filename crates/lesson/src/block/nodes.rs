@@ -15,26 +15,39 @@ type NodeTest<'a> = &'a dyn Fn(NodeId, &str) -> bool;
 
 pub(super) fn read_nodes(line: Line<'_>, session: &Session) -> Result<Vec<NodeId>, BlockError> {
     let ids = session.world().nodes().map(|node| node.id).filter(|&id| session.run().config().may_fail(id));
-    let nodes = Vec::from_iter(ids.map(|id| (id, session.node_name(id, Lang::En))));
+    let nodes: Vec<(NodeId, String)> = ids.map(|id| (id, session.node_name(id, Lang::En))).collect();
     let mut chosen = Vec::new();
     for word in line.items() {
-        // A word names a node, or else the zone with whose name those of several nodes start.
-        let tests: [NodeTest<'_>; 3] = [
-            &|_, name| name.replace(' ', "-") == word.replace(' ', "-"),
-            &|id, _| id.to_string() == word,
-            &|_, name| name.strip_prefix(word).is_some_and(|rest| rest.starts_with([' ', '-', '_', '.'])),
-        ];
-        if ROLES.contains(&word) && nodes.iter().all(|(id, name)| tests.iter().all(|test| !test(*id, name))) {
-            return Err(line.refusal(strings::BLOCK_ROLE_AS_NODE, word));
+        let named = nodes_called(word, &nodes);
+        if named.is_empty() {
+            if ROLES.contains(&word) {
+                return Err(line.refusal(strings::BLOCK_ROLE_AS_NODE, word));
+            }
+            let names = nodes.iter().map(|(_, name)| name.as_str()).collect();
+            return Err(line.unknown(strings::BLOCK_NODE, word, names));
         }
-        let test = tests.into_iter().find(|test| nodes.iter().any(|(id, name)| test(*id, name))).ok_or_else(
-            || line.unknown(strings::BLOCK_NODE, word, nodes.iter().map(|(_, name)| name.as_str()).collect()),
-        )?;
-        for (id, name) in &nodes {
-            if test(*id, name) && !chosen.contains(id) {
-                chosen.push(*id);
+        for id in named {
+            if !chosen.contains(&id) {
+                chosen.push(id);
             }
         }
     }
     Ok(chosen)
+}
+
+/// Returns the nodes that have `word` as their name, or else as their id, or else as their zone, like `eu` in `eu-1`.
+fn nodes_called(word: &str, nodes: &[(NodeId, String)]) -> Vec<NodeId> {
+    let tests: [NodeTest<'_>; 3] = [
+        &|_, name| name.replace(' ', "-") == word.replace(' ', "-"),
+        &|id, _| id.to_string() == word,
+        &|_, name| name.strip_prefix(word).is_some_and(|rest| rest.starts_with([' ', '-', '_', '.'])),
+    ];
+    for test in tests {
+        let found: Vec<NodeId> =
+            nodes.iter().filter(|(id, name)| test(*id, name)).map(|(id, _)| *id).collect();
+        if !found.is_empty() {
+            return found;
+        }
+    }
+    Vec::new()
 }

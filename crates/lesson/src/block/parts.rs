@@ -25,39 +25,46 @@ pub(super) struct Omissions {
     idle: Vec<NodeId>,
 }
 
+/// Returns the clients that a word stands for: all of them, the one with this id, or none.
+fn clients_called(word: &str, start: &Session) -> Vec<NodeId> {
+    let ids = start.world().clients().map(|it| it.id);
+    ids.filter(|id| word == CLIENTS || id.to_string() == word).collect()
+}
+
+/// Returns the nodes that a word of a `show` or `hide` line stands for, which are none if it names only a part.
+fn read_word(word: &str, line: Line<'_>, start: &Session) -> Result<Vec<NodeId>, BlockError> {
+    let mut known = start.variant().parts();
+    if start.world().clients().next().is_some() {
+        known.push(CLIENTS);
+    }
+    if line.keyword == "show" {
+        known.push(ALL);
+    }
+    let clients = clients_called(word, start);
+    if !clients.is_empty() || known.contains(&word) {
+        return Ok(clients);
+    }
+    match read_nodes(Line { value: word, ..line }, start) {
+        Ok(nodes) if !nodes.is_empty() => Ok(nodes),
+        _ => Err(line.unknown(strings::BLOCK_PART, word, known)),
+    }
+}
+
 impl Omissions {
     pub(super) fn read(block: &Block<'_>, start: &Session) -> Result<Self, BlockError> {
-        let (mut omitted, parts) = (Self::default(), start.variant().parts());
-        let clients = |word: &str| {
-            let ids = start.world().clients().map(|it| it.id);
-            Vec::from_iter(ids.filter(|id| word == CLIENTS || id.to_string() == word))
-        };
         let shows_all = block.lines("show").flat_map(Line::items).any(|item| item == ALL);
-        for &(part, ids) in start.variant().extras() {
-            if !shows_all && !ids.iter().any(|&id| block.uses(id) || id == start.variant().info().id) {
-                omitted.parts.push(part.to_owned());
-                omitted.idle.extend(clients(part));
-            }
-        }
-        omitted.idle.retain(|&id| start.custom_name(id, Lang::En).is_none());
+        let mut omitted = if shows_all { Self::default() } else { Self::unused_extras(block, start) };
         let mut seen = Vec::new();
         for line in block.lines("show").chain(block.lines("hide")) {
-            let (is_shown, mut known) = (line.keyword == "show", parts.clone());
-            known.extend(
-                (!clients(CLIENTS).is_empty()).then_some(CLIENTS).into_iter().chain(is_shown.then_some(ALL)),
-            );
-            for word in line.items().chain(line.value.is_empty().then_some("")) {
+            // A line without a value is reported like an unknown word.
+            let words = if line.value.is_empty() { vec![""] } else { line.items().collect() };
+            for word in words {
                 if seen.contains(&word) {
                     return Err(line.refusal(SYNTAX_DUPLICATE, word));
                 }
                 seen.push(word);
-                let mut nodes = clients(word);
-                if nodes.is_empty() && !known.contains(&word) {
-                    let named =
-                        read_nodes(Line { value: word, ..line }, start).ok().filter(|it| !it.is_empty());
-                    nodes = named.ok_or_else(|| line.unknown(strings::BLOCK_PART, word, known.clone()))?;
-                }
-                if is_shown {
+                let nodes = read_word(word, line, start)?;
+                if line.keyword == "show" {
                     omitted.parts.retain(|part| part != word);
                     omitted.idle.retain(|id| !nodes.contains(id));
                 } else {
@@ -67,6 +74,19 @@ impl Omissions {
             }
         }
         Ok(omitted)
+    }
+
+    /// Omits the lab's extras that neither the block nor its variant uses. A client that has a name stays.
+    fn unused_extras(block: &Block<'_>, start: &Session) -> Self {
+        let mut omitted = Self::default();
+        for &(part, ids) in start.variant().extras() {
+            if !ids.iter().any(|&id| block.uses(id) || id == start.variant().info().id) {
+                omitted.parts.push(part.to_owned());
+                omitted.idle.extend(clients_called(part, start));
+            }
+        }
+        omitted.idle.retain(|&id| start.custom_name(id, Lang::En).is_none());
+        omitted
     }
 
     /// Returns the focus of a run. The actions of the lab's own start make no client busy.

@@ -10,7 +10,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::config_builder::{ResolvedSpec, overridden_settings, resolve};
 use faultscope_lab::i18n::{SYNTAX_DUPLICATE, fill};
 use faultscope_lab::open_error::OpenError;
-use faultscope_lab::schema::{SettingKind, SettingValue, Settings};
+use faultscope_lab::schema::{Setting, SettingKind, SettingValue, Settings};
 use faultscope_lab::{Lab, Variant};
 use faultscope_sim::RunSpec;
 
@@ -60,7 +60,10 @@ impl Block<'_> {
         let first =
             |it: &dyn Variant| listed_servers(it, &Settings::defaults(&it.settings())).first().copied();
         let other = shown.iter().filter_map(|info| lab.variant(info.id)).find(|it| first(*it) != first(own));
-        other.map_or(Ok(()), |it| Err(line.refusal(strings::BLOCK_NAMES_MOVE, it.info().id)))
+        match other {
+            Some(other) => Err(line.refusal(strings::BLOCK_NAMES_MOVE, other.info().id)),
+            None => Ok(()),
+        }
     }
 
     /// Returns the run spec that the editor of a `setup` block opens.
@@ -105,9 +108,21 @@ fn base_spec(block: &Block<'_>, lab: &'static Lab, script: &Script) -> Result<Ru
     let opening: RunSpec =
         lab.opening.parse().map_err(|error| block.source.open_error(&OpenError::Syntax(error)))?;
     let variant = variant.unwrap_or(&opening.variant).to_owned();
-    let ids = Vec::from_iter(block.lines("control").map(|line| line.inner().keyword));
-    let start = script.figure_spec(&variant, &ids).filter(|_| block.is_figure());
-    Ok(start.unwrap_or_else(|| opening::with_variant(lab, opening, &variant)))
+    let ids: Vec<&str> = block.lines("control").map(|line| line.inner().keyword).collect();
+    if block.is_figure()
+        && let Some(start) = script.figure_spec(&variant, &ids)
+    {
+        return Ok(start);
+    }
+    Ok(opening::with_variant(lab, opening, &variant))
+}
+
+/// Creates the error for a `set` line whose key is unknown. It lists each setting by its short key, unless another has that.
+fn unknown_setting(line: Line<'_>, schema: &[Setting], settings: &Settings) -> BlockError {
+    let spelling = |key| if settings.get(short_key(key)).is_some() { key } else { short_key(key) };
+    let own = schema.iter().map(|it| spelling(it.key)).filter(|key| *key != SIZE_KEY);
+    let known = [SIZE_KEY, SEED_KEY].into_iter().chain(own).collect();
+    line.unknown(strings::BLOCK_SETTING, line.keyword, known)
 }
 
 impl<'a> Builder<'a> {
@@ -130,31 +145,43 @@ impl<'a> Builder<'a> {
     /// Checks the run spec. What it has inherited from the lab gives way to the author's lines.
     fn resolve(&mut self) -> Result<ResolvedSpec, BlockError> {
         loop {
-            match resolve(self.lab, &self.spec) {
+            let error = match resolve(self.lab, &self.spec) {
                 Ok(resolved) => return Ok(resolved),
-                Err(OpenError::BadSetting(key, ..)) if self.remove_inherited(key) => {}
-                Err(OpenError::UnknownNode(..) | OpenError::Command(..))
-                    if self.block.link.is_none() && self.spec.actions.pop().is_some() => {}
-                Err(error) => {
-                    let line = match error {
-                        OpenError::BadSetting(key, ..) | OpenError::BadSetup(key, _) => self.line_of(key),
-                        _ => None,
-                    };
-                    let last = self.given.last().map_or(self.block.source, |(_, line)| *line);
-                    return Err(line.unwrap_or(last).open_error(&error));
-                }
+                Err(error) => error,
+            };
+            if !self.remove_inherited_cause(&error) {
+                return Err(self.line_at_fault(&error).open_error(&error));
             }
         }
     }
 
+    /// Removes an inherited setting or action that may have caused `error`, and returns whether there was one.
+    fn remove_inherited_cause(&mut self, error: &OpenError) -> bool {
+        match error {
+            OpenError::BadSetting(key, ..) => self.remove_inherited(key),
+            OpenError::UnknownNode(..) | OpenError::Command(..) if self.block.link.is_none() => {
+                self.spec.actions.pop().is_some()
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns the line of the setting that `error` is about, or else of the latest setting, or else of the lab.
+    fn line_at_fault(&self, error: &OpenError) -> Line<'a> {
+        if let OpenError::BadSetting(key, ..) | OpenError::BadSetup(key, _) = error
+            && let Some(line) = self.line_of(key)
+        {
+            return line;
+        }
+        self.given.last().map_or(self.block.source, |(_, line)| *line)
+    }
+
     fn apply_settings(&mut self) -> Result<(), BlockError> {
         let ResolvedSpec { variant, schema, mut settings, .. } = self.resolve()?;
-        let (block, size) = (self.block, size_setting(variant, &settings));
+        let block = self.block;
+        let size = size_setting(variant, &settings);
         for line in block.lines("set").map(Line::inner).chain(block.line("look")) {
-            let (key, count) = (
-                line.keyword.replace('-', "_"),
-                variant.cluster_spec(&settings).main_servers.len().to_string(),
-            );
+            let key = line.keyword.replace('-', "_");
             match find_setting(&schema, size.as_ref(), &key) {
                 Some(setting) if self.line_of(setting.key).is_some() => {
                     return Err(line.refusal(SYNTAX_DUPLICATE, &key));
@@ -173,15 +200,14 @@ impl<'a> Builder<'a> {
                         .parse()
                         .map_err(|_| line.refusal(strings::BLOCK_INVALID_SEED, line.value))?;
                 }
-                None if key == SIZE_KEY && line.value == count => {}
-                None if key == SIZE_KEY => return Err(line.refusal(strings::BLOCK_FIXED_SIZE, &count)),
-                None => {
-                    let spelling =
-                        |key| if settings.get(short_key(key)).is_some() { key } else { short_key(key) };
-                    let own = schema.iter().map(|it| spelling(it.key)).filter(|key| *key != SIZE_KEY);
-                    let known = [SIZE_KEY, SEED_KEY].into_iter().chain(own).collect();
-                    return Err(line.unknown(strings::BLOCK_SETTING, line.keyword, known));
+                None if key == SIZE_KEY => {
+                    // The size is fixed, so the line may only confirm it.
+                    let count = variant.cluster_spec(&settings).main_servers.len().to_string();
+                    if line.value != count {
+                        return Err(line.refusal(strings::BLOCK_FIXED_SIZE, &count));
+                    }
                 }
+                None => return Err(unknown_setting(line, &schema, &settings)),
             }
         }
         for preset in variant.setup_presets(&settings) {
@@ -191,7 +217,12 @@ impl<'a> Builder<'a> {
         if self.has_setup && block.link.is_none() {
             self.spec.actions.clear();
         }
-        // An author who forgets the commas would get one server with every entry.
+        self.check_commas(&schema)?;
+        self.remove_overridden_settings(variant)
+    }
+
+    /// Refuses a list whose entries are separated only by spaces, which would give one server all of them.
+    fn check_commas(&mut self, schema: &[Setting]) -> Result<(), BlockError> {
         let mut lists =
             schema.iter().filter(|it| it.kind == SettingKind::Lists).filter_map(|it| self.line_of(it.key));
         if let Some(line) = lists.find(|it| it.value.contains(' ') && !it.value.contains(COMMAS))
@@ -199,6 +230,11 @@ impl<'a> Builder<'a> {
         {
             return Err(line.refusal(strings::BLOCK_LIST_NEEDS_COMMAS, ""));
         }
+        Ok(())
+    }
+
+    /// Removes the inherited settings that another setting overrides, and refuses those that the author gave.
+    fn remove_overridden_settings(&mut self, variant: &dyn Variant) -> Result<(), BlockError> {
         for (key, [setting, other]) in overridden_settings(variant, &self.resolve()?.settings) {
             if let Some(line) = self.line_of(key) {
                 return Err(
@@ -214,10 +250,13 @@ impl<'a> Builder<'a> {
     fn check_lists(&mut self) -> Result<(), BlockError> {
         let ResolvedSpec { variant, settings, .. } = self.resolve()?;
         let cluster = variant.cluster_spec(&settings);
-        let (count, mut lines) =
-            (cluster.main_servers.len(), cluster.per_server_keys.iter().filter_map(|key| self.line_of(key)));
-        let long = lines.find(|line| line.items().count() > count);
-        long.map_or(Ok(()), |line| Err(line.refusal(strings::BLOCK_SPARE_ITEMS, &count.to_string())))
+        let count = cluster.main_servers.len();
+        for line in cluster.per_server_keys.iter().filter_map(|key| self.line_of(key)) {
+            if line.items().count() > count {
+                return Err(line.refusal(strings::BLOCK_SPARE_ITEMS, &count.to_string()));
+            }
+        }
+        Ok(())
     }
 
     fn open(&self, script: &Script) -> Result<Session, BlockError> {

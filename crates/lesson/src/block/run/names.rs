@@ -45,37 +45,52 @@ pub fn role_name(session: &Session, id: NodeId) -> String {
     }
 }
 
-/// Returns what a `name` line may call a node, such as `time-server` and `server`, or `bank-a` and `bank`.
-fn roles(session: &Session, id: NodeId) -> [String; 2] {
-    let role = role_name(session, id).to_ascii_lowercase().replace(' ', "-");
-    let noun = role
-        .rsplit('-')
-        .find(|word| word.len() > 2)
-        .unwrap_or(if id.is_client() { "client" } else { "" })
-        .to_owned();
-    [role, noun]
+/// What a `name` line may call a node.
+struct RoleWords {
+    /// The whole role, such as `time-server` or `bank-a`.
+    full: String,
+    /// Its noun, such as `server` or `bank`.
+    noun: String,
+}
+
+impl RoleWords {
+    fn of(session: &Session, id: NodeId) -> Self {
+        let full = role_name(session, id).to_ascii_lowercase().replace(' ', "-");
+        let default_noun = if id.is_client() { "client" } else { "" };
+        let noun = full.rsplit('-').find(|word| word.len() > 2).unwrap_or(default_noun).to_owned();
+        Self { full, noun }
+    }
+
+    fn both(&self) -> [&str; 2] {
+        [&self.full, &self.noun]
+    }
+}
+
+/// Returns what follows `role` or its plural at the start of `text`: `A, B` for the role `bank` in `banks A, B`.
+fn strip_role<'a>(text: &'a str, role: &str) -> Option<&'a str> {
+    let (start, rest) = text.split_at_checked(role.len())?;
+    if role.is_empty() || !start.replace(' ', "-").eq_ignore_ascii_case(role) {
+        return None;
+    }
+    rest.strip_prefix('s').unwrap_or(rest).strip_prefix(' ')
 }
 
 /// Reads `name ROLE A, B`, which names every node that has the role.
 fn read_role<'a>(line: Line<'a>, session: &Session) -> Result<Vec<(NodeId, &'a str)>, BlockError> {
-    let nodes = Vec::from_iter(session.world().nodes().map(|node| (node.id, roles(session, node.id))));
-    let after = |role: &str| {
-        let (start, rest) = line.value.split_at_checked(role.len()).filter(|_| !role.is_empty())?;
-        rest.strip_prefix('s')
-            .unwrap_or(rest)
-            .strip_prefix(' ')
-            .filter(|_| start.replace(' ', "-").eq_ignore_ascii_case(role))
-    };
-    let found = nodes.iter().flat_map(|(_, roles)| roles).filter_map(|role| Some((role, after(role)?)));
+    let nodes: Vec<(NodeId, RoleWords)> =
+        session.world().nodes().map(|node| (node.id, RoleWords::of(session, node.id))).collect();
+    let roles = nodes.iter().flat_map(|(_, words)| words.both());
+    let found = roles.filter_map(|role| Some((role, strip_role(line.value, role)?)));
     let Some((role, value)) = found.max_by_key(|(role, _)| role.len()) else {
-        let ids = Vec::from_iter(nodes.iter().map(|(id, _)| id.to_string()));
-        let mut known =
-            Vec::from_iter(nodes.iter().map(|(_, [role, _])| role).chain(&ids).map(String::as_str));
+        let ids: Vec<String> = nodes.iter().map(|(id, _)| id.to_string()).collect();
+        let mut known: Vec<&str> =
+            nodes.iter().map(|(_, words)| &words.full).chain(&ids).map(String::as_str).collect();
         known.retain(|it| !it.is_empty());
         known.dedup();
         return Err(line.unknown(strings::BLOCK_NODE, line.inner().keyword, known));
     };
-    let ids = Vec::from_iter(nodes.iter().filter(|(_, roles)| roles.contains(role)).map(|(id, _)| *id));
+    let ids: Vec<NodeId> =
+        nodes.iter().filter(|(_, words)| words.both().contains(&role)).map(|(id, _)| *id).collect();
     let names = Line { value, ..line };
     if names.items().count() != ids.len() {
         return Err(
@@ -85,10 +100,29 @@ fn read_role<'a>(line: Line<'a>, session: &Session) -> Result<Vec<(NodeId, &'a s
     Ok(ids.into_iter().zip(names.items()).collect())
 }
 
+/// Returns how a `name` line would refer to a node that is not `listed`, as an example in an error. That is its role if no
+/// other node has the same, or else its id.
+fn example_of_unlisted_node(session: &Session, listed: &[NodeId]) -> String {
+    let ids = || session.world().nodes().map(|node| node.id);
+    let example = ids().find(|id| !listed.contains(id)).unwrap_or(NodeId::server(1));
+    let role = RoleWords::of(session, example).full;
+    let is_unique =
+        ids().all(|id| !role.is_empty() && (id == example || RoleWords::of(session, id).full != role));
+    if is_unique { role } else { example.to_string() }
+}
+
+/// A name that one of a block's lines gives to a node.
+struct GivenName<'a> {
+    node: NodeId,
+    name: &'a str,
+    line: Line<'a>,
+}
+
 impl Builder<'_> {
     /// Returns whether the block or its run makes a server join.
     fn adds_servers(&self, script: &Script) -> Result<bool, BlockError> {
-        let (session, is_join) = (self.open(script)?, |action: &Action| matches!(action, Action::Join(_)));
+        let session = self.open(script)?;
+        let is_join = |action: &Action| matches!(action, Action::Join(_));
         let is_used = |word: &str| {
             self.block.text.lines().any(|it| !it.trim_start().starts_with('#') && it.contains(word))
         };
@@ -108,8 +142,10 @@ impl Builder<'_> {
             return Err(line.refusal(strings::BLOCK_NAMES_NEED_COMMAS, ""));
         }
         let ResolvedSpec { variant, settings, config, .. } = self.resolve()?;
-        let (listed, size) = (listed_servers(variant, &settings), size_setting(variant, &settings));
-        let (count, is_set) = (listed.len(), size.is_some_and(|it| self.line_of(it.key).is_some()));
+        let listed = listed_servers(variant, &settings);
+        let count = listed.len();
+        let size = size_setting(variant, &settings);
+        let is_set = size.is_some_and(|it| self.line_of(it.key).is_some());
         let room = config.max_servers.saturating_sub(config.servers.len());
         if wanted == count || (wanted < count && is_set) {
             return Ok(());
@@ -117,14 +153,15 @@ impl Builder<'_> {
         let is_in_setup = |key| variant.setup_presets(&settings).iter().any(|it| it.key == key);
         let free_size = size.filter(|it| !is_set && self.block.link.is_none() && !is_in_setup(it.key));
         if (count..=count + room).contains(&wanted) && self.adds_servers(script)? {
-            // Only the last name is plainly that of a newcomer.
-            return match free_size.is_some() && wanted > count + 1 {
-                true => Err(line.refusal(strings::BLOCK_INITIAL_SERVERS, &(wanted - 1).to_string())),
-                false => Ok(()),
-            };
+            // With two or more spare names, it is unclear how many servers the run should start with.
+            if free_size.is_some() && wanted > count + 1 {
+                return Err(line.refusal(strings::BLOCK_INITIAL_SERVERS, &(wanted - 1).to_string()));
+            }
+            return Ok(());
         }
         let mut range = count.to_string();
         if let Some(size) = free_size {
+            // A coordinator has a name in the list, but does not count towards the size.
             let leading = u64::from(variant.cluster_spec(&settings).coordinator.is_some());
             if let Ok(value) =
                 read_value_for(variant, &size, SIZE_KEY, &(wanted as u64 - leading).to_string())
@@ -138,19 +175,11 @@ impl Builder<'_> {
             }
         }
         let session = self.open(script)?;
-        let other = session
-            .world()
-            .nodes()
-            .map(|node| node.id)
-            .find(|id| !listed.contains(id))
-            .unwrap_or(NodeId::server(1));
-        let [role, _] = roles(&session, other);
-        let is_own = |id| !role.is_empty() && (id == other || roles(&session, id)[0] != role);
-        let node = if session.world().nodes().all(|it| is_own(it.id)) { role } else { other.to_string() };
+        let node = example_of_unlisted_node(&session, &listed);
         let template =
             if wanted > count && room > 0 { strings::BLOCK_SPARE_NAMES } else { strings::BLOCK_NAME_COUNT };
         Err(line.error(&|lang| {
-            let servers = Vec::from_iter(listed.iter().map(|id| session.node_name(*id, lang))).join(", ");
+            let servers = listed.iter().map(|id| session.node_name(*id, lang)).collect::<Vec<_>>().join(", ");
             fill!(template, lang, range, wanted, servers, node)
         }))
     }
@@ -160,8 +189,9 @@ impl Builder<'_> {
         let first = listed_servers(variant, &settings).first().map_or(1, |id| id.number());
         let mut given = Vec::new();
         if let Some(line) = self.block.line("names") {
-            given
-                .extend(line.items().zip(first..).map(|(name, number)| (NodeId::server(number), name, line)));
+            for (name, number) in line.items().zip(first..) {
+                given.push(GivenName { node: NodeId::server(number), name, line });
+            }
         }
         let exists = |id: &NodeId| {
             config.nodes.iter().any(|it| it.id == *id)
@@ -172,11 +202,11 @@ impl Builder<'_> {
                 Some(node) => vec![(node, line.inner().value)],
                 None => read_role(line, &self.open(script)?)?,
             };
-            given.extend(named.into_iter().map(|(node, name)| (node, name, line)));
+            given.extend(named.into_iter().map(|(node, name)| GivenName { node, name, line }));
         }
-        let kept = self.spec.names.iter().filter(|(node, _)| given.iter().all(|(other, ..)| other != node));
-        let mut names = Vec::from_iter(kept.map(|(node, name)| (decode_name(name), *node)));
-        for (node, name, line) in given {
+        let kept = self.spec.names.iter().filter(|(node, _)| given.iter().all(|it| it.node != *node));
+        let mut names: Vec<_> = kept.map(|(node, name)| (decode_name(name), *node)).collect();
+        for GivenName { node, name, line } in given {
             if !(1..=MAX_NODE_NAME_CHARS).contains(&name.chars().count()) {
                 return Err(line.refusal(strings::BLOCK_NAME_LENGTH, &MAX_NODE_NAME_CHARS.to_string()));
             }
@@ -191,7 +221,8 @@ impl Builder<'_> {
         if let Some((spec, _)) = parse_link(self.block.source, &all)? {
             self.spec.actions = resolve_arguments(self.lab, &spec, &all).actions;
         }
-        set_node_names(&mut self.spec, &Vec::from_iter(names.into_iter().map(|(name, node)| (node, name))));
+        let by_node: Vec<_> = names.into_iter().map(|(name, node)| (node, name)).collect();
+        set_node_names(&mut self.spec, &by_node);
         Ok(())
     }
 }

@@ -17,6 +17,21 @@ const PREFIXES: [fn(&str) -> &str; 3] = [
     |name| name.trim_end_matches(|ch: char| ch.is_ascii_digit()),
 ];
 
+/// Returns the one-based zone of each server, given the prefixes of their names. Zones are numbered in order of appearance.
+fn number_zones<'a>(prefixes: impl Iterator<Item = &'a str>) -> Vec<usize> {
+    let mut seen = Vec::new();
+    let mut zones = Vec::new();
+    for prefix in prefixes {
+        if let Some(index) = seen.iter().position(|it| *it == prefix) {
+            zones.push(index + 1);
+        } else {
+            seen.push(prefix);
+            zones.push(seen.len());
+        }
+    }
+    zones
+}
+
 impl Builder<'_> {
     /// Gives servers whose names start alike one zone. Names that form no groups leave the even division.
     pub(super) fn fit_zones_to_names(&mut self) -> Result<(), BlockError> {
@@ -24,29 +39,29 @@ impl Builder<'_> {
             return Ok(());
         };
         let ResolvedSpec { variant, schema, settings, config, .. } = self.resolve()?;
-        let (wanted, servers) =
-            (usize::from(settings.read(engine::ZONES)), listed_servers(variant, &settings));
+        let wanted = usize::from(settings.read(engine::ZONES));
+        if wanted < 2 {
+            return Ok(());
+        }
+        let servers = listed_servers(variant, &settings);
         let mut result = Ok(());
-        for prefix in PREFIXES.into_iter().filter(|_| wanted > 1) {
-            let (mut groups, mut zones) = (Vec::new(), Vec::new());
-            for start in names.items().take(servers.len()).map(prefix) {
-                let known = groups.iter().position(|it| *it == start);
-                zones.push(vec![1 + known.unwrap_or(groups.len()) as u64]);
-                groups.extend(known.is_none().then_some(start));
-            }
-            if !(2..zones.len()).contains(&groups.len()) {
+        for prefix in PREFIXES {
+            let zones = number_zones(names.items().take(servers.len()).map(prefix));
+            let zone_count = zones.iter().copied().max().unwrap_or(0);
+            if !(2..zones.len()).contains(&zone_count) {
                 continue;
             }
-            if groups.len() != wanted {
-                result = Err(line.refusal(strings::BLOCK_ZONE_COUNT, &groups.len().to_string()));
+            if zone_count != wanted {
+                result = Err(line.refusal(strings::BLOCK_ZONE_COUNT, &zone_count.to_string()));
                 continue;
             }
             let even = config.nodes.iter().filter(|it| servers.contains(&it.id));
-            if even.zip(&zones).all(|(node, zone)| u64::from(node.zone) + 1 == zone[0]) {
+            if even.zip(&zones).all(|(node, zone)| u64::from(node.zone) + 1 == *zone as u64) {
                 return Ok(());
             }
+            let lists: Vec<Vec<u64>> = zones.iter().map(|zone| vec![*zone as u64]).collect();
             let setting = schema.iter().find(|it| it.key == ZONE_OF_KEY);
-            let value = setting.and_then(|it| it.parse(&number_lists::encode(&zones)));
+            let value = setting.and_then(|it| it.parse(&number_lists::encode(&lists)));
             self.set(ZONE_OF_KEY, value.ok_or_else(|| line.refusal(strings::BLOCK_EVEN_ZONES, ""))?, line);
             self.spec.settings.retain(|(key, _)| key != engine::ZONES.key);
             return Ok(());
