@@ -11,7 +11,7 @@ use faultscope_framework::render::diagram::Board;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::TickOutcome;
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::attempt::AttemptState;
+use faultscope_lesson::exercise::attempt::AttemptState;
 use faultscope_scene::HitTarget;
 use faultscope_sim::{Action, RunSpec};
 

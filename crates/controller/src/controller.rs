@@ -12,9 +12,9 @@ use faultscope_framework::render::diagram::{Board, TextView};
 use faultscope_lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_lab::diagram::MAX_SIZE;
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::attempt::AttemptState;
 use faultscope_lesson::block::Figure;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::exercise::attempt::AttemptState;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_scene::HitTarget;
 use faultscope_sim::RunSpec;
 

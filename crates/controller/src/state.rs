@@ -21,7 +21,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::open_error::OpenError;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_sim::RunSpec;
 
 use self::beat_clip::BeatClip;

@@ -1,6 +1,11 @@
 //! The rules of an exercise: which moves it offers, on the diagram or as buttons, and what they cost.
 //!
-//! The menus, the buttons and the controller's check of every action all ask the same `Exercise`.
+//! The menus, the buttons and the controller's check of every action all ask the same [`Exercise`]. [`attempt`] judges a
+//! learner's moves as they are made, [`grade`] judges them by replay, and [`trials`] tries an exercise for its author.
+
+pub mod attempt;
+pub mod grade;
+pub mod trials;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::predicate::Predicate;
@@ -8,16 +13,16 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString, describe_action, fill};
 use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, World};
 
-use super::condition::{MOVED, Span};
-use super::goal_parser::targets;
-use super::is_free_action;
-use super::miss::Miss;
-use super::model::{Goal, Offer};
-use super::moves::{Actor, has_effect};
-use super::placeholders::{self, Placeholder};
-use super::player::Player;
-use super::scope::{Bindings, parse_predicate};
-use crate::{LessonErrorKind, strings};
+use crate::language::condition::{MOVED, Span};
+use crate::language::moves::{Actor, has_effect};
+use crate::language::placeholders::{self, Placeholder};
+use crate::language::scope::{Bindings, parse_predicate};
+use crate::lesson::goal_parser::targets;
+use crate::lesson::miss::Miss;
+use crate::lesson::model::{Goal, Offer};
+use crate::lesson::player::Player;
+use crate::lesson::progress::LessonProgress;
+use crate::{LessonErrorKind, is_free_action, strings};
 
 /// The verbs of the actions that the menus of nodes and messages contain.
 const DIAGRAM_VERBS: [&str; 15] = [
@@ -92,6 +97,14 @@ pub(crate) struct SolutionMove {
     pub(crate) action: Action,
 }
 
+/// A condition of a goal that a node's field does not meet.
+pub(crate) struct UnmetField {
+    /// Such as `n1.term`.
+    pub(crate) field: String,
+    /// Such as `>= 2`.
+    pub(crate) requirement: String,
+}
+
 /// Buttons that share a label. A single button is named by the label.
 pub struct ButtonGroup {
     /// The buttons, in the lesson's order.
@@ -118,10 +131,18 @@ impl Button {
     }
 }
 
+impl LessonProgress {
+    /// Prepares the current step's goal for attempts, if it has one. This simulates the stored solution.
+    pub fn exercise(&self, session: &Session) -> Option<Exercise> {
+        Exercise::new(self.player(), session)
+    }
+}
+
 impl Exercise {
     /// Prepares the goal of the player's step, if it has one. `session` may be anywhere in any branch.
     pub(crate) fn new(player: &Player, session: &Session) -> Option<Self> {
-        let (goal, condition) = (player.goal()?.clone(), player.goal_condition()?);
+        let goal = player.goal()?.clone();
+        let condition = player.goal_condition()?;
         let mut session = session.fork();
         player.restore(&mut session).ok()?;
         let groups = goal.offers.iter().map(|offer| ButtonGroup::offered(offer, player.bindings())).collect();
@@ -175,7 +196,8 @@ impl Exercise {
 
     /// Returns a button's name in full: "Crash a node: n1", or "Broadcast from Alice" if the label is unfinished.
     pub fn title(&self, group: &ButtonGroup, button: &Button, session: &Session, lang: Lang) -> String {
-        let (label, name) = (self.label(group, lang), button.name(session, lang));
+        let label = self.label(group, lang);
+        let name = button.name(session, lang);
         match label.rsplit(' ').next() {
             _ if name.is_empty() => label,
             Some("at" | "for" | "from" | "of" | "on" | "to") => format!("{label} {name}"),
@@ -218,9 +240,11 @@ impl Exercise {
     /// Returns how often `verb` may be used at the cursor. A move there replaces the later ones, so they do not
     /// count.
     fn remaining_at_cursor(&self, verb: &str, session: &Session) -> u32 {
-        let is_open = self.is_open_at_cursor(session);
+        if !self.is_open_at_cursor(session) {
+            return 0;
+        }
         let moves = session.run().actions().get(self.lesson_actions..session.state().actions_applied());
-        if is_open { self.remaining(verb, moves.unwrap_or_default(), session.world()) } else { 0 }
+        self.remaining(verb, moves.unwrap_or_default(), session.world())
     }
 
     /// Returns whether the budget has room, at the cursor, for an action with this verb.
@@ -279,7 +303,8 @@ impl Exercise {
         }
         let mut moves = Vec::new();
         for own in world.nodes() {
-            let (node, keep) = (own.id, own.pending_writes().len() as u32);
+            let node = own.id;
+            let keep = own.pending_writes().len() as u32;
             let cut = |one_way| Action::Partition { from: vec![node], to: Vec::new(), one_way };
             moves.extend([Action::Crash { node, keep: 0 }, Action::Restart(node), Action::Pause(node)]);
             moves.extend([Action::Resume(node), cut(false), cut(true), Action::Wipe(node)]);
@@ -300,15 +325,7 @@ impl Exercise {
     pub(crate) fn choices(&self, moves: &[ScheduledAction], world: &World) -> Option<Vec<Action>> {
         let mut choices = self.diagram_moves(world);
         if !self.hides_diagram && self.remaining("cut", moves, world) > 0 {
-            let ids: Vec<NodeId> = world.nodes().map(|node| node.id).collect();
-            let others = (ids.len() <= MAX_PARTITIONED_NODES).then(|| ids.len().saturating_sub(1))?;
-            // The menus already isolate single nodes, and the last node is always on the other side.
-            let sides =
-                (1..1u32 << others).filter(|side| (2..others).contains(&(side.count_ones() as usize)));
-            choices.extend(sides.map(|side| {
-                let from = (0..others).filter(|index| side >> index & 1 == 1).map(|index| ids[index]);
-                Action::Partition { from: from.collect(), to: Vec::new(), one_way: false }
-            }));
+            choices.extend(group_partitions(world)?);
         }
         for button in self.buttons() {
             if !choices.contains(&button.action) {
@@ -349,7 +366,9 @@ impl Exercise {
             offered.or_else(|| scheduled.action.nodes().first().copied())
         };
         let mut bindings = self.player.bindings().to_vec();
-        bindings.extend(moves.iter().rev().find_map(node_of).map(|node| (MOVED.to_owned(), node)));
+        if let Some(node) = moves.iter().rev().find_map(node_of) {
+            bindings.push((MOVED.to_owned(), node));
+        }
         bindings
     }
 
@@ -372,15 +391,21 @@ impl Exercise {
         if is_over && !self.has_budget(span.moves, session.world()) {
             return misses.iter().find(|miss| applies(miss));
         }
-        let is_mistake = |index: &usize| !self.solution.unfinished_misses.contains(index);
-        let dead_end = misses.iter().find(|miss| miss.is_dead_end && applies(miss));
-        dead_end.or_else(|| (0..misses.len()).filter(is_mistake).map(|it| &misses[it]).find(|it| applies(it)))
+        if let Some(dead_end) = misses.iter().find(|miss| miss.is_dead_end && applies(miss)) {
+            return Some(dead_end);
+        }
+        for (index, miss) in misses.iter().enumerate() {
+            if !self.solution.unfinished_misses.contains(&index) && applies(miss) {
+                return Some(miss);
+            }
+        }
+        None
     }
 
     /// Returns the text of the first `miss` that applies at the cursor.
     pub(crate) fn explain_miss(&self, session: &Session, is_over: bool) -> Option<LocalizedString> {
-        let (miss, bindings) =
-            (self.applicable_miss(session, is_over)?, self.bindings_after(self.moves(session)));
+        let miss = self.applicable_miss(session, is_over)?;
+        let bindings = self.bindings_after(self.moves(session));
         Some(LocalizedString::from_fn(&|lang| self.player.fill(&miss.text, lang, session, &bindings)))
     }
 
@@ -393,7 +418,8 @@ impl Exercise {
 
     /// Returns the indices of the `miss` lines that have a predicate and apply at the cursor.
     pub(crate) fn holding_misses(&self, session: &Session) -> Vec<usize> {
-        let (span, misses) = (self.span(session, session.run(), session.state()), &self.goal.misses);
+        let span = self.span(session, session.run(), session.state());
+        let misses = &self.goal.misses;
         let applies = |index: &usize| !misses[*index].is_unconditional() && misses[*index].holds(&span);
         (0..misses.len()).filter(applies).collect()
     }
@@ -404,32 +430,68 @@ impl Exercise {
         self.goal.misses.iter().any(|miss| miss.is_dead_end && miss.holds(&span))
     }
 
-    /// Returns the goal's first condition on a field of one node that is false at the cursor, as the field and
-    /// the requirement, such as `n1.term` and `>= 2`.
-    pub(crate) fn unmet_field(&self, session: &Session) -> Option<[String; 2]> {
-        self.goal.condition.as_str().split(" and ").find_map(|source| {
-            let (field, requirement) = source.split_once(' ')?;
-            let (node, _) = field.split_once('.')?;
-            let is_unmet = (targets(node).count() == 1
-                || session.authors_names().strip_name(field, ".").is_some())
-                && !holds(source, self.player.bindings(), session, session.state());
-            is_unmet.then(|| [field.trim_start_matches('$'), requirement].map(str::to_owned))
-        })
+    /// Returns the goal's first condition on a field of one node that is false at the cursor.
+    pub(crate) fn unmet_field(&self, session: &Session) -> Option<UnmetField> {
+        for source in self.goal.condition.as_str().split(" and ") {
+            let Some((field, requirement)) = source.split_once(' ') else { continue };
+            let Some((node, _)) = field.split_once('.') else { continue };
+            let is_of_one_node =
+                targets(node).count() == 1 || session.authors_names().strip_name(field, ".").is_some();
+            if is_of_one_node && !holds(source, self.player.bindings(), session, session.state()) {
+                let field = field.trim_start_matches('$').to_owned();
+                return Some(UnmetField { field, requirement: requirement.to_owned() });
+            }
+        }
+        None
     }
+}
+
+/// Returns every partition with at least two nodes on each side, or `None` if there are too many. The menus of the nodes
+/// already offer those that isolate one.
+fn group_partitions(world: &World) -> Option<Vec<Action>> {
+    let ids: Vec<NodeId> = world.nodes().map(|node| node.id).collect();
+    if ids.len() > MAX_PARTITIONED_NODES {
+        return None;
+    }
+    // The last node always stays on the other side, so that no partition is listed twice.
+    let movable = ids.len().saturating_sub(1);
+    let mut partitions = Vec::new();
+    for mask in 1..1u32 << movable {
+        let from: Vec<NodeId> =
+            (0..movable).filter(|index| mask & (1 << index) != 0).map(|index| ids[index]).collect();
+        if (2..movable).contains(&from.len()) {
+            partitions.push(Action::Partition { from, to: Vec::new(), one_way: false });
+        }
+    }
+    Some(partitions)
 }
 
 /// Returns the message types that some link carries again and again after the cursor.
 fn routine_types(session: &Session) -> Vec<&'static str> {
-    let (mut run, mut sent, mut types) = (session.run().fork(session.step()), Vec::new(), Vec::new());
+    /// Messages of one type that leave together on one link, such as the parts of a transfer.
+    #[derive(PartialEq, Eq)]
+    struct Round {
+        name: &'static str,
+        link: [NodeId; 2],
+        at_us: u64,
+    }
+
+    let mut run = session.run().fork(session.step());
+    let mut rounds: Vec<Round> = Vec::new();
+    let mut types = Vec::new();
     run.play_with_observer(u64::MAX, ROUTINE_STEPS, |_, step| {
         for message in &step.sent {
-            let (name, link) = (message.body.name(), [message.from, message.to]);
-            if !types.contains(&name) {
-                sent.push((name, link, step.at_us));
-                // Messages that leave together, such as the parts of a transfer, are one round.
-                sent.dedup();
-                let rounds = sent.iter().filter(|other| (other.0, other.1) == (name, link)).count();
-                types.extend((rounds >= ROUTINE_ROUNDS).then_some(name));
+            let name = message.body.name();
+            if types.contains(&name) {
+                continue;
+            }
+            let link = [message.from, message.to];
+            let round = Round { name, link, at_us: step.at_us };
+            if rounds.last() != Some(&round) {
+                rounds.push(round);
+            }
+            if rounds.iter().filter(|it| it.name == name && it.link == link).count() >= ROUTINE_ROUNDS {
+                types.push(name);
             }
         }
     });
@@ -446,7 +508,8 @@ impl Solution {
     /// Plays the goal's solution from the start of the exercise. With a seed other than the lesson's it may fail,
     /// and then only the moves before the failure are known.
     fn play(goal: &Goal, player: &Player, session: &mut Session) -> Self {
-        let (start, mut bindings) = (session.cursor_position(), player.bindings().to_vec());
+        let start = session.cursor_position();
+        let mut bindings = player.bindings().to_vec();
         let mut recorder = SolutionRecorder {
             goal,
             start_step: start.step,
@@ -497,7 +560,8 @@ impl Actor for SolutionRecorder<'_> {
     fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
         // The learner applies one action at a time.
         for action in actions {
-            let (session, misses) = (&*self.session, &self.goal.misses);
+            let session = &*self.session;
+            let misses = &self.goal.misses;
             let attempt = Span {
                 session,
                 run: session.run(),
@@ -509,8 +573,8 @@ impl Actor for SolutionRecorder<'_> {
             self.solution
                 .unfinished_misses
                 .extend((0..misses.len()).filter(|&it| misses[it].holds(&attempt)));
-            let (cues, is_delayed) =
-                (std::mem::take(&mut self.cues), session.cursor_position() != self.last_move);
+            let cues = std::mem::take(&mut self.cues);
+            let is_delayed = session.cursor_position() != self.last_move;
             self.session.apply(std::slice::from_ref(action))?;
             self.solution.moves.push(SolutionMove { cues, is_delayed, action: action.clone() });
             self.last_move = self.session.cursor_position();
@@ -532,33 +596,8 @@ impl ButtonGroup {
 
     /// Offers `action` at every node like its own, so that the learner still has to choose.
     fn derived(action: &Action, session: &Session) -> Self {
-        let (world, source) = (session.world(), action.to_string());
-        let mut actions = vec![action.clone()];
-        if let Some(own) = action.node().and_then(|id| world.node(id)) {
-            let is_alike =
-                |node: &&Node| (node.id.is_client(), node.role()) == (own.id.is_client(), own.role());
-            let others = world.nodes().filter(is_alike).filter(|node| node.id != own.id);
-            actions.clear();
-            let mut ids: Vec<NodeId> = others.map(|node| node.id).take(MAX_DERIVED_BUTTONS - 1).collect();
-            ids.insert(ids.partition_point(|id| *id < own.id), own.id);
-            let at_node = |id: &NodeId| source.replacen(&own.id.to_string(), &id.to_string(), 1);
-            actions.extend(ids.iter().filter_map(|id| Action::parse(&at_node(id)).ok()));
-        }
-        let label = LocalizedString::from_fn(&|lang| {
-            let wording = session.wording(lang);
-            match action {
-                Action::Command { tokens, .. } => {
-                    let (name, arguments) =
-                        tokens.split_first().map_or(("", &[][..]), |(it, rest)| (it, rest));
-                    let schema = session.variant().commands().iter().find(|schema| schema.name == name);
-                    let title = schema.map_or(name, |schema| schema.title.get(lang));
-                    let words = [title].into_iter().chain(arguments.iter().map(String::as_str));
-                    Vec::from_iter(words.map(|word| wording.value(&word))).join(" ")
-                }
-                _ => describe_action(action, wording),
-            }
-        });
-        Self::new(label, actions, true)
+        let label = LocalizedString::from_fn(&|lang| derived_label(action, session, lang));
+        Self::new(label, at_similar_nodes(action, session.world()), true)
     }
 
     fn new(label: LocalizedString, actions: Vec<Action>, is_derived: bool) -> Self {
@@ -581,6 +620,33 @@ impl ButtonGroup {
         };
         Self { buttons: actions.into_iter().zip(&sources).map(button).collect(), label, is_derived }
     }
+}
+
+/// Returns `action` at its own node and at others with the same role, in the order of their ids.
+fn at_similar_nodes(action: &Action, world: &World) -> Vec<Action> {
+    let Some(own) = action.node().and_then(|id| world.node(id)) else { return vec![action.clone()] };
+    let is_similar = |node: &&Node| {
+        node.id != own.id && node.id.is_client() == own.id.is_client() && node.role() == own.role()
+    };
+    let mut ids: Vec<NodeId> =
+        world.nodes().filter(is_similar).map(|node| node.id).take(MAX_DERIVED_BUTTONS - 1).collect();
+    let own_index = ids.partition_point(|id| *id < own.id);
+    ids.insert(own_index, own.id);
+    let source = action.to_string();
+    let at_node = |id: &NodeId| source.replacen(&own.id.to_string(), &id.to_string(), 1);
+    ids.iter().filter_map(|id| Action::parse(&at_node(id)).ok()).collect()
+}
+
+/// Returns the label of an action for which the lesson has no `offer`.
+fn derived_label(action: &Action, session: &Session, lang: Lang) -> String {
+    let wording = session.wording(lang);
+    let Action::Command { tokens, .. } = action else { return describe_action(action, wording) };
+    let name = tokens.first().map_or("", String::as_str);
+    let schema = session.variant().commands().iter().find(|schema| schema.name == name);
+    let title = schema.map_or(name, |schema| schema.title.get(lang));
+    let arguments = tokens.iter().skip(1).map(String::as_str);
+    let words: Vec<_> = std::iter::once(title).chain(arguments).map(|word| wording.value(&word)).collect();
+    words.join(" ")
 }
 
 /// Returns whether a menu or a drawn line can produce the action.

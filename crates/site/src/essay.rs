@@ -1,4 +1,8 @@
 //! Turns a chapter's Markdown into HTML.
+//!
+//! Each block of a lab's `chapter.en.md` becomes its [stills](crate::illustration) and an ordinary embed. `static/js/book.js`
+//! uncovers each embed once it has loaded, and connects the names in the text to its nodes. In CI, the CLI plays the lab's
+//! `tests/chapter.checks` in the same way, and tests what they claim.
 
 use std::collections::BTreeSet;
 use std::path::Path;

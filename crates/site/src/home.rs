@@ -1,4 +1,7 @@
 //! Generates the home page's content, and the stills that stand in for its figure. `static/js/home.js` drives both.
+//!
+//! The content is a static gallery outside the app's element. The app adds only the header and an ordinary figure
+//! (`src/pages/home.rs`).
 
 use anyhow::{Context, Error, Result, bail};
 use askama::Template;

@@ -6,7 +6,7 @@
 mod loading;
 mod navigation;
 
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_sim::Action;
 
 pub(super) use self::navigation::record_completion;
@@ -193,10 +193,10 @@ pub(crate) fn follow_beats(state: &mut SharedState) -> bool {
     state.run.handle.write(|session| lesson.update_focus(session));
     let (playback, shown) = (&state.player.playback, (lesson.beat_position().0, lesson.played_beats()));
     let new_beat = playback.beat().zip(playback.told_beats()).filter(|&now| now != shown);
-    if let Some((beat, told)) = new_beat {
-        if let Some(lesson) = state.lesson.state.lesson_mut() {
-            lesson.set_beat(beat, told);
-        }
+    if let Some((beat, told)) = new_beat
+        && let Some(lesson) = state.lesson.state.lesson_mut()
+    {
+        lesson.set_beat(beat, told);
     }
     new_beat.is_some()
 }

@@ -5,8 +5,8 @@ use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::pacing::TimeLimits;
 use faultscope_framework::run::session::{CursorPosition, MAX_LINK_CURSOR, Session};
+use faultscope_lesson::language::sentence::reading_us;
 use faultscope_lesson::narrator::{PlannedMove, RemarkKind, Script};
-use faultscope_lesson::sentence::reading_us;
 use faultscope_sim::{Action, RunSpec};
 
 use crate::activity::{Activity, Event, FrameUse, PanelChange};

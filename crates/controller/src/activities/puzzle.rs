@@ -14,9 +14,10 @@ use faultscope_framework::run::session::Session;
 use faultscope_framework::run::{buttons, link};
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::puzzle::{Hint, Outcome, Puzzle, Standing, format_moves};
-use faultscope_lesson::stepping::{self, MadeMove, Move, Refusal};
-use faultscope_lesson::{LessonError, move_line};
+use faultscope_lesson::LessonError;
+use faultscope_lesson::puzzle::move_line;
+use faultscope_lesson::puzzle::stepping::{self, MadeMove, Move, Refusal};
+use faultscope_lesson::puzzle::{GameStatus, Hint, Puzzle, Standing, format_moves};
 use faultscope_sim::{Action, InFlightMessage, RunSpec};
 
 use self::playout::Playout;
@@ -226,7 +227,7 @@ impl Game {
     }
 
     fn is_won(&self) -> bool {
-        self.standing.as_ref().is_some_and(|it| it.outcome == Outcome::Won)
+        self.standing.as_ref().is_some_and(|it| it.outcome == GameStatus::Won)
     }
 
     fn is_replay(&self) -> bool {
@@ -551,7 +552,7 @@ impl Game {
             Some(_) if self.own_run.is_some() => {}
             Some(puzzle) => {
                 let (standing, spec) = (puzzle.standing(&session), puzzle.spec(&session));
-                self.panel.solution = (standing.outcome == Outcome::Won).then(|| spec.clone());
+                self.panel.solution = (standing.outcome == GameStatus::Won).then(|| spec.clone());
                 let moves = self.made[..self.position].iter().map(|(made, _)| made.actions.clone());
                 self.panel.moves = format_moves(&Vec::from_iter(moves));
                 let panels = Vec::from_iter(state.lesson.state.url_param());

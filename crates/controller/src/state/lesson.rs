@@ -6,8 +6,8 @@ use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::{CursorPosition, Session, SessionEvent};
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::unknown_name_message;
-use faultscope_lesson::progress::LessonProgress;
-use faultscope_lesson::{counterexample_lessons, progress};
+use faultscope_lesson::lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::{counterexample_lessons, progress};
 use faultscope_sim::RunSpec;
 
 use super::SharedState;

@@ -1,6 +1,6 @@
 //! Descriptions of the run for screen readers, and warnings about a link's actions.
 
-use faultscope_lesson::ignored_actions;
+use faultscope_lesson::language::ignored_actions;
 
 use super::SharedState;
 use crate::lesson::LessonState;

@@ -2,7 +2,7 @@
 
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::FigurePhase;
-use faultscope_lesson::progress;
+use faultscope_lesson::lesson::progress;
 use faultscope_sim::RunSpec;
 
 use super::SharedState;

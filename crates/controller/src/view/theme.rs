@@ -1,4 +1,7 @@
 //! The stored names of the theme preferences, and the colours of pictures in forced-colours mode.
+//!
+//! Forced colours replace only the neutral colours and the accent, and the browser recolours nothing. The pages opt out of Dark
+//! Reader, which cannot recolour a canvas.
 
 use faultscope_scene::ColorToken;
 

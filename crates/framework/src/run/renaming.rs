@@ -4,6 +4,10 @@
 //! a name, or by a shared name with its id ("client c1"). A role in general, such as "a coordinator", names no node.
 //! Servers called Alice, Bob and so on also label data with their initials, as in "A2" and "B:1".
 //! A word or a name that stands alone in quotation marks is data, such as a key that the user has typed, and names no node.
+//!
+//! Formatters and views take a `Wording`, which has the run's names. It recognises nodes only in the templates and values that it
+//! is given, so any other text stays as it is. A diagram's wording writes a placeholder, called a *mention*, because only the
+//! widget that fills it knows how much of a name fits.
 
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::{Lang, LocalizedText, push_name};

@@ -5,7 +5,8 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::{Setting, SettingValue};
 pub(super) use faultscope_lab::text_setting::COMMAS;
 
-use crate::{LessonError, settings, strings};
+use crate::language::settings;
+use crate::{LessonError, strings};
 
 /// A mistake in a block.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -76,7 +77,8 @@ impl<'a> Line<'a> {
 
     /// Creates the error that the value is not what is `expected` after the keyword.
     pub(super) fn invalid_value(self, expected: &dyn Fn(Lang) -> String) -> BlockError {
-        let (key, value) = (self.keyword, excerpt(self.value));
+        let key = self.keyword;
+        let value = excerpt(self.value);
         self.error(&|lang| fill!(strings::BLOCK_INVALID_VALUE, lang, key, value, expected = expected(lang)))
     }
 

@@ -5,16 +5,16 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
-use faultscope_framework::run::move_log::{MoveKind, MoveLog};
+use faultscope_framework::run::move_log::{MoveKind, MoveLog, PressedButton};
 use faultscope_framework::run::predicate::{Predicate, PredicateMatcher};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::{LocalizedString, LocalizedText};
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_sim::{Action, World};
 
-use super::control::{ControlRule, lab_controls};
+use super::control::{ControlRule, find_button, lab_controls};
 use super::{Script, Story, Traffic};
-use crate::moves::{Actor, Instruction, InstructionKind};
+use crate::language::moves::{Actor, Instruction, InstructionKind};
 use crate::{LessonError, LessonErrorKind};
 
 /// The most virtual time by which a move follows the step for which it has waited, in microseconds.
@@ -27,8 +27,8 @@ pub struct PlannedMove {
     pub position: CursorPosition,
     /// The actions, of which there is at least one.
     pub actions: Vec<Action>,
-    /// The label of the lab's button that has these actions, if any.
-    pub label: Option<LocalizedText>,
+    /// The lab's button that has these actions, if any.
+    pub pressed: Option<PressedButton>,
     /// Whether this is what the reader asked for, rather than a request that goes with it.
     pub is_chosen: bool,
     /// Whether such a request comes after what the reader asked for.
@@ -40,7 +40,7 @@ pub struct PlannedMove {
 impl PlannedMove {
     /// Returns the move for the log of `session`, which has just applied the actions.
     pub fn kind(&self, session: &Session) -> MoveKind {
-        match MoveKind::latest_actions(self.actions.len(), self.label, session) {
+        match MoveKind::latest_actions(self.actions.len(), self.pressed, session) {
             MoveKind::Actions(actions, _) if !self.is_chosen => MoveKind::Automatic {
                 actions,
                 follows_fault: self.follows_fault,
@@ -64,25 +64,28 @@ pub(crate) fn actions_of(control: Option<Control>) -> Vec<Action> {
 
 impl Script {
     fn button_rule<'a>(&'a self, session: &'a Session, index: usize) -> Option<&'a ControlRule> {
-        let id = self.control_id(session, lab_controls(session, session.world()).get(index)?);
-        self.control_rules(session).find(|rule| rule.ids.contains(&id))
+        let id = lab_controls(session, session.world()).get(index)?.id;
+        self.control_rules(session).find(|rule| rule.ids.iter().any(|it| it == id))
     }
 
     /// Returns the switch that a press of the lab's button at `index` must first turn on, if any.
     pub fn missing_traffic(&self, session: &Session, index: usize) -> Option<Traffic> {
-        self.button_rule(session, index).filter(|rule| rule.needs_traffic)?;
+        if !self.button_rule(session, index)?.needs_traffic {
+            return None;
+        }
         self.traffic(session).filter(|it| !it.is_on && self.press_position(session, index).is_some())
     }
 
     /// Returns the one move of a press of the lab's button at `index`, without any request, or `None` if it is refused.
     pub fn plain_press(&self, session: &Session, index: usize) -> Option<PlannedMove> {
-        let (position, mut ready) = (self.press_position(session, index)?, session.fork());
-        let label = lab_controls(session, session.world()).get(index).map(|it| it.label);
+        let position = self.press_position(session, index)?;
+        let pressed = lab_controls(session, session.world()).get(index).map(PressedButton::from);
+        let mut ready = session.fork();
         ready.go_to(position, u64::MAX);
         Some(PlannedMove {
             position,
             actions: buttons::actions(&ready, ready.state(), index),
-            label,
+            pressed,
             is_chosen: true,
             follows_fault: false,
             button: LocalizedString::default(),
@@ -100,7 +103,7 @@ impl Script {
                 let label = |lang| button(session.world()).map_or("", |it| it.label.get(lang)).to_owned();
                 plan(self, session, &button, &LocalizedString::from_fn(&label), rule)
             }
-            _ => Vec::from_iter(plain),
+            _ => plain.into_iter().collect(),
         }
     }
 }
@@ -127,11 +130,13 @@ pub(crate) fn plan(
         _ = planner.make_requests(&rule.after);
         Some(planner.moves)
     };
-    // A request may already be under way. Another fault may keep the moment from coming at all.
     let until = rule.until.as_ref().and_then(|until| until.resolve(&[]).ok());
-    let until = until.as_ref();
-    let unaided = waits.then(|| attempt(&[], until)).flatten();
-    unaided.or_else(|| attempt(&rule.before, until)).or_else(|| attempt(&[], None)).unwrap_or_default()
+    // A request may already be under way, so that the moment comes without another.
+    if waits && let Some(moves) = attempt(&[], until.as_ref()) {
+        return moves;
+    }
+    // Another fault may keep the moment from coming at all. The button then acts as soon as it can.
+    attempt(&rule.before, until.as_ref()).or_else(|| attempt(&[], None)).unwrap_or_default()
 }
 
 /// Returns the moves of an author's own button, or why one of its instructions cannot be followed.
@@ -143,7 +148,9 @@ pub(crate) fn plan_sequence(
     let mut planner =
         Planner { script, session: session.fork(), button: LocalizedString::default(), moves: Vec::new() };
     let mut bindings = Vec::new();
-    instructions.iter().try_for_each(|it| it.execute(&mut planner, &mut bindings))?;
+    for instruction in instructions {
+        instruction.execute(&mut planner, &mut bindings)?;
+    }
     Ok(planner.moves.into_iter().map(|planned| PlannedMove { is_chosen: true, ..planned }).collect())
 }
 
@@ -160,7 +167,8 @@ impl Planner<'_> {
     /// Follows a control's `before` or `after` lines. Unless they say when, each move waits until the one before it has been
     /// told. Returns `None` if one is impossible.
     fn make_requests(&mut self, requests: &[Instruction]) -> Option<()> {
-        let (mut bindings, mut has_waited) = (Vec::new(), false);
+        let mut bindings = Vec::new();
+        let mut has_waited = false;
         for request in requests {
             if matches!(request.kind, InstructionKind::Do(_) | InstructionKind::Press(_)) && !has_waited {
                 self.rest();
@@ -202,15 +210,16 @@ impl Actor for Planner<'_> {
     }
 
     fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
-        let (position, kind) = (self.session.cursor_position(), ControlKind::Button(actions.to_vec()));
+        let position = self.session.cursor_position();
+        let kind = ControlKind::Button(actions.to_vec());
         let controls = lab_controls(&self.session, self.session.world());
-        let label = controls.iter().find(|it| it.kind == kind).map(|it| it.label);
+        let pressed = controls.iter().find(|it| it.kind == kind).map(PressedButton::from);
         self.session.apply_actions(actions).map_err(LessonErrorKind::Run)?;
         let follows_fault = self.moves.iter().any(|it| it.is_chosen);
         self.moves.push(PlannedMove {
             position,
             actions: actions.to_vec(),
-            label,
+            pressed,
             is_chosen: false,
             follows_fault,
             button: self.button.clone(),
@@ -223,7 +232,8 @@ impl Actor for Planner<'_> {
         if predicate.time_us().is_some() {
             return self.session.play_until(predicate);
         }
-        let (mut matcher, mut found) = (PredicateMatcher::new(predicate, &self.session), None);
+        let mut matcher = PredicateMatcher::new(predicate, &self.session);
+        let mut found = None;
         let position = buttons::first_position(&self.session, &mut |state, step| {
             found = matcher.holds(state, step);
             found.is_some()
@@ -240,7 +250,7 @@ impl Actor for Planner<'_> {
     }
 
     fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
-        let index = self.script.find_button(&self.session, id)?;
+        let index = find_button(&self.session, id)?;
         let Some(position) = self.script.press_position(&self.session, index) else {
             return Err(LessonErrorKind::Refused(format!("“{id}” cannot act now")));
         };

@@ -6,16 +6,15 @@ use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, KeyedRandom, Status};
 
-use super::script::Script;
-use crate::moves::{Instruction, InstructionKind, has_effect};
+use crate::language::moves::{Instruction, InstructionKind, has_effect};
 
 /// Returns the uses of the lab's controls: each button and option, and the ends of each slider.
-pub(super) fn control_moves(script: &Script, session: &Session) -> Vec<Instruction> {
+pub(super) fn control_moves(session: &Session) -> Vec<Instruction> {
     let set = |key: &str, value: &dyn ToString| {
         Instruction::from(InstructionKind::Set(key.to_owned(), value.to_string()))
     };
     let uses = |control: Control| match control.kind {
-        ControlKind::Button(_) => vec![InstructionKind::Press(script.control_id(session, &control)).into()],
+        ControlKind::Button(_) => vec![InstructionKind::Press(control.id.to_owned()).into()],
         ControlKind::Slider { key, stops } => {
             stops.first().into_iter().chain(stops.last()).map(|stop| set(key, stop)).collect()
         }
@@ -37,21 +36,17 @@ pub(super) fn control_moves(script: &Script, session: &Session) -> Vec<Instructi
     session.variant().controls(session.world(), session.settings()).into_iter().flat_map(uses).collect()
 }
 
-/// Returns the first entries of each node's menu: a crash, a freeze, an isolation and a timeout, or else their repair.
+/// Returns the first entries of each running node's menu: a crash, a freeze, an isolation and its next timeout.
 fn node_moves(session: &Session) -> Vec<Action> {
-    let world = session.world();
-    let moves = world.nodes().flat_map(|node| {
+    let mut moves = Vec::new();
+    for node in session.world().nodes().filter(|node| node.status == Status::Up) {
         let isolate = Action::Partition { from: vec![node.id], to: Vec::new(), one_way: false };
-        let timers = node.timers().zip(0..).min_by_key(|(timer, _)| timer.fires_us);
-        let fire = timers.map(|(_, index)| Action::Fire { node: node.id, index });
-        match node.status {
-            Status::Up => {
-                [Action::crash(node.id), Action::Pause(node.id), isolate].into_iter().chain(fire).collect()
-            }
-            Status::Paused | Status::Down | Status::Absent => Vec::new(),
+        moves.extend([Action::crash(node.id), Action::Pause(node.id), isolate]);
+        if let Some((_, index)) = node.timers().zip(0..).min_by_key(|(timer, _)| timer.fires_us) {
+            moves.push(Action::Fire { node: node.id, index });
         }
-    });
-    moves.collect()
+    }
+    moves
 }
 
 /// Returns the faults under *More* in each node's menu.
@@ -73,6 +68,7 @@ fn rare_faults(session: &Session) -> Vec<Action> {
         .collect()
 }
 
+/// Returns the faults of each message in flight. A drop is listed twice, so that it is twice as likely.
 fn message_moves(session: &Session) -> Vec<Action> {
     let moving = session.world().messages_in_flight().filter(|message| !message.held);
     let ids = moving.map(faultscope_sim::InFlightMessage::message_id);
@@ -88,12 +84,13 @@ fn partitions(session: &Session) -> Vec<Action> {
 
 /// Draws move number `index` of the game `seed`. The kinds are drawn first, so that a lab with many messages still has
 /// its buttons pressed.
-pub(super) fn draw(script: &Script, session: &Session, seed: u64, index: u64) -> Option<Instruction> {
+pub(super) fn draw(session: &Session, seed: u64, index: u64) -> Option<Instruction> {
     let acts = |actions: Vec<Action>| -> Vec<Instruction> {
         actions.iter().filter(|action| has_effect(action, session.world())).map(Instruction::act).collect()
     };
+    // Each kind of move, with its weight.
     let kinds = [
-        (4, control_moves(script, session)),
+        (4, control_moves(session)),
         (3, acts(node_moves(session))),
         (3, acts(session.world().repair_actions())),
         (2, acts(rare_faults(session))),

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::LocalizedString;
-use faultscope_sim::{Action, Node, StepKind, World, stable_hash};
+use faultscope_sim::{Action, Node, Payload, StepKind, World, stable_hash};
 
 use super::{Puzzle, extend};
 
@@ -35,7 +35,8 @@ impl Puzzle {
     /// Makes a game's moves under the real rule, and plays on to the good ending. Returns `None` if no rule has changed.
     pub fn replay_with_real_rule(&self, game: &Session) -> Option<RealReplay> {
         let real = self.game.real.as_ref()?;
-        let (mut session, mut position) = (real.session.fork(), real.bare_start());
+        let mut session = real.session.fork();
+        let mut position = real.bare_start();
         let mut divergence = None;
         for (index, (model, made)) in self.position(game).line.iter().zip(self.made_moves(game)).enumerate() {
             let Some(played) = real.imitate(&mut position, model) else {
@@ -44,12 +45,15 @@ impl Puzzle {
             };
             let first_step = session.step() + 1;
             extend(&mut session, &played);
-            if answer(&session, first_step, session.step()) != answer(game, made.first_step, made.last_step) {
+            if output_hash(&session, first_step, session.step())
+                != output_hash(game, made.first_step, made.last_step)
+            {
                 divergence.get_or_insert(Divergence::Differs(index));
             }
         }
         let result = self.good_ending.as_ref().and_then(|epilogue| epilogue.play(&mut session));
-        let (start_step, repeated_moves) = (real.session.step(), position.line.len());
+        let start_step = real.session.step();
+        let repeated_moves = position.line.len();
         Some(RealReplay { session, start_step, repeated_moves, divergence, result })
     }
 
@@ -58,7 +62,7 @@ impl Puzzle {
     /// It acts if the real rule would have made something else of the same move in the same position. If only a disk would
     /// differ, it acts when that node restarts.
     pub fn changed_rule_acts(&self, game: &Session) -> Vec<bool> {
-        let moves = crate::stepping::made_moves(game, self.start_step());
+        let moves = crate::puzzle::stepping::made_moves(game, self.start_step());
         let Some(real) = &self.game.real else { return vec![false; moves.len()] };
         let mut with_other_disk = VecSet::<NodeId>::new();
         let mut acts = Vec::new();
@@ -99,15 +103,23 @@ fn visible_state(world: &World) -> u64 {
 }
 
 /// Hashes the messages, notes and replies of the steps `first..=last`. Their order depends on disk writes, and is ignored.
-fn answer(session: &Session, first: u64, last: u64) -> u64 {
-    let mut sum = 0;
+fn output_hash(session: &Session, first: u64, last: u64) -> u64 {
+    let mut sum: u64 = 0;
     session.run().replay(first, last, |_, step| {
-        let reply = step.body.iter().filter(|_| step.kind == StepKind::Reply);
-        let local = step.notes.iter().chain(reply).map(|body| (None, body));
-        let outputs = local.chain(step.sent.iter().map(|sent| (Some(sent.to), &sent.body)));
-        sum = outputs
-            .map(|(to, body)| stable_hash(&(step.node, to, body.content_hash())))
-            .fold(sum, u64::wrapping_add);
+        let mut add = |to: Option<NodeId>, body: &Payload| {
+            sum = sum.wrapping_add(stable_hash(&(step.node, to, body.content_hash())));
+        };
+        for note in &step.notes {
+            add(None, note);
+        }
+        if step.kind == StepKind::Reply
+            && let Some(reply) = &step.body
+        {
+            add(None, reply);
+        }
+        for sent in &step.sent {
+            add(Some(sent.to), &sent.body);
+        }
     });
     sum
 }

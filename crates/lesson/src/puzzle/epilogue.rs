@@ -12,8 +12,8 @@ use faultscope_sim::{Action, KeyedRandom, World};
 
 use super::game::{Game, Position};
 use super::pattern::NamedMove;
+use super::stepping::{self, Move};
 use super::{extend, filled};
-use crate::stepping::{self, Move};
 
 /// The number of moves after which a schedule is given up.
 const MAX_MOVES: usize = 48;
@@ -57,7 +57,8 @@ enum Requests {
 struct Schedule {
     order: Order,
     requests: Requests,
-    /// Two nodes whose messages to each other keep waiting. Rival leaders do their damage only until they meet.
+    /// Two nodes whose messages to each other keep waiting. For example, two rival leaders commit conflicting
+    /// entries only until one hears from the other.
     separated: Option<[NodeId; 2]>,
     /// Whether it begins by restarting nodes and healing partitions.
     makes_repairs: bool,
@@ -71,7 +72,8 @@ impl Epilogue {
         let found = schedules(session.world(), !self.requests.is_empty())
             .into_iter()
             .find_map(|it| self.follow(&start, it))?;
-        let (mut position, mut played) = (start.clone(), Vec::new());
+        let mut position = start.clone();
+        let mut played = Vec::new();
         for named in self.shorten(&start, found.line) {
             played.extend(self.game.play(&mut position, &named.actions));
         }
@@ -117,6 +119,7 @@ impl Epilogue {
     /// Removes each move without which the result is still reached, with the moves that depend on it.
     fn shorten(&self, start: &Position, mut line: Vec<Arc<NamedMove>>) -> Vec<Arc<NamedMove>> {
         for index in (0..line.len()).rev() {
+            // An earlier round may have removed several moves.
             if index >= line.len() {
                 continue;
             }

@@ -9,8 +9,8 @@ use faultscope_sim::{Action, Payload, ScheduledAction, SimState, Step, World, st
 
 use super::conditions::{Conditions, Moment, Seen};
 use super::pattern::{NamedMove, Pattern};
-use crate::MAX_UNTIL_STEPS;
-use crate::stepping::{self, MAX_FOLLOW_UPS, MOVE_INTERVAL_US, Move, Refusal};
+use super::stepping::{self, MOVE_INTERVAL_US, Move, Refusal};
+use crate::{MAX_FOLLOW_UPS, MAX_UNTIL_STEPS};
 
 /// The maximum number of moves in a game, which bounds its link and the time to grade it.
 const MAX_MOVES: usize = 200;
@@ -95,7 +95,7 @@ impl Goal {
 
 /// How a game stands. It goes on unless it is won.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum GameStatus {
     /// The goal is not reached.
     Open,
     /// It is reached, but does not last once the clock resumes.
@@ -124,14 +124,13 @@ impl Position {
     /// Returns a hash that ignores time and the order of independent moves.
     pub(super) fn key(&self) -> u64 {
         // A lab's summary may count what commands have cost, which depends on their order.
-        let commands =
-            self.line.iter().filter(|it| matches!(it.actions.last(), Some(Action::Command { .. })));
-        stable_hash(&(
-            self.state.content_hash(),
-            &self.left,
-            &self.seen,
-            Vec::from_iter(commands.map(|it| it.content)),
-        ))
+        let commands: Vec<u64> = self
+            .line
+            .iter()
+            .filter(|it| matches!(it.actions.last(), Some(Action::Command { .. })))
+            .map(|it| it.content)
+            .collect();
+        stable_hash(&(self.state.content_hash(), &self.left, &self.seen, commands))
     }
 }
 
@@ -197,26 +196,31 @@ impl Game {
                 }
             }
         }
-        let offers = || self.goal.offers.iter().map(|(_, offered)| offered);
-        is_allowed &= match action {
-            Zone { .. } | Automatic | Manual => false,
-            Crash { node, .. } if node.is_client() => false,
-            _ => {
-                let world = &position.state.world;
-                let has_own_allowance = self.goal.allowances.iter().any(|allowance| {
-                    allowance.pattern.matches(action, world)
-                        && !offers().any(|it| allowance.pattern.matches(it, world))
-                });
-                has_own_allowance
-                    || offers().any(|it| it == action)
-                    || offers().all(|it| discriminant(it) != discriminant(action))
-            }
+        let is_never_allowed = match action {
+            Zone { .. } | Automatic | Manual => true,
+            Crash { node, .. } => node.is_client(),
+            _ => false,
         };
-        match is_allowed {
-            false => Err(Refusal::NotAllowed),
-            true if position.line.len() >= MAX_MOVES => Err(Refusal::TooManyMoves),
-            true => Ok(()),
+        if !is_allowed || is_never_allowed || self.is_excluded_by_offers(action, &position.state.world) {
+            return Err(Refusal::NotAllowed);
         }
+        if position.line.len() >= MAX_MOVES {
+            return Err(Refusal::TooManyMoves);
+        }
+        Ok(())
+    }
+
+    /// Returns whether only other actions of this kind are offered. For example, once a puzzle offers one command,
+    /// `allow do 2` covers only the offered ones. Another command then needs an `allow` line that matches no offer.
+    fn is_excluded_by_offers(&self, action: &Action, world: &World) -> bool {
+        let offers = || self.goal.offers.iter().map(|(_, offered)| offered);
+        let has_own_allowance = self.goal.allowances.iter().any(|allowance| {
+            allowance.pattern.matches(action, world)
+                && !offers().any(|it| allowance.pattern.matches(it, world))
+        });
+        !has_own_allowance
+            && offers().all(|it| it != action)
+            && offers().any(|it| discriminant(it) == discriminant(action))
     }
 
     /// Returns the legal moves on messages, timers and nodes, and those among the offers and `others`.
@@ -256,10 +260,12 @@ impl Game {
     /// uses no budget.
     pub(super) fn play(&self, position: &mut Position, actions: &[Action]) -> Vec<ScheduledAction> {
         let Position { state, line, left, is_unchanged, seen } = position;
-        let (left_before, seen_before) = (left.clone(), seen.clone());
+        let left_before = left.clone();
+        let seen_before = seen.clone();
         line.push(Arc::new(NamedMove::new(actions.to_vec(), &state.world)));
         self.spend(left, actions, &state.world);
-        let (at_us, sent_before) = (state.world.now_us() + MOVE_INTERVAL_US, state.world.messages_sent());
+        let at_us = state.world.now_us() + MOVE_INTERVAL_US;
+        let sent_before = state.world.messages_sent();
         let mut observe = |state: &SimState, moment: Moment<'_>| {
             for (conditions, seen) in self.goal.lines().zip(seen.iter_mut()) {
                 *seen = conditions.observe(*seen, &self.session, state, moment);
@@ -306,20 +312,20 @@ impl Game {
         targets.any(|(conditions, seen)| conditions.hold(*seen, &self.session, &position.state))
     }
 
-    pub(super) fn outcome(&self, position: &Position) -> Outcome {
+    pub(super) fn outcome(&self, position: &Position) -> GameStatus {
         if !self.is_reached(position) {
-            Outcome::Open
+            GameStatus::Open
         } else if !self.outlasts_clock(position) {
-            Outcome::Recovers
+            GameStatus::Recovers
         } else if self.real.as_ref().is_some_and(|real| real.is_won_by(&position.line)) {
-            Outcome::RealRuleToo
+            GameStatus::RealRuleToo
         } else {
-            Outcome::Won
+            GameStatus::Won
         }
     }
 
     pub(super) fn is_won(&self, position: &Position) -> bool {
-        self.outcome(position) == Outcome::Won
+        self.outcome(position) == GameStatus::Won
     }
 
     /// Returns whether every target has a `never` that has happened, so that no further move can win.
@@ -338,7 +344,9 @@ impl Game {
     /// Resumes the clock on a copy, and returns whether `afterwards` holds. A run that is too long to finish does not count.
     fn outlasts_clock(&self, position: &Position) -> bool {
         let Some(conditions) = &self.goal.afterwards else { return true };
-        let (mut state, mut step, mut seen) = (position.state.clone(), Step::default(), 0);
+        let mut state = position.state.clone();
+        let mut step = Step::default();
+        let mut seen = 0;
         let at_us = state.world.now_us() + MOVE_INTERVAL_US;
         state.apply(at_us, Action::Automatic, &mut |state, step| {
             seen = conditions.observe(seen, &self.session, state, Moment::Resumed(step));

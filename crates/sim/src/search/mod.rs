@@ -32,6 +32,10 @@
 //!
 //! The search uses no threads or clock and is independent of any protocol. The caller drives it incrementally
 //! with [`Search::step`].
+//!
+//! The search caches what monitors return, so each public method of `World` records what it reveals (`world/read_set.rs`).
+//! Monitors that depend on time are not checked. A property that reads the time only after a fault declares it with
+//! `time_dependent`.
 
 mod batch;
 mod bounds;

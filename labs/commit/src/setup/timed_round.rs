@@ -52,7 +52,9 @@ impl Timing {
 
     /// Returns the run just after the client's request.
     pub(super) fn start(&self, lab: &'static Lab, variant: &str) -> Result<Simulation<Commit>, Rejection> {
-        let (banks, work_us, timeout_us) = (self.votes.len(), self.work_us, self.timeout_us());
+        let banks = self.votes.len();
+        let work_us = self.work_us;
+        let timeout_us = self.timeout_us();
         // After a loss, each timeout then has its effect before the next is due.
         let [inquiry_us, retry_us] = [5, 10].map(|delays| timeout_us.max(MIN_TIMEOUT_US + delays * DELAY_US));
         let spec = format!(
@@ -63,7 +65,7 @@ impl Timing {
         let mut run = Simulation::boot(lab, &spec)?;
         // Nodes write to their disks when they boot.
         run.run_for(3 * WRITE_US)?;
-        for (node, us) in self.nodes().zip(self.writes_us.iter().cycle()).filter(|it| *it.1 != WRITE_US) {
+        for (node, us) in self.nodes().zip(self.writes_us.iter().cycle()).filter(|(_, us)| **us != WRITE_US) {
             run.act(format!("disk.{node}.{us}-{us}"))?;
         }
         let returns_us = if self.returns_us.is_empty() { &self.delays_us } else { &self.returns_us };
@@ -110,7 +112,10 @@ impl TimedRound {
     pub(super) fn simulate(lab: &'static Lab, variant: &str, timing: &Timing) -> Result<Self, Rejection> {
         let mut run = timing.start(lab, variant)?;
         let spec = run.replay(run.position()).spec;
-        let (mut began_us, mut ended_us, mut decisions, mut sent) = (0, None, Vec::new(), Vec::new());
+        let mut began_us = 0;
+        let mut ended_us = None;
+        let mut decisions = Vec::new();
+        let mut sent = Vec::new();
         run.observe(timing.timeout_us(), |_, step| {
             for note in step.notes() {
                 match note {
@@ -133,14 +138,19 @@ impl TimedRound {
             }
         }
         let cost = |id| {
+            let &(_, decided_us) = decisions.iter().find(|(node, _)| *node == Some(id))?;
             Some(NodeCost {
                 name: run.name(id),
-                decided_us: decisions.iter().find(|(node, _)| *node == Some(id))?.1,
+                decided_us,
                 forced_writes: run.world().node(id)?.durable().map_or(0, |disk| disk.forced_writes(TRANSFER)),
             })
         };
         let nodes = timing.nodes().map(cost).collect::<Option<Vec<_>>>().or_reject()?;
         Ok(Self { spec, nodes, ended_us, extra_messages: sent.len() - messages.len(), messages })
+    }
+
+    pub(super) fn name_of(&self, node: NodeId) -> Text {
+        self.nodes[usize::from(node.number()) - 1].name.clone()
     }
 
     pub(super) fn last_decision_us(&self) -> u64 {

@@ -65,7 +65,7 @@ const DEFAULT: &str = "raft:basic;r1;s1;logs=1.1.2.2_1.1.2_1.1.1.1_1.1_1;@3000fi
 fn with_names(spec: &RunSpec, initial: &InitialLogs) -> RunSpec {
     let names = (0..initial.logs.len()).map(|row| (server_at(row), initial.name(row)));
     let mut spec = spec.clone();
-    set_node_names(&mut spec, &Vec::from_iter(names.filter(|(id, name)| id.to_string() != *name)));
+    set_node_names(&mut spec, &names.filter(|(id, name)| id.to_string() != *name).collect::<Vec<_>>());
     spec
 }
 
@@ -93,14 +93,16 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
         return open(lab, &RunSpec { variant: spec.variant.clone(), seed: spec.seed, ..default });
     }
     let row_of = |node| (0..initial.logs.len()).find(|&row| server_at(row) == node);
-    let (mut down, mut cut_off, mut candidate) = (Vec::new(), Vec::new(), None);
+    let mut down = Vec::new();
+    let mut cut_off = Vec::new();
+    let mut candidate = None;
     for scheduled in &spec.actions {
         match scheduled.action {
             Action::Crash { node, .. } if scheduled.time.at_us == 0 => down.extend(row_of(node)),
             Action::Partition { ref from, ref to, one_way: false }
                 if scheduled.time.at_us == 0 && to.is_empty() =>
             {
-                cut_off.push(Vec::from_iter(from.iter().copied().filter_map(row_of)));
+                cut_off.push(from.iter().copied().filter_map(row_of).collect::<Vec<_>>());
             }
             Action::Fire { node, .. } => candidate = candidate.or(row_of(node)),
             _ => {}
@@ -147,7 +149,7 @@ impl Progress {
 
     /// Returns the term that the servers of `case` must have reached, although it was not typed.
     fn further_term(&self, case: &Case) -> Option<u64> {
-        self.verdict()?.further_term.filter(|_| case.contradictions.is_none())
+        if case.contradictions.is_some() { None } else { self.verdict()?.further_term }
     }
 
     fn verdict(&self) -> Option<&Rc<Verdict>> {
@@ -188,12 +190,9 @@ fn decides_elections(key: &str) -> bool {
     key == DISABLED_RULES_KEY || key == setting::LEADER_NOOP.key
 }
 
-/// Runs the election of every running server of a valid case.
-fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSetup, Text> {
-    if let Some(term) = progress.further_term(&case) {
-        case.initial.terms = vec![term; case.initial.logs.len()];
-    }
-    let mut ideal = Case { variant: voting_variant(lab, &case), ..case.clone() };
+/// Returns the case whose elections give the answers. It lacks the run's delays and lost messages.
+fn ideal_case(lab: &'static Lab, case: &Case) -> Case {
+    let mut ideal = Case { variant: voting_variant(lab, case), ..case.clone() };
     ideal.settings.retain(|(key, _)| decides_elections(key));
     if let Subject::Repair(rule) = case.subject {
         // A heartbeat during the repair would be rejected too.
@@ -204,17 +203,31 @@ fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSet
         ];
         ideal.settings.extend(quiet.map(|(key, value)| (key.to_owned(), value.to_owned())));
     }
-    let (ideal, actual) = (boot(lab, &ideal)?, boot(lab, &case)?);
+    ideal
+}
+
+/// Runs the election of every running server of a valid case.
+fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSetup, Text> {
+    if let Some(term) = progress.further_term(&case) {
+        case.initial.terms = vec![term; case.initial.logs.len()];
+    }
+    let ideal = ideal_case(lab, &case);
+    let ideal = boot(lab, &ideal)?;
+    let actual = boot(lab, &case)?;
     let spec = actual.replay(actual.position()).spec;
-    let run = |row| (!case.down.contains(&row)).then(|| Election::run(ideal.clone(), server_at(row)));
-    let mut elections: Vec<_> =
-        (0..case.initial.logs.len()).map(|row| run(row).transpose()).collect::<Result<_, _>>()?;
+    let mut elections = Vec::new();
+    for row in 0..case.initial.logs.len() {
+        if case.down.contains(&row) {
+            elections.push(None);
+        } else {
+            elections.push(Some(Election::run(ideal.clone(), server_at(row))?));
+        }
+    }
     // The election is played with all of the run's settings, unless it would then contradict the answer.
     if let Some(chosen) = &mut elections[case.candidate]
         && !matches!(case.subject, Subject::Repair(_))
         && let Ok(played) = Election::run(actual, server_at(case.candidate))
-        && (&played.voters, &played.refusals, played.is_won)
-            == (&chosen.voters, &chosen.refusals, chosen.is_won)
+        && played.has_same_result(chosen)
     {
         chosen.spec = played.spec;
     }
@@ -242,13 +255,17 @@ impl LogSetup {
 
     /// Returns the history and its run, if that is the subject and there is one.
     fn history(&self) -> Option<&(Vec<sections::Section>, RunSpec)> {
-        self.progress.verdict().filter(|_| self.case.subject == Subject::History)?.history.as_ref()
+        if self.case.subject != Subject::History {
+            return None;
+        }
+        self.progress.verdict()?.history.as_ref()
     }
 
     /// Returns the rejections during the repair, if that is the subject and the candidate wins.
     fn rejections(&self) -> Option<&[(NodeId, u64)]> {
         let is_subject = matches!(self.case.subject, Subject::Repair(_));
-        Some(&self.chosen().filter(|it| is_subject && it.is_won)?.rejections)
+        let election = self.chosen()?;
+        if is_subject && election.is_won { Some(&election.rejections) } else { None }
     }
 
     fn name(&self, row: usize) -> String {
@@ -269,10 +286,11 @@ impl LogSetup {
     }
 
     fn outcome(&self) -> Text {
-        let (node, needed) = (self.name(self.case.candidate), self.case.majority());
+        let node = self.name(self.case.candidate);
+        let needed = self.case.majority();
         let Some(election) = self.chosen() else { return text!(strings::IS_DOWN, node) };
         let is_voter = |&row: &usize| row != self.case.candidate && election.voters.contains(&server_at(row));
-        let voters = Vec::from_iter((0..self.elections.len()).filter(is_voter).map(|row| self.name(row)));
+        let voters: Vec<_> = (0..self.elections.len()).filter(is_voter).map(|row| self.name(row)).collect();
         match (election.is_won, election.is_retried) {
             (false, _) => text!(strings::LOSES, node, votes = election.voters.len(), needed),
             (true, true) if election.voters.len() >= needed => text!(strings::STEPS_DOWN, node, voters),
@@ -284,7 +302,10 @@ impl LogSetup {
 
     /// Says which side of the partition has a majority, if there is a partition.
     fn partition_outcome(&self) -> Option<Text> {
-        let mut sides = Some(self.case.sides()).filter(|sides| !sides.is_empty())?;
+        let mut sides = self.case.sides();
+        if sides.is_empty() {
+            return None;
+        }
         for side in &mut sides {
             side.retain(|row| !self.case.down.contains(row));
         }
@@ -295,7 +316,8 @@ impl LogSetup {
     }
 
     fn answer(&self) -> Text {
-        let (outcome, initial) = (self.outcome(), &self.case.initial);
+        let outcome = self.outcome();
+        let initial = &self.case.initial;
         if self.history().is_some() {
             return text!(strings::ONE_HISTORY);
         }
@@ -308,16 +330,18 @@ impl LogSetup {
             return text!(strings::NO_REPAIR, outcome);
         }
         let partition = self.partition_outcome();
-        let outcome = partition.iter().fold(outcome, |outcome, it| two_sentences(&outcome, it));
+        let outcome = match &partition {
+            Some(partition) => two_sentences(&outcome, partition),
+            None => outcome,
+        };
         if self.progress.verdict().is_none_or(|it| it.history.is_none()) {
             return text!(strings::HYPOTHETICAL, outcome);
         }
         let own = &initial.logs[self.case.candidate];
-        let servers = Vec::from_iter(
-            (0..initial.logs.len())
-                .filter(|&row| !own.starts_with(&initial.logs[row]))
-                .map(|row| self.name(row)),
-        );
+        let servers: Vec<_> = (0..initial.logs.len())
+            .filter(|&row| !own.starts_with(&initial.logs[row]))
+            .map(|row| self.name(row))
+            .collect();
         match self.chosen() {
             Some(election) if election.is_won && !servers.is_empty() && partition.is_none() => {
                 text!(strings::REPLACES, outcome, servers)
@@ -329,7 +353,8 @@ impl LogSetup {
     /// Explains how the server in `row` responded to the chosen candidate, if it did.
     fn reason(&self, row: usize) -> Option<Text> {
         let Case { initial, candidate, .. } = &self.case;
-        let (election, node) = (self.chosen()?, initial.fitted_name(*candidate));
+        let election = self.chosen()?;
+        let node = initial.fitted_name(*candidate);
         let new_term = initial.term(*candidate) + 1;
         if row == *candidate {
             return Some(text!(strings::CAMPAIGNS, term = new_term));
@@ -337,9 +362,11 @@ impl LogSetup {
         if !self.case.side_of(*candidate).contains(&row) {
             return Some(text!(strings::CUT_OFF, node));
         }
-        if let Some(rejections) = self.rejections().filter(|_| !self.case.down.contains(&row)) {
+        if let Some(rejections) = self.rejections()
+            && !self.case.down.contains(&row)
+        {
             let own = rejections.iter().filter(|(node, _)| *node == server_at(row));
-            let indexes = Vec::from_iter(own.map(|(_, index)| index.to_string()));
+            let indexes: Vec<_> = own.map(|(_, index)| index.to_string()).collect();
             let template = if indexes.is_empty() { strings::NO_REJECTIONS } else { strings::REJECTIONS };
             return Some(text!(template, count = indexes.len(), indexes = indexes.join(", ")));
         }
@@ -352,7 +379,8 @@ impl LogSetup {
             text!(template, own, sign, other)
         };
         let refusal = election.refusals.get(&server_at(row));
-        let (own, other) = (&initial.logs[row], &initial.logs[*candidate]);
+        let own = &initial.logs[row];
+        let other = &initial.logs[*candidate];
         let why = if refusal == Some(&VoteDenialReason::StaleTerm) {
             text!(strings::BY_TERM, term = initial.term(row))
         } else if let (Some(VoteDenialReason::VotedForAnother), Some(vote)) = (refusal, initial.vote(row)) {
@@ -364,8 +392,10 @@ impl LogSetup {
         };
         if election.voters.contains(&server_at(row)) {
             Some(text!(strings::GRANTS, node, why))
+        } else if refusal.is_some() {
+            Some(text!(strings::REFUSES, node, why))
         } else {
-            refusal.map(|_| text!(strings::REFUSES, node, why))
+            None
         }
     }
 

@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use faultscope_lab::i18n::{LocalizedString, fill};
 use faultscope_lesson::block::exercise_step;
-use faultscope_lesson::progress::LessonProgress;
-use faultscope_lesson::{Lesson, LessonClip, LessonError, Player, counterexample_lessons, puzzle};
+use faultscope_lesson::lesson::counterexample_lessons;
+use faultscope_lesson::lesson::progress::LessonProgress;
+use faultscope_lesson::{Lesson, LessonClip, LessonError, Player, puzzle};
 
 use super::navigation::show_recap;
 use crate::activity::Activity;
@@ -29,7 +30,7 @@ pub(super) fn request_text(state: &mut SharedState) {
     match counterexample_lessons::lesson_text(session.lab(), session.variant(), source) {
         Some(text) => state.lesson.available_text = Some((source.id, text)),
         None if source.text.is_empty() => {
-            state.effects.push(Effect::FetchLesson(session.lab().id, source.id))
+            state.effects.push(Effect::FetchLesson(session.lab().id, source.id));
         }
         None => state.lesson.available_text = Some((source.id, source.text.to_owned())),
     }

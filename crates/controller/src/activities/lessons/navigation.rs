@@ -5,7 +5,7 @@ use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{LocalizedText, fill};
 use faultscope_lesson::LessonError;
-use faultscope_lesson::progress::LessonProgress;
+use faultscope_lesson::lesson::progress::LessonProgress;
 
 use crate::activity::Activity;
 use crate::effect::Effect;

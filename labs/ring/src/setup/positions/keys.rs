@@ -36,7 +36,9 @@ fn without_noun<'a>(all: &'a [Token<'a>]) -> &'a [Token<'a>] {
 
 /// Reads an entry of the form `positions`. Numbers and names do not mix, because `K1 15` could be one key.
 fn read_positions(all: &[Token<'_>]) -> Option<Vec<Key>> {
-    let (mut keys, mut numbers, mut rest) = (Vec::new(), 0, all);
+    let mut keys = Vec::new();
+    let mut numbers = 0;
+    let mut rest = all;
     while !rest.is_empty() {
         let [token @ (Token::Number(term) | Token::Word(term)), after @ ..] = without_noun(rest) else {
             return None;
@@ -76,7 +78,8 @@ fn read_named(all: &[Token<'_>]) -> Result<Option<Vec<Key>>, Text> {
     {
         return Ok(Some(vec![key(name, term)?]));
     }
-    let (mut keys, mut rest) = (Vec::new(), all);
+    let mut keys = Vec::new();
+    let mut rest = all;
     while !rest.is_empty() {
         match read_name(without_noun(rest)) {
             Some((name, [Token::Number(term), after @ ..])) => {
@@ -139,8 +142,11 @@ pub(super) fn read_keys(text: &str, case: &mut Case) -> Result<(), Text> {
         let unclear = || text!(strings::UNCLEAR_KEYS, word = excerpt(phrase));
         if let Some(keys) = read_positions(&all) {
             // In `1 15, 2 60`, each group could be one key.
-            if keys.len() > 1 && std::mem::replace(&mut has_group, true) {
-                return Err(unclear());
+            if keys.len() > 1 {
+                if has_group {
+                    return Err(unclear());
+                }
+                has_group = true;
             }
             case.placed_keys.extend(keys);
         } else if !has_compound_word(phrase)
@@ -149,7 +155,7 @@ pub(super) fn read_keys(text: &str, case: &mut Case) -> Result<(), Text> {
             case.placed_keys.extend(keys);
         } else {
             let words = read_words(phrase)?;
-            // So could `Tim Lee` in `Tim Lee, Bob`.
+            // In `Tim Lee, Bob`, the first two words could be one key.
             if words.len() > 1 && entries.len() > 1 {
                 return Err(unclear());
             }
