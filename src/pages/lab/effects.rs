@@ -57,7 +57,7 @@ impl LabPage {
                 Effect::ScheduleUrlUpdate | Effect::ReplaceUrl(_) | Effect::PushUrl(_)
                     if props.observer.is_some() => {}
                 Effect::ScheduleUrlUpdate => {
-                    props.url_writer.schedule(self.controller.state.session().clone())
+                    props.url_writer.schedule(self.controller.state.session().clone());
                 }
                 Effect::ReplaceUrl(entry) => props.url_writer.flush(&entry),
                 Effect::PushUrl(entry) => route::push(&entry),
