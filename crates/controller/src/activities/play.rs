@@ -4,7 +4,7 @@ use faultscope_catalogue::places::Place;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::pacing::TimeLimits;
-use faultscope_framework::run::session::{CursorPosition, MAX_LINK_CURSOR, Session};
+use faultscope_framework::run::session::{CursorPosition, MAX_LINK_CURSOR};
 use faultscope_lesson::language::sentence::reading_us;
 use faultscope_lesson::narrator::{PlannedMove, RemarkKind, Script};
 use faultscope_sim::{Action, RunSpec};
@@ -41,8 +41,6 @@ pub(super) struct Play {
     press: Press,
     /// Each press whose fault has been made early, with the run just before that. Undoing to that run resumes the press.
     hastened: Vec<(RunSpec, Press)>,
-    /// The run before the input being handled, if that makes several edits which one undo must take back.
-    before_input: Option<Box<Session>>,
     /// The latest attempt, if it was impossible.
     pub(super) refusal: Option<Refusal>,
     /// Whether a refused press came before the result of the latest move had appeared.
@@ -115,7 +113,7 @@ impl Activity for Play {
             Event::RunReplaced => *self = Self::default(),
             Event::Played(real_us, _) => self.played_us += real_us,
             Event::Closed => {
-                self.end_edit_group(state);
+                end_edit_group(state);
                 state.forget_story();
                 self.update_label(state);
             }
@@ -132,7 +130,7 @@ impl Activity for Play {
         state.request_narrator();
         self.open_pending_start(state);
         self.continue_press(state);
-        self.end_edit_group(state);
+        end_edit_group(state);
         let has_changed = self.update_narrator(state, is_frame);
         self.update_label(state);
         PanelChange::text_if(has_changed)
@@ -414,7 +412,7 @@ impl Play {
     fn start_missing_traffic(&mut self, state: &mut SharedState, index: usize) -> Option<Refusal> {
         let traffic = state.script()?.missing_traffic(&state.run.read(), index)?;
         let now_us = state.run.read().now_us();
-        self.begin_edit_group(state);
+        state.begin_edit_group();
         editing::edit(self, state, Edit::Setting(traffic.key, &traffic.other_value));
         // A long run would otherwise reach the time of the press only in later frames. Without latency, it may never do so.
         state.run.edit(|session| session.advance(now_us, MAX_LINK_CURSOR));
@@ -445,7 +443,7 @@ impl Play {
         if !is_current || !self.press.has_pending_fault() {
             return;
         }
-        self.begin_edit_group(state);
+        state.begin_edit_group();
         self.hastened.push((state.run.read().spec_at_cursor(), self.press.clone()));
         while self.press.has_pending_fault() {
             if stays {
@@ -466,19 +464,6 @@ impl Play {
         self.press = press;
     }
 
-    /// Lets one undo take back all that the input being handled does from now on.
-    fn begin_edit_group(&mut self, state: &SharedState) {
-        self.before_input.get_or_insert_with(|| Box::new(state.run.read().fork()));
-    }
-
-    fn end_edit_group(&mut self, state: &mut SharedState) {
-        let Some(before) = self.before_input.take() else { return };
-        // A comparison has its own undo history, which would fall out of step.
-        if state.comparison.is_none() {
-            state.run.edit(|session| session.inherit_undo(&before, false));
-        }
-    }
-
     /// Makes the first move of the plan, which must have one. The rest of the plan and the time played outlast that edit.
     fn make_next_move(&mut self, state: &mut SharedState) {
         let mut plan = std::mem::take(&mut self.press.plan);
@@ -489,6 +474,13 @@ impl Play {
         self.press.plan = plan;
         self.played_us = played_us;
         self.waited_us = waited_us;
+    }
+}
+
+/// Ends the input's group of edits, unless *Step by step* has yet to stop the clock as its last.
+fn end_edit_group(state: &mut SharedState) {
+    if !state.is_step_by_step() {
+        state.end_edit_group();
     }
 }
 

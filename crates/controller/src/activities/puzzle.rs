@@ -164,6 +164,7 @@ impl Game {
     /// Starts *Step by step* in the displayed run.
     fn stop_clock(&mut self, state: &mut SharedState) {
         state.run.edit(stepping::begin);
+        state.end_edit_group();
         state.record_move(None);
         state.player.stop();
         state.selection.select(Selection::Nothing, false);

@@ -22,6 +22,8 @@ pub(crate) struct UserMoves {
     pub(crate) adjusted: Option<&'static str>,
     /// How the displayed run gives way to the start of *Play*, once the narrator's file has arrived.
     pub(crate) pending_start: Option<PendingStart>,
+    /// The run before a group of edits which one undo must take back, while that group is open.
+    before_group: Option<Box<Session>>,
 }
 
 /// What becomes of the history entry of a run that is not the user's own.
@@ -60,6 +62,19 @@ pub(crate) fn is_stock_run(session: &Session) -> bool {
 }
 
 impl SharedState {
+    /// Lets one undo take back all edits from now until [`Self::end_edit_group`].
+    pub(crate) fn begin_edit_group(&mut self) {
+        self.moves.before_group.get_or_insert_with(|| Box::new(self.run.read().fork()));
+    }
+
+    pub(crate) fn end_edit_group(&mut self) {
+        let Some(before) = self.moves.before_group.take() else { return };
+        // A comparison has its own undo history, which would fall out of step.
+        if self.comparison.is_none() {
+            self.run.edit(|session| session.inherit_undo(&before, false));
+        }
+    }
+
     /// Returns the content of the panel in *Play*, which is empty until the lab's narrator has loaded.
     pub fn narrator_view(&self) -> Rc<NarratorView> {
         self.narrator().map(|narrator| narrator.view.clone()).unwrap_or_default()
