@@ -1,4 +1,4 @@
-//! Edits of the displayed run, which all pass through [`edit`], and its replacement by another.
+//! The shared path for edits of the displayed run, which is [`edit`], and the run's replacement by another.
 
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::move_log::{MoveKind, VARIANT_KEY};
