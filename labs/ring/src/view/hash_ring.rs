@@ -809,7 +809,11 @@ fn draw_keys(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingGeo
                     style,
                 );
             }
-            geometry.draw_named_key(diagram, Point::default().polar(1.0, turn), &chip, &mut placed)
+            let rect =
+                geometry.draw_named_key(diagram, Point::default().polar(1.0, turn), &chip, &mut placed);
+            if let Some((rect, key)) = rect.zip(lookup.key) {
+                draw_stack(cluster, diagram, rect, key);
+            }
         });
     }
 }

@@ -306,6 +306,11 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
         let count = u64::from(cluster.params.virtual_nodes);
         remarks.push((counted(strings::VIRTUAL_NODES_EACH, count), ColorToken::InkSoft));
     }
+    // A dot has only its owner's colour, so nothing else would show that there are copies.
+    if !cluster.has_few_keys() && cluster.params.replication_factor > 1 {
+        let count = u64::from(cluster.params.replication_factor);
+        remarks.push((counted(strings::REPLICAS_PER_KEY, count), ColorToken::InkSoft));
+    }
     remarks
 }
 

@@ -647,3 +647,18 @@ fn each_further_copy_of_a_key_is_a_card_behind_it() {
     };
     assert_eq!([1, 2, 3].map(cards), [0, 12, 24]);
 }
+
+#[test]
+fn dotted_pictures_state_the_number_of_copies() {
+    for variant in ["ring", "mod-n"] {
+        for copies in [1, 2, 3] {
+            let spec =
+                format!("ring:{variant};r1;s1;join_after_us=0;leave_after_us=0;replication_factor={copies}");
+            let scene = scene(&play(&LAB, &spec, 100_000), (860.0, 520.0), Lang::En);
+            let remark = format!("Replication factor: {copies}");
+            let is_remark =
+                |mark: &Mark| matches!(&mark.shape, Shape::Text(text) if *text.content == *remark);
+            assert_eq!(scene.marks().any(is_remark), copies > 1, "{spec}");
+        }
+    }
+}
