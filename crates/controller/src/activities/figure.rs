@@ -83,6 +83,8 @@ struct RunProgress {
     is_automatic: bool,
     /// Whether it has just begun with several moves, of which the narrator would name only the last.
     is_combined: bool,
+    /// Whether it makes moves at several times, such as the steps of a load test.
+    has_steps: bool,
     /// Whether it gives several commands, which the reader has not given one by one.
     is_series: bool,
     /// Whether the latest moves were such commands, so that the sentence stays until their first event.
@@ -100,7 +102,10 @@ impl RunProgress {
     fn new(plan: Vec<PlannedMove>, now_us: u64) -> Self {
         let starts_now = plan.first().is_some_and(|first| first.position.now_us <= now_us);
         let is_series = starts_now && plan.iter().filter(|planned| is_chosen_command(planned)).count() > 1;
-        Self { plan, is_series, ..Self::default() }
+        let mut times_us = plan.iter().filter(|it| it.is_chosen).map(|it| it.position.now_us);
+        let first_us = times_us.next();
+        let has_steps = times_us.any(|time_us| Some(time_us) != first_us);
+        Self { plan, has_steps, is_series, ..Self::default() }
     }
 
     /// Removes the moves up to a virtual time from the plan, and returns them.
@@ -527,6 +532,12 @@ impl Captioner<'_> {
             && let Some(event) = story.latest_event(script, session, self.lang)
         {
             return event;
+        }
+        // "You set the load to 0" would name only the last step of a load test, which the reader did not choose by itself.
+        if run.has_steps
+            && let Some(situation) = story.silent_change(script, session, self.lang)
+        {
+            return situation;
         }
         story.caption(script, session, self.lang)
     }

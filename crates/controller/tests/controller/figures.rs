@@ -298,6 +298,16 @@ fn a_pair_refuses_a_control_that_cannot_act_on_both_sides() {
 }
 
 #[test]
+fn press_with_steps_ends_on_its_result_and_not_on_its_last_step() {
+    let mut page = open(
+        "run balance:retry-storm;r1;s1;clients=1;requests=0;service_us=25000;@1000do.c1.rate.90|set without none|\
+         until time >= 1s|control do crash.n2; wait 1s; do restart.n2; wait 4s; do do.c1.rate.0 as Test",
+    );
+    play(&mut page, 0);
+    assert!(view(&page).sentence.starts_with("The load has stopped."), "{}", view(&page).sentence);
+}
+
+#[test]
 fn the_last_sentence_says_what_the_move_achieved() {
     for (block, words) in [
         ("lab commit|control variant 2pc, 3pc", "pre-commit phase"),

@@ -22,8 +22,8 @@ impl Remark {
         self.columns() <= MAX_COLUMNS
     }
 
-    /// Returns whether there is room for this as the whole answer: a move and its results.
-    fn fits_answer(&self) -> bool {
+    /// Returns whether there is room for this as the whole answer, which is a move and its results: 220 characters.
+    pub fn fits_answer(&self) -> bool {
         self.columns() <= MAX_ANSWER_COLUMNS
     }
 
@@ -265,6 +265,14 @@ impl Story {
         } else {
             composer.at_rest(remarks)
         }
+    }
+
+    /// Returns the situation at rest, if the move has changed it without causing any event.
+    pub fn silent_change(&self, script: &Script, session: &Session, lang: Lang) -> Option<String> {
+        if !self.events.is_empty() || !self.is_situation_new || self.next_stop(session).is_some() {
+            return None;
+        }
+        situation_among(&self.remarks(script, session, lang)).map(Remark::text)
     }
 
     /// Returns the sentence of a figure, which has no history and so tells each event. It ends with the [answer](Self::answer).
