@@ -36,8 +36,8 @@ pub fn every_variant_has_three_challenges(lab: &'static Lab) {
 }
 
 /// At least 95% of the moves that act are followed by a sentence of the lab's own, and every sentence is complete.
-/// At most 10% of the large sentences only repeat the situation, at most 5% are too long, and none has a number that
-/// cannot be checked.
+/// At most 10% of the large sentences only repeat the situation, and at most 5% have a long result. None is too long for a
+/// phone, or has a number that cannot be checked.
 pub fn random_moves_get_the_labs_own_sentences(lab: &'static Lab) {
     let (script, mut reports) = (script(lab), Vec::new());
     for (index, variant) in variants(lab).enumerate() {
@@ -70,7 +70,8 @@ pub fn random_moves_get_the_labs_own_sentences(lab: &'static Lab) {
     limit("with a number that is not drawn", 0, |it| !it.unverifiable_numbers.is_empty());
     limit("general", 5, Report::is_general);
     limit("unchanged", 10, Report::is_unchanged);
-    limit("too long", 5, Report::is_long);
+    limit("with a long result", 5, Report::is_long);
+    limit("too long for a phone", 0, |it| it.answer.as_ref().is_some_and(|answer| !answer.fits_answer()));
 }
 
 /// If a button makes a request that gets a reply, the variant's start has a finished one.

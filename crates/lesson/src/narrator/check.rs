@@ -166,22 +166,15 @@ impl<'a> Visitor<'a> {
         let mut remarks = story.remarks(self.script, &rested, self.lang);
         let answer = story.answer(&remarks, self.script, &rested, self.lang);
         let result = story.bare_answer(&remarks, self.script, &rested, self.lang);
-        let is_long = result.as_ref().is_some_and(|it| !it.fits());
+        let is_long = result.is_some_and(|it| !it.fits());
         if let Some((suggestion, _)) = story.suggestion(self.script, &rested, &is_met, self.lang) {
             remarks.push(suggestion);
         }
         let made = self.latest.as_ref().map(|(_, kind)| kind);
-        let mut unverifiable_numbers = answer
+        let unverifiable_numbers = answer
             .as_ref()
             .map(|it| numbers::unverifiable(it, &remarks, made, &rested, self.lang))
             .unwrap_or_default();
-        // The words before the result are about the user's own move.
-        if let Some(cause) = story.cause(self.script, &rested, self.lang) {
-            let is_in = |remark: &Remark, number: &str| remark.text().contains(number);
-            unverifiable_numbers.retain(|number| {
-                !is_in(&cause, number) || result.as_ref().is_some_and(|it| is_in(it, number))
-            });
-        }
         Report {
             moves: std::mem::take(&mut self.moves).join("; "),
             remarks,
