@@ -150,7 +150,8 @@ impl Component for App {
             Msg::SystemThemeChanged => self.resolved_theme = preferences::resolve_theme(self.theme),
             Msg::Dismiss => {
                 self.binary = BinaryRequest::default();
-                (self.open_error, self.failed_load) = (None, None);
+                self.open_error = None;
+                self.failed_load = None;
                 self.url_writer.reset();
             }
             Msg::LoadFailed(failure, msg) => self.failed_load = Some((failure, *msg)),
@@ -272,7 +273,8 @@ impl App {
         let loader = lazy_runs::runs()?;
         if loader.needs_binary(&spec) {
             self.url_writer.suspend();
-            (self.open_error, self.binary) = (None, BinaryRequest { link: Some(spec), file: None });
+            self.open_error = None;
+            self.binary = BinaryRequest { link: Some(spec), file: None };
             return None;
         }
         let opened = loader.open(spec);
@@ -289,7 +291,9 @@ impl App {
                 self.navigate();
             }
             Intent::OpenBinary(file) => {
-                (self.open_error, self.history, self.binary.file) = (None, None, Some(file));
+                self.open_error = None;
+                self.history = None;
+                self.binary.file = Some(file);
             }
             Intent::Open(spec) => {
                 if let Some(run) = self.open(spec) {

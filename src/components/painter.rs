@@ -130,7 +130,8 @@ impl Painter {
     ) -> Result<(), JsValue> {
         self.damage.forget();
         self.prepare(theme, scale)?;
-        (self.has_forced_colors, self.host_tokens) = (false, None);
+        self.has_forced_colors = false;
+        self.host_tokens = None;
         self.paint_within(scene, None)?;
         // Text on an opaque canvas would get the coloured fringes that suit only this screen.
         self.context.set_global_composite_operation("destination-over")?;
@@ -155,7 +156,8 @@ impl Painter {
     }
 
     fn prepare(&mut self, theme: Theme, scale: f64) -> Result<(), JsValue> {
-        (self.theme, self.has_forced_colors) = (theme, are_colors_forced());
+        self.theme = theme;
+        self.has_forced_colors = are_colors_forced();
         let host_tokens = host::tokens().filter(|_| !self.has_forced_colors);
         if self.host_tokens != host_tokens {
             self.host_tokens = host_tokens;

@@ -101,8 +101,8 @@ impl Component for QuestionView {
             Msg::Check => match self.draft.response(&props.question.answer) {
                 Ok(response) => props.on_check.emit(response),
                 Err(error) => {
-                    (self.error, self.next_focus) =
-                        (Some(error), Some((".question-form", "#question-number")));
+                    self.error = Some(error);
+                    self.next_focus = Some((".question-form", "#question-number"));
                 }
             },
         }

@@ -81,7 +81,8 @@ fn choose_start(args: &ExploreArgs) -> Result<Start, CliError> {
         spec = with_scenario(spec, scenario)?;
     }
     if args.at.is_some() {
-        (spec.cursor, spec.fingerprint) = (args.at, None);
+        spec.cursor = args.at;
+        spec.fingerprint = None;
     }
     let mut session = faultscope_catalogue::open_spec(&spec)?;
     run::print_warnings(&mut session);

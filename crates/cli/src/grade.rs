@@ -333,7 +333,8 @@ fn print_starting_links(
                     unused_seeds.by_ref().take(tries).find(|&seed| tasks.get_or_create(seed).is_ok());
                 let advice = replacement.map(|seed| format!("; use seed {seed} instead")).unwrap_or_default();
                 eprintln!("faultscope: {name}: {error}{advice}");
-                (failures, has_replacement) = (failures + 1, replacement.is_some());
+                failures = failures + 1;
+                has_replacement = replacement.is_some();
             }
         }
     }

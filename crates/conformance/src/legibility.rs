@@ -49,7 +49,8 @@ impl Viewing {
             // The true frame stands still while a sentence is read.
             let state = Some((session.cursor_position(), session.focus().clone()));
             if state != rendered {
-                (scene, rendered) = (render(session, &options), state);
+                scene = render(session, &options);
+                rendered = state;
             }
             viewing.add(session, &motion.advance(&scene, session.cursor_position(), Some(FRAME_US)));
         }

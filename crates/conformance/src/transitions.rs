@@ -238,7 +238,8 @@ pub fn core_lessons_show_no_false_frame(lab: &'static Lab) {
             player.next(&mut session).expect("the step should play");
             for Viewer { options, .. } in &mut viewers {
                 options.is_dashboard = step.hides_diagram;
-                (options.masked_nodes, options.masked_parts) = (player.masked_nodes(), player.masked_parts());
+                options.masked_nodes = player.masked_nodes();
+                options.masked_parts = player.masked_parts();
             }
             let target = PlaybackTarget::Transition(player.transition(&mut session).with_lead_in());
             play(

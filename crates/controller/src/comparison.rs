@@ -143,7 +143,8 @@ impl ComparisonRun {
     }
 
     fn clear_divergence(&mut self) {
-        (self.last_shared_step, self.checked_lengths) = (None, (0, 0));
+        self.last_shared_step = None;
+        self.checked_lengths = (0, 0);
     }
 
     /// Looks for the step at which the runs diverge, if either has grown since the last check.

@@ -145,7 +145,8 @@ impl Page {
     }
 
     fn replace_entry(&mut self, entry: HistoryEntry) {
-        (self.entry, self.is_url_update_pending) = (entry, false);
+        self.entry = entry;
+        self.is_url_update_pending = false;
     }
 
     /// Passes an input to the controller, and performs its effects.

@@ -80,7 +80,8 @@ impl FrameClock {
         if !is_due || self.frames_since_refresh < MIN_FRAMES_PER_REFRESH {
             return false;
         }
-        (self.last_refresh_ms, self.frames_since_refresh) = (now_ms, 0);
+        self.last_refresh_ms = now_ms;
+        self.frames_since_refresh = 0;
         true
     }
 

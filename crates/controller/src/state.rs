@@ -119,7 +119,8 @@ pub struct SelectionState {
 
 impl SelectionState {
     pub(crate) fn select(&mut self, item: Selection, shows_popover: bool) {
-        (self.item, self.shows_popover) = (item, shows_popover);
+        self.item = item;
+        self.shows_popover = shows_popover;
     }
 }
 
@@ -162,7 +163,8 @@ impl SharedState {
     /// the new one.
     pub(crate) fn reset_for_run(&mut self) {
         self.selection = SelectionState::default();
-        (self.comparison, self.opening) = (None, None);
+        self.comparison = None;
+        self.opening = None;
         self.player.stop();
         self.player.is_new_link = false;
         self.player.playback.reset_end_detection();

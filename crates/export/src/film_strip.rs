@@ -142,7 +142,8 @@ fn sheet(mut pictures: Vec<Picture>, columns: usize, label: String, lang: Lang, 
                 sheet.push(mark.clone());
             }
             corner.x += frame.width;
-            (sheet.width, sheet.height) = (sheet.width.max(corner.x), corner.y + frame.height);
+            sheet.width = sheet.width.max(corner.x);
+            sheet.height = corner.y + frame.height;
         }
     }
     svg(&sheet, theme, &svg_options(lang))

@@ -197,7 +197,8 @@ impl<'a> Reader<'a> {
             }
             _ if cursor.rest.starts_with(['{', '#', ']', ')']) => Format::Edn,
             _ => {
-                (cursor, open_list) = (Cursor { rest: text, line: 1 }, None);
+                cursor = Cursor { rest: text, line: 1 };
+                open_list = None;
                 Format::Log(log::LogParser::new(text))
             }
         };

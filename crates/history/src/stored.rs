@@ -180,7 +180,8 @@ impl StoredRun {
         let model = model_named(id).filter(|_| self.workload.has_model());
         let mut workloads = self.candidates.into_iter().flatten().chain([self.workload]);
         let workload = workloads.find(|workload| workload.id() == id);
-        (self.model, self.workload) = (model.unwrap_or(self.model), workload.unwrap_or(self.workload));
+        self.model = model.unwrap_or(self.model);
+        self.workload = workload.unwrap_or(self.workload);
         model.is_some() || workload.is_some()
     }
 

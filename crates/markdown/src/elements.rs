@@ -61,7 +61,8 @@ fn read(html: &str) -> Option<(Range<usize>, String)> {
                 break;
             }
             Token::StartTag(child) if holds_source(&child.name) => {
-                (span.start, is_source) = (child.span.end, true);
+                span.start = child.span.end;
+                is_source = true;
             }
             Token::EndTag(child) if holds_source(&child.name) => is_source = false,
             Token::String(part) if is_source => source.push_str(&String::from_utf8_lossy(&part)),

@@ -138,7 +138,8 @@ impl Entry {
             effects.retain(|effect| matches!(effect, Effect::Log(_)));
         }
         effects.shrink_to_fit();
-        (self.effects, self.failure) = (effects, failure);
+        self.effects = effects;
+        self.failure = failure;
     }
 
     /// Returns this entry and its ancestors, ending with the boot.

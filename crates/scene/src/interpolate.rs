@@ -13,16 +13,19 @@ impl Shape {
             (Self::Circle { center, radius }, Self::Circle { center: at, radius: size })
             | (Self::Diamond { center, radius }, Self::Diamond { center: at, radius: size })
             | (Self::Glyph { at: center, size: radius, .. }, Self::Glyph { at, size, .. }) => {
-                (*center, *radius) = (center.lerp(*at, fraction), mix(*radius, *size));
+                *center = center.lerp(*at, fraction);
+                *radius = mix(*radius, *size);
             }
             (
                 Self::Arc { center, radius, start, sweep },
                 Self::Arc { center: at, radius: size, start: from, sweep: extent },
             ) => {
-                (*center, *radius) = (center.lerp(*at, fraction), mix(*radius, *size));
+                *center = center.lerp(*at, fraction);
+                *radius = mix(*radius, *size);
                 // The middle of the arc takes the shorter way round.
                 let turns = (from + extent / 2.0 - *start - *sweep / 2.0).round_ties_even();
-                (*start, *sweep) = (mix(*start, from - turns), mix(*sweep, *extent));
+                *start = mix(*start, from - turns);
+                *sweep = mix(*sweep, *extent);
             }
             (Self::Rect { rect, corner }, Self::Rect { rect: from, corner: radius }) => {
                 let (width, height) = (mix(rect.width, from.width), mix(rect.height, from.height));
@@ -30,7 +33,8 @@ impl Shape {
                 *corner = mix(*corner, *radius);
             }
             (Self::Line { from, to }, Self::Line { from: start, to: end }) => {
-                (*from, *to) = (from.lerp(*start, fraction), to.lerp(*end, fraction));
+                *from = from.lerp(*start, fraction);
+                *to = to.lerp(*end, fraction);
             }
             (Self::Arrowhead { tip, direction, .. }, Self::Arrowhead { tip: at, direction: heading, .. }) => {
                 *tip = tip.lerp(*at, fraction);
@@ -57,7 +61,9 @@ impl Segment {
                 *to = to.lerp(from, fraction);
             }
             (Self::Cubic(a, b, c), Self::Cubic(d, e, f)) => {
-                (*a, *b, *c) = (a.lerp(d, fraction), b.lerp(e, fraction), c.lerp(f, fraction));
+                *a = a.lerp(d, fraction);
+                *b = b.lerp(e, fraction);
+                *c = c.lerp(f, fraction);
             }
             _ => {}
         }

@@ -209,7 +209,10 @@ pub fn flatten(segments: &[Segment], mut edge: impl FnMut(Point, Point)) {
     let (mut start, mut at) = (Point::default(), Point::default());
     for segment in segments {
         match *segment {
-            Segment::Move(to) => (start, at) = (to, to),
+            Segment::Move(to) => {
+                start = to;
+                at = to;
+            }
             Segment::Line(to) => {
                 edge(at, to);
                 at = to;

@@ -28,7 +28,8 @@ impl Mark {
             }
             Shape::Arrowhead { tip, length, width, .. } => {
                 map(tip);
-                (*length, *width) = (*length * factor, *width * factor);
+                *length = *length * factor;
+                *width = *width * factor;
             }
             Shape::Path(segments) => {
                 for segment in segments {

@@ -207,7 +207,8 @@ impl RunStats {
 
     fn on_reply(&mut self, step: &Step) {
         self.close_windows(step.at_us, self.has_pending());
-        (self.window_had_pending, self.window_had_reply) = (true, true);
+        self.window_had_pending = true;
+        self.window_had_reply = true;
         if let Some(called_us) = step.called_us {
             self.latencies.record(step.at_us - called_us);
         }
@@ -241,7 +242,9 @@ impl RunStats {
         self.availability.answered += u64::from(self.window_had_reply);
         // Pending commands stayed pending through the skipped windows.
         self.availability.windows += if has_pending { current_window - self.window - 1 } else { 0 };
-        (self.window, self.window_had_pending, self.window_had_reply) = (current_window, has_pending, false);
+        self.window = current_window;
+        self.window_had_pending = has_pending;
+        self.window_had_reply = false;
     }
 }
 

@@ -111,7 +111,8 @@ fn compose(session: &Session, title: &str, lang: Lang) -> Scene {
     let center = Point::new(f64::midpoint(PANEL_WIDTH_PX, CARD.width), CARD.center().y);
     let offset = center - card.viewport().center() * DIAGRAM_SCALE;
     card.marks_mut().for_each(|mark| mark.transform(DIAGRAM_SCALE, offset));
-    (card.width, card.height) = (CARD.width, CARD.height);
+    card.width = CARD.width;
+    card.height = CARD.height;
     let mut pen = card.pen(Layer::Selection, HitTarget::None);
     pen.rect(Rect { width: PANEL_WIDTH_PX, ..CARD }, 0.0, Style::fill(ColorToken::Ink));
     draw_brand(&mut pen, Point::new(MARGIN_PX, 2.0 * MARGIN_PX));

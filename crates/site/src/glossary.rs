@@ -128,7 +128,8 @@ mod tests {
     #[test]
     fn chapter_gets_the_definition_of_its_own_lab_or_must_choose() {
         let (one, mut other) = (test_lab(), test_lab());
-        (other.id, other.terms[0].lesson) = ("b", None);
+        other.id = "b";
+        other.terms[0].lesson = None;
         let lesson = |lab, reference| find(&[&one, &other], lab, reference).ok().map(|(_, term)| term.lesson);
         assert_eq!([lesson("b", "quorum"), lesson("b", "a/quorum")], [Some(None), Some(Some("one"))]);
         assert_eq!([lesson("c", "quorum"), lesson("a", "c/quorum"), lesson("a", "other")], [None; 3]);
@@ -138,7 +139,9 @@ mod tests {
     #[test]
     fn shared_word_has_one_headword_and_a_definition_per_lab() {
         let mut other = test_lab();
-        (other.id, other.title, other.terms[0].lesson) = ("b", LocalizedText::new("Other", "另"), None);
+        other.id = "b";
+        other.title = LocalizedText::new("Other", "另");
+        other.terms[0].lesson = None;
         let page = render(&[&test_lab(), &other]).unwrap();
         assert_eq!((page.matches("<dt>").count(), page.matches("<dd><b>").count()), (1, 2), "{page}");
         assert!(page.contains("<b><i lang=\"en\">Other<") && page.contains("href=\"./#b\""), "{page}");

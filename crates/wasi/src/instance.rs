@@ -146,7 +146,8 @@ impl Instance {
         for (index, &value) in snapshot.globals.iter().enumerate() {
             self.machine.set_global(index, value);
         }
-        (self.host, self.position) = (snapshot.host.clone(), snapshot.position);
+        self.host = snapshot.host.clone();
+        self.position = snapshot.position;
         Ok(())
     }
 

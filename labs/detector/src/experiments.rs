@@ -119,7 +119,10 @@ fn false_suspicions(overrides: &[Preset], seed: u64) -> (u32, u64) {
         for note in TypedStep::<Member>::from(step).notes() {
             match note {
                 Note::Suspects { .. } => *since_us = step.at_us,
-                Note::Trusts { .. } => (count, total_us) = (count + 1, total_us + step.at_us - *since_us),
+                Note::Trusts { .. } => {
+                    count = count + 1;
+                    total_us = total_us + step.at_us - *since_us;
+                }
                 _ => {}
             }
         }

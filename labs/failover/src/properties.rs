@@ -117,7 +117,8 @@ fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Ob
             Note::Missed { .. } if times.decided_us == 0 => times.detected_us = step.at_us,
             Note::TakesOver { .. } if times.detected_us > 0 => times.decided_us = step.at_us,
             Note::Alone { .. } if times.detected_us > 0 && has_waited() => {
-                (times.decided_us, times.started_us) = (step.at_us, step.at_us);
+                times.decided_us = step.at_us;
+                times.started_us = step.at_us;
             }
             Note::Started { .. } if times.decided_us > 0 => times.started_us = step.at_us,
             _ => {}

@@ -71,7 +71,8 @@ impl LabModel for IncidentModel {
         for node in &mut cluster.nodes {
             node.zone = if node.role == HOST { machine_of(node.id) } else { MACHINE_COUNT };
             if console == Some(node.id) {
-                (node.role, node.zone) = (CONSOLE, MACHINE_COUNT + 1);
+                node.role = CONSOLE;
+                node.zone = MACHINE_COUNT + 1;
             }
         }
         cluster

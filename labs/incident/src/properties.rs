@@ -231,7 +231,8 @@ fn repaired(times: &mut IncidentTimes, _: World<'_>, step: Step<'_>) -> Observat
     for note in step.notes() {
         match note {
             Note::Alerted { .. } => {
-                (times.began_us, times.milestones_us) = (times.last_action_us, [step.at_us, 0, 0]);
+                times.began_us = times.last_action_us;
+                times.milestones_us = [step.at_us, 0, 0];
             }
             Note::Located { .. } if times.milestones_us[1] == 0 => times.milestones_us[1] = step.at_us,
             note if is_remediation(note) => times.milestones_us[1] = step.at_us,

@@ -90,7 +90,8 @@ fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> T
             _ => {}
         }
         if step.kind == StepKind::Crash {
-            (crashed_us, blocked_since_us) = (step.at_us, None);
+            crashed_us = step.at_us;
+            blocked_since_us = None;
         }
         if let Some(Note::WentBack { number, .. }) = Step::from(step).notes().next() {
             wasted_us += crashed_us - taken_us.get(number).copied().unwrap_or(0);

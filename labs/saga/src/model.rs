@@ -72,7 +72,9 @@ impl LabModel for SagaModel {
         };
         let is_travel = settings.read(setting::LOOK);
         if !is_travel {
-            (params.money, params.seats, params.rooms) = (UNLIMITED, UNLIMITED, UNLIMITED);
+            params.money = UNLIMITED;
+            params.seats = UNLIMITED;
+            params.rooms = UNLIMITED;
         }
         let parse = if is_travel { command::parse_listed } else { parse_for_services };
         let roles = [(1, ORDERS), (1, PAYMENT), (params.sellers, SELLER)];

@@ -176,7 +176,10 @@ impl SpacetimeCanvas {
     /// Resets the window for another run.
     pub(crate) fn reset(&self) {
         let mut state = self.state.borrow_mut();
-        (state.window, state.hovered, state.focused, state.follows_cursor) = (None, None, None, true);
+        state.window = None;
+        state.hovered = None;
+        state.focused = None;
+        state.follows_cursor = true;
         state.frontier = None;
     }
 
@@ -204,10 +207,13 @@ impl SpacetimeCanvas {
                 state.cone = None;
             }
             if state.marked_run.as_ref().is_some_and(|run| *run != session.spec_without_cursor()) {
-                (state.marked_steps, state.marked_run) = (Vec::new(), None);
+                state.marked_steps = Vec::new();
+                state.marked_run = None;
             }
             state.handle = Some(handle.clone());
-            (state.lang, state.theme, state.is_playing) = (lang, theme, is_playing);
+            state.lang = lang;
+            state.theme = theme;
+            state.is_playing = is_playing;
             if is_playing {
                 state.focused = None;
             }
@@ -232,7 +238,8 @@ impl SpacetimeCanvas {
         if (width, height) == state.size && scale == state.scale && canvas.width() > 0 {
             return;
         }
-        (state.size, state.scale) = ((width, height), scale);
+        state.size = (width, height);
+        state.scale = scale;
         canvas.set_width((width * scale).round() as u32);
         canvas.set_height((height * scale).round() as u32);
         for (name, length) in [("width", width), ("height", height)] {
@@ -303,7 +310,10 @@ impl SpacetimeCanvas {
     pub(super) fn release_canvas(&self) {
         self.painter.replace(None);
         let mut state = self.state.borrow_mut();
-        (state.size, state.scene, state.hovered, state.focused) = ((0.0, 0.0), None, None, None);
+        state.size = (0.0, 0.0);
+        state.scene = None;
+        state.hovered = None;
+        state.focused = None;
         self.dom_cache.take();
     }
 
@@ -367,7 +377,8 @@ impl SpacetimeCanvas {
     pub(crate) fn mark_steps(&self, steps: Vec<u64>, run: RunSpec) {
         {
             let mut state = self.state.borrow_mut();
-            (state.marked_steps, state.marked_run) = (steps, Some(run));
+            state.marked_steps = steps;
+            state.marked_run = Some(run);
         }
         self.repaint_if_loaded();
     }
@@ -453,7 +464,8 @@ impl SpacetimeCanvas {
                 Some(_) => None,
                 None => Some(CutFrontier::at_time(&session, session.now_us())),
             };
-            (state.hovered, state.focused) = (None, None);
+            state.hovered = None;
+            state.focused = None;
         }
         self.repaint();
     }
@@ -530,7 +542,8 @@ impl SpacetimeCanvas {
             let whole = TimeWindow { from_us: 0, until_us: session.end_us().max(1) };
             state.window =
                 Some(if state.window == Some(whole) { default_window(&state, &session) } else { whole });
-            (state.follows_cursor, state.cone) = (true, None);
+            state.follows_cursor = true;
+            state.cone = None;
         }
         self.repaint();
     }
@@ -666,10 +679,13 @@ impl SpacetimeCanvas {
             let Some(at_us) = session.run().index().get(step as usize - 1).map(|entry| entry.at_us) else {
                 return;
             };
-            (state.focused, state.hovered) = (Some(step), None);
+            state.focused = Some(step);
+            state.hovered = None;
             let scrolled = state.window.map(|window| scrolled_to(window, at_us, false));
             if state.window != scrolled {
-                (state.window, state.follows_cursor, state.cone) = (scrolled, false, None);
+                state.window = scrolled;
+                state.follows_cursor = false;
+                state.cone = None;
             }
             let cone = state.window.map(|window| spacetime::cone(&session, step, window)).unwrap_or_default();
             let mut description = describe_cone(&session, step, &cone, state.lang);
@@ -804,7 +820,9 @@ fn follow_cursor(state: &mut ViewState, session: &Session) {
     };
     if state.window != Some(window) {
         // The hovered step is no longer under the pointer.
-        (state.window, state.cone, state.hovered) = (Some(window), None, None);
+        state.window = Some(window);
+        state.cone = None;
+        state.hovered = None;
     }
 }
 

@@ -144,7 +144,11 @@ impl Student {
     fn sign_in(&mut self, ctx: &Context<Self>, work: Result<Work, Error>) {
         let merged = work.map(|work| store::edit(|saved| saved.merge(&work)));
         match merged.and_then(|work| Scorecard::new(ctx.props().list.clone(), work)) {
-            Ok(card) => (self.card, self.item, self.error) = (Some(card), None, None),
+            Ok(card) => {
+                self.card = Some(card);
+                self.item = None;
+                self.error = None;
+            }
             Err(error) => self.error = Some(error.message(ctx.props().page.lang)),
         }
     }

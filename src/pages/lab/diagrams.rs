@@ -40,8 +40,8 @@ impl Diagrams {
         self.comparison = controller.state.comparison().map(|_| comparison.unwrap_or_default());
         for diagram in [&self.main].into_iter().chain(&self.comparison) {
             let mut surface = diagram.canvas.surface.borrow_mut();
-            (surface.tool, surface.accepts_drags) =
-                (controller.state.selection().tool, controller.accepts_drags());
+            surface.tool = controller.state.selection().tool;
+            surface.accepts_drags = controller.accepts_drags();
         }
     }
 

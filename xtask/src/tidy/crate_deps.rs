@@ -268,8 +268,8 @@ fn check_manifest(tree: &SourceTree, path: &str, rule: &CrateRule) -> Vec<Findin
     for (index, line) in tree.text(path).unwrap_or_default().lines().enumerate() {
         let line = line.split('#').next().unwrap_or_default().trim();
         if line.starts_with('[') {
-            (in_dependencies, is_for_tests) =
-                (is_dependency_section(line), line.contains("dev-dependencies"));
+            in_dependencies = is_dependency_section(line);
+            is_for_tests = line.contains("dev-dependencies");
         }
         let line = line.replace('_', "-");
         for name in

@@ -400,7 +400,10 @@ impl Game {
         });
         if result.is_ok() {
             self.abandoned_run = None;
-            (self.hint, self.toggle, state.notice, self.has_moved) = (HintState::Hidden, None, None, true);
+            self.hint = HintState::Hidden;
+            self.toggle = None;
+            state.notice = None;
+            self.has_moved = true;
             state.selection.select(Selection::Nothing, false);
         }
     }
@@ -478,7 +481,8 @@ impl Game {
         }
         // Whoever goes back as a hint has offered also wants its move.
         let is_offered = self.hint == HintState::Shown && count == self.followed_moves();
-        (self.hint, self.refusal) = (if is_offered { HintState::Shown } else { HintState::Hidden }, None);
+        self.hint = if is_offered { HintState::Shown } else { HintState::Hidden };
+        self.refusal = None;
         state.player.stop();
         state.selection.in_picture.clear();
         state.selection.select(Selection::Nothing, false);
@@ -514,7 +518,8 @@ impl Game {
 
     fn give_hint(&mut self, state: &mut SharedState) {
         let Some(puzzle) = self.puzzle.as_ref().filter(|_| !self.is_won()) else { return };
-        (self.refusal, self.toggle) = (None, None);
+        self.refusal = None;
+        self.toggle = None;
         // An open envelope could cover what the hint lights.
         state.selection.select(Selection::Nothing, false);
         let request = (self.followed_moves() < self.position && !self.should_go_back()).then(|| {
@@ -558,7 +563,8 @@ impl Game {
                 self.panel.moves = format_moves(&Vec::from_iter(moves));
                 let panels = Vec::from_iter(state.lesson.state.url_param());
                 state.puzzle_link = Some(link::encode_link(&RunSpec { panels, ..spec }));
-                (self.legal, self.standing) = (standing.moves.clone(), Some(standing));
+                self.legal = standing.moves.clone();
+                self.standing = Some(standing);
             }
         }
     }
@@ -569,7 +575,8 @@ impl Game {
         if self.lang == Some(lang) && !state.run.is_edited {
             return;
         }
-        (self.lang, state.run.is_edited) = (Some(lang), true);
+        self.lang = Some(lang);
+        state.run.is_edited = true;
         self.read_run(state);
         if self.is_won() && self.own_run.is_none() {
             let is_new = self.has_moved;
@@ -585,6 +592,7 @@ impl Game {
         if let Some(news) = view.news_since(&self.panel.view) {
             state.live_region.announce(news);
         }
-        (self.panel.view, self.panel.board) = (Rc::new(view), board.map(Rc::new));
+        self.panel.view = Rc::new(view);
+        self.panel.board = board.map(Rc::new);
     }
 }

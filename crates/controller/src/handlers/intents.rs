@@ -62,10 +62,12 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         }
         Intent::RunUntil(condition) => search::run_until(activity, state, condition),
         Intent::Speed(speed) => {
-            (state.player.speed, state.player.is_speed_chosen) = (speed::clamp(speed), true);
+            state.player.speed = speed::clamp(speed);
+            state.player.is_speed_chosen = true;
         }
         Intent::AutomaticSpeed => {
-            (state.player.speed, state.player.is_speed_chosen) = (speed::DEFAULT_SPEED, false);
+            state.player.speed = speed::DEFAULT_SPEED;
+            state.player.is_speed_chosen = false;
         }
 
         Intent::Act(action) => editing::edit(activity, state, Edit::Act(&[action], None)),
@@ -78,8 +80,10 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         Intent::PauseAndSelect(selection) => {
             let was_running = state.player.is_continuous() || state.player.is_idle;
             activity.on_intent(state, Intent::Pause);
-            (state.player.is_idle, state.player.is_held) = (was_running, true);
-            (state.selection.in_picture, state.selection.is_carried) = (selection, true);
+            state.player.is_idle = was_running;
+            state.player.is_held = true;
+            state.selection.in_picture = selection;
+            state.selection.is_carried = true;
         }
         Intent::CancelDrag => {
             state.selection.in_picture.clear();
@@ -113,7 +117,8 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         Intent::ShowRunAt(text, step) => editing::show_spec(activity, state, &text, step),
         Intent::RunProgram(code) => editing::run_program(activity, state, code),
         Intent::Compare(versus) => {
-            (state.layout.overlay, state.notice) = (None, None);
+            state.layout.overlay = None;
+            state.notice = None;
             state.run.edit(|session| session.set_comparison(versus));
             state.open_comparison();
         }

@@ -103,7 +103,8 @@ impl BugSearch {
         if run.variant == shown.variant && others(&run) == others(shown) {
             original.settings = others(&original);
             original.settings.extend(run.settings.iter().find(is_code).cloned());
-            (self.run, self.earlier_failure) = (original.to_string(), Some(shown.clone()));
+            self.run = original.to_string();
+            self.earlier_failure = Some(shown.clone());
         }
     }
 

@@ -204,7 +204,8 @@ impl SharedState {
             self.leave_lesson();
         }
         self.run.edit(|session| session.set_custom_names(Vec::new()));
-        (self.layout.is_recording, self.layout.overlay) = (is_recording, None);
+        self.layout.is_recording = is_recording;
+        self.layout.overlay = None;
         if is_recording && (self.layout.view_mode == ViewMode::Play || self.comparison.is_some()) {
             self.set_view_mode(ViewMode::Learn);
         }

@@ -80,7 +80,8 @@ impl Player {
     pub(crate) fn stop(&mut self) {
         self.playback.set_target(PlaybackTarget::Paused);
         self.clock.reset();
-        (self.is_idle, self.is_held) = (false, false);
+        self.is_idle = false;
+        self.is_held = false;
     }
 
     pub(crate) const fn slow_down(&mut self) {
@@ -133,7 +134,8 @@ impl SharedState {
 
     pub(crate) fn start_playback(&mut self, target: PlaybackTarget) {
         self.player.playback.set_target(target);
-        (self.player.is_idle, self.player.is_held) = (false, false);
+        self.player.is_idle = false;
+        self.player.is_held = false;
         self.selection.lesson_nodes.clear();
         self.live_region.on_playback_start(self.run.read().step());
     }

@@ -87,11 +87,13 @@ impl SharedState {
         } else if self.environment.is_play_link && is_presenting {
             self.layout.view_before_presentation = ViewMode::Play;
         } else if self.environment.is_play_link {
-            (self.layout.view_mode, self.layout.tab) = (ViewMode::Play, Tab::default());
+            self.layout.view_mode = ViewMode::Play;
+            self.layout.tab = Tab::default();
         } else if names_panels(&self.run.read()) && !is_presenting {
             self.layout.view_mode = ViewMode::Inspect;
         } else if self.environment.is_lab_link && !is_presenting {
-            (self.layout.view_mode, self.layout.tab) = (ViewMode::Learn, Tab::default());
+            self.layout.view_mode = ViewMode::Learn;
+            self.layout.tab = Tab::default();
         } else if !is_reopened && matches!(self.layout.view_mode, ViewMode::Learn | ViewMode::Play) {
             self.layout.view_mode = mode_of_run(&self.run.read());
         }
@@ -194,10 +196,12 @@ impl SharedState {
                 self.moves.pending_start = Some(PendingStart::Replace);
             }
         }
-        (self.layout.view_mode, self.layout.shows_more_controls) = (view_mode, false);
+        self.layout.view_mode = view_mode;
+        self.layout.shows_more_controls = false;
         if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {
             // These views have neither tabs nor space for a comparison.
-            (self.layout.tab, self.comparison) = (Tab::default(), None);
+            self.layout.tab = Tab::default();
+            self.comparison = None;
             self.run.edit(|session| session.set_comparison(None));
         }
     }

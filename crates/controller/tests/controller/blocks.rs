@@ -203,7 +203,8 @@ fn a_written_block_has_the_setup_of_its_run() {
         assert_eq!(open(&block).expect(&block).comparison(), session.comparison(), "{block}");
         let [mut original, mut reopened] =
             [session, open(&block).expect(&block)].map(|it| it.spec_without_cursor());
-        (original.actions, reopened.actions) = (Vec::new(), Vec::new());
+        original.actions = Vec::new();
+        reopened.actions = Vec::new();
         assert_eq!(reopened.to_string(), original.to_string(), "{block}");
     }
 }

@@ -116,7 +116,8 @@ impl<'a> SvgElementParts<'a> {
             }
         }
         if let ("line", [(_, x1), (_, y1), (_, x2), (_, y2)]) = (name, &compact.geometry[..]) {
-            (compact.name, compact.geometry) = ("path", vec![("d", format!("M{x1} {y1} {x2} {y2}"))]);
+            compact.name = "path";
+            compact.geometry = vec![("d", format!("M{x1} {y1} {x2} {y2}"))];
         }
         Some(compact)
     }

@@ -83,7 +83,10 @@ pub fn ddmin<T: Clone>(mut items: Vec<T>, mut attempt: impl FnMut(&[T]) -> TestO
     while !items.is_empty() {
         parts = parts.min(items.len());
         match reduce_once(&items, parts, &mut attempt) {
-            Ok(Some((fewer, next_parts))) => (items, parts) = (fewer, next_parts),
+            Ok(Some((fewer, next_parts))) => {
+                items = fewer;
+                parts = next_parts;
+            }
             Ok(None) if parts == items.len() => return (items, true),
             Ok(None) => parts *= 2,
             Err(OutOfBudget) => return (items, false),
@@ -293,9 +296,12 @@ impl Shrinker {
         best.run.actions =
             actions.iter().filter(|scheduled| scheduled.time.at_us <= end_us).cloned().collect();
         best.run.cursor = Some(steps);
-        (best.verdict, best.stall_reason, best.is_minimal) = (result.verdict, result.stall_reason, false);
+        best.verdict = result.verdict;
+        best.stall_reason = result.stall_reason;
+        best.is_minimal = false;
         self.onset_us = violation.map_or(held_us, |(_, at_us)| at_us);
-        (self.best_replay, self.is_changed) = (run, true);
+        self.best_replay = run;
+        self.is_changed = true;
         true
     }
 

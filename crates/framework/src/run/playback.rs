@@ -195,7 +195,8 @@ impl Playback {
         let Some(start_us) = self.transition().and_then(|it| it.next_start_us(self.elapsed_us)) else {
             return false;
         };
-        (self.elapsed_us, self.is_suspended) = (start_us, false);
+        self.elapsed_us = start_us;
+        self.is_suspended = false;
         true
     }
 
@@ -207,7 +208,9 @@ impl Playback {
 
     /// Forgets what was learnt by looking ahead. Call this after modifying the run.
     pub fn reset_end_detection(&mut self) {
-        (self.pending_at_len, self.idle_frames, self.passage) = (None, 0, None);
+        self.pending_at_len = None;
+        self.idle_frames = 0;
+        self.passage = None;
     }
 
     /// Advances by `real_us` of real time at `rate` virtual microseconds per real second.

@@ -79,7 +79,8 @@ impl<'a> Explainer<'a> {
         match (search.run(&self.register, &mut self.work, MAX_MEMO_WORDS), probe) {
             (Status::Running, _) => self.current = Some((probe, search)),
             (Status::Ordered, SearchQuery::Prefix(length)) => {
-                (self.ordered, self.stride) = (length, self.stride * 2);
+                self.ordered = length;
+                self.stride = self.stride * 2;
             }
             (Status::Refuted, SearchQuery::Prefix(length)) => self.record_refutation(length, &search),
             (Status::Ordered, SearchQuery::Read(state)) => {

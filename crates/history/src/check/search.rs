@@ -374,7 +374,9 @@ impl Search {
             frame.is_unobserved = false;
         }
         if frame.position > self.reached {
-            (self.reached, self.backjumps, self.stalled_since) = (frame.position, 0, self.expansions);
+            self.reached = frame.position;
+            self.backjumps = 0;
+            self.stalled_since = self.expansions;
         }
         self.list_pending();
         // Normalise `optional_below` to its highest equivalent value, so that equivalent configurations match in
@@ -393,7 +395,8 @@ impl Search {
             }
             return;
         }
-        (frame.moves_start, frame.trail_len) = (self.moves.len(), self.trail.len());
+        frame.moves_start = self.moves.len();
+        frame.trail_len = self.trail.len();
         self.expand(register, frame);
     }
 
@@ -428,7 +431,8 @@ impl Search {
         if self.expansions - self.stalled_since < stall_limit {
             return;
         }
-        (self.backjumps, self.stalled_since) = (self.backjumps + 1, self.expansions);
+        self.backjumps = self.backjumps + 1;
+        self.stalled_since = self.expansions;
         self.strategy = self.strategy.wrapping_add(1);
         let target = u64::from(self.reached).saturating_sub(distance / 2);
         let depth = self.frames.partition_point(|frame| u64::from(frame.position) < target);
@@ -703,7 +707,9 @@ fn first_stale_completion(
         if op.to == latest_state {
             latest = latest.max(op.invoked);
         } else if op.invoked > latest {
-            (latest_other, latest, latest_state) = (latest, op.invoked, op.to);
+            latest_other = latest;
+            latest = op.invoked;
+            latest_state = op.to;
         } else {
             latest_other = latest_other.max(op.invoked);
         }

@@ -148,7 +148,8 @@ impl Search {
             while let Some(state) = component.pop() {
                 for &previous in &predecessors[state] {
                     if std::mem::take(&mut is_unassigned[previous]) {
-                        (is_cyclic[root], is_cyclic[previous]) = (true, true);
+                        is_cyclic[root] = true;
+                        is_cyclic[previous] = true;
                         component.push(previous);
                     }
                 }

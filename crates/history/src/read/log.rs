@@ -43,7 +43,8 @@ impl LogParser {
 
     /// Adds what the log's other records say about a run.
     pub(super) fn annotate(&self, run: &mut StoredRun) {
-        (run.model, run.is_interrupted) = (self.model.unwrap_or(run.model), self.is_running);
+        run.model = self.model.unwrap_or(run.model);
+        run.is_interrupted = self.is_running;
         for (index, operation) in run.operations.iter_mut().enumerate() {
             if let (None, Some(&location)) = (operation.completed, self.crash_lines.get(&operation.process)) {
                 // The outcome is unknown, so the completion's place in the order does not matter.

@@ -68,7 +68,8 @@ pub(super) fn pair(entries: Vec<Entry>, initial: Option<Value>) -> Result<Histor
             }
             (Some(outcome), Some((index, _))) => {
                 let operation = &mut pairing.history.operations[index];
-                (operation.outcome, operation.completed) = (outcome, Some(event));
+                operation.outcome = outcome;
+                operation.completed = Some(event);
                 // Ignore the value of an unsuccessful completion, which may be an error such as `:timed-out`.
                 if outcome == CompletionStatus::Ok { pairing.succeed(index, entry, function) } else { Ok(()) }
             }

@@ -70,7 +70,8 @@ fn has_tuples(entries: &[Entry]) -> bool {
 fn split_tuple(entry: &mut Entry) -> Result<(), ReadErrorKind> {
     if matches!(entry.outcome, None | Some(CompletionStatus::Ok)) {
         let (key, value) = entry.value.pair().ok_or_else(|| ReadErrorKind::value(&entry.value))?;
-        (entry.key, entry.value) = (Some(key.clone()), value.clone());
+        entry.key = Some(key.clone());
+        entry.value = value.clone();
     }
     Ok(())
 }
@@ -111,8 +112,9 @@ pub(super) fn pair(entries: Vec<Entry>, workload: Workload) -> Result<StoredRun,
                 {
                     return Err(ReadErrorKind::Mismatch(operation.line()).at(line));
                 }
-                (operation.outcome, operation.completed, operation.result) =
-                    (outcome, Some(event), entry.value);
+                operation.outcome = outcome;
+                operation.completed = Some(event);
+                operation.result = entry.value;
                 operation.is_final = operation.is_final.or(entry.is_final);
                 events.push((index, true));
             }

@@ -54,7 +54,8 @@ impl Kafka {
             self.acknowledged_keys.insert(key);
         }
         let send = self.logs.get_mut(&key)?.0.get_mut(*self.sent.get(&(key, message))?)?;
-        (send.outcome, send.offset) = (operation.outcome, offset);
+        send.outcome = operation.outcome;
+        send.offset = offset;
         self.final_consumers.clear();
         self.has_final_poll = false;
         Some(())

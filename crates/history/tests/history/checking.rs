@@ -155,8 +155,9 @@ fn exhausted_budget_is_undecided_unless_another_key_is_refuted() {
     let mut history = valid(&shape, &mut Rng::with_seed(1));
     assert_eq!(check(&history, 1), Verdict::Undecided(vec![Value::Integer(0)]));
     let last = history.operations.last_mut().unwrap();
-    (last.key, last.call, last.outcome) =
-        (Value::Integer(1), Call::Read(Value::Integer(9)), CompletionStatus::Ok);
+    last.key = Value::Integer(1);
+    last.call = Call::Read(Value::Integer(9));
+    last.outcome = CompletionStatus::Ok;
     let Verdict::NotLinearizable(violation) = check(&history, 1) else { panic!() };
     assert_eq!(violation.key, Value::Integer(1));
 }

@@ -119,7 +119,9 @@ fn long_histories_satisfy_exactly_the_model_of_their_database() {
 fn one_stale_read_is_found_in_a_long_history() {
     let mut transactions = snapshot_database(5_000, 0);
     for (mut transaction, id) in history("wx1, wx2, rx1").into_iter().zip(5_000..) {
-        (transaction.id, transaction.invoked, transaction.completed) = (id, 2 * id - 8_000, 2 * id - 7_999);
+        transaction.id = id;
+        transaction.invoked = 2 * id - 8_000;
+        transaction.completed = 2 * id - 7_999;
         transaction.accesses[0].key = u64::MAX;
         transactions.push(transaction);
     }

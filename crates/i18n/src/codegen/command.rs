@@ -139,7 +139,8 @@ impl Argument {
         } else if is_integer && rest.contains("..=") {
             format!("number({rest}, {}, {declared_type}::BITS)", required_child(entry, "default")?.rest)
         } else if declared_type == "server" {
-            (value_type, value) = ("faultscope_core::NodeId".to_owned(), "parsed.node(#)".to_owned());
+            value_type = "faultscope_core::NodeId".to_owned();
+            value = "parsed.node(#)".to_owned();
             if rest.is_empty() { "Server".to_owned() } else { format!("Role({rest})") }
         } else {
             return Err(CodegenError::new(declared.unwrap_or(entry).line, EXPECTED_TYPE));

@@ -172,7 +172,8 @@ fn free_variables(expression: &str) -> Vec<String> {
         if is_variable {
             names.push(name.to_owned());
         }
-        (rest, before) = (after, 'a');
+        rest = after;
+        before = 'a';
     }
     names
 }

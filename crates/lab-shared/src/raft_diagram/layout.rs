@@ -292,7 +292,9 @@ impl Contents {
                 // Width counts for more, because seats need it for their names.
                 let score = panel.width.min(104.0) * panel.width.min(104.0) * panel.height.min(3.0 * row);
                 if is_usable(panel) && score > 1.1 * best {
-                    (best, place.panel, place.anchor) = (score, panel, anchor);
+                    best = score;
+                    place.panel = panel;
+                    place.anchor = anchor;
                 }
             }
             taken.push(place.panel);

@@ -84,7 +84,8 @@ fn draw_client<'a>(
         remark.filter(|remark| remark.tint == Tint::Danger || style.status_tint == Tint::Neutral)
     {
         remark.text(rect.width).clone_into(&mut style.status);
-        (style.tint, style.status_tint) = (remark.tint, remark.tint);
+        style.tint = remark.tint;
+        style.status_tint = remark.tint;
     } else if let Some(remark) = remark.filter(|_| font::CAPTION.width_of(&style.status) > rect.width) {
         // The request alone is shorter than a warning about it, whose colour it keeps.
         remark.text(rect.width).clone_into(&mut style.status);

@@ -534,7 +534,8 @@ impl<'a> Diagram<'a> {
             if is_down(node.status) {
                 widgets.pen().rect(walls.inset(5.0, 1.0), 3.0, plate);
             }
-            (header, footer) = (walls.take_top(18.0), walls.take_bottom(16.0));
+            header = walls.take_top(18.0);
+            footer = walls.take_bottom(16.0);
         }
         widgets.name(header.inset(3.0, 0.0), (&title, &suffix), Anchor::Middle);
         widgets.text(footer.inset(2.0, 0.0), status, font::BODY.middle(), color);

@@ -200,7 +200,8 @@ impl Balancer {
         };
         self.consecutive_picks =
             if usize::from(self.last_picked) == index { self.consecutive_picks + 1 } else { 1 };
-        (self.last_picked, self.reads) = (index as u16, reads);
+        self.last_picked = index as u16;
+        self.reads = reads;
         self.last_number += 1;
         let (number, backend) = (self.last_number, &mut self.backends[index]);
         backend.open += 1;

@@ -73,7 +73,8 @@ impl Limiter {
     pub fn admit(&mut self, now_us: i64, params: &Params) -> bool {
         let allowance = self.allowance_at(now_us, params);
         let rest = allowance.checked_sub(REQUEST_COST);
-        (self.allowance, self.updated_us) = (rest.unwrap_or(allowance), now_us);
+        self.allowance = rest.unwrap_or(allowance);
+        self.updated_us = now_us;
         rest.is_some()
     }
 }

@@ -274,7 +274,8 @@ fn sample_duration_us(label: &'static str, mean_us: u64, fx: &mut NodeEffects<'_
             if next_us >= last_us {
                 break;
             }
-            (last_us, is_odd) = (next_us, !is_odd);
+            last_us = next_us;
+            is_odd = !is_odd;
         }
         if is_odd {
             return whole_us.saturating_add(first_us);

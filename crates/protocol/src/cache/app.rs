@@ -118,7 +118,8 @@ impl App {
             request.is_pending && **id + u64::from(request.index) == reply_id
         };
         let Some((&id, request)) = self.requests.iter_mut().find(is_awaited) else { return };
-        (request.is_pending, request.is_blocked) = (false, matches!(message, Message::Wait { .. }));
+        request.is_pending = false;
+        request.is_blocked = matches!(message, Message::Wait { .. });
         fx.cancel_timer(Timer::Retry(id));
         match message {
             Message::Hit { version, .. } => {
@@ -166,7 +167,8 @@ impl App {
             Workload::MissingKeys => keys + 1 + fx.choose("absent product", ABSENT_KEYS),
             Workload::Rounds | Workload::OnDemand | Workload::HotKey => PRICE,
         };
-        (self.next_id, self.has_begun) = (id + self.program.len() as u64, true);
+        self.next_id = id + self.program.len() as u64;
+        self.has_begun = true;
         self.requests.insert(id, Request { key, ..Request::default() });
         if fx.params().workload.is_open_loop() {
             fx.set_timer(Timer::Timeout(id), fx.params().timeout_us);

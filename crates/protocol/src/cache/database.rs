@@ -170,7 +170,8 @@ impl Database {
             return fx.send(client, reply);
         }
         let version = self.stable.version.saturating_add(1);
-        (*latest, self.stable.version) = ((id, version), version);
+        *latest = (id, version);
+        self.stable.version = version;
         self.lock = self.lock.filter(|&holder| holder != client);
         fx.persist_forced(self.stable);
         fx.note(Note::Committed { client, id, version });

@@ -61,7 +61,8 @@ impl Follower {
     }
 
     fn advance(&mut self, version: u32, fx: &mut NodeEffects<'_>) {
-        (self.stable.version, self.is_pending) = (version, false);
+        self.stable.version = version;
+        self.is_pending = false;
         // If this write is lost, some deletes are repeated, which is harmless.
         fx.persist_lazily(self.stable);
         fx.cancel_timer(Timer::Retry(0));

@@ -204,8 +204,8 @@ impl Protocol for CacheAside {
     fn boot(mut stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let params = fx.params();
         if !stable.has_started {
-            (stable.has_started, stable.is_automatic) =
-                (true, params.is_automatic || params.workload.is_open_loop());
+            stable.has_started = true;
+            stable.is_automatic = params.is_automatic || params.workload.is_open_loop();
         }
         let state = match params.role(fx.id()) {
             Role::Cache => State::Store(Store::boot(stable, fx)),

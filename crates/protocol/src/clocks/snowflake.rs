@@ -149,7 +149,10 @@ impl Worker {
                 return Err(Note::Refused { behind_ms: last_ms.abs_diff(now_ms) });
             }
             Some(last_ms) if now_ms == last_ms => {}
-            _ => (self.timestamp_ms, self.next_sequence) = (Some(now_ms), 0),
+            _ => {
+                self.timestamp_ms = Some(now_ms);
+                self.next_sequence = 0;
+            }
         }
         if self.next_sequence > params.max_sequence {
             if params.applies(Rule::LimitSequence, worker) {

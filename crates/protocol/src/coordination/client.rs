@@ -265,7 +265,8 @@ impl Client {
         let remaining_us = fx.params().effective_session_timeout_us().saturating_sub(elapsed_us);
         self.session_state = SessionState::Open { session, in_doubt: remaining_us == 0 };
         self.seen = self.seen.max(session);
-        (self.pings, self.last_acked_ping) = (0, 0);
+        self.pings = 0;
+        self.last_acked_ping = 0;
         fx.cancel_timer(Timer::Retry);
         fx.set_timer(Timer::Ping, fx.params().ping_us);
         if remaining_us > 0 {

@@ -65,7 +65,8 @@ impl ArrivalWindow {
             let excess = self.intervals.len().saturating_sub(WINDOW_LEN);
             self.intervals.drain(..excess);
         }
-        (self.silent_ticks, self.phi) = (0, 0);
+        self.silent_ticks = 0;
+        self.phi = 0;
     }
 
     /// Advances the silence by one tick and recomputes phi.

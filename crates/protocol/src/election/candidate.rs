@@ -75,8 +75,10 @@ impl Candidate {
             }
             Event::Confirmed if self.step == CandidatePhase::Suspended => self.become_leader(self.epoch, fx),
             Event::Expired => {
-                (self.step, self.leader, self.znode, self.watching) =
-                    (CandidatePhase::Joining, None, None, None);
+                self.step = CandidatePhase::Joining;
+                self.leader = None;
+                self.znode = None;
+                self.watching = None;
             }
             Event::InDoubt | Event::Confirmed => {}
         }

@@ -71,7 +71,10 @@ impl Ring {
     }
 
     fn enter_epoch(&mut self, epoch: u32, fx: &mut NodeEffects<'_>) {
-        (self.epoch, self.takes_part, self.leader, self.leads) = (epoch, false, None, false);
+        self.epoch = epoch;
+        self.takes_part = false;
+        self.leader = None;
+        self.leads = false;
         self.persist(fx);
         fx.cancel_timer(Timer::Detect);
         fx.cancel_timer(Timer::Heartbeat);
@@ -112,7 +115,8 @@ impl Ring {
         if self.leads || !fx.params().is_enabled(Rule::RingWon) {
             return;
         }
-        (self.leads, self.leader) = (true, Some(fx.id()));
+        self.leads = true;
+        self.leader = Some(fx.id());
         fx.note(Note::CameAround { id: self.id });
         send_to_successor(Message::Elected { epoch: self.epoch, id: self.id, leader: fx.id() }, fx);
         fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);

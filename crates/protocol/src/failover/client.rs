@@ -89,7 +89,8 @@ impl Client {
     }
 
     fn on_address(&mut self, site: NodeId, fx: &mut NodeEffects<'_>) {
-        (self.site, self.is_fresh) = (Some(site), true);
+        self.site = Some(site);
+        self.is_fresh = true;
         if fx.params().is_enabled(Rule::LookUpAgain) {
             fx.set_timer(Timer::Ttl, fx.params().ttl_us);
         }

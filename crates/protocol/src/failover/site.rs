@@ -394,7 +394,8 @@ impl Site {
         }
         if let Some(leading) = &mut self.leading {
             // Resend nothing until the standby reports its position again.
-            (leading.flushed, leading.sent) = (None, self.log.end());
+            leading.flushed = None;
+            leading.sent = self.log.end();
         }
         if self.should_claim(fx) {
             self.claim(fx);
@@ -425,7 +426,8 @@ impl Site {
             return;
         }
         let previous = self.leading.take();
-        (self.view, self.matched_lsn) = (view, 0);
+        self.view = view;
+        self.matched_lsn = 0;
         if view.active == fx.id() {
             self.become_active(previous, fx);
         } else {
@@ -457,13 +459,15 @@ impl Site {
             waiting,
             ..ActiveState::default()
         });
-        (self.synced, self.activation_requested) = (epoch, false);
+        self.synced = epoch;
+        self.activation_requested = false;
         fx.cancel_timer(Timer::Claim);
         self.persist(true, fx);
         if is_alone {
             let now_us = clock_us(fx);
             if self.outage.detected_us == 0 {
-                (self.outage.heard_us, self.outage.detected_us) = (now_us, now_us);
+                self.outage.heard_us = now_us;
+                self.outage.detected_us = now_us;
             }
             self.outage.decided_us = now_us;
             self.outage.started_us = if is_started { now_us } else { 0 };

@@ -82,7 +82,8 @@ impl Witness {
 
     /// Persists a view before announcing it, so that no epoch is issued twice.
     fn install_view(&mut self, view: View, fx: &mut NodeEffects<'_>) {
-        (self.view, self.candidate) = (view, None);
+        self.view = view;
+        self.candidate = None;
         fx.cancel_timer(Timer::Decide);
         fx.persist_forced(Stable { view, ..Stable::default() });
         for site in SITES {

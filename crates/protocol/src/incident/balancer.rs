@@ -72,7 +72,8 @@ impl Balancer {
                 self.complete_attempt(number, timed_out_span.into_iter().collect(), fx);
             }
             Input::Message { body: Message::Routes { shops, stocks }, .. } => {
-                (self.shops, self.stocks) = (shops, stocks);
+                self.shops = shops;
+                self.stocks = stocks;
             }
             Input::Message { from, body: Message::Probe { number } } => {
                 let (ok, failed) = (std::mem::take(&mut self.ok), std::mem::take(&mut self.failed));

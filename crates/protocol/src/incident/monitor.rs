@@ -124,8 +124,10 @@ impl Monitor {
             Input::Timer(Timer::CheckTimeout) => self.on_check_timeout(fx),
             Input::Message { from, body: Message::Status { number, replica } } if number == self.number => {
                 if let Some(status) = self.hosts.get_mut(&from) {
-                    (status.is_known, status.probe_pending, status.missed, status.replica) =
-                        (true, false, 0, replica);
+                    status.is_known = true;
+                    status.probe_pending = false;
+                    status.missed = 0;
+                    status.replica = replica;
                 }
             }
             Input::Message { body: Message::Traffic { number, ok, failed, traces }, .. }
@@ -133,7 +135,8 @@ impl Monitor {
             {
                 // The balancer resets its counters at each probe, so its answer to a duplicate is nearly empty.
                 if (traces.len(), ok + failed) > (self.traces.len(), self.traffic.0 + self.traffic.1) {
-                    (self.traffic, self.traces) = ((ok, failed), traces);
+                    self.traffic = (ok, failed);
+                    self.traces = traces;
                 }
             }
             Input::Message { from, body: Message::Order { number, order } } => {
@@ -162,7 +165,8 @@ impl Monitor {
 
     fn send_probes(&mut self, fx: &mut NodeEffects<'_>) {
         self.number += 1;
-        (self.traffic, self.traces) = ((0, 0), Vec::new());
+        self.traffic = (0, 0);
+        self.traces = Vec::new();
         fx.send(BALANCER_ID, Message::Probe { number: self.number });
         for (host, status) in &mut self.hosts {
             status.probe_pending = true;
@@ -258,7 +262,8 @@ impl Monitor {
                 if self.cooldown_checks == 0 && fx.params().console.is_none() && is_conclusive(&host) =>
             {
                 if self.incident.located_us.is_none() {
-                    (self.incident.located_us, self.incident.host) = (Some(now_us), Some(host));
+                    self.incident.located_us = Some(now_us);
+                    self.incident.host = Some(host);
                 }
                 self.incident.recovered_us = None;
                 self.cooldown_checks = fx.params().hold;
@@ -281,7 +286,8 @@ impl Monitor {
         let is_good = self.incident.recovered_us.is_some() && self.has_full_redundancy();
         self.good_checks = if is_good { self.good_checks + 1 } else { 0 };
         if self.good_checks == fx.params().hold {
-            (self.incident.restored_us, self.good_checks) = (Some(now_us), 0);
+            self.incident.restored_us = Some(now_us);
+            self.good_checks = 0;
             fx.note(Note::Whole);
             notify_console(ConsoleEvent::Resolved, fx);
         }
@@ -337,7 +343,8 @@ impl Monitor {
             OperatorAction::Dismiss => {
                 let unresponsive = self.hosts.iter().filter(|(_, status)| status.missed > 0);
                 self.muted = unresponsive.max_by_key(|(_, status)| status.missed).map(|(host, _)| *host);
-                (self.incident, self.bad_checks) = (IncidentMilestones::default(), 0);
+                self.incident = IncidentMilestones::default();
+                self.bad_checks = 0;
             }
         }
         self.reconcile(fx);
@@ -407,7 +414,9 @@ impl Monitor {
 
     fn assign_job(&mut self, host: NodeId, job: Option<ServiceVersion>, fx: &mut NodeEffects<'_>) {
         if let Some(status) = self.hosts.get_mut(&host) {
-            (status.replica, status.restarts, status.is_drained) = (job.map(Replica::new), 0, false);
+            status.replica = job.map(Replica::new);
+            status.restarts = 0;
+            status.is_drained = false;
         }
         fx.note(job.map_or(Note::Stopped { host }, |job| Note::Placed { job, host }));
         fx.send(host, Message::Run { job });

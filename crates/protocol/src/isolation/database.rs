@@ -166,7 +166,8 @@ impl Database {
             if let Some((txn, response)) = note.response()
                 && let Some(last) = self.connections.get_mut(&txn.session)
             {
-                (last.response, last.responded_ts) = (response.clone(), self.engine.commit_ts);
+                last.response = response.clone();
+                last.responded_ts = self.engine.commit_ts;
                 results.push((txn, Message::Result { txn, index: last.index, response }));
             }
         }

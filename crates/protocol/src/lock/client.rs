@@ -246,7 +246,8 @@ impl Client {
         let Some(owner) = self.owner(fx.id()).filter(|_| self.phase() == Some(Phase::Acquiring)) else {
             return;
         };
-        (self.holding, self.token) = (Some(owner), token);
+        self.holding = Some(owner);
+        self.token = token;
         fx.note(Note::Acquired { owner, token });
         self.enter_critical_section(token, fx);
     }
@@ -285,7 +286,8 @@ impl Client {
 
     fn on_value(&mut self, value: u64, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut().filter(|job| job.phase == Phase::Reading) else { return };
-        (job.read, job.phase) = (value, Phase::Working);
+        job.read = value;
+        job.phase = Phase::Working;
         fx.cancel_timer(Timer::Retry);
         match fx.params().work_us {
             0 => self.on_work_done(fx),
@@ -310,7 +312,8 @@ impl Client {
     fn on_fenced(&mut self, highest_token: u64, fx: &mut NodeEffects<'_>) {
         let is_waiting = matches!(self.phase(), Some(Phase::Reading | Phase::Writing));
         let Some(owner) = self.owner(fx.id()).filter(|_| is_waiting) else { return };
-        (self.holding, self.token) = (None, None);
+        self.holding = None;
+        self.token = None;
         fx.note(Note::TooLate { owner, highest_token });
         self.clean_up(fx);
         self.back_off(fx);
@@ -394,7 +397,8 @@ impl Client {
 
     pub(super) fn enter_phase(&mut self, phase: Phase, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut() else { return };
-        (job.phase, job.timeouts) = (phase, 0);
+        job.phase = phase;
+        job.timeouts = 0;
         self.send_request(fx);
     }
 
@@ -460,7 +464,8 @@ impl Client {
         if !is_newer {
             return;
         }
-        (self.epoch, self.primary) = (epoch, primary);
+        self.epoch = epoch;
+        self.primary = primary;
         let awaits_store = matches!(
             self.phase(),
             Some(Phase::SettingExpiry | Phase::Acquiring | Phase::DeletingKey | Phase::Releasing)

@@ -251,8 +251,11 @@ impl Store {
         if epoch == self.epoch && (self.is_primary(fx.id()) || offset <= self.offset) {
             return;
         }
-        (self.epoch, self.primary) = (epoch, from);
-        (self.offset, self.lock, self.next_token) = (offset, lock, next_token);
+        self.epoch = epoch;
+        self.primary = from;
+        self.offset = offset;
+        self.lock = lock;
+        self.next_token = next_token;
         self.schedule_expiry(fx);
         self.persist(fx);
     }
@@ -263,7 +266,9 @@ impl Store {
         }
         if epoch > self.epoch {
             let was_primary = self.is_primary(fx.id());
-            (self.epoch, self.primary, self.offset) = (epoch, primary, 0);
+            self.epoch = epoch;
+            self.primary = primary;
+            self.offset = 0;
             self.schedule_expiry(fx);
             self.persist(fx);
             if was_primary {
@@ -284,7 +289,8 @@ impl Store {
             return fx.reply(op, Reply::WrongRole);
         }
         if !self.is_primary(fx.id()) {
-            (self.epoch, self.primary) = (self.epoch.saturating_add(1), fx.id());
+            self.epoch = self.epoch.saturating_add(1);
+            self.primary = fx.id();
             self.persist(fx);
             fx.note(Note::Promoted { epoch: self.epoch, holder: self.lock.map(|key| key.owner) });
             self.schedule_expiry(fx);

@@ -237,7 +237,8 @@ impl Master {
                 let is_missed = run.worker == worker && !tasks.contains(&task);
                 let is_lost = is_missed && run.is_missed;
                 if run.worker == worker {
-                    (run.is_missed, run.waits) = (is_missed, waits && matches!(task, Task::Reduce(_)));
+                    run.is_missed = is_missed;
+                    run.waits = waits && matches!(task, Task::Reduce(_));
                 }
                 !is_lost
             });
@@ -423,7 +424,8 @@ impl Master {
         }
         let params = fx.params();
         self.jobs_started += 1;
-        (self.is_running, self.has_given_up) = (true, false);
+        self.is_running = true;
+        self.has_given_up = false;
         self.maps.iter_mut().for_each(|state| state.failures = 0);
         if params.output == OutputDestination::Files || self.maps.is_empty() {
             self.job = self.jobs_started;
@@ -446,7 +448,8 @@ impl Master {
     /// Numbers further jobs after `job`, which the master started before it lost its disk. Workers ignore the tasks
     /// of earlier jobs, so a running job starts again.
     fn continue_after_job(&mut self, job: u32, fx: &mut NodeEffects<'_>) {
-        (self.jobs_started, self.job) = (job, job);
+        self.jobs_started = job;
+        self.job = job;
         self.maps.clear();
         self.reduces.clear();
         self.persist(fx);
@@ -669,7 +672,8 @@ impl Master {
         if state.failures != fx.params().max_failures || !self.is_running {
             return;
         }
-        (self.is_running, self.has_given_up) = (false, true);
+        self.is_running = false;
+        self.has_given_up = true;
         self.missing.clear();
         self.maps.clear();
         self.reduces.clear();

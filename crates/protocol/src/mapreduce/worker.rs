@@ -170,7 +170,8 @@ impl Worker {
     fn enter_job(&mut self, job: u32, fx: &mut NodeEffects<'_>) -> bool {
         if job > self.job {
             self.job = job;
-            (self.map, self.reduce) = (None, None);
+            self.map = None;
+            self.reduce = None;
             self.maps.clear();
             self.reduced.clear();
             for timer in [Timer::Map, Timer::Fetch, Timer::Reduce] {

@@ -130,7 +130,9 @@ impl Proposer {
         let last_round = self.rounds.get(&instance).copied().unwrap_or(0);
         let round = last_round.max(attempt.highest.round).saturating_add(1);
         let ballot = Ballot { round, proposer: fx.id() };
-        (attempt.ballot, attempt.highest, attempt.phase) = (ballot, ballot, Phase::Preparing);
+        attempt.ballot = ballot;
+        attempt.highest = ballot;
+        attempt.phase = Phase::Preparing;
         attempt.tries = attempt.tries.saturating_add(1);
         attempt.value = None;
         attempt.promises.clear();
@@ -220,7 +222,8 @@ impl Attempt {
         let reported = self.promises.values().flatten().max().copied();
         let adopted = reported.filter(|_| fx.params().is_enabled(Rule::Phase2aBound));
         let (ballot, value) = (self.ballot, adopted.map_or(self.own, |vote| vote.value));
-        (self.phase, self.value) = (Phase::Accepting, Some(value));
+        self.phase = Phase::Accepting;
+        self.value = Some(value);
         fx.note(match adopted {
             Some(vote) => Note::TookOver { instance, ballot, vote },
             None => Note::ProposedOwn { instance, ballot, value },

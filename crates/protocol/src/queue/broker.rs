@@ -104,7 +104,8 @@ impl Replica {
         }
         let mut producer = self.producers.get(&record.producer).copied().unwrap_or_default();
         if record.producer_epoch > producer.epoch {
-            (producer.epoch, producer.next) = (record.producer_epoch, 0);
+            producer.epoch = record.producer_epoch;
+            producer.next = 0;
         }
         match record.kind {
             RecordKind::Plain => producer.next = record.sequence + 1,
@@ -113,7 +114,8 @@ impl Replica {
                 producer.open = producer.open.or(Some(offset));
             }
             RecordKind::Commit | RecordKind::Abort => {
-                (producer.open, producer.ended) = (None, record.sequence);
+                producer.open = None;
+                producer.ended = record.sequence;
             }
         }
         self.producers.insert(record.producer, producer);
@@ -271,8 +273,10 @@ impl Broker {
         replica.isr = partition.isr;
         replica.proposed_isr = None;
         if partition.epoch > replica.epoch {
-            (replica.leader, replica.epoch) = (partition.leader, partition.epoch);
-            (replica.followers, replica.producers) = (VecMap::new(), VecMap::new());
+            replica.leader = partition.leader;
+            replica.epoch = partition.epoch;
+            replica.followers = VecMap::new();
+            replica.producers = VecMap::new();
             replica.pending_fetches.clear();
             replica.pending_acks.clear();
             if partition.leader == Some(fx.id()) {

@@ -168,7 +168,8 @@ impl Consumer {
             self.send_heartbeat(true, fx);
             fx.cancel_timer(Timer::GroupHeartbeat);
             fx.note(Note::LeftGroup { member: fx.id() });
-            (self.epoch, self.owned) = (0, VecMap::new());
+            self.epoch = 0;
+            self.owned = VecMap::new();
         }
     }
 
@@ -180,7 +181,8 @@ impl Consumer {
     ) {
         if epoch == 0 && self.epoch > 0 {
             // The session expired and the partitions were revoked, so rejoin.
-            (self.epoch, self.owned) = (0, VecMap::new());
+            self.epoch = 0;
+            self.owned = VecMap::new();
             // A batch that is committed after rejoining would be fetched again from the older offset.
             if self.phase == Phase::Committing && fx.params().commits == CommitMode::Before {
                 fx.cancel_timer(Timer::Request);

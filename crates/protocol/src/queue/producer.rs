@@ -128,7 +128,8 @@ impl Producer {
                 self.next_sequence.fill(0);
                 for pending in &mut self.unacked {
                     let next = &mut self.next_sequence[usize::from(pending.partition)];
-                    (pending.sequence, pending.is_sent) = (*next, false);
+                    pending.sequence = *next;
+                    pending.is_sent = false;
                     *next += 1;
                 }
                 self.send_records(fx);
@@ -365,7 +366,9 @@ impl Producer {
             job.should_restart = true;
             fx.note(Note::GaveUp { client: fx.id() });
         }
-        (job.step, job.is_commit, job.is_abandoned) = (SendPhase::Ending, false, true);
+        job.step = SendPhase::Ending;
+        job.is_commit = false;
+        job.is_abandoned = true;
         self.unacked.clear();
         self.send_coordinator_request(fx);
     }
@@ -387,7 +390,8 @@ impl Producer {
         if std::mem::take(&mut job.should_restart) {
             // Naive: assume that the abort succeeded, although the earlier commit request may have taken effect.
             job.attempt.index += 1;
-            (job.is_commit, job.step) = (true, SendPhase::Starting);
+            job.is_commit = true;
+            job.step = SendPhase::Starting;
             self.jobs.push_front(job);
         } else {
             fx.reply(job.attempt.op, if is_commit { Reply::Committed } else { Reply::Aborted });

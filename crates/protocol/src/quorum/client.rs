@@ -119,7 +119,8 @@ impl Client {
         };
         fx.set_timer(Timer::Timeout, fx.params().timeout_us);
         call.send_to_replicas(fx);
-        (self.call, self.last) = (Some(call), None);
+        self.call = Some(call);
+        self.last = None;
     }
 
     /// Ends the query phase once R servers have responded. A read that does not compare versions also waits

@@ -552,7 +552,8 @@ impl BankBranch {
         }
         self.confirmed.clear();
         self.deferred.clear();
-        (self.tentative, self.recording) = (None, None);
+        self.tentative = None;
+        self.recording = None;
         self.persist(true, fx);
         fx.note(Note::WentBack { number, gone });
         if let Some(round) = self.round.take() {

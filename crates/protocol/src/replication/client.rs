@@ -132,7 +132,8 @@ impl Client {
             }
             Message::Follow { epoch, primary } if epoch >= self.epoch => {
                 let is_new_primary = epoch > self.epoch || self.primary.is_none();
-                (self.epoch, self.primary) = (epoch, primary);
+                self.epoch = epoch;
+                self.primary = primary;
                 if let (Some(Operation { write: Some(_), server, .. }), Some(primary), true) =
                     (&mut self.call, primary, is_new_primary)
                 {

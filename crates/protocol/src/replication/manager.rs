@@ -97,7 +97,8 @@ impl Manager {
     fn start_failover(&mut self, is_handover: bool, fx: &mut NodeEffects<'_>) {
         self.epoch += u32::from(fx.params().is_enabled(Rule::Fence));
         self.old_primary = self.primary.take();
-        (self.is_confirmed, self.is_handover) = (false, is_handover);
+        self.is_confirmed = false;
+        self.is_handover = is_handover;
         self.positions.clear();
         self.persist(fx);
         self.request_positions(fx);

@@ -415,7 +415,8 @@ impl Server {
         let Some(primary) = self.primary.filter(|_| records > 0) else { return };
         self.log.truncate(lsn);
         if self.applied > lsn {
-            (self.applied, self.rows) = (0, VecMap::new());
+            self.applied = 0;
+            self.rows = VecMap::new();
             self.apply(lsn);
         }
         fx.note(Note::Rewound { records, primary });
@@ -445,7 +446,9 @@ impl Server {
     /// Becomes a standby of `primary`, which is `None` during a failover.
     fn follow(&mut self, epoch: u32, primary: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         let was_primary = self.leading.take().is_some();
-        (self.epoch, self.primary, self.written) = (epoch, primary, 0);
+        self.epoch = epoch;
+        self.primary = primary;
+        self.written = 0;
         if was_primary {
             fx.cancel_timer(Timer::Resend);
             fx.cancel_timer(Timer::Degrade);
@@ -487,7 +490,8 @@ impl Server {
         self.awaits_copy = false;
         self.log.truncate(0);
         (1..).zip(records).for_each(|(lsn, &record)| self.log.insert(lsn, record));
-        (self.applied, self.rows) = (0, VecMap::new());
+        self.applied = 0;
+        self.rows = VecMap::new();
         self.apply(u64::MAX);
         self.written = self.log.end();
         self.persist(true, fx);

@@ -429,7 +429,8 @@ impl Store {
         for to in previous.into_keys() {
             fx.cancel_timer(Timer::Transfer { to });
         }
-        (self.view, self.refused) = (view, None);
+        self.view = view;
+        self.refused = None;
         let is_switched = self.view.change().is_some_and(|change| change.phase == Phase::Switch);
         let is_early = is_switched && !fx.params().is_enabled(Rule::DropLast);
         let drops = self.view.change().is_none() || is_early;

@@ -77,7 +77,8 @@ fn least_connections_respects_load_and_slow_start() {
         "an idle server wins regardless of its weight"
     );
     let mut servers = backends(&[1, 1]);
-    (servers[0].open, servers[1].slow_start_tenths) = (29, 1);
+    servers[0].open = 29;
+    servers[1].slow_start_tenths = 1;
     let slow_start_picks = pick_sequence(Algorithm::LeastConnections, &mut servers, 10, 1);
     assert_eq!(slow_start_picks.iter().filter(|&&index| index == 1).count(), 3, "{slow_start_picks:?}");
 }

@@ -409,7 +409,8 @@ const FAULT_FREE_WEIGHTS: &[(u64, ChaosStep)] = &[(90, ChaosStep::NextEvent), (1
 fn random_run(seed: u64, wipes_disks: bool, without: DisabledRules) -> RunSummary {
     let mut cluster = Cluster::with_clients(3);
     cluster.params = Arc::new(Params { without, ..Params::clone(&cluster.params) });
-    (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
+    cluster.rng = TestRng(seed);
+    cluster.disk_us = 1_000;
     let mut pending: BTreeMap<(NodeId, u64), (String, usize)> = BTreeMap::new();
     let mut answered: Vec<(String, usize, String)> = Vec::new();
     for step in 0..6_000 {

@@ -45,7 +45,8 @@ fn submit(cluster: &mut Cluster, command: Command, sessions: &[u16]) {
 fn chaos(params: Params, seed: u64) -> (Cluster, usize) {
     use ChaosStep::{Crash, FireTimer, NextEvent, Pause, Restart};
     let mut cluster = start(params);
-    (cluster.rng, cluster.disk_us) = (TestRng(seed), 3_000);
+    cluster.rng = TestRng(seed);
+    cluster.disk_us = 3_000;
     cluster.network =
         Network { latency_us: 5_000, tail_latency_us: 200_000, loss_percent: 5, duplicate_percent: 20 };
     for _ in 0..1_500 {

@@ -82,7 +82,8 @@ fn slow_checkpoints_do_not_accumulate() {
     for method in [CheckpointMethod::TwoPhase, CheckpointMethod::Markers] {
         let params = Params { method, interval_us: 1_000, ..Params::default() };
         let mut cluster = Cluster::new(params, &[(3, 0)], 2);
-        (cluster.disk_us, cluster.network.latency_us) = (1_000, 5_000);
+        cluster.disk_us = 1_000;
+        cluster.network.latency_us = 5_000;
         let op = cluster.command(c(1), transfer(1, 2, 20));
         cluster.advance_by(1_000_000);
         assert!(cluster.replies.contains_key(&op), "{method:?}");

@@ -496,7 +496,9 @@ impl<P: Protocol, W: TestOracle<P>> TestCluster<P, W> {
     /// Performs a random run, and calls `submit` with the number of each step that is due to submit a command. The
     /// faults remain until [`TestCluster::clear_faults`].
     pub(crate) fn run_chaos(&mut self, chaos: &Chaos, seed: u64, mut submit: impl FnMut(&mut Self, u16)) {
-        (self.rng, self.network, self.disk_us) = (TestRng(seed), chaos.network, chaos.disk_us);
+        self.rng = TestRng(seed);
+        self.network = chaos.network;
+        self.disk_us = chaos.disk_us;
         for step in 0..chaos.steps {
             if self.chaos_step(chaos.weights) {
                 submit(self, step);

@@ -40,7 +40,9 @@ impl MessageEntry {
 impl CompactState {
     /// Copies `other` without allocating.
     pub(super) fn copy_from(&mut self, other: &Self) {
-        (self.depth, self.spent, self.commands) = (other.depth, other.spent, other.commands);
+        self.depth = other.depth;
+        self.spent = other.spent;
+        self.commands = other.commands;
         self.nodes.clone_from(&other.nodes);
         self.monitors.clone_from(&other.monitors);
         self.messages.clone_from(&other.messages);
@@ -98,7 +100,8 @@ impl Frontier {
     pub(super) fn pop_into(&mut self, state: &mut CompactState) -> bool {
         let Some(chunk) = self.chunks.front() else { return false };
         let mut read = || read_number(chunk, &mut self.offset);
-        (state.depth, state.commands) = (read(), read());
+        state.depth = read();
+        state.commands = read();
         let message_count = read();
         for numbers in [&mut state.spent[..], &mut state.nodes, &mut state.monitors] {
             numbers.fill_with(&mut read);

@@ -372,12 +372,15 @@ impl Search {
         let (mut space, expansion) =
             StateSpace::new(root, self.bounds().clone(), self.permutations.clone().ok());
         space.components.hashes_lost_messages = true;
-        (space.uses_cache, space.dependencies) = (self.space.uses_cache, self.space.dependencies.clone());
+        space.uses_cache = self.space.uses_cache;
+        space.dependencies = self.space.dependencies.clone();
         (self.frontier, self.visited) = Default::default();
         self.visited.insert(space.components.hash(&expansion.parent), ());
         self.frontier.push(&expansion.parent);
-        (self.space, self.expansion) = (space, expansion);
-        (self.expanded, self.depth) = (0, 0);
+        self.space = space;
+        self.expansion = expansion;
+        self.expanded = 0;
+        self.depth = 0;
         for checked in &mut self.properties {
             checked.discovery.take_if(|discovery| discovery.edge.is_some());
         }

@@ -121,7 +121,8 @@ impl StateSpace {
 
     /// Starts to expand `expansion.parent`, which has this index in the search tree.
     pub(super) fn expand(&self, index: u32, expansion: &mut Expansion) {
-        (expansion.index, expansion.previous) = (index, None);
+        expansion.index = index;
+        expansion.previous = None;
         self.components.list_transitions(&expansion.parent, &self.bounds, &mut expansion.enabled);
         expansion.enabled.reverse();
     }

@@ -96,7 +96,9 @@ impl State {
     ) {
         details.actions.clear();
         details.choices.clear();
-        (details.reads_clock, details.draws_delay, details.has_effects) = (false, false, false);
+        details.reads_clock = false;
+        details.draws_delay = false;
+        details.has_effects = false;
         let action = transition.action(&self.world);
         let Some(node) = transition.node() else { return self.apply_action(&action, details) };
         let fixed_by_run = self.world.node(node).map_or(0, |node| node.forced_choices.len());
@@ -109,7 +111,8 @@ impl State {
         let log = self.world.take_choice_log(node);
         // A choice that was fixed before the search began has no alternatives.
         details.choices.extend(log.choices.into_iter().skip(fixed_by_run));
-        (details.reads_clock, details.draws_delay) = (log.reads_clock, log.draws_delay);
+        details.reads_clock = log.reads_clock;
+        details.draws_delay = log.draws_delay;
     }
 
     fn apply_action(&mut self, action: &Action, details: &mut TransitionDetails) {

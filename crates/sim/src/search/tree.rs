@@ -69,7 +69,8 @@ impl SearchTree {
         let (mut level, mut missing) = (depth as usize, Vec::new());
         while self.path.get(level).is_none_or(|(known, _)| *known != index) {
             missing.push(index);
-            (index, level) = (self.edge(index).parent, level - 1);
+            index = self.edge(index).parent;
+            level = level - 1;
         }
         self.path.truncate(level + 1);
         for index in missing.into_iter().rev() {

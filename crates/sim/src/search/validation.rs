@@ -82,7 +82,9 @@ impl Search {
             }
             let (edge, next) =
                 candidates.swap_remove(choose(candidates.len() as u32) as usize % candidates.len());
-            (index, last_edge, expansion.parent) = (space.tree.push(edge), Some(edge), next);
+            index = space.tree.push(edge);
+            last_edge = Some(edge);
+            expansion.parent = next;
         }
         let actions = last_edge.map(|edge| space.actions_through(edge)).unwrap_or_default();
         actions.into_iter().map(|(action, _)| action).collect()

@@ -135,7 +135,8 @@ impl LabView for BalanceModel {
             area.take_left(24.0 + 0.16 * spare);
             proxy_area = area.take_left((170.0 + 0.13 * spare).min(250.0));
             area.take_left(30.0 + 0.33 * spare);
-            (clients, server_area) = (layout::lanes(left, world.clients().len(), 86.0, 14.0), area);
+            clients = layout::lanes(left, world.clients().len(), 86.0, 14.0);
+            server_area = area;
         } else if !is_tiered {
             // The clients go beside the balancer, which leaves the height for the streams.
             let (server_share, proxy_share) =
@@ -153,7 +154,8 @@ impl LabView for BalanceModel {
             let mut rows = layout::tiers(area, &rows, 30.0).into_iter();
             clients = rows.next().unwrap_or_default();
             let &[middle, bottom] = &rows.flatten().collect::<Vec<_>>()[..] else { return };
-            (proxy_area, server_area) = (middle, bottom);
+            proxy_area = middle;
+            server_area = bottom;
         }
         for (node, rect) in world.clients().zip(clients) {
             draw_client(world, node, history, diagram, rect);

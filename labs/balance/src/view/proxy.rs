@@ -24,8 +24,8 @@ pub(super) fn draw_proxy(
     let (lang, wording) = (diagram.lang(), diagram.wording());
     let mut style = diagram.node_style(node.id, NodeShape::Box);
     let summary = (std::mem::take(&mut style.status), style.status_tint.text());
-    (style.icon, style.status_tint) =
-        (Some(if node.role() == BALANCER { Icon::FanOut } else { Icon::Eye }), Tint::Neutral);
+    style.icon = Some(if node.role() == BALANCER { Icon::FanOut } else { Icon::Eye });
+    style.status_tint = Tint::Neutral;
     if let Some(Balance::Balancer(balancer)) = node.machine() {
         style.status = match balancer.is_active {
             // The algorithm would displace the id that tells two narrow balancers apart.

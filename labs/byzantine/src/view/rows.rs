@@ -66,7 +66,8 @@ fn draw_row(
     let mut style = diagram.node_style(id, NodeShape::Box);
     style.tint = decision.map_or(Tint::Neutral, parts::tint);
     if situation.params.is_traitor(id) {
-        (style.icon, style.status_tint) = (Some(Icon::Mask), Tint::Danger);
+        style.icon = Some(Icon::Mask);
+        style.status_tint = Tint::Danger;
         style.status = diagram.localize(strings::VIEW_YOU_TRAITOR).to_owned();
     }
     if !has_values {

@@ -77,7 +77,8 @@ impl Oracle {
                 client.awaited = None;
             }
             Some(&Message::Done { id, version }) if client.awaited == Some(id) => {
-                (client.awaited, client.committed) = (None, version.or(client.committed));
+                client.awaited = None;
+                client.committed = version.or(client.committed);
                 let waits_for_cache = ["write-delete", "write-set", "lease", "versioned"].contains(&variant);
                 if !waits_for_cache || step.from == Some(CACHE) {
                     self.acknowledged = self.acknowledged.max(client.committed.take().unwrap_or(0));

@@ -45,7 +45,10 @@ impl<'a> Prices<'a> {
             "SELECT" => self.held[actor] = self.primary,
             "COMMIT" => (self.primary, self.held[actor]) = (self.primary + 2, self.primary + 2),
             "APPLY" => self.replica = self.primary,
-            "DELETE" | "EVICT" => (self.cached, self.has_lease) = (None, false),
+            "DELETE" | "EVICT" => {
+                self.cached = None;
+                self.has_lease = false;
+            }
             "SET" if self.rules.contains("lease") && !self.has_lease => {}
             "SET" if self.rules.contains("older") => self.cached = self.cached.max(Some(self.held[actor])),
             "SET" => self.cached = Some(self.held[actor]),

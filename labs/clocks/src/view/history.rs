@@ -73,13 +73,19 @@ impl History<Process> for EventHistory {
         match step.action {
             None | Some(Action::Command { .. }) => {}
             Some(Action::Restore) => self.faults -= u64::from(self.last_fault_us.take() == Some(step.at_us)),
-            Some(_) => (self.faults, self.last_fault_us) = (self.faults + 1, Some(step.at_us)),
+            Some(_) => {
+                self.faults = self.faults + 1;
+                self.last_fault_us = Some(step.at_us);
+            }
         }
         if let Some(id) = step.message
             && let Some(send) = self.entries.iter_mut().find(|entry| entry.message == Some(id))
         {
             match step.kind {
-                StepKind::Deliver => (send.message, send.is_lost) = (None, false),
+                StepKind::Deliver => {
+                    send.message = None;
+                    send.is_lost = false;
+                }
                 StepKind::Lost => send.is_lost = world.messages_in_flight().all(|copy| copy.id != id),
                 _ => {}
             }

@@ -167,7 +167,9 @@ impl TransactionTracker {
         history.parts.insert(to, sum);
         if history.coordinator.is_none() {
             self.began += 1;
-            (history.order, history.coordinator, history.began_us) = (self.began, Some(from), at_us);
+            history.order = self.began;
+            history.coordinator = Some(from);
+            history.began_us = at_us;
             events.push((*transaction, TransactionEvent::Began));
             self.prune();
         }

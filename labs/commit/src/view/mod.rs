@@ -577,7 +577,8 @@ fn draw_clients(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>, focus: 
             None => None,
         };
         if let Some((text, tint)) = result {
-            (style.status, style.status_tint) = (text.get(lang).to_owned(), tint);
+            style.status = text.get(lang).to_owned();
+            style.status_tint = tint;
         }
         let mut cell = rect.row(index, count, 3.0).centered(rect.width, 74.0);
         if count == 1 {

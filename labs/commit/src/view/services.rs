@@ -98,7 +98,8 @@ fn draw_service(diagram: &mut Diagram<'_>, mut rect: Rect, progress: Progress<'_
     let is_locked = progress.lock_count() > 0;
     let labels: [LocalizedText; 2] = match progress.labels() {
         (long, _) if long == strings::PREPARED_VOTED_YES && is_locked => {
-            (style.tint, style.status_tint) = (Tint::Warn, Tint::Warn);
+            style.tint = Tint::Warn;
+            style.status_tint = Tint::Warn;
             [strings::VOTED_YES_LOCKED, strings::LOCKED]
         }
         // The line must add to the chip.

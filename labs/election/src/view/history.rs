@@ -59,7 +59,8 @@ impl History {
                 self.compared.remove(&node);
             }
             Note::Leads { epoch } if epoch > self.epoch => {
-                (self.epoch, self.leaderships) = (epoch, self.leaderships.saturating_add(1));
+                self.epoch = epoch;
+                self.leaderships = self.leaderships.saturating_add(1);
             }
             Note::StartedRing { epoch, id } if self.enter(epoch) => {
                 self.trails.retain(|trail| trail.origin != node);
@@ -72,7 +73,8 @@ impl History {
                 ..
             }) => {
                 if *path != self.deleted_path {
-                    (self.deleted_path, self.woken) = (path.clone(), VecSet::new());
+                    self.deleted_path = path.clone();
+                    self.woken = VecSet::new();
                 }
                 self.woken.insert(client);
             }

@@ -85,7 +85,8 @@ fn draw_candidate(
     let mut status = std::mem::take(&mut style.status);
     if has_expired && style.outline == Outline::Thick && diagram.is_violated(property::RENEWAL_EXTENDS) {
         let text = if rect.width < 110.0 { strings::EXPIRED } else { strings::LEASE_EXPIRED };
-        (status, style.status_tint) = (diagram.localize(text).to_owned(), Tint::Danger);
+        status = diagram.localize(text).to_owned();
+        style.status_tint = Tint::Danger;
     }
     let omitted_role = (rect.width < 110.0).then(|| std::mem::take(&mut style.name));
     let mut inside = diagram.node(node.id, rect, &style);

@@ -63,7 +63,8 @@ impl History {
     /// Compares all acknowledged writes with the log of a site that has just become active.
     fn recount(&mut self, log: &Log) {
         let logged: VecSet<Write> = log.iter().filter_map(|(_, record)| record.write).collect();
-        (self.lost, self.lost_count) = (Vec::new(), 0);
+        self.lost = Vec::new();
+        self.lost_count = 0;
         for (first, last) in self.acknowledged.clone() {
             let writes = (first.serial..=last).map(|serial| Write { serial, ..first });
             writes.filter(|write| !logged.contains(write)).for_each(|write| self.lose(write));

@@ -48,7 +48,8 @@ pub(super) fn draw_site(
     let mut style = diagram.node_style(node.id, NodeShape::Box);
     let summary = FailoverModel.appearance(world, node, diagram.wording());
     let is_split = query::is_split_brain(world);
-    (style.status, style.status_tint) = (summary.role, if is_split { Tint::Danger } else { Tint::Neutral });
+    style.status = summary.role;
+    style.status_tint = if is_split { Tint::Danger } else { Tint::Neutral };
     if is_split {
         style.tint = Tint::Danger;
     }

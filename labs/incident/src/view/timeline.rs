@@ -111,8 +111,8 @@ impl Incident {
                     if self.figures.failed == 0 {
                         self.push(at_us, Event::Note(note));
                     }
-                    (self.figures.failed, self.figures.recover_us) =
-                        (self.figures.failed.saturating_add(1), None);
+                    self.figures.failed = self.figures.failed.saturating_add(1);
+                    self.figures.recover_us = None;
                 }
                 Note::Sold { .. } if self.figures.failed > 0 => {
                     self.figures.recover_us.get_or_insert(at_us);

@@ -91,7 +91,9 @@ fn long_timeline_keeps_its_ends_at_every_size() {
     let mut page = open_postmortem(&spec, 3_500_000);
     for size in [LAPTOP_SCREEN, (656.0, 330.0), (344.0, 454.0), (344.0, 320.0)] {
         for lang in [Lang::Zh, Lang::En] {
-            (page.options.width, page.options.height, page.options.lang) = (size.0, size.1, lang);
+            page.options.width = size.0;
+            page.options.height = size.1;
+            page.options.lang = lang;
             assert!(page.scene().hidden_texts == 0 && out_of_view(&page.scene()).is_empty(), "{size:?}");
         }
         assert!(!page.shows("…"), "{size:?}: {:?}", page.texts());

@@ -78,7 +78,8 @@ fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, frame:
     if let Some(StatementResult::Aborted(_)) =
         query::session(node).and_then(|session| frame.round.end_of(session.txn))
     {
-        (style.status, style.status_tint) = (text::ABORTED.get(story.wording.lang).to_owned(), Tint::Danger);
+        style.status = text::ABORTED.get(story.wording.lang).to_owned();
+        style.status_tint = Tint::Danger;
     }
     // The graph and the table name a session's later transactions T1.2, T1.3 and so on.
     let txn = story.name(query::session(node).map_or(TxnId::first(session), |session| session.txn));

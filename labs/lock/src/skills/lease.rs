@@ -103,11 +103,13 @@ fn choices(run: &Run, replay: &Replay) -> (Vec<Choice>, bool) {
                     reason = text!(strings::HELD, client = owner.client, at, until = at + LEASE_S);
                 }
                 Note::Expired { owner } => {
-                    (holder, reason) = (None, text!(strings::EXPIRED, client = owner.client, at));
+                    holder = None;
+                    reason = text!(strings::EXPIRED, client = owner.client, at);
                 }
                 Note::Released { owner, whose } if owner != whose => holder = None,
                 Note::Released { owner, .. } => {
-                    (holder, reason) = (None, text!(strings::RELEASED, client = owner.client, at));
+                    holder = None;
+                    reason = text!(strings::RELEASED, client = owner.client, at);
                 }
                 _ => {}
             }

@@ -24,15 +24,13 @@ pub(super) fn resource_appearance(resource: &Resource, lang: Lang) -> NodeAppear
         ..NodeAppearance::default()
     };
     if resource.acknowledged > resource.counter {
-        (appearance.remark, appearance.severity) = (
-            fill!(
-                strings::SHOULD_BE,
-                lang,
-                should = resource.acknowledged,
-                lost = resource.acknowledged - resource.counter
-            ),
-            Severity::Danger,
+        appearance.remark = fill!(
+            strings::SHOULD_BE,
+            lang,
+            should = resource.acknowledged,
+            lost = resource.acknowledged - resource.counter
         );
+        appearance.severity = Severity::Danger;
     }
     appearance
 }
@@ -59,7 +57,8 @@ pub(super) fn client_appearance(world: World<'_>, id: NodeId, client: &Client, l
     let uses_lock = world.params().is_some_and(|params| params.variant != Variant::None);
     let is_writing = client.job.as_ref().is_some_and(|job| job.phase == Phase::Writing);
     if client.holding.is_some() {
-        (appearance.outline, appearance.epoch) = (Outline::Thick, client_epoch(id));
+        appearance.outline = Outline::Thick;
+        appearance.epoch = client_epoch(id);
     } else if !uses_lock || !is_writing {
         return appearance;
     }

@@ -346,7 +346,8 @@ fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, nod
     }
     // A fault status would displace the id rather than the name.
     if rect.width < if node.status == Status::Up { 100.0 } else { 150.0 } {
-        (style.name, style.icon) = (String::new(), None);
+        style.name = String::new();
+        style.icon = None;
     } else if rect.width < 150.0 {
         style.icon = None;
     }

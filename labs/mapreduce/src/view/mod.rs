@@ -189,8 +189,9 @@ fn draw_headings(job: &Job<'_>, diagram: &mut Diagram<'_>, headings: [Rect; 5]) 
         [strings::INPUT_COLUMN, strings::MAP_COLUMN, strings::SHUFFLE_COLUMN, strings::REDUCE_COLUMN, output]
             .map(|name| diagram.localize(name));
     if in_memory || !is_flat {
-        (names[0], names[1], names[3]) =
-            ("read(text)", if is_flat { "flatMap(split)" } else { "map(split)" }, "reduceByKey(+)");
+        names[0] = "read(text)";
+        names[1] = if is_flat { "flatMap(split)" } else { "map(split)" };
+        names[3] = "reduceByKey(+)";
     }
     let is_done = |tasks: &[TaskView<'_>]| tasks.iter().all(|task| task.progress == TaskProgress::Done);
     let is_active = |task: &TaskView<'_>| {

@@ -39,7 +39,8 @@ fn run_job(spec: &str, kills: u32) -> JobOutcome {
             && killed < kills
             && task.attempts > seen_attempts
         {
-            (killed, seen_attempts) = (killed + 1, task.attempts);
+            killed = killed + 1;
+            seen_attempts = task.attempts;
             run.schedule_actions(vec![
                 at(now_us, Action::crash(attempt.worker)),
                 at(now_us + 1_000, Action::Restart(attempt.worker)),

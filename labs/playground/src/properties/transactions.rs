@@ -57,7 +57,8 @@ impl Transactions {
         let Some(reply) = step.reply() else { return false };
         let Some(index) = self.0.iter().rposition(|it| it.id == id) else { return false };
         let mut ended = self.0.remove(index);
-        (ended.outcome, ended.completed) = (history_outcome(reply.outcome()), step.number);
+        ended.outcome = history_outcome(reply.outcome());
+        ended.completed = step.number;
         if let Answer::Accesses(accesses) = &reply.answer {
             ended.accesses.clone_from(&accesses.0);
         }

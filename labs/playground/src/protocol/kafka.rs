@@ -97,7 +97,8 @@ impl Consumer {
         let last = Offsets(records.each_ref().map(|log| log.iter().map(|record| record.0).max()));
         if last != Offsets::default() {
             self.next.advance(Offsets(last.0.map(|offset| Some(offset?.saturating_add(1)))));
-            (self.uncommitted, self.empty_polls) = (Some(last), 0);
+            self.uncommitted = Some(last);
+            self.empty_polls = 0;
         } else if self.empty_polls + 1 < IDLE_POLLS {
             self.empty_polls += 1;
         } else {

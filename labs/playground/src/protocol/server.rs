@@ -163,7 +163,8 @@ impl Server {
     /// Passes an event to the program, unless it has stopped.
     fn run(&mut self, event: &Event<'_>, call: Call, fx: &mut Effects<'_, PlaygroundNode>) {
         if self.failure().is_none() {
-            (self.process, self.call) = (self.process.handle(read_clock(fx), event), call);
+            self.process = self.process.handle(read_clock(fx), event);
+            self.call = call;
             self.apply_effects(fx);
             self.continue_setup(fx);
         }
@@ -265,7 +266,10 @@ impl Server {
                 Effect::SetTimer(name, after_us) => fx.set_timer(Timer::Program(name.clone()), *after_us),
                 Effect::ClearTimer(name) => fx.cancel_timer(Timer::Program(name.clone())),
                 Effect::Persist(value) => fx.persist_forced(Some(value.clone())),
-                Effect::Show(label, color) => (self.label, self.color) = (label.clone(), *color),
+                Effect::Show(label, color) => {
+                    self.label = label.clone();
+                    self.color = *color;
+                }
                 Effect::Log(_) | Effect::Applied { .. } | Effect::Restored(_) | Effect::Status(_) => {}
             }
         }

@@ -93,7 +93,8 @@ impl Reports {
                     record.win = Some(Win { term, at_us: step.at_us, voters });
                 }
                 Note::Restored { index } => {
-                    (record.snapshot_index, record.last_index) = (index.min(MAX_INDEX), index.min(MAX_INDEX));
+                    record.snapshot_index = index.min(MAX_INDEX);
+                    record.last_index = index.min(MAX_INDEX);
                     record.entries.clear();
                 }
                 Note::Applied { index, ref value, term } => {

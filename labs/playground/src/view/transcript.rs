@@ -174,7 +174,8 @@ impl Transcript {
                 self.exchange_of([sent.to, node], id_in(sent.body, "in_reply_to"), |it| it.answered)
                 && exchange.answered.is_none()
             {
-                (exchange.answered, exchange.responder) = (Some(at), node);
+                exchange.answered = Some(at);
+                exchange.responder = node;
             }
         }
     }

@@ -220,7 +220,8 @@ fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_
     let was_stuck = monitor.is_stuck;
     let has_polled = matches!(step.reply(), Some(Reply::Processed { .. }));
     if has_polled {
-        (monitor.is_counted, monitor.polled_us) = (false, step.at_us);
+        monitor.is_counted = false;
+        monitor.polled_us = step.at_us;
     }
     match step.delivered() {
         Some(Message::OffsetCommitResponse { is_ok: true, .. }) => monitor.rejections = 0,
@@ -239,7 +240,9 @@ fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_
         if let Note::Processed { partition, offset, .. } = *note {
             let next = monitor.next.entry(partition).or_default();
             if offset >= *next {
-                (*next, monitor.rejections, monitor.advanced_us) = (offset + 1, 0, step.at_us);
+                *next = offset + 1;
+                monitor.rejections = 0;
+                monitor.advanced_us = step.at_us;
             }
         }
     }

@@ -39,8 +39,8 @@ pub(super) fn draw(
         let short_caption = diagram.localize(strings::EARLIER).to_owned();
         outcome = OperationResult { caption, short_caption, tint: Tint::Neutral, ..outcome };
     }
-    (style.status, style.status_tint) =
-        (strings::command(&operation.command, diagram.lang().into()), Tint::Neutral);
+    style.status = strings::command(&operation.command, diagram.lang().into());
+    style.status_tint = Tint::Neutral;
     style.tint = if outcome.tint == Tint::Danger { Tint::Danger } else { Tint::Neutral };
     if rect.width < 225.0 {
         style.name.clear();

@@ -66,7 +66,8 @@ impl QuorumHistory {
             let old_phase = request.operation.phase;
             let has_grown = !request.is_closed && request.record_response(call, step);
             if let Some(reply) = step.reply().filter(|_| step.op == Some(request.operation.op)) {
-                (request.reply, request.replied_us) = (Some(reply.clone()), Some(step.at_us));
+                request.reply = Some(reply.clone());
+                request.replied_us = Some(step.at_us);
             }
             let operation = &request.operation;
             let is_write = !matches!(operation.command, Command::Read { .. });
@@ -169,7 +170,8 @@ impl LatestOperation {
         self.responders.extend(responder);
         match call.filter(|call| call.op == operation.op) {
             Some(call) if call.phase != operation.phase => {
-                (operation.phase, operation.records) = (call.phase, call.records.clone());
+                operation.phase = call.phase;
+                operation.records = call.records.clone();
             }
             Some(_) => {}
             None => self.is_closed = true,

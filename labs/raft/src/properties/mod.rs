@@ -238,7 +238,8 @@ fn leader_append_only((term, previous): &mut LeaderLog, world: World<'_>, step: 
         return Observation::violated(evidence::LeaderAppendOnly { node: &id, term: &server.current_term });
     }
     if is_new || previous.last_index() != server.log.last_index() {
-        (*term, *previous) = (server.current_term, server.log.clone());
+        *term = server.current_term;
+        *previous = server.log.clone();
     }
     Observation::Held
 }

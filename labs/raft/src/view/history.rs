@@ -132,7 +132,8 @@ impl RaftHistory {
         let timer = ElectionTimer::of(node);
         if timer != record.timer {
             let is_from_leader = step.from.is_some() && step.from == server.leader_id;
-            (record.refilled, record.timer) = (record.timer.filter(|_| is_from_leader), timer);
+            record.refilled = record.timer.filter(|_| is_from_leader);
+            record.timer = timer;
         }
     }
 
@@ -238,7 +239,8 @@ impl History<Raft> for RaftHistory {
         } else if let Some(request) = self.requests.get_mut(&node.id).filter(|request| request.op == op)
             && let Some(&reply) = step.reply()
         {
-            (request.reply, request.replied_us) = (Some(reply), Some(step.at_us));
+            request.reply = Some(reply);
+            request.replied_us = Some(step.at_us);
         }
     }
 }

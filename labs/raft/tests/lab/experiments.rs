@@ -205,7 +205,10 @@ impl Model {
 
     fn start_election(&mut self, now_us: u64, server: usize) {
         let node = &mut self.nodes[server];
-        (node.term, node.voted, node.votes, node.leader) = (node.term + 1, Some(server), 1, None);
+        node.term = node.term + 1;
+        node.voted = Some(server);
+        node.votes = 1;
+        node.leader = None;
         let term = node.term;
         self.restart_timer(now_us, server);
         for other in (0..self.servers).filter(|&other| other != server) {

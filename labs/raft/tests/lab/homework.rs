@@ -314,12 +314,16 @@ fn first_winner(timeouts: &[u64], delay: &dyn Fn(usize, usize) -> u64) -> Option
         if let Input::Request { term, .. } | Input::Reply { term, .. } = input
             && term > terms[server]
         {
-            (terms[server], has_voted[server], votes[server]) = (term, false, 0);
+            terms[server] = term;
+            has_voted[server] = false;
+            votes[server] = 0;
         }
         let mut restarts = false;
         match input {
             Input::Timeout if now == deadlines[server] => {
-                (terms[server], has_voted[server], votes[server]) = (terms[server] + 1, true, 1);
+                terms[server] = terms[server] + 1;
+                has_voted[server] = true;
+                votes[server] = 1;
                 let request =
                     |to| (now + delay(server, to), to, Input::Request { term: terms[server], from: server });
                 events.extend((0..count).filter(|&to| to != server).map(request));

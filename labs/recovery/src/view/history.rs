@@ -130,7 +130,8 @@ impl Timelines {
     fn place(&mut self, branch: NodeId, earliest: u64, width: u64) -> u64 {
         let timeline = self.timelines.entry(branch).or_default();
         self.front = self.front.max(timeline.end).max(earliest);
-        (timeline.end, timeline.remark) = (self.front + width, None);
+        timeline.end = self.front + width;
+        timeline.remark = None;
         self.front
     }
 
@@ -184,7 +185,8 @@ impl Timelines {
         };
         let position = self.place(id, sent + FLIGHT_WIDTH, EVENT_WIDTH);
         for mark in self.transfers.iter_mut().filter(|mark| has_arrived(mark)) {
-            (mark.received, mark.is_received) = (Some(position), true);
+            mark.received = Some(position);
+            mark.is_received = true;
         }
         // Money that its sender has paid again now belongs to the new transfer, and no longer exists twice.
         let paid = self

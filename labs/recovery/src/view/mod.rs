@@ -71,7 +71,8 @@ impl LabView for RecoveryModel {
                     Phase::Tentative => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
                     Phase::Running => (Outline::Plain, ""),
                 };
-                (appearance.outline, appearance.remark) = (outline, remark.to_owned());
+                appearance.outline = outline;
+                appearance.remark = remark.to_owned();
             }
             _ => {}
         }
@@ -275,18 +276,22 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
         let amount =
             if rect.height >= 90.0 || rect.width >= 130.0 { dollars(orphaned) } else { String::new() };
         fill!(strings::ORPHAN, lang, amount).trim_end().clone_into(&mut style.status);
-        (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
+        style.tint = Tint::Danger;
+        style.status_tint = Tint::Danger;
     } else if has_just_lost_request(diagram, node) {
         style.status = strings::REQUEST_LOST.get(lang).to_owned();
-        (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
+        style.tint = Tint::Danger;
+        style.status_tint = Tint::Danger;
     } else if node.has_lost_disk() {
-        (style.status, style.status_tint) = (strings::DISK_ERASED.get(lang).to_owned(), Tint::Warn);
+        style.status = strings::DISK_ERASED.get(lang).to_owned();
+        style.status_tint = Tint::Warn;
     } else if let Some(remark) = history.remark(node.id).filter(|_| style.status.is_empty()) {
         let text = match remark {
             Remark::Replayed => strings::LOG_REPLAYED,
             Remark::IgnoredDuplicate => strings::DUPLICATE_IGNORED,
         };
-        (style.status, style.status_tint) = (text.get(lang).to_owned(), Tint::Ok);
+        style.status = text.get(lang).to_owned();
+        style.status_tint = Tint::Ok;
     } else if style.status.is_empty() && rect.height >= 90.0 {
         style.status = if log.is_empty() { strings::IN_MEMORY } else { strings::LOG }.get(lang).to_owned();
     }

@@ -282,7 +282,8 @@ fn show_own_view(cluster: &Cluster<'_>, diagram: &Diagram<'_>, node: NodeId, sty
         && !cluster.is_placing(diagram)
         && let Some(view) = cluster.world.node(node).and_then(view_of)
     {
-        (style.subtitle, style.icon) = (format!("v{}", view.version()), None);
+        style.subtitle = format!("v{}", view.version());
+        style.icon = None;
     }
 }
 
@@ -313,7 +314,8 @@ pub(super) fn client_style(cluster: &Cluster<'_>, diagram: &Diagram<'_>, client:
         .filter(|it| cluster.is_running(client) && it.call().is_none())
         .and_then(faultscope_protocol::ring::Client::missed);
     if missed.is_some() && cluster.lookup.as_ref().is_some_and(|lookup| lookup.key != missed) {
-        (style.status, style.status_tint) = (diagram.localize(strings::IDLE).to_owned(), Tint::Neutral);
+        style.status = diagram.localize(strings::IDLE).to_owned();
+        style.status_tint = Tint::Neutral;
     }
     if diagram.is_step_by_step()
         && let Some((key, item)) = cluster.history.read_item

@@ -62,9 +62,10 @@ pub(super) fn describe(game: &Game, state: &SharedState) -> (PuzzleView, Option<
     };
     if let Some((puzzle, standing)) = game.puzzle.as_ref().zip(game.standing.as_ref()) {
         view.user_text.clone_from(&state.lesson.user_text);
-        (view.is_puzzle, view.can_hint) = (true, !view.is_won);
-        (view.title, view.intro) =
-            (puzzle.title.get(lang).to_owned(), puzzle.introduction.get(lang).to_owned());
+        view.is_puzzle = true;
+        view.can_hint = !view.is_won;
+        view.title = puzzle.title.get(lang).to_owned();
+        view.intro = puzzle.introduction.get(lang).to_owned();
         view.rule = puzzle
             .rule
             .as_ref()

@@ -255,7 +255,8 @@ impl Surface {
     pub fn on_release(&mut self, pointer: Pointer) -> SurfaceEvent {
         let (to, activation) =
             (pointer.at, |placed: &PlacedHotspot| Input::Intent(activate(&placed.hotspot)));
-        (self.pointer, self.hovered) = (None, HitTarget::None);
+        self.pointer = None;
+        self.hovered = HitTarget::None;
         SurfaceEvent::Input(match std::mem::take(&mut self.gesture) {
             Gesture::Press(press) => self.tap(press, pointer.now_ms),
             Gesture::Line(from) if from.distance(to) >= MIN_LINE_LENGTH_PX => {
@@ -291,7 +292,8 @@ impl Surface {
 
     /// Abandons the gesture, because the browser scrolls or the pointer has left.
     pub fn on_cancel(&mut self) -> SurfaceEvent {
-        (self.pointer, self.hovered) = (None, HitTarget::None);
+        self.pointer = None;
+        self.hovered = HitTarget::None;
         match std::mem::take(&mut self.gesture) {
             Gesture::Hotspot(_) => SurfaceEvent::Input(Input::Intent(Intent::CancelDrag)),
             Gesture::Scroll | Gesture::Press(Press { drag: DragKind::Swipe, .. }) => {

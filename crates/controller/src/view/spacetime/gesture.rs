@@ -39,7 +39,8 @@ impl GestureTracker {
     pub fn press(&mut self, id: i32, at: Point) {
         self.pressed.retain(|(pointer_id, _)| *pointer_id != id);
         self.pressed.push((id, at));
-        (self.start, self.has_moved) = (at, self.pressed.len() > 1);
+        self.start = at;
+        self.has_moved = self.pressed.len() > 1;
     }
 
     /// Moves a pointer and returns the gesture that it makes.

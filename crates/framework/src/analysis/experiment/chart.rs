@@ -290,7 +290,8 @@ fn draw_legend(scene: &mut Scene, report: &Report, lang: Lang) -> f64 {
         let label = text.get(lang);
         let ends = x + 12.0 + label_width(label);
         if ends > scene.width - SIDE_MARGIN && x > SIDE_MARGIN + 8.0 {
-            (x, y) = (SIDE_MARGIN + 8.0, y + LEGEND_ROW_HEIGHT);
+            x = SIDE_MARGIN + 8.0;
+            y = y + LEGEND_ROW_HEIGHT;
         }
         match item {
             LegendItem::Statistic(marker) => marker.draw(scene, x, y),

@@ -169,7 +169,8 @@ pub(super) fn segments(
                 real_us = real_us.min(scale(CUE_US, segment.virtual_us(), latency_us));
             }
             if real_us > segment.real_us {
-                (segment.real_us, segment.subject) = (real_us, subject(cue));
+                segment.real_us = real_us;
+                segment.subject = subject(cue);
             }
         }
     }
@@ -230,7 +231,8 @@ fn add_idle_time(segment: &mut Segment, cues: &[Cue], latency_us: u64, max_gap_u
     let repeats_us = if segment.real_us == 0 { IDLE_US_PER_REPEAT * count } else { 0 };
     let real_us = idle_us(segment.virtual_us(), latency_us).max(repeats_us).min(max_gap_us);
     if real_us > segment.real_us {
-        (segment.idle_us, segment.real_us) = (real_us - segment.real_us, real_us);
+        segment.idle_us = real_us - segment.real_us;
+        segment.real_us = real_us;
         segment.subject = repeats.next().map_or(Subject::Idle, |cue| Subject::Repetition(cue.name));
     } else if repeats.next().is_some() {
         // A repeated message is watched like any other while something else keeps playback slow.

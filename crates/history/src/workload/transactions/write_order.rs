@@ -114,7 +114,8 @@ impl<'a> Search<'a> {
     /// Puts `events` at consecutive positions from `first` on.
     fn place(&mut self, first: usize, events: Vec<usize>) {
         for (position, event) in (first..).zip(events) {
-            (self.events[position], self.positions[event]) = (event, position);
+            self.events[position] = event;
+            self.positions[event] = position;
         }
     }
 

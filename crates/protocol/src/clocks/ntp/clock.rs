@@ -47,7 +47,8 @@ impl Clock {
     /// Abandons any slew in progress, and moves the wall clock by `step_us` at once and by `slew_us` gradually.
     pub(super) fn adjust(&mut self, counter_us: i64, step_us: i64, slew_us: i64) {
         self.offset_us += step_us + slew_us - self.remaining_slew_us(counter_us);
-        (self.slew_us, self.adjusted_at_us) = (slew_us, counter_us);
+        self.slew_us = slew_us;
+        self.adjusted_at_us = counter_us;
     }
 }
 

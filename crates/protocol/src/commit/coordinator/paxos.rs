@@ -292,7 +292,8 @@ impl Coordinator {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         let round = txn.proposer.highest_round.max(promised_round).saturating_add(1);
         let ballot = Ballot { round, leader: Some(fx.id()), incarnation };
-        (txn.proposer.ballot, txn.proposer.highest_round) = (ballot, round);
+        txn.proposer.ballot = ballot;
+        txn.proposer.highest_round = round;
         txn.proposer.promises.clear();
         txn.proposer.has_proposed = false;
         let participants = txn.participants();

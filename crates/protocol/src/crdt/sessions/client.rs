@@ -180,7 +180,8 @@ impl Client {
             }
             _ => return,
         };
-        (self.pending, self.completed) = (None, self.completed + 1);
+        self.pending = None;
+        self.completed = self.completed + 1;
         fx.cancel_timer(Timer::Retry);
         fx.persist_forced(Some(Sessions::Client(self.clone())));
         fx.note(note);

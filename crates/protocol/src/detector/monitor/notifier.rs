@@ -34,7 +34,9 @@ impl Notifier {
             Input::Message { body: Message::Alarms { number, firing, root_cause }, .. }
                 if number > self.number =>
             {
-                (self.number, self.firing, self.root_cause) = (number, firing, root_cause);
+                self.number = number;
+                self.firing = firing;
+                self.root_cause = root_cause;
                 fx.set_timer(Timer::Resolve, fx.params().resolve_us);
                 if std::mem::take(&mut self.is_monitor_down) {
                     self.send_page(fx);

@@ -111,7 +111,8 @@ impl Monitor {
                 // The scraper marks the target stale, but only after a delay, since it may move to another
                 // job.
                 if let Some(record) = self.targets.get_mut(&target).filter(|record| record.is_listed) {
-                    (record.is_listed, record.scrape_pending) = (false, false);
+                    record.is_listed = false;
+                    record.scrape_pending = false;
                     if record.value == SampleStatus::Fresh {
                         record.value = SampleStatus::Stale;
                     }
@@ -125,7 +126,8 @@ impl Monitor {
             Input::Command { op, body: Command::Delete } => {
                 // Deleting the job also removes the scraper, so nothing marks the targets stale.
                 for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.is_listed) {
-                    (record.is_listed, record.scrape_pending) = (false, false);
+                    record.is_listed = false;
+                    record.scrape_pending = false;
                     if record.value == SampleStatus::Fresh {
                         record.value = SampleStatus::Stale;
                         fx.set_timer(Timer::Lookback(*target), fx.params().lookback_us);
@@ -171,7 +173,9 @@ impl Monitor {
         // Counters reset when the process restarts.
         let before = if generation == record.generation { record.total } else { (0, 0) };
         record.delta = (total.0.saturating_sub(before.0), total.1.saturating_sub(before.1));
-        (record.value, record.generation, record.total) = (SampleStatus::Fresh, generation, total);
+        record.value = SampleStatus::Fresh;
+        record.generation = generation;
+        record.total = total;
         if has_restarted {
             // No condition clears a restart alert, so keep it firing just long enough to be paged.
             self.alarms.insert((AlertKind::Restart, target), true);
@@ -186,7 +190,9 @@ impl Monitor {
             if record.value != SampleStatus::TimedOut {
                 fx.note(Note::Silent { target: *target });
             }
-            (record.scrape_pending, record.value, record.delta) = (false, SampleStatus::TimedOut, (0, 0));
+            record.scrape_pending = false;
+            record.value = SampleStatus::TimedOut;
+            record.delta = (0, 0);
         }
     }
 

@@ -146,7 +146,9 @@ impl LockSession {
         if let Some(path) = self.znode.take() {
             self.submit(ClientOperation::Delete { path, guard: delete_guard(fx) }, fx);
         }
-        (self.step, self.request, self.in_jeopardy) = (RecipeStep::Idle, None, None);
+        self.step = RecipeStep::Idle;
+        self.request = None;
+        self.in_jeopardy = None;
     }
 }
 
@@ -399,7 +401,8 @@ impl Client {
     }
 
     fn lose_lock(&mut self, owner: LockAttemptId, fx: &mut NodeEffects<'_>) {
-        (self.holding, self.token) = (None, None);
+        self.holding = None;
+        self.token = None;
         fx.note(Note::LeaseEnded { owner });
     }
 

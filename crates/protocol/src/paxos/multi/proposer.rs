@@ -167,7 +167,8 @@ impl Proposer {
     fn begin_ballot(&mut self, fx: &mut NodeEffects<'_>) {
         self.round = self.round.max(self.highest.round).saturating_add(1);
         self.ballot = Ballot { round: self.round, proposer: fx.id() };
-        (self.highest, self.phase) = (self.ballot, Phase::Preparing);
+        self.highest = self.ballot;
+        self.phase = Phase::Preparing;
         self.promises.clear();
         self.proposals.clear();
         self.tally.clear();

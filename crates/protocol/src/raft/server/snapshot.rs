@@ -72,7 +72,8 @@ impl Server {
             self.sessions.clone_from(&snapshot.sessions);
             self.snapshot = Some(Arc::new(snapshot));
             self.installed = Some((index, self.commit_index));
-            (self.commit_index, self.last_applied) = (index, index);
+            self.commit_index = index;
+            self.last_applied = index;
             self.config = self.config_at(self.log.last_index(), fx);
             self.is_dirty = true;
             self.note(Note::InstalledSnapshot { index }, fx);

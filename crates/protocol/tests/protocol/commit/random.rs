@@ -51,7 +51,8 @@ fn random_transfer(rng: &mut TestRng) -> Command {
 fn run(variant: Variant, without: DisabledRules, seed: u64) -> World {
     let mut world =
         World::with_participants(PARTICIPANTS, CLIENTS, Params { without, ..params(variant, seed) });
-    (world.rng, world.network) = (TestRng(seed), NETWORK);
+    world.rng = TestRng(seed);
+    world.network = NETWORK;
     for _ in 0..STEPS {
         if !world.chaos_step(CHAOS_WEIGHTS) {
         } else if world.rng.one_in(7) {

@@ -197,7 +197,8 @@ impl Cluster {
 fn run_trial(params: Params, snapshot_after: u32, servers: u16, seed: u64) -> Result<SafetyOracle, String> {
     let params = Params { max_entries: 2, snapshot_after, ..params };
     let mut cluster = Cluster::new(params, &[(servers, 0)], 1);
-    (cluster.rng, cluster.disk_us) = (TestRng(seed), 2_000);
+    cluster.rng = TestRng(seed);
+    cluster.disk_us = 2_000;
     cluster.network =
         Network { latency_us: 1_000, tail_latency_us: 10_000, loss_percent: 8, duplicate_percent: 10 };
     for _ in 0..3_000 {

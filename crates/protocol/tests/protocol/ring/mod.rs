@@ -96,7 +96,9 @@ impl Cluster {
         let old_keys = params.keys;
         let mut cluster = Self::new(params, &[(servers, 0)], clients);
         cluster.oracle.preloaded_keys = old_keys;
-        (cluster.rng, cluster.network, cluster.disk_us) = (TestRng(seed), RELIABLE, 3_000);
+        cluster.rng = TestRng(seed);
+        cluster.network = RELIABLE;
+        cluster.disk_us = 3_000;
         cluster
     }
 

@@ -207,7 +207,8 @@ pub(super) fn draw_replies(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
         for reply in &purchase.replies {
             let matching = purchase.replies.iter().filter(|other| other.ticket == reply.ticket);
             if matching.clone().count() > voters.len() {
-                (voters, leader) = (matching.map(|reply| reply.from).collect(), Some(client.id));
+                voters = matching.map(|reply| reply.from).collect();
+                leader = Some(client.id);
             }
         }
         if let Some(ticket) = purchase.ticket {

@@ -280,7 +280,8 @@ impl Rounds {
             Note::ViewChangeStarted(_) => self.current = at,
             Note::Prepared(_) if is_overtaken => self.current = at,
             Note::Executed { proposal, ticket } => {
-                (lane.slot, lane.ticket) = (Some(Slot { proposal, stage: Stage::Committed }), ticket);
+                lane.slot = Some(Slot { proposal, stage: Stage::Committed });
+                lane.ticket = ticket;
             }
             Note::ViewEntered(_) => {
                 lane.has_entered = Some(true);
@@ -312,7 +313,8 @@ impl Rounds {
                     purchase.replies.clone_from(&client.replies);
                 }
                 if step.notes().any(|note| matches!(note, Note::Accepted(_))) {
-                    (purchase.ticket, self.current) = (client.ticket, at);
+                    purchase.ticket = client.ticket;
+                    self.current = at;
                 }
             }
             _ => {}

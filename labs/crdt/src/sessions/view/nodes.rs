@@ -211,7 +211,8 @@ pub(super) fn draw_replica(
                 if replica.log.iter().any(|write| (write.key, write.version) == (key, version)) {
                     chip.tint = Tint::Warn;
                 } else {
-                    (chip.tint, chip.state) = (Tint::Neutral, ChipState::Pending);
+                    chip.tint = Tint::Neutral;
+                    chip.state = ChipState::Pending;
                     let hotspot = fetch_hotspot(diagram, id, key, version, newest);
                     diagram.hotspot(id, cell, hotspot);
                 }

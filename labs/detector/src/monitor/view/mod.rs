@@ -195,7 +195,8 @@ fn draw_services(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, is_ver
             let tint = if is_slow && shows_cause { Tint::Danger } else { Tint::Neutral };
             let mut style = NodeStyle { icon: Some(icon), tint, ..diagram.node_style(id, NodeShape::Box) };
             if !shows_cause {
-                (style.status, style.status_tint) = (String::new(), Tint::Neutral);
+                style.status = String::new();
+                style.status_tint = Tint::Neutral;
             }
             draw_with_status(diagram, id, rect, style);
         }
@@ -282,7 +283,9 @@ fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: N
             Some(_) => (strings::OUTAGE_MISSED, Tint::Danger),
             None => (strings::UNAWARE, Tint::Warn),
         };
-        (style.status, style.status_tint, style.tint) = (status.get(lang).to_owned(), tint, tint);
+        style.status = status.get(lang).to_owned();
+        style.status_tint = tint;
+        style.tint = tint;
     }
     let inside = diagram.node(node.id, rect, &style);
     let chips: Vec<Chip> = on_call.firing.iter().map(|alert| alert_chip(*alert, wording)).collect();

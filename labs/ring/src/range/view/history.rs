@@ -25,13 +25,16 @@ pub(crate) struct RangeHistory {
 impl History<Ring> for RangeHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         if let Some(&Command::Scan { orders }) = step.command() {
-            (self.scanned, self.scan_result, self.is_scan_latest) = (Some(orders), None, true);
+            self.scanned = Some(orders);
+            self.scan_result = None;
+            self.is_scan_latest = true;
         }
         if step.notes().any(|note| matches!(note, Note::ChangeFinished { .. })) {
             self.scanned = None;
         }
         if let Some(Reply::Scanned { orders, keys, servers }) = step.reply() {
-            (self.scanned, self.scan_result) = (Some(*orders), Some((keys.len(), *servers as usize)));
+            self.scanned = Some(*orders);
+            self.scan_result = Some((keys.len(), *servers as usize));
         }
         if let (Some(&Message::Put { key, item, .. }), Some(server)) = (step.delivered(), step.node)
             && world.node(server).and_then(items_of).is_some_and(|items| items.get(&key) == Some(&item))

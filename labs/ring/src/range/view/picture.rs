@@ -366,7 +366,8 @@ impl<'a> Picture<'a> {
         for (part, span, text, color) in marks {
             let width = font.width_of(&text);
             let label = Rect::new(span.x.min(row.right() - needed).max(left), row.y, width, 15.0);
-            (left, needed) = (label.right() + 8.0, needed - width - 8.0);
+            left = label.right() + 8.0;
+            needed = needed - width - 8.0;
             let bracket = Rect { y: row.y + 16.0, height: 4.0, ..span };
             let corners = [(0.0, 1.0), (0.0, 0.0), (1.0, 0.0), (1.0, 1.0)].map(|(x, y)| bracket.at(x, y));
             diagram.part(placed.part(part), |diagram| {

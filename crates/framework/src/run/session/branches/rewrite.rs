@@ -98,8 +98,10 @@ impl Session {
     /// Becomes `other`, but keeps what the page shows around the run. Returns the inverse edit.
     pub(super) fn swap_session(&mut self, other: Arc<Self>) -> Edit {
         let replaced = std::mem::replace(self, Arc::unwrap_or_clone(other));
-        (self.names, self.focus) = (replaced.names.clone(), replaced.focus.clone());
-        (self.comparison, self.hides_verdicts) = (replaced.comparison.clone(), replaced.hides_verdicts);
+        self.names = replaced.names.clone();
+        self.focus = replaced.focus.clone();
+        self.comparison = replaced.comparison.clone();
+        self.hides_verdicts = replaced.hides_verdicts;
         if let Some(loading) = self.loading.take() {
             self.go_to(CursorPosition { step: loading.cursor, now_us: self.now_us() }, u64::MAX);
         }

@@ -36,7 +36,8 @@ impl Replica {
     }
 
     pub(in crate::byzantine::pbft) fn start_view_change(&mut self, view: u64, out: &mut Outbox<'_>) {
-        (self.view, self.is_changing_view) = (view, true);
+        self.view = view;
+        self.is_changing_view = true;
         self.views_without_progress = self.views_without_progress.saturating_add(1);
         let prepared = self.certificates.values().cloned().collect();
         let change =
@@ -87,7 +88,8 @@ impl Replica {
     }
 
     fn enter_view(&mut self, new_view: Arc<NewView>, out: &mut Outbox<'_>) {
-        (self.view, self.is_changing_view) = (new_view.view, false);
+        self.view = new_view.view;
+        self.is_changing_view = false;
         self.slots.clear();
         self.votes.retain(|vote| vote.proposal.view >= new_view.view);
         out.record(Note::ViewEntered(new_view.view));
