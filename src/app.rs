@@ -166,7 +166,9 @@ impl Component for App {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let on_intent = ctx.link().callback(Msg::Intent);
-        let (lang, theme, resolved_theme) = (self.lang, self.theme, self.resolved_theme);
+        let lang = self.lang;
+        let theme = self.theme;
+        let resolved_theme = self.resolved_theme;
         let dismiss = ctx.link().callback(|()| Msg::Dismiss);
         let error_card = match (&self.failed_load, &self.open_error) {
             (Some((failure, _)), _) => {
@@ -184,7 +186,8 @@ impl Component for App {
             Page::Home => match lazy::home_renderer() {
                 // An embed whose run is invalid shows only the error, and a link that needs a binary only its card.
                 Some(home) if !host::is_embedded() && self.binary.link.is_none() => {
-                    let (fragment, url_writer) = (String::new(), self.url_writer.clone());
+                    let fragment = String::new();
+                    let url_writer = self.url_writer.clone();
                     home(PageProps {
                         fragment,
                         lang,
@@ -198,13 +201,15 @@ impl Component for App {
                 _ => error_card,
             },
             Page::Lazy(page, fragment) => {
-                let (fragment, url_writer) = (fragment.clone(), self.url_writer.clone());
+                let fragment = fragment.clone();
+                let url_writer = self.url_writer.clone();
                 let props =
                     PageProps { fragment, lang, theme, resolved_theme, on_intent, error_card, url_writer };
                 page.renderer().map(|render| render(props)).unwrap_or_default()
             }
             Page::Lab(run) => {
-                let (url_writer, on_show_run) = (self.url_writer.clone(), ctx.link().callback(Msg::ShowRun));
+                let url_writer = self.url_writer.clone();
+                let on_show_run = ctx.link().callback(Msg::ShowRun);
                 run.0.page(PageContext {
                     lang,
                     theme,
@@ -239,7 +244,8 @@ impl App {
         let loader =
             lazy_runs::runs().filter(|_| self.binary.link.is_some() || self.binary.file.is_some())?;
         let run = if let Page::Lab(run) = &self.page { Some(run.clone()) } else { None };
-        let (request, on_intent) = (self.binary.clone(), on_intent.clone());
+        let request = self.binary.clone();
+        let on_intent = on_intent.clone();
         Some(loader.binary_card(BinaryProps { request, run, lang: self.lang, on_intent, dismiss }))
     }
 

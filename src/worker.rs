@@ -116,7 +116,8 @@ pub(crate) async fn send_text(request: &str) -> Response {
 pub(crate) async fn run_trials(batch_size: &mut u64) -> Result<Value, String> {
     /// The target duration of a batch, after which the caller can show the progress or stop.
     const BATCH_MS: f64 = 100.0;
-    let (start_ms, trials) = (now_ms(), *batch_size);
+    let start_ms = now_ms();
+    let trials = *batch_size;
     let progress = send_request(&Request::RunExperiment { trials }).await?;
     *batch_size =
         if now_ms() - start_ms < BATCH_MS { (trials * 2).min(100_000) } else { (trials / 2).max(1) };

@@ -163,7 +163,8 @@ impl BinaryCard {
         self.status = Status::Loading;
         self.name = file.as_ref().map(File::name).unwrap_or_default();
         self.expected = ctx.props().request.link.as_deref().and_then(missing_binary);
-        let (number, expected) = (self.number, self.expected.clone().unwrap_or_default());
+        let number = self.number;
+        let expected = self.expected.clone().unwrap_or_default();
         ctx.link().send_future(async move {
             let file = if file.is_some() { file } else { binary_store::find(&expected).await };
             let Some(file) = file else { return (number, Status::Missing) };

@@ -32,7 +32,8 @@ pub(crate) fn BlockView(BlockViewProps { class, label, link, lang, children }: &
         }
         move || drop(commands)
     });
-    let (href, title) = (route::base_url() + &url::fragment(link), strings::OPEN_IN_LAB.get(*lang));
+    let href = route::base_url() + &url::fragment(link);
+    let title = strings::OPEN_IN_LAB.get(*lang);
     html! {
         <main class={classes!("block-view", class.clone())} aria-label={*label}>
             { children.clone() }

@@ -82,7 +82,8 @@ impl Choice {
 /// A modal dialog that checks a history.
 #[component]
 pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
-    let (lang, dialog) = (props.lang, use_node_ref());
+    let lang = props.lang;
+    let dialog = use_node_ref();
     let result = use_state(|| None::<Result<Checked, Failure>>);
     use_effect_with(dialog.clone(), |dialog| call_method(dialog, "showModal"));
     let set_result = result.setter();
@@ -91,7 +92,9 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
     let options = if entered.0 == props.input { entered.1.clone() } else { Options::default() };
     use_effect_with((props.input.clone(), options.clone()), move |(input, options)| {
         let is_cancelled = Rc::new(Cell::new(false));
-        let (input, options, flag) = (input.clone(), options.clone(), is_cancelled.clone());
+        let input = input.clone();
+        let options = options.clone();
+        let flag = is_cancelled.clone();
         set_result.set(None);
         spawn_local(async move {
             let result = check(input, &options, &flag).await;
@@ -207,7 +210,8 @@ fn choice_control(choice: &Choice, lang: Lang, onchange: Callback<Event>) -> Htm
 /// Renders the anomalies of a stored run, each above the operations that show it.
 fn anomaly_list(report: &StoredReport, lang: Lang) -> Html {
     let anomalies = report.anomalies(lang).into_iter().map(|anomaly| {
-        let (summary, operations) = (anomaly.summary, anomaly.operations.join("\n"));
+        let summary = anomaly.summary;
+        let operations = anomaly.operations.join("\n");
         html! { <div class="anomaly"><p>{ summary }</p><pre>{ operations }</pre></div> }
     });
     html! { <>{ for anomalies }<p class="help">{ report.counts(lang) }</p></> }
@@ -294,8 +298,8 @@ async fn judge(
 }
 
 async fn read_file(file: &File, initial: &str, is_cancelled: &Cell<bool>) -> Result<Contents, Failure> {
-    let (max_bytes, too_large) =
-        (MAX_FILE_MB << 20, Failure::File(strings::HISTORY_ERROR_TOO_LARGE, MAX_FILE_MB as usize));
+    let max_bytes = MAX_FILE_MB << 20;
+    let too_large = Failure::File(strings::HISTORY_ERROR_TOO_LARGE, MAX_FILE_MB as usize);
     if file.size() > f64::from(max_bytes) {
         return Err(too_large);
     }
@@ -337,12 +341,15 @@ struct BarsProps {
 /// The picture of a history, with controls that select the key and the window.
 #[component]
 fn Bars(props: &BarsProps) -> Html {
-    let (report, lang, figure) = (&props.report.0, props.lang, use_node_ref());
+    let report = &props.report.0;
+    let lang = props.lang;
+    let figure = use_node_ref();
     let view = use_state(|| (report.first_window(), 0));
     let (window, width) = *view;
     let picture = report.picture(window, f64::from(width), lang);
     {
-        let (figure, set_view) = (figure.clone(), view.setter());
+        let figure = figure.clone();
+        let set_view = view.setter();
         let focus = picture.focus.map(|bar| (bar.right() as i32, bar.center().y as i32));
         use_effect_with((window, width), move |_| {
             let element = figure.cast::<Element>();

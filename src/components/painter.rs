@@ -492,7 +492,8 @@ impl Painter {
         if self.state.font != Some(key) {
             self.state.font = Some(key);
             let font = self.fonts.entry(key).or_insert_with(|| {
-                let (family, tokens) = (text_style.family, self.host_tokens.as_ref());
+                let family = text_style.family;
+                let tokens = self.host_tokens.as_ref();
                 let of_host = tokens.and_then(|tokens| tokens.get(&family.css_variable().into()).as_string());
                 css_font(text_style, of_host.as_deref().unwrap_or(family.css_font_stack())).into()
             });

@@ -121,7 +121,8 @@ impl Component for QuestionView {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
-        let (question, lang) = (&props.question, props.lang);
+        let question = &props.question;
+        let lang = props.lang;
         let feedback = props.response.as_ref().map(|response| question.answer.check(response));
         let states = match &feedback {
             Some(feedback) => feedback.states.clone(),
@@ -157,7 +158,9 @@ impl Component for QuestionView {
 impl QuestionView {
     fn view_figure(&self, ctx: &Context<Self>, states: &[ChoiceState]) -> Html {
         let props = ctx.props();
-        let (question, lang, is_checked) = (props.question.clone(), props.lang, props.response.is_some());
+        let question = props.question.clone();
+        let lang = props.lang;
+        let is_checked = props.response.is_some();
         let has_marks =
             if self.shows_replay { !states.is_empty() } else { is_checked && self.has_choices_in_figure };
         html! {
@@ -176,7 +179,9 @@ impl QuestionView {
     /// Renders the number field, or the choices. Those in the figure can be selected there too.
     fn view_form(&self, ctx: &Context<Self>, states: &[ChoiceState]) -> Html {
         let props = ctx.props();
-        let (answer, lang, is_checked) = (&props.question.answer, props.lang, props.response.is_some());
+        let answer = &props.question.answer;
+        let lang = props.lang;
+        let is_checked = props.response.is_some();
         if matches!(answer, Answer::Number { .. }) {
             return self.view_number_field(ctx);
         }
@@ -200,7 +205,8 @@ impl QuestionView {
     }
 
     fn view_number_field(&self, ctx: &Context<Self>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
+        let props = ctx.props();
+        let link = ctx.link();
         let value = match &props.response {
             Some(Response::Number(number)) => number.to_string(),
             _ => self.draft.number.clone(),
@@ -220,7 +226,8 @@ impl QuestionView {
     }
 
     fn view_actions(&self, ctx: &Context<Self>) -> Html {
-        let (props, lang) = (ctx.props(), ctx.props().lang);
+        let props = ctx.props();
+        let lang = ctx.props().lang;
         let (glyph, label) = match self.shows_replay {
             true => (Icon::Back, strings::QUESTION_SHOW_FIGURE),
             false => (Icon::Play, strings::QUESTION_WATCH),

@@ -81,7 +81,8 @@ pub(crate) fn QuizExport(props: &QuizExportProps) -> Html {
     let form = use_state(|| Form { skill: String::new(), count: "2".to_owned(), first_seed: "0".to_owned() });
     let error = use_state(|| None::<String>);
     let button = |format: Format, label: &'static str| {
-        let (form, error) = (form.clone(), error.setter());
+        let form = form.clone();
+        let error = error.setter();
         let onclick = move |_: MouseEvent| error.set(form.download(lab, format, lang).err());
         html! { <button type="button" class="btn" data-export={format.id()} {onclick}>{ label }</button> }
     };

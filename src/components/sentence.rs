@@ -48,7 +48,8 @@ pub(crate) fn SentenceView(props: &SentenceProps) -> Html {
     });
     // These react to movement, not entry, so that a word appearing under a resting pointer is not highlighted.
     let with_definition = |word: &str, definition: String, symbol: Highlight| {
-        let (defined, shown) = (defined.setter(), (text.clone(), definition));
+        let defined = defined.setter();
+        let shown = (text.clone(), definition);
         let define = highlight(symbol).reform(move |()| defined.set(Some(shown.clone())));
         // Unlike a button element, this wraps with the text around it. Focusing it does all that a click does.
         html! {
@@ -76,7 +77,8 @@ pub(crate) fn SentenceView(props: &SentenceProps) -> Html {
         if let SpanKind::Setting(index) = span.kind
             && let Some(setting) = session.schema().get(index)
         {
-            let (title, help) = (setting.title.get(props.lang), setting.help.get(props.lang));
+            let title = setting.title.get(props.lang);
+            let help = setting.help.get(props.lang);
             let definition =
                 fill!(strings::QUOTED_SETTING, props.lang, title, value = span.text.as_str(), help);
             return with_definition(&span.text, definition, Highlight::Nothing);
@@ -105,7 +107,8 @@ pub(crate) fn plain_sentence(sentence: &Sentence) -> Html {
 
 /// Renders text in which no line ends inside a vector or a formula.
 pub(crate) fn unbroken(text: &str) -> Html {
-    let (mut parts, mut end) = (Vec::new(), 0);
+    let mut parts = Vec::new();
+    let mut end = 0;
     for formula in formulas(text) {
         parts.push(Html::from(&text[end..formula.start]));
         end = formula.end;

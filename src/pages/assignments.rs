@@ -42,7 +42,9 @@ struct AssignmentProps {
 #[component]
 pub(crate) fn AssignmentsPage(props: &PageProps) -> Html {
     styles::adopt("assignments", include_str!("../../static/css/assignments.css"));
-    let (page, lang, place) = (props.clone(), props.lang, AssignmentRoute::parse(&props.fragment));
+    let page = props.clone();
+    let lang = props.lang;
+    let place = AssignmentRoute::parse(&props.fragment);
     let assignment = place.clone().ok().flatten().map(|place| place.assignment);
     let title = assignment.as_ref().map_or(strings::ASSIGNMENTS.get(lang), |it| it.title()).to_owned();
     let is_leaving = use_memo(assignment.clone(), |assignment| {

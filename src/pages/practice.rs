@@ -96,7 +96,8 @@ impl Component for PracticePage {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (props, lang) = (ctx.props(), ctx.props().lang);
+        let props = ctx.props();
+        let lang = ctx.props().lang;
         let content = match &self.content {
             Ok((_, round)) if self.shows_overview() => overview::view(round, lang),
             Ok((lab, round)) => view_question(ctx, lab, round),
@@ -179,7 +180,8 @@ fn heading(round: &Round, lang: Lang) -> String {
 
 fn view_question(ctx: &Context<PracticePage>, lab: &'static LabSummary, round: &Round) -> Html {
     let PageProps { lang, resolved_theme, .. } = *ctx.props();
-    let (on_open, next) = (ctx.link().callback(Msg::Open), round.link_to(round.skill));
+    let on_open = ctx.link().callback(Msg::Open);
+    let next = round.link_to(round.skill);
     let header =
         html! { <><span class="label">{ heading(round, lang) }</span>{ skill_list::streak(round, lang) }</> };
     html! {

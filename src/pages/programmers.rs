@@ -21,7 +21,8 @@ const COMMANDS: [&str; 3] = [
 #[component]
 pub(crate) fn ProgrammersPage(props: &PageProps) -> Html {
     styles::adopt("programmers", include_str!("../../static/css/programmers.css"));
-    let (lang, title) = (props.lang, strings::PROGRAMMERS_TITLE.get(props.lang));
+    let lang = props.lang;
+    let title = strings::PROGRAMMERS_TITLE.get(props.lang);
     use_effect_with(title, |title| gloo::utils::document().set_title(&format!("{title} – Faultscope")));
     html! {
         <div class="app home-page">

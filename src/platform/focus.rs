@@ -65,7 +65,8 @@ pub(crate) fn move_within_group(event: &KeyboardEvent) -> Option<HtmlElement> {
     if event.default_prevented() || event.alt_key() || event.ctrl_key() || event.meta_key() {
         return None;
     }
-    let (key, active) = (event.key(), active_element()?);
+    let key = event.key();
+    let active = active_element()?;
     let group = match active
         .closest(".diagram-list ul, .legal-moves, .move-lines, .sheet.actions, .popover, [role=tablist]")
         .ok()?
@@ -80,7 +81,8 @@ pub(crate) fn move_within_group(event: &KeyboardEvent) -> Option<HtmlElement> {
     let found = group.query_selector_all("button:not(.close), summary").ok()?;
     let items = (0..found.length()).filter_map(|index| found.item(index)?.dyn_into::<HtmlElement>().ok());
     let items: Vec<_> = items.filter(|item| item.offset_height() > 0).collect();
-    let (current, last) = (items.iter().position(|item| *item == active), items.len().checked_sub(1)?);
+    let current = items.iter().position(|item| *item == active);
+    let last = items.len().checked_sub(1)?;
     let next = match key.as_str() {
         "ArrowRight" | "ArrowDown" => current.filter(|index| *index < last).map_or(0, |index| index + 1),
         "ArrowLeft" | "ArrowUp" => current.and_then(|index| index.checked_sub(1)).unwrap_or(last),

@@ -27,7 +27,8 @@ impl Gradebook {
     }
 
     fn fields(&self, row: &Row, lang: Lang) -> Vec<String> {
-        let (total, max) = (row.card.points(), self.list.max_points());
+        let total = row.card.points();
+        let max = self.list.max_points();
         let number = |points: Option<Points>| points.map(|points| points.to_string()).unwrap_or_default();
         let percent = total.map(|total| total.percent_of(max).to_string()).unwrap_or_default();
         let mut fields = vec![row.card.work().name.to_string(), number(total), max.to_string(), percent];

@@ -78,7 +78,8 @@ impl Gradebook {
     /// to have copied. On failure, `file` is the name of the refused one.
     fn accept(&mut self, file: &mut String, work: Work) -> Result<(), Error> {
         let card = Scorecard::new(self.list.clone(), work)?;
-        let (work, name) = (card.work(), card.work().name.to_string());
+        let work = card.work();
+        let name = card.work().name.to_string();
         if let Some(row) = self.rows.iter_mut().find(|row| row.card.work().continues(work)) {
             if !work.continues(row.card.work()) {
                 return Err(Error::Superseded(name, row.file.clone()));
@@ -147,7 +148,8 @@ impl Gradebook {
 
     /// Returns what the teacher should check before using a row's score.
     pub fn notes(&self, row: &Row) -> Vec<Text> {
-        let (card, tasks) = (&row.card, &self.list.tasks);
+        let card = &row.card;
+        let tasks = &self.list.tasks;
         let is_unverified = |id: &TaskId| match tasks.iter().position(|task| task.id == *id) {
             Some(task) => card.mark(task).is_some_and(|mark| mark.status == Status::Unverified),
             None => true,

@@ -175,7 +175,8 @@ impl Scorecard {
             }
             (TaskKind::Challenge(variant, _), Answer::Program(source)) => {
                 let session = program::open(lab, *variant, source)?;
-                let (trial, failing) = (trials(&session, DEFAULT_DURATION_US), self.mark(index));
+                let trial = trials(&session, DEFAULT_DURATION_US);
+                let failing = self.mark(index);
                 let failing = failing.and_then(|mark| mark.failing_run);
                 let violation = failing.and_then(|(level, seed)| level.check(trial(level, seed)).violation);
                 Some((violation.map_or_else(|| session.spec_without_cursor(), |it| it.shrink().run), None))

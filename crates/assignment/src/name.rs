@@ -36,7 +36,8 @@ impl Name {
     /// Counts the occurrences of the name's words in a path. Learning platforms add the uploader's name to a file or its
     /// folder, in any order of words.
     pub(crate) fn mentions_in(&self, path: &str) -> usize {
-        let (name, path) = (self.shown.to_lowercase(), path.nfkc().collect::<String>().to_lowercase());
+        let name = self.shown.to_lowercase();
+        let path = path.nfkc().collect::<String>().to_lowercase();
         // An initial would match almost any path.
         let words = name.split(|ch: char| !ch.is_alphanumeric()).filter(|word| word.len() > 1);
         words.map(|word| path.matches(word).count()).sum()

@@ -33,7 +33,8 @@ impl Offer {
     /// Returns a lab's lessons, puzzles, skills and challenges, in that order. `read` returns the text of a lesson.
     pub fn all(lab: &'static Lab, read: LessonReader<'_>) -> Vec<Self> {
         let offer = |id: &str, title, is_core, fragment, kinds: &[ItemKind]| {
-            let (mut items, mut tasks) = (Vec::new(), Vec::new());
+            let mut items = Vec::new();
+            let mut tasks = Vec::new();
             for &kind in kinds {
                 let item = Item { lab: lab.id.to_owned(), id: id.to_owned(), kind };
                 if let Some((_, own)) = resolve(lab, &item, read) {

@@ -76,11 +76,13 @@ pub(crate) fn job(lab: &'static Lab, variant: &dyn Variant, hardest: FaultLevel,
         return finished(Mark::zero(Status::Wrong, text!(strings::PROGRAM_FOR_NODEJS)));
     }
     let trial = trials(&session, DEFAULT_DURATION_US);
-    let (mut level, mut totals) = (FaultLevel::None, LevelTotals::default());
+    let mut level = FaultLevel::None;
+    let mut totals = LevelTotals::default();
     Box::new(move || {
         let failed =
             move |reason| Mark::zero(Status::Wrong, describe_result(level.title().to_text(), Some(reason)));
-        let (seed, run) = (totals.runs, level.check(trial(level, totals.runs)));
+        let seed = totals.runs;
+        let run = level.check(trial(level, totals.runs));
         totals.add(&run);
         if let Some(violation) = run.violation {
             let reason = text!(strings::PROGRAM_VIOLATES, property = violation.property_id(), seed);

@@ -79,13 +79,14 @@ impl Launch {
 
     /// Returns the report for the student's current work.
     pub fn report(&self, card: &Scorecard) -> Report {
-        let (work, stored) = (card.work(), self.stored(&card.work().assignment));
+        let work = card.work();
+        let stored = self.stored(&card.work().assignment);
         let is_unreadable = stored.is_none() && !self.suspend_data.is_empty();
         let text = work.to_compact(SUSPEND_DATA_CHARS - ITEM_LIST_CHARS).text;
         let kept =
             Work::from_compact(&work.assignment, &text).map(|kept| long_items(&kept)).unwrap_or_default();
-        let (mut omitted, mut missing) =
-            (long_items(work), stored.map(|(_, items)| items).unwrap_or_default());
+        let mut omitted = long_items(work);
+        let mut missing = stored.map(|(_, items)| items).unwrap_or_default();
         missing.retain(|item| !omitted.contains(item));
         omitted.retain(|item| !kept.contains(item));
         let items = Vec::from_iter(omitted.iter().chain(&missing).map(u8::to_string)).join(",");

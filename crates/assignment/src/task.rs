@@ -153,7 +153,8 @@ impl TaskList {
     /// # Errors
     /// Returns [`Error::UnknownItem`] for an item that does not exist or has no tasks.
     pub fn with_lessons(assignment: Assignment, read: LessonReader<'_>) -> Result<Arc<Self>, Error> {
-        let (mut items, mut tasks) = (Vec::new(), Vec::new());
+        let mut items = Vec::new();
+        let mut tasks = Vec::new();
         for (number, item) in (1..).zip(assignment.items()) {
             let unknown = || Error::UnknownItem(item.to_string());
             let lab = faultscope_catalogue::lab(&item.lab).ok_or_else(unknown)?;

@@ -126,7 +126,8 @@ impl Work {
                 let is_replaceable = matches!(known.answer, Answer::Program(_) | Answer::Unfinished(_));
                 known.task != attempt.task || other.attempts.contains(known) || is_behind || !is_replaceable
             });
-            let (known, all) = (self.attempts_at(attempt.task), other.attempts_at(attempt.task));
+            let known = self.attempts_at(attempt.task);
+            let all = other.attempts_at(attempt.task);
             if all.starts_with(&known) && all.get(known.len()) == Some(&attempt) {
                 self.attempts.push(attempt.clone());
             }
@@ -136,7 +137,8 @@ impl Work {
     /// Returns whether this is `earlier`, or a continuation of it.
     pub(crate) fn continues(&self, earlier: &Self) -> bool {
         let is_kept = |it: &Attempt| {
-            let (new, old) = (self.attempts_at(it.task), earlier.attempts_at(it.task));
+            let new = self.attempts_at(it.task);
+            let old = earlier.attempts_at(it.task);
             new.len() >= old.len()
                 && new
                     .iter()

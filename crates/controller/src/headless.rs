@@ -114,7 +114,8 @@ impl Page {
 
     /// Performs the effects of one input.
     pub fn perform(&mut self, effects: Vec<Effect>) {
-        let (mut next_run, mut narrated_lab) = (None, None);
+        let mut next_run = None;
+        let mut narrated_lab = None;
         for effect in effects {
             match effect {
                 Effect::RequestFrame => self.is_frame_requested = true,
@@ -138,7 +139,8 @@ impl Page {
             self.input(Input::NarratorLoaded(id, text.map(str::to_owned)));
         }
         if let Some(run) = next_run {
-            let (previous, entry) = (HistoryEntry::new(&self.session()), HistoryEntry::new(&run.read()));
+            let previous = HistoryEntry::new(&self.session());
+            let entry = HistoryEntry::new(&run.read());
             self.history.push(previous);
             self.display(run, entry);
         }
@@ -241,9 +243,10 @@ impl Screen {
 
     /// Brings the surface's frame to the cursor.
     pub fn paint(&mut self) {
-        let (controller, session) = (&self.page.controller, self.page.session());
-        let (selection, is_paused) =
-            (controller.state.selection().in_picture.clone(), !self.page.is_playing());
+        let controller = &self.page.controller;
+        let session = self.page.session();
+        let selection = controller.state.selection().in_picture.clone();
+        let is_paused = !self.page.is_playing();
         let selected_message =
             if let Selection::Message(id) = controller.state.selection().item { Some(id) } else { None };
         let options = RenderOptions { selection, selected_message, is_paused, ..self.options(&session) };

@@ -95,7 +95,8 @@ fn describe_step(session: &Session, has_evidence: bool, lang: Lang) -> String {
         return strings::ANNOUNCE_START.get(lang).to_owned();
     };
     let actor = row.node.map(|node| session.node_name(node, lang) + " ").unwrap_or_default();
-    let (number, time) = (step.to_string(), format_time(row.at_us));
+    let number = step.to_string();
+    let time = format_time(row.at_us);
     let parts = [("step", number.as_str()), ("time", &time), ("node", &actor), ("text", &row.description)];
     let description = strings::ANNOUNCE_STEP.fill(lang, &parts);
     let violations = format_violations(session, step, step, has_evidence, lang);

@@ -151,7 +151,9 @@ impl Narrator {
         has_next_move: bool,
         lang: Lang,
     ) -> bool {
-        let (lab, script, key) = (session.lab(), &self.script, StoryKey::new(log, session));
+        let lab = session.lab();
+        let script = &self.script;
+        let key = StoryKey::new(log, session);
         self.story.take_if(|(known, _)| *known != key);
         let (_, story) = self
             .story

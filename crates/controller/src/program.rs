@@ -47,7 +47,8 @@ pub fn check_plan(displayed: &Session, spec: &RunSpec) -> CheckPlan {
 pub fn latest_call(session: &Session, lang: Lang) -> Option<(u64, HandlerCall)> {
     /// Each step is replayed, so only a few are tried.
     const MAX_STEPS: usize = 4;
-    let (task, run) = (session.variant().coding_task()?, session.run());
+    let task = session.variant().coding_task()?;
+    let run = session.run();
     let may_call = |step: &u64| {
         let entry = run.index().get(*step as usize - 1);
         *step == session.step()

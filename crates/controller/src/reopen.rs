@@ -95,7 +95,8 @@ pub(crate) fn with_variant(
     variant: &str,
     script: Option<&Script>,
 ) -> Result<ReopenedRun, OpenError> {
-    let (lab, spec) = (session.lab(), session.spec_without_cursor());
+    let lab = session.lab();
+    let spec = session.spec_without_cursor();
     let mut spec = match script {
         Some(script) => script.with_variant(lab, spec, variant),
         None => opening::with_variant(lab, spec, variant),
@@ -131,7 +132,8 @@ pub(crate) fn with_seed(session: &Session, seed: u64) -> Result<ReopenedRun, Ope
 
 /// Removes the actions on a node whose role in `spec` differs from that in `old`, and returns them as text.
 pub(crate) fn remove_stale_actions(old: &Session, spec: &mut RunSpec) -> Vec<String> {
-    let (before, after) = (NodeRoles::new(old), NodeRoles::of_run(old.lab(), spec));
+    let before = NodeRoles::new(old);
+    let after = NodeRoles::of_run(old.lab(), spec);
     let is_stale = |it: &mut ScheduledAction| before.changed_node(&after, &it.action).is_some();
     spec.actions.extract_if(.., is_stale).map(|it| it.action.to_string()).collect()
 }

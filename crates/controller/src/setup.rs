@@ -78,8 +78,8 @@ impl SetupForm {
     pub fn open(lab: &'static Lab, fragment: &str) -> Result<Self, Text> {
         let (fragment, fields) =
             fragment.split_once(' ').map_or((fragment, None), |(link, fields)| (link, Some(fields)));
-        let (link, editors) =
-            (fragment.trim_start_matches(LINK_PREFIX), faultscope_catalogue::editors(lab.id));
+        let link = fragment.trim_start_matches(LINK_PREFIX);
+        let editors = faultscope_catalogue::editors(lab.id);
         let (link, id) = link.split_once('/').unwrap_or((link, ""));
         let editor = editors.iter().find(|it| id.is_empty() || it.id == id).ok_or_else(|| {
             let known = Vec::from_iter(editors.iter().map(|it| it.id));
@@ -172,8 +172,8 @@ impl SetupForm {
 
     /// Returns what the form shows and [`link`](Self::link) may omit: each key, a tab and the text, ended by a NUL.
     pub fn unlinked_text(&self) -> String {
-        let (is_linked, mut saved) =
-            (self.setup.link_spec().is_some() && self.mistake.is_none(), String::new());
+        let is_linked = self.setup.link_spec().is_some() && self.mistake.is_none();
+        let mut saved = String::new();
         for field in &self.panel.fields {
             let (text, _) = self.content(field);
             let is_refused = self.drafts.iter().any(|it| it.edit.key == field.key && it.error.is_some());

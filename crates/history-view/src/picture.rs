@@ -104,7 +104,8 @@ impl Report {
         let max_width = width.max(natural_width(&bars(0)));
         let fitting = (1..=available).take_while(|&count| natural_width(&bars(count)) <= max_width).last();
         let count = fitting.unwrap_or(available.min(usize::from(evidence.is_empty())));
-        let (bars, range) = (bars(count), range(count));
+        let bars = bars(count);
+        let range = range(count);
         let counts: [(&str, &str); 2] =
             [("shown", &bars.len().to_string()), ("count", &indices.len().to_string())];
         let mut legend = vec![strings::SHOWN.fill(lang, &counts)];
@@ -272,7 +273,8 @@ fn draw(bars: &[Bar<'_>], width: f64) -> (Scene, Option<Rect>) {
     let (rows, (start, length)) = (rows(bars), extent(bars));
     let width = width.max(natural_width(bars).ceil());
     let height = 2.0 * MARGIN + rows.len() as f64 * ROW_HEIGHT;
-    let (end, mut focus) = (width - MARGIN, None);
+    let end = width - MARGIN;
+    let mut focus = None;
     let stretch = (end - start) / length;
     let mut scene = Scene::new(width, height, "");
     for (number, row) in rows.iter().enumerate() {
@@ -293,7 +295,9 @@ fn draw(bars: &[Bar<'_>], width: f64) -> (Scene, Option<Rect>) {
 }
 
 fn draw_bar(scene: &mut Scene, bar: &Bar<'_>, rect: Rect, end: f64) {
-    let (outcome, center, height) = (bar.operation.outcome, rect.center(), scene.height);
+    let outcome = bar.operation.outcome;
+    let center = rect.center();
+    let height = scene.height;
     let (fill, stroke, ink) = match (bar.role, outcome) {
         (Role::Unordered, _) => (ColorToken::DangerFill, ColorToken::Danger, ColorToken::Ink),
         (Role::Source, _) => (ColorToken::OkFill, ColorToken::Ok, ColorToken::Ink),
@@ -303,8 +307,8 @@ fn draw_bar(scene: &mut Scene, bar: &Bar<'_>, rect: Rect, end: f64) {
     };
     let mut style =
         Style::fill(fill).with_stroke(stroke, if bar.role == Role::Unordered { 2.0 } else { 1.0 });
-    let (mut background, dashed) =
-        (scene.pen(Layer::Links, HitTarget::None), Style::stroke(stroke, 1.0).dashed(4.0, 3.0));
+    let mut background = scene.pen(Layer::Links, HitTarget::None);
+    let dashed = Style::stroke(stroke, 1.0).dashed(4.0, 3.0);
     if outcome == CompletionStatus::Unknown {
         style = style.dashed(4.0, 3.0);
         if !matches!(bar.operation.call, Call::Read(_)) {
@@ -388,7 +392,8 @@ mod tests {
     #[test]
     fn paging_shows_every_operation_once() {
         let report = stale_read();
-        let (mut window, mut bars) = (Some(Window { key: 1, position: 0, is_end: false }), 0);
+        let mut window = Some(Window { key: 1, position: 0, is_end: false });
+        let mut bars = 0;
         while let Some(current) = window {
             let picture = report.picture(current, 340.0, Lang::En);
             assert_eq!(picture.scene.width, 340.0);

@@ -39,7 +39,8 @@ pub(crate) fn BenchPage(props: &PageProps) -> Html {
     let bench = use_memo((), |()| Bench::new());
     let output = use_node_ref();
     {
-        let (bench, output) = (bench.clone(), output.clone());
+        let bench = bench.clone();
+        let output = output.clone();
         use_effect_with(paint_options(props), move |options| {
             Bench::request_frame(&bench, options.clone(), output);
             move || drop(bench.frame.take())
@@ -122,7 +123,9 @@ impl Bench {
             ..RenderOptions::default()
         };
         let simulated_ms = now_ms();
-        let (lab, variant, settings) = (&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, &Settings::defaults(&[]));
+        let lab = &LARGE_CLUSTER_LAB;
+        let variant = LARGE_CLUSTER_VARIANT;
+        let settings = &Settings::defaults(&[]);
         let mut surface = self.canvas.surface.borrow_mut();
         surface.render(
             Frame {
@@ -162,7 +165,8 @@ impl Bench {
         };
         let run = self.run.borrow();
         let world = &run.head().world;
-        let (nodes, flights) = (world.nodes().count(), world.messages_in_flight().count());
+        let nodes = world.nodes().count();
+        let flights = world.messages_in_flight().count();
         let summary = format!(
             "nodes {nodes} messages {flights} frames {FRAMES_PER_REPORT} median {:.2} p95 {:.2} max {:.2} ms; \
              medians: simulate {:.2} draw {:.2} paint {:.2} ms",

@@ -101,7 +101,8 @@ impl DiagramCanvas {
     pub(crate) fn fit(&self) -> bool {
         let Some(canvas) = self.node.cast::<HtmlCanvasElement>() else { return false };
         let scale = web_sys::window().map_or(1.0, |window| window.device_pixel_ratio()).clamp(0.5, 4.0);
-        let (width, height) = (f64::from(canvas.client_width()), f64::from(canvas.client_height()));
+        let width = f64::from(canvas.client_width());
+        let height = f64::from(canvas.client_height());
         self.presentation_zoom
             .set((width / PRESENTATION_LAYOUT_SIZE.0).min(height / PRESENTATION_LAYOUT_SIZE.1));
         let zoom = self.zoom();
@@ -277,7 +278,8 @@ impl DiagramCanvas {
     /// Returns a JSON object from the name of each node, message and hotspot to its centre in viewport pixels, such as
     /// `{"n3":[x,y]}`.
     pub(crate) fn targets_json(&self) -> String {
-        let (origin, zoom) = (self.origin(), self.zoom());
+        let origin = self.origin();
+        let zoom = self.zoom();
         let surface = self.surface.borrow();
         let mut targets = serde_json::Map::new();
         for mark in surface.scene.marks() {

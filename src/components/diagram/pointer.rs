@@ -44,7 +44,8 @@ pub(crate) fn listen(
 ) -> Option<PointerListeners> {
     let element = canvas.node.cast::<Element>()?;
     let listen = |name: &'static str| {
-        let (canvas, on_event) = (canvas.clone(), on_event.clone());
+        let canvas = canvas.clone();
+        let on_event = on_event.clone();
         EventListener::new_with_options(
             &element,
             name,
@@ -69,7 +70,8 @@ fn handle(canvas: &DiagramCanvas, name: &str, event: &Event) -> Option<SurfaceEv
         let _ = js_sys::Reflect::set(event, &"svg".into(), &canvas.svg(true).into());
         return None;
     }
-    let (element, mut surface) = (canvas.node.cast::<Element>()?, canvas.surface.borrow_mut());
+    let element = canvas.node.cast::<Element>()?;
+    let mut surface = canvas.surface.borrow_mut();
     let Some(mouse) = event.dyn_ref::<MouseEvent>() else {
         // This is a touch event, which follows the pointer event of the same movement.
         if (surface.holds_press() || surface.is_dragging()) && event.cancelable() && !host::is_embedded() {

@@ -17,7 +17,8 @@ use crate::prelude::*;
 pub(crate) fn about_sheet(panel: &PanelProps) -> Html {
     let session = panel.handle.read();
     let lang = panel.lang;
-    let (lab, variant) = (session.lab(), session.variant());
+    let lab = session.lab();
+    let variant = session.variant();
     let info = variant.info();
     let disabled_rules = assumptions::extra_disabled_rules(&session);
     html! {

@@ -17,9 +17,12 @@ const MAX_LISTED: usize = 100;
 /// The list of actions and the form for adding one.
 #[component]
 pub(super) fn ActionList(props: &PanelProps) -> Html {
-    let (lang, on_intent) = (props.lang, &props.on_intent);
+    let lang = props.lang;
+    let on_intent = &props.on_intent;
     let session = props.handle.read();
-    let (actions, now_us, end_us) = (session.run().actions(), session.now_us(), session.end_us());
+    let actions = session.run().actions();
+    let now_us = session.now_us();
+    let end_us = session.end_us();
     let boot_steps = session.boot_steps();
     // Do not reveal actions past the simulated part of the run.
     let visible = actions.iter().take_while(|scheduled| scheduled.time.at_us <= end_us).count();
@@ -29,14 +32,16 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
     let row = |index: usize| {
         let scheduled = &actions[index];
         let description = i18n::describe_action_with_node(&scheduled.action, session.wording(lang));
-        let (at_us, all) = (scheduled.time.at_us, actions.to_vec());
+        let at_us = scheduled.time.at_us;
+        let all = actions.to_vec();
         let remove = {
             let mut rest = all.clone();
             rest.remove(index);
             on_intent.reform(move |_: MouseEvent| Intent::ReplaceActions(rest.clone()))
         };
         let seek = on_intent.reform(move |_: MouseEvent| Intent::SeekTime(at_us));
-        let (on_intent, label) = (on_intent.clone(), strings::ACTION_LIST_TIME.get(lang));
+        let on_intent = on_intent.clone();
+        let label = strings::ACTION_LIST_TIME.get(lang);
         let onchange = Callback::from(move |event: Event| {
             let field = event.target_unchecked_into::<HtmlInputElement>();
             match parse_scaled(&field.value(), 3) {
@@ -88,7 +93,8 @@ struct AddFormProps {
 #[component]
 fn AddForm(props: &AddFormProps) -> Html {
     let lang = props.lang;
-    let (time_text, action_text) = (use_state(|| None::<String>), use_state(String::new));
+    let time_text = use_state(|| None::<String>);
+    let action_text = use_state(String::new);
     let time = time_text.as_ref().map_or_else(|| format_scaled(props.now_us, 3), Clone::clone);
     let action = props.names.parse_action(action_text.trim());
     let parse_error = match &action {
@@ -100,8 +106,9 @@ fn AddForm(props: &AddFormProps) -> Html {
         .map(|(action, at_us)| ScheduledAction { time: action_time(at_us, props.boot_steps), action });
     let disabled = scheduled.is_none();
     let onsubmit = {
-        let (on_intent, actions, action_text) =
-            (props.on_intent.clone(), props.actions.clone(), action_text.setter());
+        let on_intent = props.on_intent.clone();
+        let actions = props.actions.clone();
+        let action_text = action_text.setter();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if let Some(scheduled) = scheduled.clone() {

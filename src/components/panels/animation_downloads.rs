@@ -48,7 +48,9 @@ pub(super) fn AnimationDownloads(props: &AnimationDownloadsProps) -> Html {
                 if is_running {
                     return;
                 }
-                let (props, running, error_text) = (props.clone(), running.clone(), error_text.clone());
+                let props = props.clone();
+                let running = running.clone();
+                let error_text = error_text.clone();
                 let on_percent =
                     callback!([running], move |percent: u32| running.set(Some((format, percent))));
                 spawn_local(async move {

@@ -110,9 +110,11 @@ pub(super) async fn encode_gif(timeline: Timeline, theme: Theme, job: &Job) -> R
     let ((width, height), frame_ms) = (timeline.size(), timeline.frame_ms());
     // A canvas in the graphics card's memory is slow to read.
     let context = create_canvas(width, height, r#"{"willReadFrequently":true}"#)?.1;
-    let (mut painter, source) = (Painter::new(context.clone()), context.unchecked_into::<PixelSource>());
+    let mut painter = Painter::new(context.clone());
+    let source = context.unchecked_into::<PixelSource>();
     let mut encoder = (methods.new)((width, height))?;
-    let (mut done, total) = (0, timeline.remaining_frames());
+    let mut done = 0;
+    let total = timeline.remaining_frames();
     for picture in timeline {
         painter.paint_for_export(&picture.scene, theme, 1.0)?;
         (methods.add)(&mut encoder, &source.read(0, 0, width, height)?.data(), picture.frames * frame_ms)?;
@@ -150,7 +152,8 @@ async fn write_video(
     theme: Theme,
     job: &Job,
 ) -> Result<Blob, Failure> {
-    let (mut done, total) = (0, timeline.remaining_frames());
+    let mut done = 0;
+    let total = timeline.remaining_frames();
     for picture in timeline {
         painter.paint_for_export(&picture.scene, theme, f64::from(VIDEO_SCALE))?;
         for _ in 0..picture.frames {

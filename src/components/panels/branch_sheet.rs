@@ -37,7 +37,8 @@ fn branch_row(
     compared: &UseStateHandle<Option<BranchId>>,
     props: &PanelProps,
 ) -> Html {
-    let (lang, id) = (props.lang, branch.id);
+    let lang = props.lang;
+    let id = branch.id;
     let emit =
         |intent: BranchIntent| props.on_intent.reform(move |_: MouseEvent| Intent::Branch(intent.clone()));
     let compare =
@@ -85,7 +86,8 @@ struct RenameFieldProps {
 /// An editable branch name, with the default title as its placeholder.
 #[component]
 fn RenameField(props: &RenameFieldProps) -> Html {
-    let (id, on_intent) = (props.id, props.on_intent.clone());
+    let id = props.id;
+    let on_intent = props.on_intent.clone();
     let onchange = Callback::from(move |event: Event| {
         let name = field_value(&event);
         on_intent.emit(Intent::Branch(BranchIntent::Rename(id, name)));

@@ -94,7 +94,8 @@ struct EditorContents {
 
 impl EditorContents {
     fn new(session: &Session) -> Option<Self> {
-        let (task, draft) = (session.variant().coding_task()?, Draft(session.variant().info().id));
+        let task = session.variant().coding_task()?;
+        let draft = Draft(session.variant().info().id);
         let SettingValue::Code(value) = session.settings().get(code_setting::KEY)? else { return None };
         if let Some(text) = code_setting::binary_digest(value).map(str::to_owned) {
             return Some(Self {
@@ -106,7 +107,8 @@ impl EditorContents {
                 is_running: true,
             });
         }
-        let (running, own) = (task.source(session.settings()), draft.source());
+        let running = task.source(session.settings());
+        let own = draft.source();
         let is_own = draft::is_own(value) || own.as_deref() == Some(&running);
         let text = own.filter(|_| is_own).unwrap_or_else(|| running.to_string());
         Some(Self {
@@ -216,7 +218,8 @@ impl Component for CodePanel {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let PanelProps { handle, lang, on_intent, .. } = ctx.props();
-        let (session, lang) = (handle.read(), *lang);
+        let session = handle.read();
+        let lang = *lang;
         let Some(contents) = EditorContents::new(&session) else { return Html::default() };
         let check = contents.check();
         let check = check.as_deref();
@@ -338,7 +341,8 @@ fn source_bar(ctx: &Context<CodePanel>, contents: &EditorContents) -> Html {
     if contents.is_binary {
         return binary::summary(&contents.text, ctx.props(), ctx.link().callback(|_| Msg::LeaveBinary));
     }
-    let (lang, task) = (ctx.props().lang, contents.task);
+    let lang = ctx.props().lang;
+    let task = contents.task;
     let replace = |class: &'static str, label: LocalizedText, text: String| {
         let onclick = ctx.link().callback(move |_| Msg::Replace(text.clone()));
         html! { <button type="button" class={classes!("text-btn", class)} {onclick}>{ label.get(lang) }</button> }

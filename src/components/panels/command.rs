@@ -51,7 +51,9 @@ fn CommandForm(props: &CommandFormProps) -> Html {
     let recipient = resolve_recipient(&recipients, *chosen, panel.selection);
 
     let onsubmit = {
-        let (on_intent, values, name) = (panel.on_intent.clone(), values.clone(), schema.name);
+        let on_intent = panel.on_intent.clone();
+        let values = values.clone();
+        let name = schema.name;
         let is_joining = schema.target == CommandTarget::JoiningServer;
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();

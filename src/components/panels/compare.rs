@@ -175,8 +175,9 @@ fn SettingField(props: &SettingFieldProps) -> Html {
     let panel = &props.panel;
     let lang = panel.lang;
     let session = panel.handle.read();
-    let (chosen, draft, error_text) =
-        (use_state(|| 0_usize), use_state(String::new), use_state(|| None::<String>));
+    let chosen = use_state(|| 0_usize);
+    let draft = use_state(String::new);
+    let error_text = use_state(|| None::<String>);
     let schema = Vec::from_iter(session.menu_settings());
     let Some(setting) = schema.get(*chosen).or_else(|| schema.first()) else { return html! {} };
     let choose = callback!([chosen, draft, error_text], move |event: Event| {

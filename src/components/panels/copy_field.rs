@@ -48,7 +48,9 @@ pub(crate) fn CopyField(props: &CopyFieldProps) -> Html {
         select();
     });
     let onclick = callback!([copy_state, text = props.text.clone()], move |_: MouseEvent| {
-        let (copy_state, text, select) = (copy_state.clone(), text.clone(), select.clone());
+        let copy_state = copy_state.clone();
+        let text = text.clone();
+        let select = select.clone();
         spawn_local(async move {
             if copy_to_clipboard(&text).await {
                 copy_state.set(CopyState::Done);

@@ -78,12 +78,12 @@ fn button(label: &str, index: usize, is_waiting: bool, is_repair: bool, props: &
 
 /// Renders a switch twice: as a row of buttons, and as the menu that replaces them on a small screen.
 fn switch(label: &str, options: &[SwitchOption], panel: &PanelProps) -> Html {
-    let (mut buttons, mut items, mut intents) = (Vec::new(), Vec::new(), Vec::new());
+    let mut buttons = Vec::new();
+    let mut items = Vec::new();
+    let mut intents = Vec::new();
     for SwitchOption { label, interaction, is_selected } in options {
-        let (text, intent) = (
-            &panel.handle.read().with_custom_names(label.get(panel.lang), panel.lang),
-            Intent::Interact { interaction: interaction.clone(), keeps_selection: true },
-        );
+        let text = &panel.handle.read().with_custom_names(label.get(panel.lang), panel.lang);
+        let intent = Intent::Interact { interaction: interaction.clone(), keeps_selection: true };
         intents.push(intent.clone());
         let onclick = panel.on_intent.reform(move |_: MouseEvent| intent.clone());
         buttons.push(html! { <button type="button" aria-pressed={is_selected.to_string()} {onclick}>{ text }</button> });

@@ -25,7 +25,8 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
     let error_text = use_state(|| None::<String>);
     let window = parse_window(&from, &until);
     let save = {
-        let (handle, error_text) = (props.handle.clone(), error_text.setter());
+        let handle = props.handle.clone();
+        let error_text = error_text.setter();
         Callback::from(move |export: ExportFormat| {
             let session = handle.read();
             match export {
@@ -146,10 +147,8 @@ fn download_png(session: &Session, lang: Lang, error_text: UseStateSetter<Option
         lang,
         theme: preferences::resolve_theme(preferences::theme()),
     };
-    let (name, output) = (
-        ExportFormat::Png.file_name(session),
-        generate(session, ExportFormat::Png, options, site_url().as_deref()),
-    );
+    let name = ExportFormat::Png.file_name(session);
+    let output = generate(session, ExportFormat::Png, options, site_url().as_deref());
     spawn_local(async move {
         let saved = match output {
             Ok(output) => match host::svg_to_png(&output.text).await {

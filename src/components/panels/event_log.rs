@@ -239,7 +239,8 @@ fn arrow_key_handler(on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
 /// Measures the heights of the list and its rows after each render.
 #[hook]
 fn use_viewport(list: &NodeRef, viewport: &UseStateHandle<Viewport>) {
-    let (list, viewport) = (list.clone(), viewport.clone());
+    let list = list.clone();
+    let viewport = viewport.clone();
     use_effect(move || {
         let Some(element) = list.cast::<Element>() else { return };
         let row =

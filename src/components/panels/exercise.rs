@@ -21,7 +21,8 @@ pub(super) struct ExerciseProps {
 pub(super) fn ExercisePanel(props: &ExerciseProps) -> Html {
     let ExerciseProps { view, tool, lang, on_intent } = props;
     let ExerciseView { state, report, hints, .. } = view;
-    let (lang, container) = (*lang, use_node_ref());
+    let lang = *lang;
+    let container = use_node_ref();
     let (glyph, class) = match state {
         AttemptState::Solved => (Icon::Check, "ok"),
         AttemptState::Missed => (Icon::Cross, "bad"),
@@ -38,7 +39,8 @@ pub(super) fn ExercisePanel(props: &ExerciseProps) -> Html {
     let paragraph =
         |class: &'static str, text: &str| html! { if !text.is_empty() { <p {class}>{ text }</p> } };
     let hint = |(index, text): (usize, &String)| {
-        let (number, count) = ((index + 1).to_string(), view.hint_count.to_string());
+        let number = (index + 1).to_string();
+        let count = view.hint_count.to_string();
         html! {
             <div class="hint-card">
                 <p class="label">{ fill!(strings::HINT_NUMBER, lang, number, count) }</p>

@@ -69,7 +69,8 @@ pub(crate) struct ExperimentSheetProps {
 #[component]
 pub(crate) fn ExperimentSheet(props: &ExperimentSheetProps) -> Html {
     let PanelProps { handle, lang, on_intent, .. } = &props.panel;
-    let (lang, initial_index) = (*lang, usize::from(props.initial_index));
+    let lang = *lang;
+    let initial_index = usize::from(props.initial_index);
     let lab = handle.read().lab();
     let experiments = faultscope_catalogue::experiments_of(lab.id);
     let is_loading = experiments.is_empty() && !lab.experiments.is_empty();
@@ -119,7 +120,8 @@ impl PartialEq for ExperimentRunnerProps {
 /// An experiment picker, with the chosen experiment's description, settings and results.
 #[component]
 fn ExperimentRunner(props: &ExperimentRunnerProps) -> Html {
-    let (lab, lang) = (props.lab, props.lang);
+    let lab = props.lab;
+    let lang = props.lang;
     let chosen = use_state(|| props.initial_index.min(props.experiments.len() - 1));
     let experiment = props.experiments[*chosen];
     let form = use_state(|| ExperimentForm::new(experiment));
@@ -131,8 +133,11 @@ fn ExperimentRunner(props: &ExperimentRunnerProps) -> Html {
         use_effect_with((), move |()| move || control.borrow().set(TaskSignal::Cancel));
     }
     let choose = {
-        let (chosen, form, status, control, experiments) =
-            (chosen.setter(), form.setter(), status.setter(), control.clone(), props.experiments);
+        let chosen = chosen.setter();
+        let form = form.setter();
+        let status = status.setter();
+        let control = control.clone();
+        let experiments = props.experiments;
         Callback::from(move |event: Event| {
             control.borrow().set(TaskSignal::Cancel);
             let index = selected_index(&event).min(experiments.len() - 1);

@@ -103,7 +103,8 @@ fn LinkForm(props: &FormProps) -> Html {
     let lang = props.lang;
     let session = props.handle.read();
     let targets = FaultTarget::all(session.world());
-    let (from, to) = (use_state(|| 0_usize), use_state(|| 0_usize));
+    let from = use_state(|| 0_usize);
+    let to = use_state(|| 0_usize);
     let fault = use_state(|| 0);
     let inputs = use_state(|| LinkFault::ALL[0].0.amount().defaults());
     let (kind, _) = LinkFault::ALL[*fault];
@@ -147,7 +148,8 @@ fn PartitionForm(props: &FormProps) -> Html {
         .collect();
     let action = partition(&assignments, *one_way).and_then(validate);
     let side_button = |(index, (node, side)): (usize, &(NodeId, PartitionSide))| {
-        let (sides, side) = (sides.clone(), *side);
+        let sides = sides.clone();
+        let side = *side;
         let onclick = Callback::from(move |_: MouseEvent| {
             let mut changed = (*sides).clone();
             changed.resize(changed.len().max(index + 1), PartitionSide::default());
@@ -183,7 +185,8 @@ fn PartitionForm(props: &FormProps) -> Html {
 fn RandomFaultsForm(props: &FormProps) -> Html {
     let lang = props.lang;
     let inputs = use_state(|| ["1".to_owned(), "2".to_owned(), "10".to_owned(), "5".to_owned()]);
-    let (heals, exceeds_fault_model) = (use_state(|| true), use_state(|| false));
+    let heals = use_state(|| true);
+    let exceeds_fault_model = use_state(|| false);
     let config = parse_random_faults(&inputs, *heals, *exceeds_fault_model);
     let field = |index: usize, label: LocalizedText, unit: Option<LocalizedText>| {
         let (inputs, current) = (inputs.clone(), inputs[index].clone());
@@ -202,7 +205,8 @@ fn RandomFaultsForm(props: &FormProps) -> Html {
         }
     };
     let checkbox = |state: &UseStateHandle<bool>, label: LocalizedText| {
-        let (setter, current) = (state.setter(), **state);
+        let setter = state.setter();
+        let current = **state;
         let onchange = Callback::from(move |_: Event| setter.set(!current));
         html! { <label class="check"><input type="checkbox" checked={current} {onchange} />{ label.get(lang) }</label> }
     };

@@ -106,7 +106,8 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
 /// Renders buttons that seek to the node's latest, previous and next steps.
 fn step_navigation(inspection: &NodeInspection, props: &PanelProps) -> Html {
     let lang = props.lang;
-    let (id, step) = (inspection.node, inspection.changed_at_step);
+    let id = inspection.node;
+    let step = inspection.changed_at_step;
     let node = props.handle.read().node_name(id, lang);
     let emit = |intent: Intent| props.on_intent.reform(move |_: MouseEvent| intent.clone());
     let text = match inspection.fields.iter().any(|field| field.previous.is_some()) {

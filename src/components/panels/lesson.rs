@@ -41,7 +41,8 @@ pub(crate) struct LessonProps {
 #[component]
 pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
     let LessonProps { panel, lesson_state, origin, .. } = props;
-    let (lab, lang) = (panel.handle.read().lab(), panel.lang);
+    let lab = panel.handle.read().lab();
+    let lang = panel.lang;
     let challenges = counterexample_lessons::sources(panel.handle.read().variant());
     let container = use_node_ref();
     let title = lesson_state.title(lang);
@@ -179,8 +180,10 @@ impl RenderContext {
 }
 
 fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -> Html {
-    let (panel, lang) = (&props.panel, cx.lang);
-    let (position, count) = (lesson.position(), lesson.lesson().steps.len());
+    let panel = &props.panel;
+    let lang = cx.lang;
+    let position = lesson.position();
+    let count = lesson.lesson().steps.len();
     let template = if props.exercise.is_some() { strings::EXERCISE_STEP } else { strings::LESSON_PROGRESS };
     let step_label = fill!(template, lang, position = position + 1, count);
     let is_at_step = !lesson.is_in_transition();

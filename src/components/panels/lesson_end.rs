@@ -21,7 +21,8 @@ pub(super) fn end_view(
     variant_lessons: &[&'static LessonSource],
     panel: &PanelProps,
 ) -> Html {
-    let (lab, lang) = (panel.handle.read().lab(), panel.lang);
+    let lab = panel.handle.read().lab();
+    let lang = panel.lang;
     let current = lab.lessons.iter().position(|source| source.id == lesson.lesson().id);
     // After a walkthrough, offer its hands-on challenge; otherwise offer the next uncompleted lesson.
     let next_challenge =
@@ -76,7 +77,8 @@ fn button(class: &'static str, intent: LessonIntent, label: &str, panel: &PanelP
 
 /// Renders the heading, the recap, the predictions and the link to the solution.
 fn summary(lesson: &LessonProgress, panel: &PanelProps) -> Html {
-    let (lang, recap) = (panel.lang, &lesson.lesson().recap);
+    let lang = panel.lang;
+    let recap = &lesson.lesson().recap;
     let has_solution =
         !lesson.is_solution_shown() && lesson.goal().is_some_and(|(_, status)| status.is_achieved());
     html! {

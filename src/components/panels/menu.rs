@@ -72,7 +72,8 @@ fn focus_button(container: &NodeRef) {
 /// Closes the menu when something outside is pressed.
 #[hook]
 fn use_close_on_outside_click(container: &NodeRef, is_open: &UseStateHandle<bool>) {
-    let (container, setter) = (container.clone(), is_open.setter());
+    let container = container.clone();
+    let setter = is_open.setter();
     use_effect_with(**is_open, move |&is_open| {
         let document = web_sys::window().and_then(|window| window.document());
         let listener = document.filter(|_| is_open).map(|document| {

@@ -86,6 +86,7 @@ pub(crate) struct PanelProps {
 
 /// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
 pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
-    let (name, id) = (session.node_name(node, lang), session.display_id(node));
+    let name = session.node_name(node, lang);
+    let id = session.display_id(node);
     if name.ends_with(&id) { name } else { fill!(strings::NAME_AND_ID, lang, name, id) }
 }

@@ -21,7 +21,8 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
     let lang = props.lang;
     let onchange =
         callback!([error = error.setter(), on_intent = props.on_intent.clone()], move |event: Event| {
-            let (error, on_intent) = (error.clone(), on_intent.clone());
+            let error = error.clone();
+            let on_intent = on_intent.clone();
             if let Some(source) = ImportSource::first_file(take_files(&event)) {
                 spawn_local(async move {
                     match read_and_validate(source).await {

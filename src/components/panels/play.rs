@@ -33,7 +33,8 @@ pub(crate) struct PlayProps {
 #[component]
 pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
     let PlayProps { panel, view, drop_preview, is_small, is_inspecting } = props;
-    let (lang, is_folded) = (panel.lang, *is_small || *is_inspecting);
+    let lang = panel.lang;
+    let is_folded = *is_small || *is_inspecting;
     let commentary = use_node_ref();
     // The button or link that led here may be gone, and a small screen hides the one that opened or closed *Inspect*.
     use_effect_with((commentary.clone(), *is_inspecting), |(commentary, _)| {
@@ -100,7 +101,9 @@ fn history(view: &NarratorView, panel: &PanelProps) -> Html {
 
 /// Renders the row of actions, and the sheet with all other controls. The sheet covers the sentence, so it has the history.
 fn folded_controls(PlayProps { panel, view, is_inspecting, .. }: &PlayProps) -> Html {
-    let (lang, suggested, session) = (panel.lang, view.suggested_control, panel.handle.read());
+    let lang = panel.lang;
+    let suggested = view.suggested_control;
+    let session = panel.handle.read();
     let (row, rest) = action_row::split(&session.variant().controls(session.world(), session.settings()));
     let has_suggestion = suggested.is_some_and(|index| rest.contains(&index));
     let inspect = panel.on_intent.reform(|_: MouseEvent| Intent::SetViewMode(ViewMode::Inspect));
@@ -167,7 +170,9 @@ fn CopyLink(panel: &PanelProps) -> Html {
     let spec = panel.handle.read().spec_without_cursor();
     let is_done = copied.as_ref() == Some(&spec);
     let onclick = callback!([panel = panel.clone(), set_copied = copied.setter()], move |_: MouseEvent| {
-        let (panel, set_copied, spec) = (panel.clone(), set_copied.clone(), spec.clone());
+        let panel = panel.clone();
+        let set_copied = set_copied.clone();
+        let spec = spec.clone();
         let link = route::base_url() + &url::fragment(&panel.handle.read().link());
         spawn_local(async move {
             if copy_to_clipboard(&link).await {
@@ -188,7 +193,8 @@ fn CopyLink(panel: &PanelProps) -> Html {
 
 /// Renders the list of challenges, or the button that opens it in a sheet.
 fn challenges(view: &NarratorView, panel: &PanelProps, is_folded: bool) -> Html {
-    let (challenges, lang) = (&view.challenges, panel.lang);
+    let challenges = &view.challenges;
+    let lang = panel.lang;
     let title = strings::PLAY_CHALLENGES;
     let puzzles = view.offers_puzzles.then(|| Place::Practice.url(panel.handle.read().lab().id, lang));
     let next_variant = view.next_variant.map(|(id, title)| {

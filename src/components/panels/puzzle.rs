@@ -49,10 +49,13 @@ pub(crate) struct PuzzleProps {
 pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
     styles::adopt("puzzle", include_str!("../../../static/css/puzzle.css"));
     let PuzzleProps { panel, view, .. } = props;
-    let (lang, container) = (panel.lang, use_node_ref());
+    let lang = panel.lang;
+    let container = use_node_ref();
     let is_at_start = view.is_puzzle && view.lines.is_empty();
-    let (shows_task, shows_copy) = (use_state_eq(|| is_at_start), use_state_eq(|| false));
-    let (set_task, on_intent) = (shows_task.setter(), panel.on_intent.clone());
+    let shows_task = use_state_eq(|| is_at_start);
+    let shows_copy = use_state_eq(|| false);
+    let set_task = shows_task.setter();
+    let on_intent = panel.on_intent.clone();
     use_effect_with(view.position, move |&position| {
         if position > 0 {
             set_task.set(false);
@@ -73,7 +76,8 @@ pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
     let buttons = |buttons: &[Button]| buttons.iter().map(|it| button(it, None, panel)).collect::<Html>();
     // A puzzle folds no button, since a hint may light any.
     let is_folded = props.is_small && !view.is_puzzle && view.buttons.len() > MAX_TOOLS;
-    let (mut row, mut rest) = (view.buttons.clone(), Vec::new());
+    let mut row = view.buttons.clone();
+    let mut rest = Vec::new();
     if is_folded {
         // The lab's first two actions are needed more often than *Duplicate*, the second tool.
         rest = row.split_off(MAX_TOOLS);
@@ -130,11 +134,14 @@ pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
 /// Sends the worker each new request for a hint, or else a teacher's file to check. Drops the answer to an older one.
 #[hook]
 fn use_worker(props: &PuzzleProps) {
-    let (on_hint, on_invalid) = (props.on_hint.clone(), props.on_invalid.clone());
-    let (lab, lang) = (props.panel.handle.read().lab(), props.panel.lang);
+    let on_hint = props.on_hint.clone();
+    let on_invalid = props.on_invalid.clone();
+    let lab = props.panel.handle.read().lab();
+    let lang = props.panel.lang;
     use_effect_with((props.view.hint_request.clone(), props.view.user_text.clone()), move |subject| {
         let is_wanted = Rc::new(Cell::new(true));
-        let (subject, is_current) = (subject.clone(), is_wanted.clone());
+        let subject = subject.clone();
+        let is_current = is_wanted.clone();
         spawn_local(async move {
             match subject {
                 (Some(request), _) => {
@@ -172,7 +179,8 @@ fn use_worker(props: &PuzzleProps) {
 /// Scrolls to the current line, and restores the focus if a change has removed its button.
 #[hook]
 fn use_visible_move(container: &NodeRef, props: &PuzzleProps, shows_task: bool) {
-    let (container, was_choosing) = (container.clone(), focus::is_within(".legal-moves"));
+    let container = container.clone();
+    let was_choosing = focus::is_within(".legal-moves");
     use_effect_with((props.view.clone(), shows_task, props.is_inspecting), move |_| {
         let Some(container) = container.cast::<Element>() else { return };
         let find = |selector| container.query_selector(selector).ok()??.dyn_into::<HtmlElement>().ok();
@@ -188,7 +196,9 @@ fn use_visible_move(container: &NodeRef, props: &PuzzleProps, shows_task: bool) 
 
 /// Renders the title, the changed rule and the introduction.
 fn task(props: &PuzzleProps, is_open: bool, toggle: &Callback<MouseEvent>) -> Html {
-    let (view, lang, lab) = (&props.view, props.panel.lang, props.panel.handle.read().lab());
+    let view = &props.view;
+    let lang = props.panel.lang;
+    let lab = props.panel.handle.read().lab();
     let rule = view.rule.as_ref().map(|(original, changed)| {
         let (label, old, new) = if view.is_replay {
             (strings::PUZZLE_REAL_RULE, changed, original)
@@ -290,14 +300,16 @@ fn button(button: &Button, index: Option<usize>, panel: &PanelProps) -> Html {
 
 /// Renders the last row of buttons. After a win, it leads on to the next puzzle.
 fn bar(PuzzleProps { panel, view, index, .. }: &PuzzleProps, on_copy: Callback<MouseEvent>) -> Html {
-    let (lang, lab) = (panel.lang, panel.handle.read().lab());
+    let lang = panel.lang;
+    let lab = panel.handle.read().lab();
     let send = |intent: Intent| panel.on_intent.reform(move |_: MouseEvent| intent.clone());
     // A button can disable itself, and with `disabled` it would lose the focus.
     let button = |class: &'static str, label: LocalizedText, onclick: Option<Callback<MouseEvent>>| {
         let is_disabled = onclick.is_none().then_some("true");
         html! { <button type="button" {class} aria-disabled={is_disabled} {onclick}>{ label.get(lang) }</button> }
     };
-    let (has_moved, is_over) = (view.position > 0, view.is_won || view.is_replay);
+    let has_moved = view.position > 0;
+    let is_over = view.is_won || view.is_replay;
     let next = index.filter(|_| is_over && !host::is_embedded()).map(|index| {
         let (href, label) = match lab.puzzles.get(index + 1) {
             Some(next) => (format!("#{}/{}", lab.id, next.id), strings::PUZZLE_NEXT),
@@ -325,14 +337,17 @@ fn copy_sheet(
     status: &UseStateHandle<Option<String>>,
     on_close: Callback<Intent>,
 ) -> Html {
-    let (view, lang) = (&props.view, props.panel.lang);
+    let view = &props.view;
+    let lang = props.panel.lang;
     let lines = (1..=view.own_moves).zip(&view.lines).map(|(number, line)| format!("{number}. {line}"));
-    let (text, link) = (Vec::from_iter(lines).join("\n"), route::base_url() + &url::fragment(&view.link));
+    let text = Vec::from_iter(lines).join("\n");
+    let link = route::base_url() + &url::fragment(&view.link);
     let options = ExportOptions { window: view.window, lang, theme: props.theme };
     let onclick = callback!(
         [handle = props.panel.handle.clone(), set_status = status.setter()],
         move |_: MouseEvent| {
-            let (name, set_status) = (format!("{}-moves.svg", handle.read().lab().id), set_status.clone());
+            let name = format!("{}-moves.svg", handle.read().lab().id);
+            let set_status = set_status.clone();
             let svg = spacetime_svg(&handle.read(), options, site_url().as_deref());
             spawn_local(async move {
                 let status = match svg {

@@ -42,7 +42,8 @@ impl Editor {
 
     /// Changes and stores the draft, and re-renders the recorder.
     fn edit(&self, change: &mut dyn FnMut(&mut Draft)) {
-        let (mut draft, mut drafts) = (self.draft(), stored_drafts());
+        let mut draft = self.draft();
+        let mut drafts = stored_drafts();
         let before = draft.clone();
         change(&mut draft);
         self.before_deletion.set((draft.captions.len() < before.captions.len()).then_some(before));
@@ -68,12 +69,15 @@ impl Editor {
 #[component]
 pub(crate) fn Recorder(props: &PanelProps) -> Html {
     styles::adopt("recorder", include_str!("../../../static/css/recorder.css"));
-    let (session, lang) = (props.handle.read(), props.lang);
+    let session = props.handle.read();
+    let lang = props.lang;
     let editor = Editor { lab: session.lab().id, before_deletion: use_state(|| None) };
     let draft = editor.draft();
-    let (container, added) = (use_node_ref(), use_mut_ref(|| None::<usize>));
+    let container = use_node_ref();
+    let added = use_mut_ref(|| None::<usize>);
     {
-        let (container, added) = (container.clone(), added.clone());
+        let container = container.clone();
+        let added = added.clone();
         use_effect_with(draft.captions.len(), move |_| {
             if let Some(container) = container.cast::<Element>() {
                 let selector = added.take().map(|index| format!("li:nth-child({}) textarea", index + 1));
@@ -93,13 +97,15 @@ pub(crate) fn Recorder(props: &PanelProps) -> Html {
         });
     }
     {
-        let (names, on_intent) = (draft.node_names(), props.on_intent.clone());
+        let names = draft.node_names();
+        let on_intent = props.on_intent.clone();
         use_effect_with((names != session.custom_names()).then_some(names), move |names| {
             names.iter().for_each(|names| on_intent.emit(Intent::NodeNames(names.clone())));
         });
     }
     let add_caption = {
-        let (handle, on_intent) = (props.handle.clone(), props.on_intent.clone());
+        let handle = props.handle.clone();
+        let on_intent = props.on_intent.clone();
         editor.on_click(move |draft| {
             added.replace(Some(draft.add_caption(&handle.read())));
             on_intent.emit(Intent::Pause);
@@ -142,7 +148,8 @@ pub(crate) fn Recorder(props: &PanelProps) -> Html {
 }
 
 fn caption_row(index: usize, caption: &Caption, editor: &Editor, props: &PanelProps) -> Html {
-    let (lang, at_us) = (props.lang, caption.at_us);
+    let lang = props.lang;
+    let at_us = caption.at_us;
     let label = fill!(strings::CAPTION_AT, lang, number = index + 1, time = format_time(at_us));
     let oninput = editor.on_input(move |draft, value| {
         draft.captions.get_mut(index).into_iter().for_each(|caption| value.clone_into(&mut caption.text));

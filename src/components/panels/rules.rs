@@ -30,14 +30,16 @@ thread_local! {
 pub(crate) fn Rules(props: &PanelProps) -> Html {
     let list = use_node_ref();
     let session = props.handle.read();
-    let (lang, rules) = (props.lang, session.lab().rules);
+    let lang = props.lang;
+    let rules = session.lab().rules;
     let active = if panes::is_collapsed(Pane::Rules) { Vec::new() } else { applied_rules(&session) };
     {
         let list = list.clone();
         use_effect_with((session.step(), active.first().copied()), move |_| scroll_to_active(&list));
     }
     let results = use_state(|| Err::<String, _>(strings::LOADING));
-    let (set_results, is_shown) = (results.setter(), !rules.is_empty() && !panes::is_collapsed(Pane::Rules));
+    let set_results = results.setter();
+    let is_shown = !rules.is_empty() && !panes::is_collapsed(Pane::Rules);
     use_effect_with(is_shown.then_some(session.lab().id), move |lab| {
         let Some(path) = lab.map(|lab| format!("lessons/{lab}-rules.txt")) else { return };
         spawn_local(async move {
@@ -68,11 +70,13 @@ pub(crate) fn Rules(props: &PanelProps) -> Html {
 }
 
 fn rule_row(rule: &'static Rule, is_active: bool, purpose: Html, panel: &PanelProps) -> Html {
-    let (session, lang, on_intent) = (panel.handle.read(), panel.lang, &panel.on_intent);
+    let session = panel.handle.read();
+    let lang = panel.lang;
+    let on_intent = &panel.on_intent;
     let is_disabled = session.settings().disabled_rules().any(|id| id == rule.id);
     let emit = |intent: Intent| on_intent.reform(move |_: MouseEvent| intent.clone());
-    let (next, back) =
-        (Intent::RunTo(Breakpoint::Rule(rule.id)), Intent::RewindTo(Breakpoint::Rule(rule.id)));
+    let next = Intent::RunTo(Breakpoint::Rule(rule.id));
+    let back = Intent::RewindTo(Breakpoint::Rule(rule.id));
     let sentence = rule.description.get(lang);
     let label = |text: LocalizedText| fill!(text, lang, rule = sentence);
     let ontoggle = |event: Event| {
@@ -134,7 +138,9 @@ fn rule_purpose(
 
 /// Renders a rule's `purpose`, and the buttons that disable it.
 fn rule_controls(rule: &'static Rule, is_disabled: bool, purpose: Html, panel: &PanelProps) -> Html {
-    let (session, lang, on_intent) = (panel.handle.read(), panel.lang, &panel.on_intent);
+    let session = panel.handle.read();
+    let lang = panel.lang;
+    let on_intent = &panel.on_intent;
     let controls_rule = |setting: &&Setting| setting.kind.rules().contains(&rule.id);
     if !session.schema().iter().any(|setting| controls_rule(&setting)) {
         return html! { <p class="muted">{ strings::RULE_NOT_SWITCHABLE.get(lang) }</p> };
@@ -178,7 +184,8 @@ fn scroll_to_active(list: &NodeRef) {
         .flatten()
         .and_then(|active| active.dyn_into::<HtmlElement>().ok());
     let Some(active) = active.filter(|_| !recently_scrolled) else { return };
-    let (list_box, active_box) = (list.get_bounding_client_rect(), active.get_bounding_client_rect());
+    let list_box = list.get_bounding_client_rect();
+    let active_box = active.get_bounding_client_rect();
     let top = f64::from(list.scroll_top()) + active_box.top() - list_box.top();
     let slack = list_box.height() - active_box.height();
     let is_visible = active_box.top() >= list_box.top() && active_box.bottom() <= list_box.bottom();

@@ -61,7 +61,8 @@ struct PropertyResult {
 pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
     let session = props.handle.read();
-    let (lab, variant) = (session.lab(), session.variant());
+    let lab = session.lab();
+    let variant = session.variant();
     let scenario = variant.search_scenario();
     let has_preset = *use_memo(variant.info().id, |_| {
         scenario.is_some() || counterexample::run_before_violation(lab, variant).is_some()
@@ -75,7 +76,8 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let pending_writes = use_state(|| has_pending_writes);
     {
         // A scenario has its own bounds.
-        let (inputs, pending_writes) = (inputs.setter(), pending_writes.setter());
+        let inputs = inputs.setter();
+        let pending_writes = pending_writes.setter();
         use_effect_with(selected, move |selected| {
             inputs.set(default_inputs(*selected));
             pending_writes.set(has_pending_writes);
@@ -89,13 +91,11 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
         use_effect_with((), move |()| move || cancel_flag.borrow().set(true));
     }
     let start = {
-        let (setter, pending_writes, from_preset, status, cancel_flag) = (
-            inputs.setter(),
-            pending_writes.clone(),
-            from_preset.clone(),
-            status.setter(),
-            cancel_flag.clone(),
-        );
+        let setter = inputs.setter();
+        let pending_writes = pending_writes.clone();
+        let from_preset = from_preset.clone();
+        let status = status.setter();
+        let cancel_flag = cancel_flag.clone();
         callback!([handle = props.handle.clone()], move |inputs: BoundInputs| {
             let request =
                 open_request(&handle.read().spec().to_string(), &inputs, *pending_writes, *from_preset);
@@ -156,7 +156,8 @@ fn bound_field(
     inputs: &UseStateHandle<BoundInputs>,
     lang: Lang,
 ) -> Html {
-    let (state, current) = (inputs.clone(), inputs[index].clone());
+    let state = inputs.clone();
+    let current = inputs[index].clone();
     let oninput = Callback::from(move |event: InputEvent| {
         let mut changed = (*state).clone();
         changed[index] = field_value(&event);
@@ -179,7 +180,8 @@ fn binary_select(
     is_second: &UseStateHandle<bool>,
     lang: Lang,
 ) -> Html {
-    let (setter, current) = (is_second.setter(), **is_second);
+    let setter = is_second.setter();
+    let current = **is_second;
     let id = format!("search-{name}");
     let onchange = Callback::from(move |event: Event| setter.set(selected_index(&event) == 1));
     html! {

@@ -79,7 +79,8 @@ fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
 }
 
 fn node_content(session: &Session, id: NodeId, props: &PanelProps, menus: Menus) -> Option<(String, Html)> {
-    let (node, name) = (session.world().node(id)?, session.node_name(id, props.lang));
+    let node = session.world().node(id)?;
+    let name = session.node_name(id, props.lang);
     let NodeMenu { lab_actions, actions } = (menus.node)(session, id, props);
     let inspect = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
         on_intent.emit(Intent::Tab(Tab::Node));

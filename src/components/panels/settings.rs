@@ -72,7 +72,10 @@ pub(super) fn Field(props: &FieldProps) -> Html {
     let id = format!("set-{}", setting.key);
     let help_id = format!("{id}-help");
     let submit = {
-        let (error, on_change, setting, lang) = (error.clone(), props.on_change.clone(), *setting, *lang);
+        let error = error.clone();
+        let on_change = props.on_change.clone();
+        let setting = *setting;
+        let lang = *lang;
         Callback::from(move |input: RawInput| {
             match input.to_spec_value(&setting).filter(|text| setting.parse(text).is_some()) {
                 Some(text) => {
@@ -128,7 +131,8 @@ fn control(
             }
         }
         (SettingKind::Range { .. }, SettingValue::Range(low, high)) => {
-            let (submit_low, submit_high) = (submit.clone(), submit.clone());
+            let submit_low = submit.clone();
+            let submit_high = submit.clone();
             let on_low =
                 input_handler(move |text| submit_low.emit(RawInput::Range(text, format_value(high, unit))));
             let on_high =
@@ -220,7 +224,8 @@ fn SeedField(props: &SeedFieldProps) -> Html {
     let is_invalid = use_state(|| false);
     let lang = props.lang;
     let onchange = {
-        let (is_invalid, on_intent) = (is_invalid.clone(), props.on_intent.clone());
+        let is_invalid = is_invalid.clone();
+        let on_intent = props.on_intent.clone();
         input_handler(move |text| {
             let seed = parse_scaled(&text, 0);
             is_invalid.set(seed.is_none());
@@ -235,7 +240,8 @@ fn SeedField(props: &SeedFieldProps) -> Html {
     };
     let has_random_failed = use_state(|| false);
     let on_random = {
-        let (has_failed, on_intent) = (has_random_failed.setter(), props.on_intent.clone());
+        let has_failed = has_random_failed.setter();
+        let on_intent = props.on_intent.clone();
         Callback::from(move |_: MouseEvent| {
             // The seed goes into the link, so the run stays reproducible. 32 bits keep the link short.
             let seed = getrandom::u32();

@@ -84,9 +84,12 @@ fn assumption_warning(session: &Session, lang: Lang) -> Option<String> {
 #[component]
 fn EmbedCode(LessonProps { panel, lesson_state, .. }: &LessonProps) -> Html {
     let figure = use_figure_block(&panel.handle);
-    let (lang, session, base_url) = (panel.lang, panel.handle.read(), route::base_url());
+    let lang = panel.lang;
+    let session = panel.handle.read();
+    let base_url = route::base_url();
     let lesson = lesson_state.lesson().and_then(|progress| {
-        let (open, lab) = (progress.lesson(), session.lab());
+        let open = progress.lesson();
+        let lab = session.lab();
         match session.user_lesson() {
             Some(source) => Some((lesson_link::join(&open.run.to_string(), source), Vec::new())),
             None => lab.lesson(&open.id).map(|_| (lab.id.to_owned(), vec![("lesson", open.id.clone())])),
@@ -94,7 +97,8 @@ fn EmbedCode(LessonProps { panel, lesson_state, .. }: &LessonProps) -> Html {
     });
     let lesson = lesson.or_else(|| Some((puzzle_link(lesson_state, &session)?, Vec::new())));
     let other = if lesson.is_some() { strings::EMBED_AS_LESSON } else { strings::EMBED_AS_CLIP };
-    let (has_lesson, is_puzzle) = (lesson.is_some(), matches!(lesson_state, LessonState::Puzzle(_)));
+    let has_lesson = lesson.is_some();
+    let is_puzzle = matches!(lesson_state, LessonState::Puzzle(_));
     let is_figure = use_state(|| !has_lesson);
     let onchange = callback!([is_figure], move |event: Event| is_figure.set(field_value(&event) == "figure"));
     let name = session.lab().title.get(lang);
@@ -112,7 +116,8 @@ fn EmbedCode(LessonProps { panel, lesson_state, .. }: &LessonProps) -> Html {
         (true, None) => html! { <p class="note" role="status">{ strings::LOADING.get(lang) }</p> },
         (true, Some(Err(message))) => html! { <p class="note" role="alert">{ message.get(lang) }</p> },
         (true, Some(Ok(block))) => {
-            let (link, options) = (format!("{BLOCK_PREFIX}{}", lesson_link::encode(&block)), Vec::new());
+            let link = format!("{BLOCK_PREFIX}{}", lesson_link::encode(&block));
+            let options = Vec::new();
             let preview = has_static_pages().then(|| preview(&link, lang));
             fields(&block, preview, iframe_snippet(&base_url, has_static_pages(), &link, &options, name))
         }
@@ -149,7 +154,9 @@ fn EmbedCode(LessonProps { panel, lesson_state, .. }: &LessonProps) -> Html {
 #[hook]
 fn use_figure_block(handle: &SessionHandle) -> Option<Result<String, LocalizedString>> {
     let block = use_state(|| None);
-    let (spec, handle, set_block) = (handle.read().spec_without_cursor(), handle.clone(), block.setter());
+    let spec = handle.read().spec_without_cursor();
+    let handle = handle.clone();
+    let set_block = block.setter();
     use_effect_with(spec, move |_| {
         let lab = handle.read().lab().id;
         let write = move |script| {

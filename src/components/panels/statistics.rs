@@ -98,9 +98,11 @@ fn message_table(statistics: &Statistics, lang: Lang) -> Html {
 
 /// Renders a stacked bar: solid for delivered, red for lost and outlined for in-flight messages.
 fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
-    let (stats, to_width) = (kind.stats, |count: u64| count as f64 / max_count as f64 * 64.0);
-    let (arrived, lost, in_flight) =
-        (to_width(stats.delivered), to_width(stats.lost), to_width(kind.in_flight));
+    let stats = kind.stats;
+    let to_width = |count: u64| count as f64 / max_count as f64 * 64.0;
+    let arrived = to_width(stats.delivered);
+    let lost = to_width(stats.lost);
+    let in_flight = to_width(kind.in_flight);
     let label = fill!(
         strings::BAR_LABEL,
         lang,

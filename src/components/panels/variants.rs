@@ -10,12 +10,14 @@ use crate::prelude::*;
 
 /// Renders the button that names the variant and opens the list of variants.
 pub(super) fn variant_button(panel: &PanelProps) -> Html {
-    let (session, lang) = (panel.handle.read(), panel.lang);
+    let session = panel.handle.read();
+    let lang = panel.lang;
     // What the user writes is neither correct nor flawed, and the editor has its own menu of variants.
     if session.traits().has_editor {
         return Html::default();
     }
-    let (info, disabled_rules) = (session.variant().info(), assumptions::extra_disabled_rules(&session));
+    let info = session.variant().info();
+    let disabled_rules = assumptions::extra_disabled_rules(&session);
     let is_correct = info.correctness == Correctness::Correct && disabled_rules.is_empty();
     let repeats_lab = info.title.get(lang) == session.lab().title.get(lang);
     let title = if repeats_lab { strings::STANDARD_VARIANT } else { info.title };

@@ -80,7 +80,8 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
     // The cancellation flag of the running analysis.
     let stop = use_mut_ref(|| Rc::new(Cell::new(false)));
     {
-        let (status, stop) = (status.setter(), stop.clone());
+        let status = status.setter();
+        let stop = stop.clone();
         use_effect_with(query.clone(), move |query| {
             status.set(cached_status(query));
             move || stop.borrow().set(true)
@@ -138,7 +139,8 @@ fn traced_steps(steps: &[TracedStep], lang: Lang, on_intent: &Callback<Intent>) 
 
 /// Renders a cause as a button that seeks to its step and marks all causes in the space-time diagram.
 fn cause_item(step: u64, description: &str, causes: &[(u64, String)], on_intent: &Callback<Intent>) -> Html {
-    let (on_intent, steps) = (on_intent.clone(), cause_steps(causes));
+    let on_intent = on_intent.clone();
+    let steps = cause_steps(causes);
     let onclick = Callback::from(move |_: MouseEvent| {
         on_intent.emit(Intent::MarkSteps(steps.clone()));
         on_intent.emit(Intent::SeekStep(step));

@@ -32,7 +32,8 @@ pub(super) struct FigureProps {
 /// A figure that fills its area, and its description for screen readers.
 #[component]
 pub(super) fn FigureView(props: &FigureProps) -> Html {
-    let (area, lang) = (use_node_ref(), props.lang);
+    let area = use_node_ref();
+    let lang = props.lang;
     let size = use_available_size(&area);
     html! {
         <div class="figure-area" ref={area} role="group" tabindex="0" aria-label={strings::QUESTION_FIGURE.get(lang)}>

@@ -52,7 +52,8 @@ impl Component for ReplayView {
     type Properties = ReplayProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let (question, states) = (ctx.props().question.clone(), ctx.props().states.clone());
+        let question = ctx.props().question.clone();
+        let states = ctx.props().states.clone();
         let player = ReplayPlayer::new(ctx.props().lab, &question.replay);
         let canvas = DiagramCanvas::with_overlay(Box::new(move |scene| {
             mark_targets(scene, question.answer.choices(), &states);
@@ -81,7 +82,8 @@ impl Component for ReplayView {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (question, lang) = (&ctx.props().question, ctx.props().lang);
+        let question = &ctx.props().question;
+        let lang = ctx.props().lang;
         let player = match &self.player {
             Ok(player) => player,
             Err(error) => return html! { <p class="bad" role="alert">{ error.get(lang) }</p> },

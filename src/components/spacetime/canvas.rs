@@ -335,7 +335,8 @@ impl SpacetimeCanvas {
     /// Positions the timeline bracket and its connecting lines around the visible window.
     fn update_bracket(&self, window: TimeWindow, dom: &mut DomCache) {
         let Some(bracket) = self.bracket.cast::<Element>() else { return };
-        let (from, until) = (self.playhead.x(window.from_us), self.playhead.x(window.until_us));
+        let from = self.playhead.x(window.from_us);
+        let until = self.playhead.x(window.until_us);
         let key = format!("{} {}", format_length(from), format_length(until));
         if dom.bracket == key && bracket.first_element_child().is_some_and(|child| child.has_attribute("x")) {
             return;
@@ -651,7 +652,8 @@ impl SpacetimeCanvas {
 
     fn move_focus_to_edge(&self, is_end: bool) {
         let next = self.next_focus(|state, session, focused| {
-            let (row, window) = (state.row_of(session, focused)?, state.window?);
+            let row = state.row_of(session, focused)?;
+            let window = state.window?;
             let edge_us = if is_end { window.until_us } else { window.from_us };
             nearest_step(session, &row.row.nodes, edge_us, (window.from_us, window.until_us))
         });

@@ -195,7 +195,9 @@ impl SpaceTime {
     }
 
     fn view_surface(&self, ctx: &Context<Self>) -> Html {
-        let (lang, spacetime, link) = (ctx.props().lang, &ctx.props().spacetime, ctx.link());
+        let lang = ctx.props().lang;
+        let spacetime = &ctx.props().spacetime;
+        let link = ctx.link();
         let key_target = spacetime.clone();
         html! {
             <div class="spacetime-plot" ref={self.surface.clone()} role="application" tabindex="0"

@@ -125,7 +125,8 @@ fn margins(class: ScreenClass) -> (f64, f64) {
 
 /// Describes the cursor's position and any marks there, for screen readers.
 fn describe_cursor(session: &Session, marks: &[TimelineMark], lang: Lang) -> String {
-    let (step, total) = (format_thousands(session.step()), format_thousands(session.len()));
+    let step = format_thousands(session.step());
+    let total = format_thousands(session.len());
     let time = format_time(session.now_us());
     let position = fill!(strings::CURSOR_POSITION, lang, step, all = total, time);
     let at_cursor = marks.iter().filter(|mark| mark.at_us == session.now_us()).map(|mark| mark.label.clone());
@@ -140,7 +141,9 @@ fn key_handler(
     on_intent: &Callback<Intent>,
 ) -> Callback<KeyboardEvent> {
     let on_intent = on_intent.clone();
-    let (now_us, end_us, len) = (session.now_us(), session.end_us(), session.len());
+    let now_us = session.now_us();
+    let end_us = session.end_us();
+    let len = session.len();
     let before_us = marks.iter().map(|mark| mark.at_us).filter(|&at_us| at_us < now_us).max();
     let after_us = marks.iter().map(|mark| mark.at_us).filter(|&at_us| at_us > now_us).min();
     Callback::from(move |event: KeyboardEvent| {
@@ -175,8 +178,9 @@ fn is_in_presentation(event: &KeyboardEvent) -> bool {
 /// Returns the drag handler. Dragging the bar seeks, snapping to a pressed mark and extending past the
 /// simulated end; dragging the bracket's handles changes the space-time window.
 fn drag_handler(props: &TimelineProps, scale: Scale, is_press: bool) -> Callback<PointerEvent> {
-    let (on_intent, playhead, spacetime) =
-        (props.on_intent.clone(), props.playhead.clone(), props.spacetime.clone());
+    let on_intent = props.on_intent.clone();
+    let playhead = props.playhead.clone();
+    let spacetime = props.spacetime.clone();
     Callback::from(move |event: PointerEvent| {
         let is_pressed = event.is_primary() && event.buttons() & 1 == 1;
         let target = event.target_dyn_into::<Element>();
@@ -220,8 +224,9 @@ fn drag_handle_of(part: &Element) -> Option<DragHandle> {
 
 /// Returns the handler that ends a drag and unfreezes the scale.
 fn release_handler(props: &TimelineProps) -> Callback<PointerEvent> {
-    let (on_intent, playhead, spacetime) =
-        (props.on_intent.clone(), props.playhead.clone(), props.spacetime.clone());
+    let on_intent = props.on_intent.clone();
+    let playhead = props.playhead.clone();
+    let spacetime = props.spacetime.clone();
     Callback::from(move |_: PointerEvent| {
         if playhead.end_drag() && !spacetime.end_bracket_drag() {
             on_intent.emit(Intent::ViewChanged);
@@ -232,7 +237,8 @@ fn release_handler(props: &TimelineProps) -> Callback<PointerEvent> {
 /// Renders the bracket around the space-time window, with lines to that diagram's edges. [`SpacetimeCanvas`]
 /// positions them.
 fn render_bracket(spacetime: &SpacetimeCanvas, layout: Layout) -> Html {
-    let (top, height) = (format_length(layout.bar_top - 4.0), format_length(BAR_HEIGHT_PX + 8.0));
+    let top = format_length(layout.bar_top - 4.0);
+    let height = format_length(BAR_HEIGHT_PX + 8.0);
     let bottom = layout.bar_top + BAR_HEIGHT_PX + 4.0;
     html! {
         <g class="bracket" ref={spacetime.bracket.clone()}>
@@ -293,7 +299,8 @@ fn render_density(session: &Session, scale: &Scale, layout: Layout) -> Html {
 }
 
 fn render_ticks(scale: &Scale, layout: Layout) -> Html {
-    let (top, text) = (layout.bar_top + BAR_HEIGHT_PX, layout.bar_top + BAR_HEIGHT_PX + 24.0);
+    let top = layout.bar_top + BAR_HEIGHT_PX;
+    let text = layout.bar_top + BAR_HEIGHT_PX + 24.0;
     let tick = |at_us: u64| {
         let x = format_length(scale.x(at_us));
         // A centred label at the very end would be clipped.
@@ -328,7 +335,8 @@ fn render_epoch(span: &EpochSpan, layout: Layout, marks: &[TimelineMark]) -> Htm
     if span.epoch == 0 || width <= 0.0 {
         return Html::default();
     }
-    let (fill, color) = (css_var(ColorToken::Epoch(span.epoch)), css_var(ColorToken::EpochInk(span.epoch)));
+    let fill = css_var(ColorToken::Epoch(span.epoch));
+    let color = css_var(ColorToken::EpochInk(span.epoch));
     html! {
         <g>
             <rect x={format_length(span.from)} y={format_length(layout.bar_top)} width={format_length(width)} height={format_length(BAR_HEIGHT_PX)} {fill} stroke={color.clone()} />

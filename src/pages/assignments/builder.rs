@@ -88,7 +88,9 @@ pub(super) struct BuilderProps {
 /// The items of one lab beside those chosen so far.
 #[component]
 pub(super) fn Builder(props: &BuilderProps) -> Html {
-    let (lang, draft, error) = (props.lang, use_reducer(Draft::load), use_state(|| None));
+    let lang = props.lang;
+    let draft = use_reducer(Draft::load);
+    let error = use_state(|| None);
     let lab = use_state(|| props.lab.as_deref().or(course_labs().next()).unwrap_or_default().to_owned());
     let previewed = use_state(|| None);
     let placeholder = use_labs(vec![(*lab).clone()], lang);
@@ -107,7 +109,9 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
         dispatcher.dispatch(edit);
     });
     let oninput = on_edit.reform(|it: InputEvent| Edit::Title(field_value(&it)));
-    let (current, set_error, set_lab) = (draft.clone(), error.setter(), lab.setter());
+    let current = draft.clone();
+    let set_error = error.setter();
+    let set_lab = lab.setter();
     let publish = Callback::from(move |draft: Draft| set_error.set(draft.publish(lang).err()));
     let labs = course_labs().filter_map(|id| catalogue::all_summaries().find(|it| it.id == id));
     let labs = labs
@@ -193,12 +197,15 @@ fn offer_row(
             ItemKind::Exercise | ItemKind::Challenge(_) => strings::BUILDER_EXERCISE,
             ItemKind::Puzzle => strings::BUILDER_PUZZLE,
         };
-        let (checked, name, item) = (draft.position(item).is_some(), item.to_string(), item.clone());
+        let checked = draft.position(item).is_some();
+        let name = item.to_string();
+        let item = item.clone();
         let onchange = on_edit.reform(move |_| Edit::Toggle(item.clone()));
         html! { <label><input type="checkbox" {name} {checked} {onchange} />{ label.get(lang) }</label> }
     };
     let preview = previewed.as_ref().filter(|(fragment, _)| *fragment == offer.fragment);
-    let (to_open, previewed) = (preview.is_none().then(|| offer.clone()), previewed.setter());
+    let to_open = preview.is_none().then(|| offer.clone());
+    let previewed = previewed.setter();
     let onclick =
         move |_: MouseEvent| previewed.set(to_open.as_ref().map(|it| (it.fragment.clone(), it.preview())));
     html! {
@@ -219,7 +226,8 @@ fn offer_row(
 
 fn chosen_items(list: &TaskList, draft: &Draft, lang: Lang, on_edit: &Callback<Edit>) -> Html {
     let entries = draft.items.iter().zip(&list.items).map(|(item, loaded)| {
-        let (removed, title) = (item.clone(), loaded.title.get(lang));
+        let removed = item.clone();
+let title = loaded.title.get(lang);
         let onclick = on_edit.reform(move |_| Edit::Toggle(removed.clone()));
         html! {
             <li key={format!("{}.{}.{:?}", item.lab, item.id, std::mem::discriminant(&item.kind))}>

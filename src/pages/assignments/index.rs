@@ -11,9 +11,12 @@ use crate::prelude::*;
 /// The page `#assignments`, or `#assignments/LAB`, which starts with the items of that lab.
 #[component]
 pub(super) fn Index(props: &PageProps) -> Html {
-    let (lang, saved) = (props.lang, store::load());
-    let (error, imported) = (use_state(|| None), use_state(|| None));
-    let (set_error, set_imported) = (error.setter(), imported.setter());
+    let lang = props.lang;
+    let saved = store::load();
+    let error = use_state(|| None);
+    let imported = use_state(|| None);
+    let set_error = error.setter();
+    let set_imported = imported.setter();
     let on_error = Callback::from(move |message| set_error.set(Some(message)));
     let on_link = filter_map(&on_error, move |text: String| {
         let opened = Assignment::parse(&text).map(|it| versions::open_for_grading(&it, &text));

@@ -60,6 +60,7 @@ pub(super) fn LabFrame(props: &LabFrameProps) -> Html {
             { error_card }
         </>
     };
-    let (on_show_run, observer) = (Callback::from(move |opened| run.set(Ok(opened))), props.observer.clone());
+    let on_show_run = Callback::from(move |opened| run.set(Ok(opened)));
+    let observer = props.observer.clone();
     html! { <LabPage {opened} kind={PageKind::LAB} {lang} {theme} {resolved_theme} {url_writer} {on_intent} {on_show_run} {error_card} {observer} /> }
 }

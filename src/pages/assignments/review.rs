@@ -41,17 +41,20 @@ pub(super) fn view(
     path: &[usize],
     review: Option<&Review>,
 ) -> Option<Html> {
-    let (lang, row) = (page.lang, book.rows.get(*path.first()?)?);
+    let lang = page.lang;
+    let row = book.rows.get(*path.first()?)?;
     let name = row.card.work().name.to_string();
     let (Some(review), &[index, task, attempt]) = (review, path) else {
         return Some(document(page, &name, marks(book, row, path, lang)));
     };
-    let (back, mark) = (AssignmentRoute::teacher(&book.list.assignment, &[index]), row.card.mark(task));
-    let (lab, title) = (book.list.tasks[task].lab, format!("{name} · {}", book.list.tasks[task].id));
+    let back = AssignmentRoute::teacher(&book.list.assignment, &[index]);
+    let mark = row.card.mark(task);
+    let lab = book.list.tasks[task].lab;
+    let title = format!("{name} · {}", book.list.tasks[task].id);
     Some(match review {
         Review::Question(question, response) => {
-            let (header, target) =
-                (html! { <span class="label">{ attempt_label(attempt, lang) }</span> }, back.clone());
+            let header = html! { <span class="label">{ attempt_label(attempt, lang) }</span> };
+            let target = back.clone();
             let question = html! {
                 <QuestionView {lab} question={question.clone()} {lang} resolved_theme={page.resolved_theme} response={response.clone()}
                     on_check={Callback::noop()} on_next={move |()| route::navigate(&target)} next_label={strings::ASSIGNMENT_BACK}
@@ -92,7 +95,8 @@ fn marks(book: &Gradebook, row: &Row, path: &[usize], lang: Lang) -> Html {
 }
 
 fn task_view(card: &Scorecard, row: usize, task: usize, lang: Lang) -> Html {
-    let (id, mark) = (card.list().tasks[task].id, card.mark(task));
+    let id = card.list().tasks[task].id;
+    let mark = card.mark(task);
     let attempts = card.work().attempts_at(id).into_iter().enumerate();
     let links = attempts
         .filter(|(_, attempt)| {

@@ -56,14 +56,16 @@ pub(super) struct PackageButtonProps {
 /// The button that downloads the package.
 #[component]
 pub(super) fn PackageButton(props: &PackageButtonProps) -> Html {
-    let (assignment, lang) = (props.assignment.clone(), props.lang);
+    let assignment = props.assignment.clone();
+    let lang = props.lang;
     // The latest result, or `None` while a package is being made.
     let result = use_state(|| Some(Ok(())));
     let label = if result.is_none() { strings::SCORM_PACKING } else { strings::SCORM_DOWNLOAD };
     let error = (*result).clone().and_then(Result::err);
     let onclick = Callback::from(move |_| {
         if result.is_some() {
-            let (assignment, result) = (assignment.clone(), result.setter());
+            let assignment = assignment.clone();
+            let result = result.setter();
             result.set(None);
             spawn_local(async move { result.set(Some(download(&assignment, lang).await)) });
         }

@@ -38,7 +38,8 @@ pub(super) fn export() -> Progress {
 
 /// Adds a file's progress to this device's.
 pub(super) fn import(imported: &Progress) {
-    let (mut all, mut streaks) = (export(), progress::streaks());
+    let mut all = export();
+    let mut streaks = progress::streaks();
     all.merge(imported);
     streaks.merge(&Streaks::parse(&imported.streaks));
     progress::store_completed(CompletedLessons(all.lessons));

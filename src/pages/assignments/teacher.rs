@@ -60,13 +60,13 @@ impl Component for Teacher {
             Msg::Toggle => self.is_stopped = !self.is_stopped,
             Msg::Clear => self.book = Gradebook::new(ctx.props().list.clone()),
             Msg::Download => {
-                let (name, lang) =
-                    (self.book.list.assignment.file_name("grades", "csv"), ctx.props().page.lang);
+                let name = self.book.list.assignment.file_name("grades", "csv");
+                let lang = ctx.props().page.lang;
                 self.error = files::download(&name, "text/csv", &self.book.to_csv(lang), lang);
             }
         }
-        let (link, continues) =
-            (ctx.link().clone(), self.unread == 0 && !self.is_stopped && !self.is_complete());
+        let link = ctx.link().clone();
+        let continues = self.unread == 0 && !self.is_stopped && !self.is_complete();
         self.timer = continues.then(|| Timeout::new(0, move || link.send_message(Msg::Continue)));
         true
     }
@@ -122,9 +122,12 @@ impl Teacher {
     }
 
     fn grading_view(&self, ctx: &Context<Self>) -> Html {
-        let (lang, link, book) = (ctx.props().page.lang, ctx.link(), &self.book);
+        let lang = ctx.props().page.lang;
+        let link = ctx.link();
+        let book = &self.book;
         let counts = [book.graded_count(), book.rows.len() + self.unread, book.refused.len()];
-        let (has_files, is_running) = (self.has_files(), self.unread > 0 || self.timer.is_some());
+        let has_files = self.has_files();
+        let is_running = self.unread > 0 || self.timer.is_some();
         let [graded, total, refused] = counts.map(|count| count.to_string());
         let status = fill!(strings::GRADING_STATUS, lang, graded, total, refused);
         let toggle = if self.is_stopped { strings::STUDENT_CONTINUE } else { strings::GRADING_STOP };
@@ -155,7 +158,8 @@ impl Teacher {
 }
 
 fn link_view(props: &AssignmentProps) -> Html {
-    let (lang, assignment) = (props.page.lang, &props.list.assignment);
+    let lang = props.page.lang;
+    let assignment = &props.list.assignment;
     let items = props.list.items.iter().map(|item| {
         let points =
             fill!(strings::TEACHER_ITEM, lang, lab = item.lab.title.get(lang), points = item.tasks.len());
@@ -222,7 +226,8 @@ fn item_cell(row: &Row, item: &LoadedItem, lang: Lang) -> Html {
 }
 
 fn table(book: &Gradebook, lang: Lang) -> Html {
-    let (list, title) = (&book.list, strings::GRADING_TABLE.get(lang));
+    let list = &book.list;
+    let title = strings::GRADING_TABLE.get(lang);
     let items = (1_u32..).zip(&list.items).map(|(number, item)| {
         html! { <th scope="col">{ format!("{number}. {}", item.title.get(lang)) }</th> }
     });

@@ -61,9 +61,12 @@ struct Measurement {
 
 #[component]
 fn Chart(props: &ChartProps) -> Html {
-    let (lab, lang) = (props.lab, props.lang);
-    let (plan, width_px) = (use_state(|| props.plan.clone()), use_window_width_px());
-    let (shown, open_seed) = (use_state(|| None), use_mut_ref(|| None));
+    let lab = props.lab;
+    let lang = props.lang;
+    let plan = use_state(|| props.plan.clone());
+    let width_px = use_window_width_px();
+    let shown = use_state(|| None);
+    let open_seed = use_mut_ref(|| None);
     let ExperimentPlan { experiment, settings, trials, seed } = (*plan).clone();
     let show = shown.setter();
     use_effect_with((seed, lang, width_px), move |_| {
@@ -98,7 +101,8 @@ fn Chart(props: &ChartProps) -> Html {
         ["completed", "total"].map(|key| format_thousands(progress[key].as_u64().unwrap_or_default()));
     let [chart, summary] =
         ["chart", "summary"].map(|key| result[key].as_str().unwrap_or_default().to_owned());
-    let (is_busy, label) = ((played != total).to_string(), experiment.title.get(lang));
+    let is_busy = (played != total).to_string();
+    let label = experiment.title.get(lang);
     html! {
         <BlockView class="block-chart" {label} link={experiment_link(lab, experiment.id)} {lang}>
             <figure><figcaption>{ label }</figcaption>{ Html::from_html_unchecked(chart.into()) }</figure>
@@ -130,9 +134,11 @@ async fn measure(
     if let Some(options) = options {
         send_request(&Request::OpenExperiment(options)).await?;
     }
-    let (mut batch_size, mut is_done) = (FIRST_BATCH, false);
+    let mut batch_size = FIRST_BATCH;
+    let mut is_done = false;
     while !is_done {
-        let (progress, result) = (run_trials(&mut batch_size).await?, send_request(draw).await?);
+        let progress = run_trials(&mut batch_size).await?;
+        let result = send_request(draw).await?;
         if is_stale.get() {
             break;
         }

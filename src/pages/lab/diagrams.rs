@@ -94,9 +94,10 @@ impl Diagrams {
         {
             return;
         }
-        let (session, selection) = (controller.state.session().read(), controller.state.selection());
-        let (lesson, is_dashboard) =
-            (controller.state.lesson_state().lesson(), controller.state.is_on_call());
+        let session = controller.state.session().read();
+        let selection = controller.state.selection();
+        let lesson = controller.state.lesson_state().lesson();
+        let is_dashboard = controller.state.is_on_call();
         // A node that the lesson selected for the inspector is already outlined, so omit the selection marker.
         let is_outlined = !selection.shows_popover
             && matches!(selection.item, Selection::Node(node) if selection.lesson_nodes.contains(&node));
@@ -176,7 +177,8 @@ impl LabPage {
 
 /// Sets the canvas tooltip to a description of the hovered item.
 fn show_tooltip(canvas: &DiagramCanvas, subject: HitTarget, controller: &Controller) {
-    let (session, lang) = (&*controller.state.session().read(), controller.state.environment.lang);
+    let session = &*controller.state.session().read();
+    let lang = controller.state.environment.lang;
     let world = session.world();
     let tooltip = match selection_of(subject) {
         // A gesture's own label would compete with it.

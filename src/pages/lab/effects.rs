@@ -21,7 +21,8 @@ impl LabPage {
     /// Performs effects in order. Returns whether the page should re-render.
     pub(super) fn perform(&mut self, ctx: &Context<Self>, effects: Vec<Effect>) -> bool {
         self.diagrams.follow(&self.controller);
-        let (props, mut should_render) = (ctx.props(), false);
+        let props = ctx.props();
+        let mut should_render = false;
         for effect in effects {
             let link = ctx.link().clone();
             let send = move |input| link.send_message(Msg::Input(input));

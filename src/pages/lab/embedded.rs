@@ -45,7 +45,8 @@ pub(super) struct EmbedHost {
 impl EmbedHost {
     /// Starts loading the script API and listening for the commands that `static/js/embed-frame.js` relays.
     pub(super) fn new(ctx: &Context<LabPage>) -> Self {
-        let (link, lang) = (ctx.link().clone(), ctx.props().lang);
+        let link = ctx.link().clone();
+        let lang = ctx.props().lang;
         spawn_local(async move {
             link.send_message(match load_script_api().await {
                 Ok(api) => {
@@ -82,7 +83,8 @@ impl LabPage {
 
     /// Renders the scrubber.
     fn view_scrubber(&self, lang: Lang, on_intent: &Callback<Intent>) -> Option<Html> {
-        let (span, at_us) = (self.controller.state.clip_span()?, self.controller.state.clip_time_us());
+        let span = self.controller.state.clip_span()?;
+        let at_us = self.controller.state.clip_time_us();
         let divisions = self.controller.state.clip_divisions(span);
         Some(self.embed.as_ref()?.scrubber.view(span, &divisions, at_us, lang, on_intent))
     }

@@ -42,9 +42,10 @@ impl PageKind {
 impl LabPage {
     fn view_figure(&self, ctx: &Context<Self>) -> Html {
         let Some(view) = self.controller.figure_view() else { return Html::default() };
-        let (lang, on_intent) =
-            (ctx.props().lang, ctx.link().callback(|intent| Msg::Input(Input::Intent(intent))));
-        let (handle, panel) = (self.controller.state.session().clone(), self.panel_props(lang, &on_intent));
+        let lang = ctx.props().lang;
+        let on_intent = ctx.link().callback(|intent| Msg::Input(Input::Intent(intent)));
+        let handle = self.controller.state.session().clone();
+        let panel = self.panel_props(lang, &on_intent);
         let summary =
             self.controller.state.comparison().map(|comparison| comparison.summary(&handle.read(), lang));
         let label = handle.read().lab().title.get(lang);

@@ -21,10 +21,12 @@ impl LabPage {
     /// Renders as much of *Inspect* as the view has. A direct call would add its code to the first download.
     pub(super) fn view_inspect(&self, ctx: &Context<Self>, panel: &PanelProps) -> Html {
         styles::adopt("spacetime", include_str!("../../../static/css/spacetime.css"));
-        let (lang, shows_more) = (panel.lang, self.controller.state.layout().shows_more_controls);
+        let lang = panel.lang;
+        let shows_more = self.controller.state.layout().shows_more_controls;
         let (details, other_timeline) = match self.controller.state.comparison() {
             Some(comparison) => {
-                let (main, other) = (panel.handle.read(), comparison.handle.read());
+                let main = panel.handle.read();
+                let other = comparison.handle.read();
                 let summary = comparison.summary(&main, lang);
                 let row = comparison_row(
                     &main,
@@ -58,8 +60,8 @@ impl LabPage {
     }
 
     fn view_timeline(&self, panel: &PanelProps) -> Html {
-        let (is_inspecting, is_comparing) =
-            (self.controller.state.is_inspecting(), self.controller.state.comparison().is_some());
+        let is_inspecting = self.controller.state.is_inspecting();
+        let is_comparing = self.controller.state.comparison().is_some();
         let props = TimelineProps {
             handle: panel.handle.clone(),
             lang: panel.lang,

@@ -27,7 +27,8 @@ impl LabPage {
     /// Renders any page but a figure.
     pub(super) fn view_lab(&self, ctx: &Context<Self>) -> Html {
         let on_intent = ctx.link().callback(|intent| Msg::Input(Input::Intent(intent)));
-        let (lang, theme) = (ctx.props().lang, ctx.props().theme);
+        let lang = ctx.props().lang;
+        let theme = ctx.props().theme;
         let session = self.controller.state.session().read();
         let summary = self.controller.state.comparison().map(|comparison| comparison.summary(&session, lang));
         let is_small = self.screen_class == ScreenClass::Phone;
@@ -81,7 +82,8 @@ impl LabPage {
         main: Html,
         on_intent: &Callback<Intent>,
     ) -> Html {
-        let (lang, session) = (ctx.props().lang, self.controller.state.session().read());
+        let lang = ctx.props().lang;
+        let session = self.controller.state.session().read();
         let highlight = ResolvedHighlight::resolve(self.controller.state.selection().highlight, &session);
         let is_on_call = self.controller.state.is_on_call();
         // The simulator's steps would talk over the narrator.
@@ -144,7 +146,8 @@ impl LabPage {
 
     /// Renders the drawer's handle. A comparison has its own way to close.
     fn view_inspect_handle(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        let (controller, mode) = (&self.controller, self.controller.state.layout().view_mode);
+        let controller = &self.controller;
+        let mode = self.controller.state.layout().view_mode;
         if host::is_embedded()
             || mode == ViewMode::Presentation
             || controller.state.comparison().is_some()
@@ -171,7 +174,8 @@ impl LabPage {
         let panel = self.panel_props(lang, on_intent);
         let session = self.controller.state.session().read();
         let label = session.lab().title.get(lang);
-        let (exercise, tool) = (self.controller.exercise_view(), self.controller.state.selection().tool);
+        let exercise = self.controller.exercise_view();
+        let tool = self.controller.state.selection().tool;
         html! {
             <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={tool.map(tool_name)}>
                 <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
@@ -277,7 +281,8 @@ impl LabPage {
         if self.controller.state.is_step_by_step() || self.controller.state.expects_puzzle() {
             return self.view_lazy(ctx, LazyView::Puzzle, on_intent);
         }
-        let (lang, session) = (ctx.props().lang, self.controller.state.session().read());
+        let lang = ctx.props().lang;
+        let session = self.controller.state.session().read();
         // *Undo* can disable itself, and with `disabled` it would lose the focus.
         let undo = session.can_undo().then(|| on_intent.reform(|_: MouseEvent| Intent::Undo));
         let is_disabled = undo.is_none().then_some("true");
@@ -299,8 +304,8 @@ impl LabPage {
     }
 
     pub(super) fn playback_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PlaybackControlsProps {
-        let (is_playing, playhead) =
-            (self.controller.state.playback().is_playing(), self.timeline.playhead.clone());
+        let is_playing = self.controller.state.playback().is_playing();
+        let playhead = self.timeline.playhead.clone();
         PlaybackControlsProps {
             lang,
             is_playing,

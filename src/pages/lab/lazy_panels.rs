@@ -161,10 +161,11 @@ impl LabPage {
     }
 
     fn lesson_props(&self, panel: PanelProps) -> LessonProps {
-        let (origin, exercise) = (self.controller.state.lesson_origin(), self.controller.exercise_view());
+        let origin = self.controller.state.lesson_origin();
+        let exercise = self.controller.exercise_view();
         let lesson_state = self.controller.state.lesson_state().clone();
-        let (is_playing, tool) =
-            (self.controller.state.playback().is_playing(), self.controller.state.selection().tool);
+        let is_playing = self.controller.state.playback().is_playing();
+        let tool = self.controller.state.selection().tool;
         LessonProps {
             panel,
             lesson_state,
@@ -179,7 +180,8 @@ impl LabPage {
 
 /// Renders the card that loads a compiled program, on any page.
 pub(crate) fn binary_card(props: BinaryProps) -> Html {
-    let (lang, on_intent) = (props.lang, props.on_intent.clone());
+    let lang = props.lang;
+    let on_intent = props.on_intent.clone();
     let content = Some(Callback::from(move |()| BINARY_CARD.get().map(|render| render(props.clone()))));
     html! { <ChunkLoader chunk={Chunk::Editor} {lang} {on_intent} {content} /> }
 }
@@ -228,9 +230,13 @@ struct ChunkLoaderProps {
 fn ChunkLoader(props: &ChunkLoaderProps) -> Html {
     let load_error = use_state(|| None::<LoadFailure>);
     let refresh = use_force_update();
-    let (chunk, lang, on_intent) = (props.chunk, props.lang, &props.on_intent);
+    let chunk = props.chunk;
+    let lang = props.lang;
+    let on_intent = &props.on_intent;
     let load = callback!([load_error = load_error.setter(), on_intent], move |()| {
-        let (load_error, refresh, on_intent) = (load_error.clone(), refresh.clone(), on_intent.clone());
+        let load_error = load_error.clone();
+        let refresh = refresh.clone();
+        let on_intent = on_intent.clone();
         spawn_local(async move {
             match load_renderer(chunk).await {
                 Ok(()) => {

@@ -110,7 +110,8 @@ fn prevent_fling(element: &Element) -> EventListener {
 }
 
 fn install_test_api(canvas: &Rc<DiagramCanvas>) {
-    let (targets, svg) = (canvas.clone(), canvas.clone());
+    let targets = canvas.clone();
+    let svg = canvas.clone();
     let targets = Closure::<dyn FnMut() -> String>::new(move || targets.targets_json());
     let svg = Closure::<dyn FnMut() -> String>::new(move || svg.svg(false));
     test_api::expose("faultscope_targets", targets.into_js_value());

@@ -19,7 +19,9 @@ impl LabPage {
             ""
         };
         let index = panel.handle.read().lab().puzzles.iter().position(|it| it.id == id);
-        let (canvas, shown, handle) = (self.diagrams.main.canvas.clone(), view.clone(), panel.handle.clone());
+        let canvas = self.diagrams.main.canvas.clone();
+        let shown = view.clone();
+        let handle = panel.handle.clone();
         let on_focus = ctx.link().callback(move |index: Option<usize>| {
             let subject = index.and_then(|index| shown.moves.get(index)?.subject(&handle.read()));
             canvas.surface.borrow_mut().focused = subject.map(FocusedItem::Subject);

@@ -31,11 +31,14 @@ pub(super) struct QuestionLinkProps {
 #[component]
 pub(super) fn QuestionLink(props: &QuestionLinkProps) -> Html {
     let is_copied = use_state(|| None);
-    let (text, lang) = (route::base_url() + &url::fragment(&props.link), props.lang);
+    let text = route::base_url() + &url::fragment(&props.link);
+    let lang = props.lang;
     let onclick = {
-        let (is_copied, text) = (is_copied.setter(), text.clone());
+        let is_copied = is_copied.setter();
+        let text = text.clone();
         move |_| {
-            let (is_copied, text) = (is_copied.clone(), text.clone());
+            let is_copied = is_copied.clone();
+            let text = text.clone();
             spawn_local(async move { is_copied.set(Some(copy_to_clipboard(&text).await)) });
         }
     };

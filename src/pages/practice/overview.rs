@@ -11,7 +11,9 @@ use crate::state::progress;
 
 /// Renders both lists for the lab of `round`. The first unsolved puzzle stands out.
 pub(super) fn view(round: &Round, lang: Lang) -> Html {
-    let (lab, solved, streaks) = (round.lab, progress::completed_lessons(), progress::streaks());
+    let lab = round.lab;
+    let solved = progress::completed_lessons();
+    let streaks = progress::streaks();
     let next = lab.puzzles.iter().map(|puzzle| puzzle.id).find(|id| !solved.contains(lab, id));
     let row = |puzzle: &LessonSource| {
         let is_next = next == Some(puzzle.id);

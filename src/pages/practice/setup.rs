@@ -102,7 +102,9 @@ impl Component for SetupPage {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (props, lang, id) = (ctx.props(), ctx.props().lang, lab_id(&ctx.props().fragment).ok());
+        let props = ctx.props();
+        let lang = ctx.props().lang;
+        let id = lab_id(&ctx.props().fragment).ok();
         let error_card = |message: &Text| {
             html! {
                 <div class="error-card" role="alert">
@@ -175,7 +177,9 @@ fn load(ctx: &Context<SetupPage>) -> Content {
 }
 
 fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html {
-    let (form, lang, on_enter) = (shared.borrow(), ctx.props().lang, ctx.link().callback(Msg::Enter));
+    let form = shared.borrow();
+    let lang = ctx.props().lang;
+    let on_enter = ctx.link().callback(Msg::Enter);
     let draw = callback!([shared], move |width: f64| shared.borrow().setup.draw(lang, width));
     let drag = callback!([shared], move |(target, to, width): (Edit, Point, f64)| shared
         .borrow()
@@ -251,7 +255,9 @@ fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html 
 
 /// Renders only the picture, the answer and the fields that a block names.
 fn view_block(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html {
-    let (form, lang, on_enter) = (shared.borrow(), ctx.props().lang, ctx.link().callback(Msg::Enter));
+    let form = shared.borrow();
+    let lang = ctx.props().lang;
+    let on_enter = ctx.link().callback(Msg::Enter);
     let draw = callback!([shared], move |width: f64| shared.borrow().setup.draw(lang, width));
     let drag = callback!([shared], move |(target, to, width): (Edit, Point, f64)| shared
         .borrow()
@@ -276,8 +282,9 @@ fn remarks(form: &SetupForm, lang: Lang) -> Html {
 
 fn view_field(form: &SetupForm, field: &Field, lang: Lang, on_enter: &Callback<Edit>) -> Html {
     let ((text, error), name) = (form.content(field), field.key);
-    let (value, error_id, is_invalid) =
-        (text.to_owned(), format!("setup-{name}-error"), error.is_some().to_string());
+    let value = text.to_owned();
+    let error_id = format!("setup-{name}-error");
+    let is_invalid = error.is_some().to_string();
     let oninput = on_enter.reform(move |event: InputEvent| Edit { key: name, text: field_value(&event) });
     let input = match &field.kind {
         FieldKind::Line(_) => html! {
@@ -319,7 +326,8 @@ struct MenuProps {
 #[component]
 fn Menu(props: &MenuProps) -> Html {
     let node = use_node_ref();
-    let (menu, value) = (node.clone(), props.value.clone());
+    let menu = node.clone();
+    let value = props.value.clone();
     use_effect(move || menu.cast::<HtmlSelectElement>().into_iter().for_each(|menu| menu.set_value(&value)));
     html! {
         <select class="field" ref={node} name={props.name} onchange={props.onchange.clone()}
@@ -383,13 +391,18 @@ struct TargetProps {
 /// The button over a target. While it is dragged, a caption follows the pointer.
 #[component]
 fn TargetButton(props: &TargetProps) -> Html {
-    let (bounds, zoom, caption) = (props.bounds, props.zoom, use_state_eq(|| None::<(Rect, String)>));
+    let bounds = props.bounds;
+    let zoom = props.zoom;
+    let caption = use_state_eq(|| None::<(Rect, String)>);
     // Where the current press began, and whether the latest one became a drag.
     let press = use_mut_ref(|| (None::<Point>, false));
     let on_pointer = props.drag.clone().map(|drag| {
-        let (press, set_caption, on_tap) = (press.clone(), caption.setter(), props.on_tap.clone());
+        let press = press.clone();
+        let set_caption = caption.setter();
+        let on_tap = props.on_tap.clone();
         Callback::from(move |event: PointerEvent| {
-            let (button, kind) = (event.target_unchecked_into::<Element>(), event.type_());
+            let button = event.target_unchecked_into::<Element>();
+            let kind = event.type_();
             let rect = button.get_bounding_client_rect();
             let at = bounds.at(
                 (f64::from(event.client_x()) - rect.x()) / rect.width(),
@@ -401,7 +414,8 @@ fn TargetButton(props: &TargetProps) -> Html {
                 return;
             }
             let (Some(start), was_drag) = *press.borrow() else { return };
-            let (is_drag, is_held) = (was_drag || start.distance(at) >= DRAG_PX, kind == "pointermove");
+            let is_drag = was_drag || start.distance(at) >= DRAG_PX;
+            let is_held = kind == "pointermove";
             press.replace((is_held.then_some(start), is_drag));
             let (text, edit) = is_drag.then(|| drag.emit(at)).flatten().unzip();
             let area = Rect::from_center(at, bounds.height, bounds.height);
@@ -411,7 +425,8 @@ fn TargetButton(props: &TargetProps) -> Html {
             }
         })
     });
-    let (edit, on_tap) = (props.edit.clone(), props.on_tap.clone());
+    let edit = props.edit.clone();
+    let on_tap = props.on_tap.clone();
     let onclick = move |event: MouseEvent| {
         // A drag ends with a click. One from the keyboard has no count.
         let (_, was_drag) = press.take();

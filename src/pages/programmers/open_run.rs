@@ -21,9 +21,11 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
     let error = use_state(|| None::<ImportFailure>);
     let lang = props.lang;
     let open = {
-        let (error, on_intent) = (error.setter(), props.on_intent.clone());
+        let error = error.setter();
+        let on_intent = props.on_intent.clone();
         Callback::from(move |source: ImportSource| {
-            let (error, on_intent) = (error.clone(), on_intent.clone());
+            let error = error.clone();
+            let on_intent = on_intent.clone();
             spawn_local(async move {
                 match lazy_runs::read_and_validate(source).await {
                     Ok(intent) => on_intent.emit(intent),

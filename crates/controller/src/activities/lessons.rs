@@ -191,7 +191,8 @@ pub(super) fn update(state: &mut SharedState) -> PanelChange {
 pub(crate) fn follow_beats(state: &mut SharedState) -> bool {
     let Some(lesson) = state.lesson.state.active() else { return false };
     state.run.handle.write(|session| lesson.update_focus(session));
-    let (playback, shown) = (&state.player.playback, (lesson.beat_position().0, lesson.played_beats()));
+    let playback = &state.player.playback;
+    let shown = (lesson.beat_position().0, lesson.played_beats());
     let new_beat = playback.beat().zip(playback.told_beats()).filter(|&now| now != shown);
     if let Some((beat, told)) = new_beat
         && let Some(lesson) = state.lesson.state.lesson_mut()

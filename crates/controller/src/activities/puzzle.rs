@@ -345,7 +345,8 @@ impl Game {
     }
 
     fn tap(&mut self, state: &mut SharedState, target: Selection) {
-        let (toggle, was_selected) = (self.toggle.take(), state.selection.item == target);
+        let toggle = self.toggle.take();
+        let was_selected = state.selection.item == target;
         self.refusal = None;
         state.selection.select(Selection::Nothing, false);
         match target {
@@ -538,7 +539,8 @@ impl Game {
 
     /// Reads the moves from the displayed run and, if that is the user's own, judges them.
     fn read_run(&mut self, state: &mut SharedState) {
-        let (session, lang) = (state.run.read(), state.environment.lang);
+        let session = state.run.read();
+        let lang = state.environment.lang;
         let (listed, start_step) = match &self.playout {
             Some(playout) => (&*session, playout.start_step),
             None => (
@@ -557,7 +559,8 @@ impl Game {
             None => self.legal = stepping::possible_moves(session.world()),
             Some(_) if self.own_run.is_some() => {}
             Some(puzzle) => {
-                let (standing, spec) = (puzzle.standing(&session), puzzle.spec(&session));
+                let standing = puzzle.standing(&session);
+                let spec = puzzle.spec(&session);
                 self.panel.solution = (standing.outcome == GameStatus::Won).then(|| spec.clone());
                 let moves = self.made[..self.position].iter().map(|(made, _)| made.actions.clone());
                 self.panel.moves = format_moves(&Vec::from_iter(moves));

@@ -101,7 +101,8 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             controller.state.run.read().parse_action(argument).map_err(|error| error.message(lang))?,
         ),
         "step" | "time" => {
-            let (target, previous) = (number()?, controller.state.run.read().cursor_position());
+            let target = number()?;
+            let previous = controller.state.run.read().cursor_position();
             let result = seek(controller, |session| {
                 if verb == "time" {
                     return session.advance(target, MAX_SEEK_STEPS);
@@ -206,7 +207,8 @@ fn set_clip(controller: &mut Controller, option: ClipOption, value: u64) -> Resu
 /// Returns the state that the embedding page receives, as JSON.
 pub fn state(controller: &Controller) -> String {
     let lang = controller.state.environment.lang;
-    let (session, lesson) = (controller.state.run.read(), controller.state.lesson.state.lesson());
+    let session = controller.state.run.read();
+    let lesson = controller.state.lesson.state.lesson();
     let is_run_over = session.step() == session.len()
         && !controller.state.player.playback.is_playing()
         && session.is_over();
@@ -255,7 +257,8 @@ fn node_colors(controller: &Controller) -> Value {
         return Value::Null;
     }
     let (session, (width, height)) = (controller.state.run.read(), diagram::SAMPLE_LAYOUT_SIZE);
-    let (now_us, figure) = (session.now_us(), controller.state.figure_phase());
+    let now_us = session.now_us();
+    let figure = controller.state.figure_phase();
     let scene = diagram::render(
         &session,
         &RenderOptions { width, height, now_us, figure, ..RenderOptions::default() },

@@ -97,7 +97,8 @@ pub(crate) fn on_vertical_swipe(activity: &mut dyn Activity, state: &mut SharedS
 }
 
 pub(crate) fn on_node_drag(activity: &mut dyn Activity, state: &mut SharedState, node: NodeId, is_far: bool) {
-    let (lang, session) = (state.environment.lang, state.run.read());
+    let lang = state.environment.lang;
+    let session = state.run.read();
     let reason = match actions::isolate(session.world(), node) {
         Some(action) if is_far => {
             drop(session);

@@ -149,7 +149,8 @@ pub(crate) fn advance_playback(
     real_us: u64,
 ) -> TickOutcome {
     let Player { speed, is_speed_chosen, .. } = state.player;
-    let (was_animating, was_searching) = (state.player.is_animating(), state.player.is_searching());
+    let was_animating = state.player.is_animating();
+    let was_searching = state.player.is_searching();
     let was_loading = matches!(state.player.playback.target(), PlaybackTarget::LinkCursor);
     let next = if was_loading { state.player.after_loading } else { AfterLoading::Stay };
     state.player.playback.set_lang(state.environment.lang);

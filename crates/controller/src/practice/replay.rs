@@ -74,7 +74,8 @@ impl ReplayPlayer {
 
     /// Advances to an animation frame's timestamp, in milliseconds.
     pub fn on_frame(&mut self, now_ms: f64) {
-        let (real_us, is_playing) = (self.clock.tick(now_ms), self.status == ReplayStatus::Playing);
+        let real_us = self.clock.tick(now_ms);
+        let is_playing = self.status == ReplayStatus::Playing;
         self.motion.tick(real_us, is_playing);
         if is_playing {
             self.elapsed_us += real_us;

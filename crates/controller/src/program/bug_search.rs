@@ -154,7 +154,8 @@ impl BugSearch {
 
     fn request(&self, number: u64, lang: Lang) -> Option<Request> {
         let level = *self.plan.levels.get((number / self.seed_count()) as usize)? as usize;
-        let (run, seed) = (self.run.clone(), self.seeds.start + number % self.seed_count());
+        let run = self.run.clone();
+        let seed = self.seeds.start + number % self.seed_count();
         match self.state {
             State::Running => Some(Request::CheckProgram { run, level, seed, lang }),
             State::Shrinking(_) => Some(Request::ShrinkFailure { run, level, seed, lang }),

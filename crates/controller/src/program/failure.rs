@@ -49,7 +49,8 @@ impl Failure {
 
     /// Returns whether a session has the failing run, simulated up to the violation.
     pub fn is_shown(&self, session: &Session) -> bool {
-        let (shown, run) = (session.spec_without_cursor(), &self.run);
+        let shown = session.spec_without_cursor();
+        let run = &self.run;
         (shown.seed, shown.manual, &shown.variant) == (run.seed, run.manual, &run.variant)
             && shown.actions == run.actions
             && shown.settings == run.settings

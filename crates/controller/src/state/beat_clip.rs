@@ -97,7 +97,8 @@ impl SharedState {
         if self.run.read().spec_without_cursor() != clip.session.spec_without_cursor() {
             return;
         }
-        let (transition, cursor) = (self.plan_beats(&clip.transition), self.run.read().cursor_position());
+        let transition = self.plan_beats(&clip.transition);
+        let cursor = self.run.read().cursor_position();
         let position =
             clip.beats.first().map_or(cursor, |first| cursor.max(first.start)).min(transition.end());
         let at_us = transition.elapsed_us_at(cursor);

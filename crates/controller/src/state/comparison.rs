@@ -33,7 +33,8 @@ impl SharedState {
 
     /// Mirrors actions to the comparison run. Returns an error message if they do not apply there.
     pub(crate) fn mirror_actions(&mut self, actions: &[Action]) -> Option<String> {
-        let (comparison, lang) = (self.comparison.as_mut()?, self.environment.lang);
+        let comparison = self.comparison.as_mut()?;
+        let lang = self.environment.lang;
         let failure = comparison.mirror_actions(actions).err();
         self.run.edit(|session| session.set_comparison(Some(comparison.versus())));
         let description = failure?.message(lang);

@@ -52,7 +52,8 @@ impl SharedState {
         if let Some(transition) = self.beat_transition() {
             return Some(ClipSpan { start_us: 0, end_us: transition.real_us() });
         }
-        let (clip, session) = (self.clip.as_ref()?, self.run.read());
+        let clip = self.clip.as_ref()?;
+        let session = self.run.read();
         let start_us = clip.start_us.unwrap_or_else(|| {
             let index = clip.initial_step(&session).min(session.len()).checked_sub(1);
             index.and_then(|index| session.run().index().get(index as usize)).map_or(0, |step| step.at_us)

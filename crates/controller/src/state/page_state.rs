@@ -39,7 +39,8 @@ fn restore_undo(session: &mut Session, state: &str) {
 impl SharedState {
     /// Brings the session's state up to date, unless that has yet to be restored.
     pub(crate) fn store_page_state(&self) {
-        let (session, mut state) = (self.run.read(), String::new());
+        let session = self.run.read();
+        let mut state = String::new();
         if self.environment.is_embedded
             || session.is_loading()
             || matches!(self.lesson.state, LessonState::Loading(..))

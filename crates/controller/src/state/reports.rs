@@ -52,7 +52,8 @@ fn report_ignored_actions(state: &mut SharedState) {
     if state.lesson.state != LessonState::About || session.traits().restores_by_replay {
         return;
     }
-    let (run, mut warnings) = (session.run(), Vec::new());
+    let run = session.run();
+    let mut warnings = Vec::new();
     // Replaying each instant from its snapshot skips the steps between actions.
     for actions in run.actions().chunk_by(|one, next| one.time.at_us == next.time.at_us) {
         let at_us = actions[0].time.at_us;

@@ -32,7 +32,8 @@ pub fn excerpt(text: &str, span: Option<(usize, usize)>) -> [String; 3] {
     let (at, length) = span.unwrap_or((len.min(2 * CONTEXT_CHARS), 0));
     let at = at.min(len);
     let span_end = at.saturating_add(length.min(CONTEXT_CHARS)).min(len);
-    let (from, to) = (at.saturating_sub(2 * CONTEXT_CHARS), span_end.saturating_add(CONTEXT_CHARS).min(len));
+    let from = at.saturating_sub(2 * CONTEXT_CHARS);
+    let to = span_end.saturating_add(CONTEXT_CHARS).min(len);
     let slice = |from: usize, to: usize| chars.get(from..to).unwrap_or_default().iter().collect::<String>();
     let start = if from > 0 { "…" } else { "" };
     let end = if to < len { "…" } else { "" };

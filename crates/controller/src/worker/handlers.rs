@@ -184,7 +184,8 @@ impl SeedRange {
     }
 
     fn build_run(&self, session: &Session, seed: u64) -> Run {
-        let (variant, settings) = (session.variant(), session.settings());
+        let variant = session.variant();
+        let settings = session.settings();
         let config = build_config(variant, settings, seed, false);
         let actions = if self.with_faults {
             nemesis(variant, settings, &config, seed, FAULTS_UNTIL_US).actions(&config)

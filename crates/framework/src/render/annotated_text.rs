@@ -74,7 +74,8 @@ pub fn split_segments<'a>(
     is_node: impl Fn(NodeId) -> bool,
 ) -> Vec<TextSegment<'a>> {
     let mut segments = Vec::new();
-    let (mut plain_start, mut offset) = (0, 0);
+    let mut plain_start = 0;
+    let mut offset = 0;
     while let Some(ch) = text[offset..].chars().next() {
         let rest = &text[offset..];
         // Do not match inside a word or a path.
@@ -156,7 +157,8 @@ mod tests {
 
     #[test]
     fn names_are_legible_on_pale_and_solid_fills() {
-        let (pale, solid) = (ColorToken::Epoch(1), ColorToken::EpochInk(1));
+        let pale = ColorToken::Epoch(1);
+        let solid = ColorToken::EpochInk(1);
         for theme in [Theme::Light, Theme::Dark] {
             assert_eq!(text_color(pale, solid, theme), solid);
             assert_eq!(text_color(solid, solid, theme), ColorToken::Sheet);

@@ -250,7 +250,8 @@ fn draw_selection(diagram: &mut Diagram<'_>) {
     let mut pen = diagram.scene.pen(Layer::Selection, HitTarget::Node(placement.id.code()));
     for corner in bounds.corners() {
         let inwards = bounds.center() - corner;
-        let (x, y) = (inwards.x.clamp(-9.0, 9.0), inwards.y.clamp(-9.0, 9.0));
+        let x = inwards.x.clamp(-9.0, 9.0);
+        let y = inwards.y.clamp(-9.0, 9.0);
         let points = [corner + Point::new(x, 0.0), corner, corner + Point::new(0.0, y)];
         pen.polyline(&points, false, Style::stroke(ColorToken::Accent, 2.0));
     }

@@ -35,7 +35,8 @@ impl ControlRule {
     pub(super) fn parse(block: &Entry<'_>) -> Result<Self, LessonError> {
         let ids = block.rest.split_whitespace().map(str::to_owned).collect();
         let mut rule = Self { line: block.line, ids, ..Self::default() };
-        let (mut before, mut after) = (Scope::default(), Scope::default());
+        let mut before = Scope::default();
+        let mut after = Scope::default();
         for entry in &block.children {
             const SYNTAX: &str = "before INSTRUCTION | until PREDICATE | after INSTRUCTION | traffic on";
             let argument = entry.expect_argument(SYNTAX)?;

@@ -66,7 +66,8 @@ fn hash(value: &str) -> String {
 
 /// Records that the user has run the program with this setting value.
 pub(super) fn record_run(value: &str) {
-    let (stored, hash) = (storage::get_item(owned_key(OWN_RUNS_KEY)).unwrap_or_default(), hash(value));
+    let stored = storage::get_item(owned_key(OWN_RUNS_KEY)).unwrap_or_default();
+    let hash = hash(value);
     let mut hashes: Vec<&str> = stored.split_whitespace().filter(|known| *known != hash).collect();
     hashes.push(&hash);
     storage::set_item(owned_key(OWN_RUNS_KEY), hashes[hashes.len().saturating_sub(MAX_OWN_RUNS)..].join(" "));

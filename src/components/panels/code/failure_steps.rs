@@ -73,7 +73,8 @@ fn FailureHistory(FailureHistoryProps { panel, property, run }: &FailureHistoryP
     use_effect_with((), |()| {
         spawn_local(async move { set_loaded.set(Some(lazy_history::load_history().await.is_ok())) });
     });
-    let (lang, on_intent) = (panel.lang, panel.on_intent.clone());
+    let lang = panel.lang;
+    let on_intent = panel.on_intent.clone();
     let picture = lazy_history::history_renderer()
         .map(|render| render(HistoryProps { input: (*input).clone(), lang, is_inline: true, on_intent }));
     let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::History(Some((*input).clone())));

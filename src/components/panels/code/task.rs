@@ -41,7 +41,9 @@ fn with_code(text: &'static str) -> Html {
 
 /// Renders the choice of task, its statement and the API reference.
 pub(super) fn view(session: &Session, task: &CodingTask, props: &PanelProps) -> Html {
-    let (lab, current, lang) = (session.lab(), session.variant().info().id, props.lang);
+    let lab = session.lab();
+    let current = session.variant().info().id;
+    let lang = props.lang;
     let onchange = callback!([on_intent = props.on_intent.clone()], move |event: Event| {
         if let Some(variant) = lab.variant(&field_value(&event)) {
             on_intent.emit(Intent::Variant(variant.info().id));

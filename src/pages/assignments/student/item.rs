@@ -103,9 +103,10 @@ impl OpenItem {
     }
 
     pub(super) fn view(&self, ctx: &Context<Student>, card: &Scorecard) -> Html {
-        let (page, item) = (&ctx.props().page, &card.list().items[self.item]);
-        let (back, title) =
-            (AssignmentRoute::student(&card.work().assignment, &[]), item.title.get(page.lang));
+        let page = &ctx.props().page;
+        let item = &card.list().items[self.item];
+        let back = AssignmentRoute::student(&card.work().assignment, &[]);
+        let title = item.title.get(page.lang);
         match &self.content {
             Content::Question(question) => {
                 question_page(page, &back, title, self.question_view(ctx, card, question.clone()))
@@ -114,8 +115,8 @@ impl OpenItem {
                 let (class, status, action) = self.lab_bar(ctx, card, &lab.visit);
                 let observer = ctx.link().callback(Msg::LabChanged);
                 let owner = format!("{}.{}", card.work().assignment.id(), card.work().name.key());
-                let (key, class) =
-                    (format!("{}.{}", self.task, self.attempt), classes!("for-student", class));
+                let key = format!("{}.{}", self.task, self.attempt);
+                let class = classes!("for-student", class);
                 html! { <LabFrame {key} page={page.clone()} {run} {owner} {back} {status} {class} {action} {observer} /> }
             }
             Content::Lab(_) => document(
@@ -127,8 +128,10 @@ impl OpenItem {
     }
 
     fn question_view(&self, ctx: &Context<Student>, card: &Scorecard, question: Rc<Question>) -> Html {
-        let (page, item) = (&ctx.props().page, &card.list().items[self.item]);
-        let (lang, next) = (page.lang, next_task(card, &[self.item]));
+        let page = &ctx.props().page;
+        let item = &card.list().items[self.item];
+        let lang = page.lang;
+        let next = next_task(card, &[self.item]);
         let [number, count] =
             [self.task - item.tasks.start + 1, item.tasks.len()].map(|number| number.to_string());
         // The feedback is to the recorded response, which another tab may have given first.
@@ -143,7 +146,8 @@ impl OpenItem {
             Some(_) => strings::STUDENT_NEXT_QUESTION,
             None => strings::STUDENT_TO_OVERVIEW,
         };
-        let (on_check, on_next) = (ctx.link().callback(Msg::Check), ctx.link().callback(|()| Msg::Next));
+        let on_check = ctx.link().callback(Msg::Check);
+        let on_next = ctx.link().callback(|()| Msg::Next);
         html! {
             <QuestionView lab={item.lab} {question} {lang} resolved_theme={page.resolved_theme} {response} {on_check} {on_next}
                 {next_label} {header} footer={Html::default()} />
@@ -157,7 +161,9 @@ impl OpenItem {
         card: &Scorecard,
         visit: &Visit,
     ) -> (&'static str, String, Html) {
-        let (lang, link, mark) = (ctx.props().page.lang, ctx.link(), card.mark(self.task));
+        let lang = ctx.props().page.lang;
+        let link = ctx.link();
+        let mark = card.mark(self.task);
         let score = item_score(card, &card.list().items[self.item], lang);
         let result = mark.map_or(strings::STUDENT_CHECKING.get(lang), |mark| mark.reason.get(lang));
         let status = mark.map(|mark| mark.status);
@@ -165,8 +171,8 @@ impl OpenItem {
         match card.list().tasks[self.task].kind {
             TaskKind::Challenge(_, level) => {
                 let task = fill!(strings::STUDENT_CHALLENGE, lang, level = level.title().get(lang));
-                let (label, submit) =
-                    (strings::STUDENT_SUBMIT.get(lang), link.callback(|_| Msg::SubmitProgram));
+                let label = strings::STUDENT_SUBMIT.get(lang);
+                let submit = link.callback(|_| Msg::SubmitProgram);
                 let text = if status == Some(Status::Unanswered) { &task } else { result };
                 bar("for-challenge", text, button("btn primary submit-program", label, submit))
             }

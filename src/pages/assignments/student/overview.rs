@@ -26,7 +26,9 @@ impl Student {
 }
 
 fn name_form(ctx: &Context<Student>) -> Html {
-    let (lang, on_name, saved) = (ctx.props().page.lang, ctx.link().callback(Msg::SignIn), store::load());
+    let lang = ctx.props().page.lang;
+    let on_name = ctx.link().callback(Msg::SignIn);
+    let saved = store::load();
     let known = saved.works().filter(|work| work.assignment == ctx.props().list.assignment).map(|work| {
         let name = work.name.to_string();
         let label = fill!(strings::STUDENT_CONTINUE_AS, lang, name);
@@ -42,7 +44,8 @@ fn name_form(ctx: &Context<Student>) -> Html {
 }
 
 fn work_view(ctx: &Context<Student>, card: &Scorecard) -> Html {
-    let (lang, list) = (ctx.props().page.lang, card.list());
+    let lang = ctx.props().page.lang;
+    let list = card.list();
     let finished = (0..list.tasks.len()).filter(|&task| card.is_task_finished(task)).count().to_string();
     let has_platform = scorm::launch(&list.assignment).is_some();
     let help = if has_platform { strings::SCORM_HAND_IN_HELP } else { strings::STUDENT_HAND_IN_HELP };

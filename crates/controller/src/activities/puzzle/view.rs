@@ -21,7 +21,8 @@ use crate::view::violations;
 
 /// Returns the content of the panel and, unless the clock has resumed, the diagram's board.
 pub(super) fn describe(game: &Game, state: &SharedState) -> (PuzzleView, Option<Board>) {
-    let (session, lang) = (state.run.read(), state.environment.lang);
+    let session = state.run.read();
+    let lang = state.environment.lang;
     let is_on_line = game.hint == HintState::Shown && game.followed_moves() == game.position;
     let lit = game.winning_line.get(game.position).filter(|_| is_on_line);
     let presenter = Presenter { game, session: &session, lit, lang };
@@ -149,7 +150,8 @@ impl Presenter<'_> {
     /// Returns the name of a move beside its node, and the name that stands alone.
     fn labels(&self, actions: &[Action]) -> (String, String) {
         let Self { game, session, lang, .. } = *self;
-        let (world, name) = (session.world(), |node| session.node_name(node, lang));
+        let world = session.world();
+        let name = |node| session.node_name(node, lang);
         let Some(action) = actions.last() else { return Default::default() };
         if let Some((label, _)) = game.puzzle.iter().flat_map(|it| &it.offers).find(|(_, it)| it == action) {
             return (label.get(lang).to_owned(), label.get(lang).to_owned());
@@ -201,10 +203,12 @@ impl Presenter<'_> {
 
     /// Returns the buttons in the picture: timers, writes, the selected node's moves, and a hinted move that `panel` lacks.
     fn board(&self, selected: Selection, panel: &[Button]) -> Board {
-        let (mut buttons, mut lit_message) = (Vec::new(), None);
+        let mut buttons = Vec::new();
+        let mut lit_message = None;
         for actions in self.moves() {
             let Some(action) = actions.last() else { continue };
-            let (is_lit, is_timer) = (self.lit == Some(actions), matches!(action, Action::Fire { .. }));
+            let is_lit = self.lit == Some(actions);
+            let is_timer = matches!(action, Action::Fire { .. });
             if matches!(action, Action::Deliver(_)) {
                 lit_message = lit_message
                     .or(message_of(action, self.session.world()).filter(|_| is_lit).map(|it| it.id));
@@ -308,7 +312,8 @@ impl Presenter<'_> {
             _ if game.is_replay() => self.replay_note(puzzle)?,
             _ if game.is_won() && !self.is_at_end() => return None,
             (_, Some(lit)) => {
-                let (number, total) = (game.position + 1, game.winning_line.len());
+                let number = game.position + 1;
+                let total = game.winning_line.len();
                 let what = self.labels(lit).1;
                 if total - game.position > puzzle.solution().len() {
                     fill!(strings::GAME_TRY_DETOUR, lang, what, total)
@@ -340,7 +345,8 @@ impl Presenter<'_> {
     /// Says where the replay with the real rule parts from the user's run or, at its end, how it has ended.
     fn replay_note(&self, puzzle: &Puzzle) -> Option<String> {
         let Self { game, lang, .. } = *self;
-        let (own, playout) = (game.own_run.as_ref()?, game.playout.as_ref()?);
+        let own = game.own_run.as_ref()?;
+        let playout = game.playout.as_ref()?;
         if let Some(result) = playout.result.as_ref().filter(|_| self.is_at_end()) {
             return Some(result.get(lang).to_owned());
         }
@@ -363,7 +369,8 @@ impl Presenter<'_> {
     }
 
     fn offer(&self) -> Option<Button> {
-        let (game, count) = (self.game, self.game.followed_moves());
+        let game = self.game;
+        let count = self.game.followed_moves();
         let (label, intent) = match &game.puzzle {
             None => (self.text(strings::RESUME_AUTOMATIC), PuzzleIntent::StepByStep(false)),
             _ if game.is_playing() => (self.text(strings::GAME_SKIP), PuzzleIntent::Skip),

@@ -66,7 +66,8 @@ pub(crate) fn on_search_end(activity: &mut dyn Activity, state: &mut SharedState
         return play_animation(activity, state, animation);
     }
     let notice = (!is_found).then(|| {
-        let (lang, steps) = (state.environment.lang, format_thousands(MAX_STEPS));
+        let lang = state.environment.lang;
+        let steps = format_thousands(MAX_STEPS);
         let message = strings::NOT_FOUND.fill(lang, &[("what", &description), ("steps", &steps)]);
         if breakpoint == Some(Breakpoint::Violation) {
             Notice::no_violation(message, &state.run.read())
@@ -79,7 +80,8 @@ pub(crate) fn on_search_end(activity: &mut dyn Activity, state: &mut SharedState
 
 /// Goes on halfway to the next arrival if a message has just been sent, so that it can be seen and tapped.
 fn let_messages_leave(session: &mut Session) {
-    let (world, now_us) = (session.world(), session.now_us());
+    let world = session.world();
+    let now_us = session.now_us();
     let has_sent = world.messages_in_flight().any(|message| message.sent_us == now_us);
     let arrival_us =
         world.messages_in_flight().map(|message| message.arrives_us).filter(|at_us| *at_us > now_us).min();

@@ -82,7 +82,8 @@ mod tests {
 
     #[test]
     fn only_opaque_single_pass_marks_are_batched() {
-        let (a, b) = (Point::new(0.0, 0.0), Point::new(9.0, 9.0));
+        let a = Point::new(0.0, 0.0);
+        let b = Point::new(9.0, 9.0);
         let line = Style::stroke(ColorToken::Link, 1.0);
         assert!(all_batchable(|pen| _ = pen.line(a, b, line)));
         assert!(all_batchable(|pen| _ = pen.circle(a, 3.0, Style::fill(ColorToken::Dot))));

@@ -126,7 +126,8 @@ impl Damage {
                     *row &= !columns;
                     depth += height;
                 }
-                let (x, y) = (f64::from(left) * width, top as f64 * height);
+                let x = f64::from(left) * width;
+                let y = top as f64 * height;
                 rectangles.push(Rect::new(x, y, f64::from(count) * width, depth));
             }
         }

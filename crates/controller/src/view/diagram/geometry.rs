@@ -42,7 +42,8 @@ pub fn target_at(scene: &Scene, at: Point, is_touch: bool) -> HitTarget {
     }
     let mut nearest = (hit, TOUCH_HIT_RADIUS_PX);
     for (node, center) in node_centers(scene) {
-        let (node, distance) = (HitTarget::Node(node.code()), center.distance(at));
+        let node = HitTarget::Node(node.code());
+        let distance = center.distance(at);
         if distance < nearest.1 && scene.body_of(node).is_some_and(is_small) {
             nearest = (node, distance);
         }
@@ -128,7 +129,8 @@ pub(super) fn draw_tooltip(scene: &mut Scene, at: Point, label: &str) {
 
 /// Outlines a hotspot that is hovered or has the focus. A gesture is also named, near `at`.
 pub(super) fn draw_hotspot(scene: &mut Scene, placed: &PlacedHotspot, at: Point) {
-    let (bounds, stroke) = (placed.bounds, |width: f64| Style::stroke(ColorToken::Accent, width as f32));
+    let bounds = placed.bounds;
+    let stroke = |width: f64| Style::stroke(ColorToken::Accent, width as f32);
     let mut pen = scene.pen(Layer::Selection, HitTarget::None);
     pen.identify(Identity::EXACT);
     if let HotspotKind::Band(inner) = placed.kind {

@@ -105,7 +105,8 @@ impl Surface {
 
     /// Adds the drag in progress to the frame, or else marks what is hovered or has the focus.
     pub fn draw_feedback(&mut self, session: &Session, lang: Lang) {
-        let (name, to) = (|id| session.node_name(id, lang), self.pointer.unwrap_or_default().at);
+        let name = |id| session.node_name(id, lang);
+        let to = self.pointer.unwrap_or_default().at;
         match self.gesture {
             Gesture::Line(from) => {
                 let nodes = node_centers(&self.scene);
@@ -222,7 +223,8 @@ impl Surface {
             _ if pointer.is_touch => DragKind::Swipe,
             _ => DragKind::Line,
         };
-        let (event, subject) = (hotspot.is_some().then_some(SurfaceEvent::Repaint), self.subject_at(pointer));
+        let event = hotspot.is_some().then_some(SurfaceEvent::Repaint);
+        let subject = self.subject_at(pointer);
         self.gesture =
             Gesture::Press(Press { from: pointer.at, at_ms: pointer.now_ms, subject, hotspot, drag });
         self.pointer = Some(pointer);
@@ -253,8 +255,8 @@ impl Surface {
 
     /// Ends the gesture.
     pub fn on_release(&mut self, pointer: Pointer) -> SurfaceEvent {
-        let (to, activation) =
-            (pointer.at, |placed: &PlacedHotspot| Input::Intent(activate(&placed.hotspot)));
+        let to = pointer.at;
+        let activation = |placed: &PlacedHotspot| Input::Intent(activate(&placed.hotspot));
         self.pointer = None;
         self.hovered = HitTarget::None;
         SurfaceEvent::Input(match std::mem::take(&mut self.gesture) {

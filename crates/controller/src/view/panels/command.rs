@@ -27,7 +27,9 @@ mod tests {
 
     #[test]
     fn recipient_prefers_chosen_then_selected_then_running() {
-        let (one, two, three) = (NodeId::server(1), NodeId::server(2), NodeId::server(3));
+        let one = NodeId::server(1);
+        let two = NodeId::server(2);
+        let three = NodeId::server(3);
         let recipients = [(one, Status::Down), (two, Status::Up), (three, Status::Up)];
         assert_eq!(resolve_recipient(&recipients, None, Selection::Nothing), Some(two));
         assert_eq!(resolve_recipient(&recipients, None, Selection::Node(three)), Some(three));

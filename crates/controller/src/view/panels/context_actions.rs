@@ -229,7 +229,8 @@ fn lifecycle_actions(node: &Node, lang: Lang) -> Vec<ContextAction> {
 
 /// Returns actions that choose which queued inputs a paused node handles first on resuming.
 fn resume_order_actions(node: &Node, lang: Lang) -> impl Iterator<Item = ContextAction> {
-    let (id, current) = (node.id, node.inbox_order());
+    let id = node.id;
+    let current = node.inbox_order();
     InboxOrder::ALL.into_iter().filter(move |&first| first != current).map(move |order| {
         let label = match order {
             InboxOrder::Oldest => strings::OLDEST_FIRST,

@@ -91,7 +91,8 @@ impl ExportFormat {
     /// Returns a file name such as `raft-basic-s42-events.jsonl`.
     pub fn file_name(self, session: &Session) -> String {
         let (suffix, extension, _) = self.file_info();
-        let (lab, variant) = (session.lab().id, session.variant().info().id);
+        let lab = session.lab().id;
+        let variant = session.variant().info().id;
         format!("{lab}-{variant}-s{}-{suffix}.{extension}", session.seed())
     }
 }
@@ -341,7 +342,8 @@ pub fn parse_window(from_ms: &str, until_ms: &str) -> Option<TimeWindow> {
         let ms: f64 = text.trim().parse().ok()?;
         ((0.0..=1e12).contains(&ms)).then_some((ms * 1000.0).round() as u64)
     };
-    let (from_us, until_us) = (micros(from_ms)?, micros(until_ms)?);
+    let from_us = micros(from_ms)?;
+    let until_us = micros(until_ms)?;
     (from_us < until_us).then_some(TimeWindow { from_us, until_us })
 }
 

@@ -54,9 +54,11 @@ impl FilterCache {
     ///
     /// With `hides_background`, lists only the foreground steps around the cursor, and the cursor's own.
     pub fn update(&mut self, session: &Session, filter: &Filter, hides_background: bool) {
-        let (run, cursor) = (session.run(), session.step());
+        let run = session.run();
+        let cursor = session.step();
         let radius = if hides_background { REPLAY_RADIUS_STEPS } else { u64::MAX };
-        let (skipped, last) = (cursor.saturating_sub(radius), cursor.saturating_add(radius).min(run.len()));
+        let skipped = cursor.saturating_sub(radius);
+        let last = cursor.saturating_add(radius).min(run.len());
         let is_same = self.config.as_ref().is_some_and(|config| Arc::ptr_eq(config, run.config()))
             && self.filter == *filter
             && self.hides_background == hides_background

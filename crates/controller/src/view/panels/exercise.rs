@@ -98,7 +98,8 @@ impl ExerciseView {
 
 /// Returns the nodes and messages on which the usable buttons act or, if there are none, whose menus have a move.
 pub(crate) fn targets(exercise: &Exercise, session: &Session) -> Vec<HitTarget> {
-    let (in_menus, mut targets) = (exercise.diagram_moves(session.world()), Vec::new());
+    let in_menus = exercise.diagram_moves(session.world());
+    let mut targets = Vec::new();
     let mut moves: Vec<_> = exercise.buttons().map(|button| (&button.action, button.node)).collect();
     if !moves.iter().any(|(action, _)| exercise.permits(action, session)) {
         moves.extend(in_menus.iter().map(|action| (action, action.node())));
@@ -208,7 +209,8 @@ impl Moves<'_> {
     /// Returns a button for each crash or freeze of the learner's that is still in effect, if the solution undoes
     /// such a fault or it is the only one, and the lesson has no button for that.
     fn undo_buttons(&self) -> Vec<MoveButton> {
-        let (mut buttons, moves) = (Vec::new(), self.exercise.moves(self.session));
+        let mut buttons = Vec::new();
+        let moves = self.exercise.moves(self.session);
         let faults =
             moves.iter().filter(|made| matches!(made.action, Action::Crash { .. } | Action::Pause(_)));
         // The advice then names the node.
@@ -233,7 +235,8 @@ impl Moves<'_> {
 
     /// Returns the buttons for undoing a fault, drawing a partition, healing the network and letting time pass, where they apply.
     fn tools(&self, is_diagram_hidden: bool) -> Vec<MoveButton> {
-        let (state, lang) = (self.state, self.lang);
+        let state = self.state;
+        let lang = self.lang;
         let tool = |name: LocalizedText, intent, refusal: Option<LocalizedText>| MoveButton {
             name: name.get(lang).to_owned(),
             intent,

@@ -294,7 +294,8 @@ pub fn fault_outside_model(session: &Session, action: &Action) -> Option<FaultKi
 
 /// Parses an ordered pair of millisecond values into microseconds.
 fn parse_range_us(inputs: &[String; 2]) -> Option<(u64, u64)> {
-    let (low, high) = (parse_scaled(&inputs[0], 3)?, parse_scaled(&inputs[1], 3)?);
+    let low = parse_scaled(&inputs[0], 3)?;
+    let high = parse_scaled(&inputs[1], 3)?;
     (low <= high).then_some((low, high))
 }
 

@@ -70,7 +70,8 @@ pub enum ItemDiff {
 pub fn diff_items<'a>(items: &'a [Value], old: Option<&'a Vec<Value>>) -> Vec<(ItemDiff, &'a Value)> {
     let Some(old) = old else { return items.iter().map(|item| (ItemDiff::Unchanged, item)).collect() };
     let prefix = items.iter().zip(old).take_while(|(current, previous)| current == previous).count();
-    let (new_rest, old_rest) = (&items[prefix..], &old[prefix..]);
+    let new_rest = &items[prefix..];
+    let old_rest = &old[prefix..];
     let suffix_len = new_rest
         .iter()
         .rev()

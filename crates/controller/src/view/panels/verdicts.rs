@@ -11,7 +11,8 @@ use crate::strings;
 
 /// Groups the properties by kind. Violated properties and their groups come first.
 pub fn groups(session: &Session) -> Vec<Vec<&Property>> {
-    let (mut failing, mut passing) = (Vec::new(), Vec::new());
+    let mut failing = Vec::new();
+    let mut passing = Vec::new();
     for kind in [PropertyKind::Always, PropertyKind::Eventually, PropertyKind::Sometimes] {
         let properties = session.properties().iter().filter(|property| property.kind == kind);
         let (mut violated, mut others): (Vec<_>, Vec<_>) =

@@ -263,7 +263,8 @@ const SAMPLES_PER_COLUMN: usize = 512;
 /// Estimates the number of steps that deliver or lose a message.
 fn estimate_messages(steps: StepEntries<'_>) -> f64 {
     let stride = steps.len().div_ceil(SAMPLES_PER_COLUMN).max(1);
-    let (mut found, mut seen) = (0, 0);
+    let mut found = 0;
+    let mut seen = 0;
     for entry in sampled(steps, stride) {
         seen += 1;
         found += usize::from(matches!(entry.kind, StepKind::Deliver | StepKind::Lost));

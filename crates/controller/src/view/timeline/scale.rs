@@ -81,7 +81,8 @@ fn round_up(number: u64, mantissas: &[u64]) -> u64 {
 /// Formats a tick's time, using one unit for the whole scale.
 pub fn format_tick(at_us: u64, scale: &Scale) -> String {
     if scale.span_us >= 10_000_000 {
-        let (whole, rest) = (format_thousands(at_us / 1_000_000), at_us / 100_000 % 10);
+        let whole = format_thousands(at_us / 1_000_000);
+        let rest = at_us / 100_000 % 10;
         return if rest == 0 { format!("{whole} s") } else { format!("{whole}.{rest} s") };
     }
     match (at_us / 1_000, at_us % 1_000) {

@@ -45,7 +45,8 @@ pub(super) fn shrink(run: &str, level: usize, seed: u64, lang: Lang) -> Result<V
         check(run, level, seed, lang)?;
     }
     let (_, mut shrinking) = SHRINKING.take().ok_or("the run has no failure to shrink")?;
-    let (before, goal) = (shrinking.best().run.clone(), shrinking.percent() + SHRINK_PERCENT);
+    let before = shrinking.best().run.clone();
+    let goal = shrinking.percent() + SHRINK_PERCENT;
     let mut is_over = false;
     while !is_over && shrinking.percent() < goal {
         is_over = !shrinking.advance();
@@ -57,7 +58,8 @@ pub(super) fn shrink(run: &str, level: usize, seed: u64, lang: Lang) -> Result<V
 }
 
 fn failure_json(shrinking: &Shrinking, lang: Lang) -> Value {
-    let (run, report) = (shrinking.best().run.to_string(), shrinking.report(lang));
+    let run = shrinking.best().run.to_string();
+    let report = shrinking.report(lang);
     json!({"run": run, "property": shrinking.property_id, "message": report.message, "steps": report.steps_json()})
 }
 

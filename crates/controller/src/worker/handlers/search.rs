@@ -41,7 +41,8 @@ pub(super) fn open(options: &SearchOptions) -> Result<Value, String> {
 
 /// Opens the variant's scenario or, if it has none, its stored counterexample shortly before the violation.
 fn open_preset(current: &Session) -> Result<Session, String> {
-    let (lab, variant) = (current.lab(), current.variant());
+    let lab = current.lab();
+    let variant = current.variant();
     let Some(scenario) = variant.search_scenario() else {
         let start = counterexample::run_before_violation(lab, variant);
         return super::open(&start.ok_or("this variant has no stored counterexample")?.to_string());
@@ -138,7 +139,8 @@ fn describe_bounds(bounds: &Bounds, lang: Lang) -> String {
         limits.map(|limit| limit.map_or_else(|| "∞".to_owned(), |max| max.to_string()));
     let disks =
         if bounds.disks == DiskModel::Pending { strings::DISKS_PENDING } else { strings::DISKS_IMMEDIATE };
-    let (down, disks) = (bounds.max_down, disks.get(lang));
+    let down = bounds.max_down;
+    let disks = disks.get(lang);
     fill!(
         strings::SEARCH_BOUNDS,
         lang,
@@ -215,7 +217,8 @@ mod tests {
 
     #[test]
     fn cancelled_search_cannot_stop_its_successor() {
-        let (cancelled, successor) = (open_small_search(), open_small_search());
+        let cancelled = open_small_search();
+        let successor = open_small_search();
         assert!(stop(cancelled).is_err());
         assert_eq!(run(successor, 1).unwrap()["done"], false);
     }

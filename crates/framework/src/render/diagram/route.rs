@@ -178,7 +178,8 @@ fn line(start: Point, end: Point) -> [Point; 4] {
 /// Chooses among curves between facing sides and detours on either side, preferring the one that passes behind
 /// the fewest other nodes.
 fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [Point; 4] {
-    let (a, b) = (one.bounds, other.bounds);
+    let a = one.bounds;
+    let b = other.bounds;
     let gap_x = (b.x - a.right()).max(a.x - b.right());
     let gap_y = (b.y - a.bottom()).max(a.y - b.bottom());
     let delta = b.center() - a.center();

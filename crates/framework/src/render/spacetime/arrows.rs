@@ -65,7 +65,8 @@ fn draw_arrow(
     }
     let area = canvas.area();
     for pair in points.windows(2) {
-        let (start, end) = (pair[0], pair[1]);
+        let start = pair[0];
+        let end = pair[1];
         // A held message makes no progress, so its segment is horizontal.
         let is_hold = start.y == end.y && !arrow.holds.is_empty() && arrow.from != arrow.to;
         let style = if is_hold {

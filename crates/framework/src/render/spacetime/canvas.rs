@@ -51,7 +51,8 @@ impl Canvas<'_> {
     /// Returns the y coordinate of a partition's line between two lanes.
     pub(super) fn partition_y(&self, partition: u32, (from, to): (f64, f64)) -> Option<f64> {
         let (partition, _) = self.partitions.iter().find(|(known, _)| known.id == partition)?;
-        let (low, high) = (from.min(to), from.max(to));
+        let low = from.min(to);
+        let high = from.max(to);
         self.partition_boundaries(partition).into_iter().find(|&y| low < y && y < high)
     }
 

@@ -144,7 +144,8 @@ impl Legend {
     const FONT: TextStyle = TextStyle::sans(11.0);
 
     fn new(kinds: &[(&'static str, u8, bool)], width: f64) -> Self {
-        let (mut x, mut row) = (LEFT_MARGIN, 0);
+        let mut x = LEFT_MARGIN;
+        let mut row = 0;
         let mut entries = Vec::new();
         for &(name, color, is_reply) in kinds {
             let extent = Self::SAMPLE_LENGTH + 6.0 + Self::FONT.width_of(name) + 18.0;
@@ -162,7 +163,8 @@ impl Legend {
     fn draw(&self, canvas: &mut Canvas<'_>, labels: &mut Labels) {
         for &(name, color, is_reply, x, row) in &self.entries {
             let y = 8.0 + ROW_HEIGHT * row as f64 + ROW_HEIGHT / 2.0;
-            let (start, end) = (Point::new(x, y - 0.5), Point::new(x + Self::SAMPLE_LENGTH, y - 0.5));
+            let start = Point::new(x, y - 0.5);
+            let end = Point::new(x + Self::SAMPLE_LENGTH, y - 0.5);
             let line = Style::stroke(ColorToken::Kind(color), 1.25);
             let line = if is_reply { line.dashed(4.0, 2.5) } else { line };
             let mut pen = canvas.scene.pen(Layer::Strips, HitTarget::None);
@@ -267,7 +269,8 @@ fn draw_lane_names(canvas: &mut Canvas<'_>, labels: &mut Labels, session: &Sessi
     for placement in canvas.rows {
         let Some(&node) = placement.row.nodes.first() else { continue };
         let at = Point::new(NAME_X, canvas.top + placement.middle() + 4.0);
-        let (name, target) = (session.node_name(node, lang), HitTarget::Node(node.code()));
+        let name = session.node_name(node, lang);
+        let target = HitTarget::Node(node.code());
         labels.try_draw(&mut canvas.scene, &[at], &name, NAME_FONT, ColorToken::Ink, target);
     }
 }
@@ -302,7 +305,8 @@ fn thickness(segment: &LaneSegment, height: f64) -> f64 {
 fn draw_segment(canvas: &mut Canvas<'_>, id: NodeId, segment: &LaneSegment, placement: &LanePlacement) {
     let area = canvas.area();
     let y = canvas.top + placement.middle();
-    let (x, end) = (canvas.x(segment.from_us).max(area.x), canvas.x(segment.until_us).min(area.right()));
+    let x = canvas.x(segment.from_us).max(area.x);
+    let end = canvas.x(segment.until_us).min(area.right());
     if segment.status == Status::Absent || end <= x {
         return;
     }

@@ -71,7 +71,8 @@ impl CutFrontier {
 
     /// Computes the global state at the frontier from the simulated steps.
     pub fn evaluate(&self, session: &Session) -> CutState {
-        let (run, variant) = (session.run(), session.variant());
+        let run = session.run();
+        let variant = session.variant();
         let first = run.steps_until(self.0.values().min().copied().unwrap_or(0));
         let last = run.steps_until(self.0.values().max().copied().unwrap_or(0));
         let before = run.state_after(first);
@@ -112,7 +113,10 @@ impl CutFrontier {
             }
             for sent in &step.sent {
                 let list = if is_before(sent.from) { &mut in_flight } else { &mut unsent };
-                let (id, from, to, body) = (sent.id, sent.from, sent.to, sent.body.clone());
+                let id = sent.id;
+                let from = sent.from;
+                let to = sent.to;
+                let body = sent.body.clone();
                 let crossing = CrossingMessage { id, from, to, sent_us: step.at_us, received_us: None, body };
                 list.insert(id, crossing);
             }
@@ -169,7 +173,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &
         Some((x, canvas.top + placement.top, placement.height))
     });
     // A stepped line cannot be mistaken for a message.
-    let (mut line, mut handles) = (Vec::new(), Vec::new());
+    let mut line = Vec::new();
+    let mut handles = Vec::new();
     for (x, top, height) in crossed {
         line.extend([Point::new(x, top), Point::new(x, top + height)]);
         handles.push(Point::new(x, top + height / 2.0));
@@ -177,8 +182,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &
     for orphan in &cut_state.orphans {
         let ends = canvas.lane_y(orphan.from).zip(canvas.lane_y(orphan.to));
         if let Some(((from_y, to_y), received_us)) = ends.zip(orphan.received_us) {
-            let (from, to) =
-                (Point::new(canvas.x(orphan.sent_us), from_y), Point::new(canvas.x(received_us), to_y));
+            let from = Point::new(canvas.x(orphan.sent_us), from_y);
+            let to = Point::new(canvas.x(received_us), to_y);
             let mut pen = canvas.scene.pen(Layer::Selection, HitTarget::Message(orphan.id));
             pen.line(from, to, Style::stroke(ColorToken::Danger, 2.5)).arrowhead(
                 from,
@@ -212,7 +217,8 @@ mod tests {
 
     /// Returns the sender, receiver and times of the first delivered ball sent after `after_us`.
     fn first_throw(session: &Session, after_us: u64) -> (NodeId, NodeId, u64, u64) {
-        let (mut sent, mut found) = (VecMap::new(), None);
+        let mut sent = VecMap::new();
+        let mut found = None;
         session.run().replay(1, session.len(), |_, step| {
             for message in step.sent.iter().filter(|it| it.body.name() == "Ball" && step.at_us > after_us) {
                 sent.insert(message.id, step.at_us);

@@ -33,7 +33,8 @@ pub(in crate::block) fn is_listable(name: &str) -> bool {
 
 /// Returns what the picture calls a node in English, or an empty string if it is known only by its id.
 pub fn role_name(session: &Session, id: NodeId) -> String {
-    let (variant, world) = (session.variant(), session.world());
+    let variant = session.variant();
+    let world = session.world();
     let Some(node) = world.node(id) else { return String::new() };
     let name = variant.node_name(world, node, Lang::En);
     // A server before the listed ones has a fixed role, even if sentences use its id.

@@ -14,7 +14,8 @@ impl LessonProgress {
     /// Returns the sentences of the current step's beats that have appeared. If any of them has a name,
     /// this renders the diagram at the session's cursor.
     pub fn sentences(&self, session: &Session, lang: Lang) -> Vec<Sentence> {
-        let (mut scene, beats) = (None, self.player().beats().iter().take(self.told_beats()));
+        let mut scene = None;
+        let beats = self.player().beats().iter().take(self.told_beats());
         let sentence = |beat: &PlayedBeat| {
             let mut sentence = self.style(beat.marked_text(lang), &mut scene, session, lang);
             if beat.has_result
@@ -35,7 +36,8 @@ impl LessonProgress {
     }
 
     fn style(&self, text: &MarkedText, scene: &mut Option<Scene>, session: &Session, lang: Lang) -> Sentence {
-        let (masked_parts, is_dashboard) = (self.masked_parts(), self.is_diagram_hidden());
+        let masked_parts = self.masked_parts();
+        let is_dashboard = self.is_diagram_hidden();
         color_names(
             text,
             scene,

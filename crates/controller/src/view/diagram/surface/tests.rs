@@ -115,7 +115,8 @@ fn drag_that_does_nothing_is_no_tap() {
 
 #[test]
 fn tap_activates_a_hotspot_that_has_moved_since_the_press() {
-    let (mut surface, pointer) = (surface(), Pointer { at: SOURCE, ..Pointer::default() });
+    let mut surface = surface();
+    let pointer = Pointer { at: SOURCE, ..Pointer::default() };
     surface.on_press(pointer);
     surface.hotspots.clear();
     surface.on_move(Pointer { at: SOURCE + Point::new(8.0, 0.0), ..pointer });

@@ -80,7 +80,8 @@ fn with_message_between(mut scene: Scene, payload: &str, sender: NodeId, recipie
 
 #[test]
 fn movement_starts_and_ends_at_the_true_frames() {
-    let (before, after) = (chip_at(0.0), chip_at(200.0));
+    let before = chip_at(0.0);
+    let after = chip_at(200.0);
     let painted = |scene: &Scene| svg(scene, Theme::Light, &SvgOptions::default());
     assert_eq!(painted(&picture(&before, &after, 0)), painted(&before));
     assert_eq!(places(&picture(&before, &after, HALF_US), "owl"), [120.0]);
@@ -94,7 +95,8 @@ fn movement_starts_and_ends_at_the_true_frames() {
 
 #[test]
 fn pausing_seeking_back_and_resizing_show_the_exact_frame() {
-    let (before, after) = (chip_at(0.0), chip_at(200.0));
+    let before = chip_at(0.0);
+    let after = chip_at(200.0);
     let mut resized = after.clone();
     resized.width += 1.0;
     for (scene, position, elapsed_us) in
@@ -374,7 +376,8 @@ fn coin_with_a_serial_crosses_to_another_owner_at_the_lower_level() {
         WidgetPainter::new(&mut scene, &mut occupied, Some(owner)).coin(&stack, 0, CoinState::Present, 7);
         scene
     };
-    let (tray, stack) = (coin(HOLDER, 0.0, 100.0), coin(NodeId::server(2), 200.0, 0.0));
+    let tray = coin(HOLDER, 0.0, 100.0);
+    let stack = coin(NodeId::server(2), 200.0, 0.0);
     let halfway: Vec<Rect> = picture(&tray, &stack, HALF_LONG_US).marks().map(Mark::bounds).collect();
     let start = tray.marks().next().unwrap().bounds();
     assert!(
