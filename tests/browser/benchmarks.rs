@@ -264,9 +264,10 @@ fn hint_time_of_every_puzzle() {
 /// Times *Find a bug* on a correct program. Its report must not depend on the number of workers.
 fn pass_time_on_one_and_two_workers() {
     let link = match is_exhaustive() {
-        true => {
-            spec_with("lin-kv", include_str!("../../labs/playground/tests/lab/cases/lin-kv.leases.good.js"))
-        }
+        true => spec_with(
+            "lin-kv",
+            include_str!("../../extensions/playground/lab/tests/lab/cases/lin-kv.leases.good.js"),
+        ),
         false => "playground:echo;r1;s1;code=solution;clients=1".to_owned(),
     };
     let [one, two] = [1, 2].map(|workers| {

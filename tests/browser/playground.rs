@@ -188,7 +188,7 @@ fn programs_have_native_fingerprints() {
 }
 
 fn nodejs_program_runs_as_it_does_natively() {
-    let source = include_str!("../../labs/playground/tests/lab/nodejs/broadcast.cjs");
+    let source = include_str!("../../extensions/playground/lab/tests/lab/nodejs/broadcast.cjs");
     let mut page = open("broadcast");
     type_program(&mut page, "require('./node');");
     assert!(find_bug(&mut page).contains("npx esbuild"));

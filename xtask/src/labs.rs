@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Result, ensure};
+use faultscope_site_shared::paths::PLAYGROUND;
 use fs_err as fs;
 
 use crate::workspace;
 
-/// The folder with a package for each lab.
+/// The folder with a package for each lab that has a built-in protocol.
 pub(crate) const FOLDER: &str = "labs";
-/// The lab that every build has. The page's import of programs depends on it.
-const PLAYGROUND: &str = "playground";
 
 /// The labs to build.
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -49,7 +48,7 @@ impl LabSelection {
 
 /// Returns the ids of all labs, in alphabetical order.
 pub(crate) fn all_ids() -> Result<Vec<String>> {
-    let mut ids = Vec::new();
+    let mut ids = vec![PLAYGROUND.to_owned()];
     for entry in fs::read_dir(workspace::root().join(FOLDER))? {
         let entry = entry?;
         if entry.path().join("Cargo.toml").is_file() {

@@ -77,7 +77,9 @@ pub(crate) fn finish_site(
     labs: &LabSelection,
     generated: Option<&GeneratedContent>,
 ) -> Result<()> {
-    write_lessons(&workspace::root(), site)?;
+    for lab in crate::labs::all_ids()? {
+        write_lessons(&lab, &workspace::root().join(paths::lab_folder(&lab)), site)?;
+    }
     let mut page = minify_inline_code(&css::bundle(site, page)?)?;
     let links = chunks::preload_links(&fs::read_to_string(site.join(format!("{APP_NAME}.js")))?)?;
     page = html::insert(&page, Position::End, "head", &links)?;
@@ -176,40 +178,34 @@ fn asset_url(page: &str, name: &str, content: &[u8]) -> String {
     }
 }
 
-/// Writes one JSON file per lab that maps lesson names to their sources. This compresses a third better than
-/// separate files, and later lessons need no further request. Each lab's narrator is a file of its own, since *Play*
+/// Writes a JSON file that maps the names of a lab's lessons to their sources. This compresses a third better than
+/// separate files, and later lessons need no further request. The lab's narrator is a file of its own, since *Play*
 /// needs no lesson, and so are its rules' counterexamples.
-fn write_lessons(root: &Path, site: &Path) -> Result<()> {
-    let labs = root.join("labs");
-    let mut bundles: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
+fn write_lessons(lab: &str, package: &Path, site: &Path) -> Result<()> {
+    let mut lessons = BTreeMap::new();
     let folder = site.join("lessons");
     fs::create_dir_all(&folder)?;
-    for file in workspace::list_files(&labs)? {
-        if let Some((lab, name)) = parse_lesson_path(&file) {
-            let text = fs::read_to_string(labs.join(&file))?;
-            bundles.entry(lab).or_default().insert(name, text);
-        } else if let Some(lab) = file.file_name().and_then(|name| name.to_str()?.strip_suffix(".narrator")) {
+    for file in workspace::list_files(package)? {
+        if let Some(name) = lesson_name(&file) {
+            lessons.insert(name.to_owned(), fs::read_to_string(package.join(&file))?);
+        } else if file == Path::new("lessons").join(format!("{lab}.narrator")) {
             // Hosts compress only the types that they know.
-            fs::write(folder.join(format!("{lab}-narrator.txt")), fs::read(labs.join(&file))?)?;
-        } else if let Some(lab) = file.iter().next().filter(|_| file.ends_with("src/ablations.txt")) {
-            fs::write(folder.join(format!("{}-rules.txt", lab.display())), fs::read(labs.join(&file))?)?;
+            fs::write(folder.join(format!("{lab}-narrator.txt")), fs::read(package.join(&file))?)?;
+        } else if file == Path::new("src/ablations.txt") {
+            fs::write(folder.join(format!("{lab}-rules.txt")), fs::read(package.join(&file))?)?;
         }
     }
-    for (lab, lessons) in bundles {
-        let target = folder.join(format!("{lab}.json"));
-        let bundle = serde_json::to_string(&lessons)?;
-        fs::write(&target, bundle)?;
+    if !lessons.is_empty() {
+        fs::write(folder.join(format!("{lab}.json")), serde_json::to_string(&lessons)?)?;
     }
     Ok(())
 }
 
-/// Returns the lab and lesson names if the path is that of a lesson or a puzzle.
-fn parse_lesson_path(file: &Path) -> Option<(String, String)> {
+/// Returns the name of the lesson or puzzle in a file, given its path within the lab's package.
+fn lesson_name(file: &Path) -> Option<&str> {
     let components: Vec<&str> = file.iter().map(|component| component.to_str()).collect::<Option<_>>()?;
     match components[..] {
-        [lab, "lessons" | "puzzles", name] => {
-            Some((lab.to_owned(), name.strip_suffix(".lesson")?.to_owned()))
-        }
+        ["lessons" | "puzzles", name] => name.strip_suffix(".lesson"),
         _ => None,
     }
 }
@@ -253,13 +249,12 @@ mod tests {
 
     #[test]
     fn recognizes_only_lesson_paths() {
-        let lesson = |path: &str| parse_lesson_path(Path::new(path));
-        let name = ("raft".to_owned(), "prevote".to_owned());
-        assert_eq!(lesson("raft/puzzles/prevote.lesson"), Some(name.clone()));
-        assert_eq!(lesson("raft/lessons/prevote.lesson"), Some(name));
-        assert_eq!(lesson("raft/lessons/notes.md"), None);
-        assert_eq!(lesson("raft/prevote.lesson"), None);
-        assert_eq!(lesson("raft/mod.rs"), None);
+        let lesson = |path| lesson_name(Path::new(path));
+        assert_eq!(lesson("puzzles/prevote.lesson"), Some("prevote"));
+        assert_eq!(lesson("lessons/prevote.lesson"), Some("prevote"));
+        assert_eq!(lesson("lessons/notes.md"), None);
+        assert_eq!(lesson("prevote.lesson"), None);
+        assert_eq!(lesson("mod.rs"), None);
     }
 
     #[test]
@@ -271,7 +266,7 @@ mod tests {
         fs::write(folder.join("one.lesson"), "say \"one\"\n").unwrap();
         fs::write(folder.join("two.lesson"), "二").unwrap();
         fs::write(folder.join("a.narrator"), "lab a").unwrap();
-        write_lessons(root, root).unwrap();
+        write_lessons("a", &root.join("labs/a"), root).unwrap();
         assert_eq!(fs::read_to_string(root.join("lessons").join("a-narrator.txt")).unwrap(), "lab a");
         let bundle = fs::read_to_string(root.join("lessons").join("a.json")).unwrap();
         let bundle: serde_json::Value = bundle.parse().unwrap();

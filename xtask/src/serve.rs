@@ -149,7 +149,7 @@ fn watch_sources(sender: Sender<Event>) -> Result<RecommendedWatcher> {
             let _ = sender.send(Event::SourceChanged);
         }
     })?;
-    for source in ["index.html", "locales", "src", "static", "crates", "labs", "Cargo.toml"] {
+    for source in ["index.html", "locales", "src", "static", "crates", "extensions", "labs", "Cargo.toml"] {
         watcher.watch(&workspace::root().join(source), RecursiveMode::Recursive)?;
     }
     Ok(watcher)

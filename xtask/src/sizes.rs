@@ -10,8 +10,8 @@ use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
 use faultscope_site_shared::paths::{
-    BOOK_FOLDER, CARDS_FOLDER, EMBED_FRAMES_FOLDER, EMBED_PAGE, FRAMES_FOLDER, HOME_PAGE, SINGLE_FILE_PAGE,
-    STILL_WIDTHS, chapter_lab, still,
+    BOOK_FOLDER, CARDS_FOLDER, EMBED_FRAMES_FOLDER, EMBED_PAGE, FRAMES_FOLDER, HOME_PAGE, PLAYGROUND,
+    SINGLE_FILE_PAGE, STILL_WIDTHS, chapter_lab, still,
 };
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -19,9 +19,6 @@ use fs_err as fs;
 
 use crate::workspace::APP_NAME;
 use crate::{brotli, chunks, html, workspace};
-
-/// The chunk of the playground, which holds all its challenges and so has its own budgets.
-const PLAYGROUND: &str = "playground";
 
 /// For each entry point: its name, its page, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for the chunk of any lab but the playground.

@@ -130,7 +130,7 @@ macro_rules! catalogue {
         pub fn narrator_text(lab: &Lab) -> &'static str {
             match lab.id {
                 $(stringify!($name) => narrator_file!($name),)*
-                _ => narrator_file!(playground),
+                _ => include_str!("../../../extensions/playground/lab/lessons/playground.narrator"),
             }
         }
 

@@ -68,7 +68,11 @@ pub fn repository_dir() -> PathBuf {
 
 /// Returns the folder of a lab's package. The example that new labs are copied from is not in `labs`.
 pub fn lab_dir(lab: &Lab) -> PathBuf {
-    repository_dir().join(if lab.id == "ball" { "examples" } else { "labs" }).join(lab.id)
+    match lab.id {
+        "ball" => repository_dir().join("examples/ball"),
+        "playground" => repository_dir().join("extensions/playground/lab"),
+        id => repository_dir().join("labs").join(id),
+    }
 }
 
 /// Returns the folder of a lab's golden files and other test data.

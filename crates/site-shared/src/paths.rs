@@ -29,6 +29,14 @@ pub const BUILDER_FILE: &str = "build-raft.go";
 /// The generator's [`Fragments`](crate::Fragments) as JSON. This file is not published.
 pub const FRAGMENTS_FILE: &str = "fragments.json";
 
+/// The id of the lab that the playground extension adds.
+pub const PLAYGROUND: &str = "playground";
+
+/// Returns the folder of a lab's package, relative to the workspace.
+pub fn lab_folder(lab: &str) -> String {
+    if lab == PLAYGROUND { "extensions/playground/lab".to_owned() } else { format!("labs/{lab}") }
+}
+
 /// Returns the page of a lab's chapter in the language with this two-letter code.
 pub fn chapter(lab: &str, language: &str) -> String {
     match language {

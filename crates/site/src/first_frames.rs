@@ -32,7 +32,7 @@ use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_lesson::puzzle::Puzzle;
 use faultscope_scene::{HitTarget, SvgOptions, Theme, svg};
 use faultscope_sim::RunSpec;
-use faultscope_site_shared::paths::{EMBED_FRAMES_FOLDER, FRAMES_FOLDER};
+use faultscope_site_shared::paths::{EMBED_FRAMES_FOLDER, FRAMES_FOLDER, lab_folder};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -90,7 +90,7 @@ pub(crate) fn render(lab: &'static Lab) -> Result<String> {
     lines.extend(embedded.iter().map(|frame| frame.embed_line(None)));
     for source in lab.puzzles {
         let puzzle = Puzzle::open(lab, source.text)
-            .with_context(|| format!("labs/{}/puzzles/{}.lesson", lab.id, source.id))?;
+            .with_context(|| format!("{}/puzzles/{}.lesson", lab_folder(lab.id), source.id))?;
         let options =
             RenderOptions { is_step_by_step: true, class: ScreenClass::Phone, ..RenderOptions::default() };
         for frame in
@@ -107,7 +107,7 @@ pub(crate) fn render(lab: &'static Lab) -> Result<String> {
 
 fn lesson_frames(lab: &'static Lab, source: &LessonSource) -> Result<String> {
     let (mut session, lesson, transition) = LessonProgress::begin(lab, source.text)
-        .with_context(|| format!("labs/{}/lessons/{}.lesson", lab.id, source.id))?;
+        .with_context(|| format!("{}/lessons/{}.lesson", lab_folder(lab.id), source.id))?;
     let render = |name: &str, session: &Session, is_paused| {
         let options = RenderOptions {
             is_paused,

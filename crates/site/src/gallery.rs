@@ -3,6 +3,7 @@
 use anyhow::{Context, Error, Result, bail};
 use askama::Template;
 use faultscope_lesson::block::Embed;
+use faultscope_site_shared::paths::lab_folder;
 use fs_err as fs;
 
 use crate::labs::SiteLab;
@@ -19,7 +20,7 @@ struct Gallery<'a> {
 pub(crate) fn render(labs: &[SiteLab]) -> Result<String> {
     let mut blocks = Vec::new();
     for lab in labs {
-        let path = format!("labs/{}/lessons/gallery.txt", lab.id);
+        let path = format!("{}/lessons/gallery.txt", lab_folder(lab.id));
         let block = fs::read_to_string(&path)?;
         check(&block, lab.id).context(path)?;
         blocks.push((lab, block.trim_end().to_owned()));

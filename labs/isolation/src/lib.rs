@@ -19,9 +19,9 @@ mod strings;
 mod tool;
 mod view;
 
-pub use faultscope_history::isolation as checker;
 use faultscope_lab::prelude::*;
 use faultscope_protocol::isolation::{Isolation, Level, Rule, Scenario};
+pub use faultscope_serializability as checker;
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::IsolationModel;

@@ -3,7 +3,7 @@
 use super::*;
 
 const PROGRAM: &str = include_str!("raft.go");
-const PERSISTER: &str = include_str!("../../../labs/playground/src/adapter/tester1/persister.go");
+const PERSISTER: &str = include_str!("../../../extensions/playground/lab/src/adapter/tester1/persister.go");
 const API: &str = "type ApplyMsg struct { CommandValid bool; Command interface{}; CommandIndex int }\n";
 /// The arguments that select the challenge's first part.
 const ELECTIONS: [&str; 5] = ["playground", "--variant", "raft", "--set", "part=elections"];

@@ -5,13 +5,13 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
-use faultscope_site_shared::paths::CHAPTER_CHECKS_FILE;
+use faultscope_site_shared::paths::{CHAPTER_CHECKS_FILE, PLAYGROUND};
 use fs_err as fs;
 
 use crate::{labs, workspace};
 
 /// The folders of the sources.
-const INPUT_FOLDERS: [&str; 3] = ["crates", labs::FOLDER, "static/templates"];
+const INPUT_FOLDERS: [&str; 4] = ["crates", "extensions", labs::FOLDER, "static/templates"];
 /// The folder in which each lab's protocol has a subfolder of the same name.
 const PROTOCOLS_FOLDER: &str = "crates/protocol/src";
 /// The inputs outside [`INPUT_FOLDERS`].
@@ -43,11 +43,11 @@ impl SourceStamps {
                 workspace::list_files(&root.join(folder))?.into_iter().filter(|file| is_source(file));
             files.extend(sources.map(|file| Path::new(folder).join(file)));
         }
-        let ids: BTreeSet<&str> = files.iter().filter_map(|file| subfolder(file, labs::FOLDER)).collect();
+        let ids: BTreeSet<&str> = files.iter().filter_map(|file| lab_of(file)).collect();
         let mut stamps = Self::default();
         for file in &files {
             let path = root.join(file);
-            let lab = subfolder(file, labs::FOLDER);
+            let lab = lab_of(file);
             let protocol = subfolder(file, PROTOCOLS_FOLDER).filter(|name| ids.contains(name));
             let sources = match (lab, protocol) {
                 (Some(id), _) => stamps.labs.entry(id.to_owned()).or_default(),
@@ -93,7 +93,12 @@ fn is_source(file: &Path) -> bool {
     // Editors keep locks and swap files in hidden files, some of which are dangling links.
     let is_hidden = file.file_name().unwrap_or_default().to_string_lossy().starts_with('.');
     !is_hidden
-        && (file.ends_with(CHAPTER_CHECKS_FILE) || file.iter().nth(1).is_none_or(|name| name != "tests"))
+        && (file.ends_with(CHAPTER_CHECKS_FILE) || file.iter().skip(1).take(2).all(|name| name != "tests"))
+}
+
+/// Returns the id of the lab to which a file belongs, if any.
+fn lab_of(file: &Path) -> Option<&str> {
+    if file.starts_with("extensions/playground") { Some(PLAYGROUND) } else { subfolder(file, labs::FOLDER) }
 }
 
 /// Returns the name of the subfolder of `folder` that contains `file`.
@@ -122,6 +127,7 @@ mod tests {
         OTHER_INPUTS.iter().for_each(|file| write(file, "", 0));
         labs.iter().for_each(|id| write(&format!("labs/{id}/lessons/x.lesson"), "", 0));
         write("crates/lab/src/lib.rs", "", 0);
+        write("extensions/playground/lab/src/lib.rs", "", 0);
         write("static/templates/book/figure.html", "", 0);
         write("labs/a/src/lib.rs", "use faultscope_protocol::{a, b}; b::f(); abc::f();", 0);
         let read = || labs.map(|id| SourceStamps::read(root).unwrap().of_lab(id));
@@ -137,6 +143,7 @@ mod tests {
             ("static/templates/book/figure.html", [true; 3]),
             ("labs/a/tests/lab/main.rs", [false; 3]),
             ("crates/catalogue/tests/a.rs", [false; 3]),
+            ("extensions/playground/lab/src/lib.rs", [false; 3]),
         ] {
             let before = read();
             write(file, "", 1);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result};
-use faultscope_site_shared::paths::{EMBED_FRAMES_FOLDER, INTERPRETER_FILE};
+use faultscope_site_shared::paths::{EMBED_FRAMES_FOLDER, INTERPRETER_FILE, PLAYGROUND};
 
 use crate::chunks::{self, BINARY_CHUNK, EXPERIMENTS_SUFFIX};
 
@@ -24,8 +24,6 @@ const PLAYER_FILES: [&str; 11] = [
     "icon.svg",
     "worker.js",
 ];
-/// The lab that runs programs.
-const PLAYGROUND: &str = "playground";
 
 /// The paths of each part: `player`, each lab, and the extras `chart`, `practice` and `puzzle`. Parts overlap. All but the player
 /// are named after a chunk, by which `static/js/embed-frame.js` recognises a missing one. One more extra, `frames`, has the first

@@ -59,7 +59,7 @@ fn build_go(runner: &Runner, go: &Path, output: &Path) -> Result<String> {
     };
     fs::create_dir_all(output)?;
     runner.run(command().args(["vet", "./..."]))?;
-    let adapter = workspace::root().join("labs/playground/src/adapter");
+    let adapter = workspace::root().join("extensions/playground/lab/src/adapter");
     for packages in ["./...", "build.go"] {
         runner.run(command().current_dir(&adapter).args(["vet", packages]))?;
     }

@@ -2,6 +2,7 @@
 //! browser.
 
 use super::Finding;
+use super::labs::PLAYGROUND_LAB;
 use super::tree::SourceTree;
 
 /// The workspace dependencies allowed for one crate.
@@ -16,10 +17,20 @@ const LAB_FOLDER: &str = "labs/*/";
 /// The lab that new labs are copied from, which has the same rule as they do.
 const EXAMPLE_DIR: &str = "examples/ball/";
 /// The crates whose tests may use the example.
-const EXAMPLE_USERS: [&str; 4] =
-    ["crates/export/", "crates/framework/", "crates/lesson/", "crates/program-check/"];
+const EXAMPLE_USERS: [&str; 3] = ["crates/export/", "crates/framework/", "crates/lesson/"];
 /// The only crate that may depend on labs.
 const CATALOGUE_DIR: &str = "crates/catalogue/";
+
+/// The name and the folder of each library of an extension.
+const EXTENSION_CRATES: &[(&str, &str)] = &[
+    ("assignment", "extensions/assignments/model/"),
+    ("history", "extensions/histories/checker/"),
+    ("history-view", "extensions/histories/view/"),
+    ("program-check", "extensions/playground/check/"),
+    ("quickjs", "extensions/playground/quickjs/"),
+    ("sandbox", "extensions/playground/sandbox/"),
+    ("wasi", "extensions/playground/wasi/"),
+];
 
 const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/testing/", allowed: &[] },
@@ -29,10 +40,11 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/core/", allowed: &["derive"] },
     CrateRule { folder: "crates/scene/", allowed: &[] },
     CrateRule { folder: "crates/npm/", allowed: &[] },
-    CrateRule { folder: "crates/quickjs/", allowed: &["npm"] },
-    CrateRule { folder: "crates/wasi/", allowed: &[] },
-    CrateRule { folder: "crates/sandbox/", allowed: &["quickjs", "wasi"] },
-    CrateRule { folder: "crates/history/", allowed: &["core"] },
+    CrateRule { folder: "extensions/playground/quickjs/", allowed: &["npm"] },
+    CrateRule { folder: "extensions/playground/wasi/", allowed: &[] },
+    CrateRule { folder: "extensions/playground/sandbox/", allowed: &["quickjs", "wasi"] },
+    CrateRule { folder: "crates/serializability/", allowed: &["core"] },
+    CrateRule { folder: "extensions/histories/checker/", allowed: &["core", "serializability"] },
     CrateRule { folder: "crates/protocol/", allowed: &["core"] },
     CrateRule { folder: "crates/search/", allowed: &["core"] },
     CrateRule { folder: "crates/sim/", allowed: &["core"] },
@@ -43,16 +55,19 @@ const RULES: &[CrateRule] = &[
         folder: LAB_FOLDER,
         allowed: &[
             "core",
-            "history",
             "i18n",
             "lab",
             "lab-shared",
             "practice",
             "protocol",
-            "sandbox",
             "scene",
+            "serializability",
             "sim",
         ],
+    },
+    CrateRule {
+        folder: PLAYGROUND_LAB,
+        allowed: &["core", "history", "i18n", "lab", "lab-shared", "sandbox", "scene", "sim"],
     },
     CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "lab", "scene", "sim"] },
     CrateRule { folder: "crates/lesson/", allowed: &["core", "framework", "i18n", "lab", "scene", "sim"] },
@@ -60,8 +75,14 @@ const RULES: &[CrateRule] = &[
         folder: "crates/export/",
         allowed: &["core", "framework", "i18n", "lab", "lesson", "scene", "sim"],
     },
-    CrateRule { folder: "crates/program-check/", allowed: &["core", "framework", "i18n", "lab", "sim"] },
-    CrateRule { folder: "crates/history-view/", allowed: &["framework", "history", "i18n", "lab", "scene"] },
+    CrateRule {
+        folder: "extensions/playground/check/",
+        allowed: &["core", "framework", "i18n", "lab", "sim"],
+    },
+    CrateRule {
+        folder: "extensions/histories/view/",
+        allowed: &["framework", "history", "i18n", "lab", "scene"],
+    },
     CrateRule {
         folder: "crates/conformance/",
         allowed: &["core", "export", "framework", "lab", "lesson", "practice", "protocol", "scene", "sim"],
@@ -82,7 +103,7 @@ const RULES: &[CrateRule] = &[
         ],
     },
     CrateRule {
-        folder: "crates/assignment/",
+        folder: "extensions/assignments/model/",
         allowed: &[
             "catalogue",
             "framework",
@@ -315,13 +336,16 @@ impl CrateRule {
     /// Returns whether a dependency is allowed. A crate may name itself, as its tests and examples do,
     /// and any crate may use the test utilities. Only the tests of a lab may use the framework.
     fn allows(&self, name: &str, is_for_tests: bool) -> bool {
-        let runs_labs = self.folder == LAB_FOLDER || self.allowed.contains(&"framework");
-        (is_for_tests
-            && runs_labs
-            && matches!(name, "conformance" | "export" | "framework" | "lesson" | "program-check"))
-            || self.allowed.contains(&name)
-            || name == "testing"
-            || self.folder == format!("crates/{name}/")
+        let runs_labs =
+            [LAB_FOLDER, PLAYGROUND_LAB].contains(&self.folder) || self.allowed.contains(&"framework");
+        let is_test_tool = match name {
+            "conformance" | "export" | "framework" | "lesson" | "site-shared" => runs_labs,
+            "program-check" => self.folder == PLAYGROUND_LAB,
+            _ => false,
+        };
+        let is_itself =
+            self.folder == format!("crates/{name}/") || EXTENSION_CRATES.contains(&(name, self.folder));
+        (is_for_tests && is_test_tool) || is_itself || self.allowed.contains(&name) || name == "testing"
     }
 
     fn violation_message(&self, name: &str) -> String {

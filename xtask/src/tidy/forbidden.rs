@@ -1,6 +1,7 @@
 //! Forbids ignored tests, known defects, machine-specific paths, target-specific code and unchecked names.
 
 use super::Finding;
+use super::labs::PLAYGROUND_LAB;
 use super::tokens::{Token, starts_with_pattern};
 use super::tree::SourceTree;
 
@@ -26,18 +27,19 @@ const TARGET_CFGS: [&str; 4] = [
 
 /// The directories that may use target-specific attributes. The web build omits the list of all labs, which would
 /// load every lab, and the labs' command-line tools. It runs the sandbox on the browser's WebAssembly engine.
-const TARGET_SPECIFIC_DIRS: [&str; 6] = [
+const TARGET_SPECIFIC_DIRS: [&str; 7] = [
     "crates/catalogue/src/",
     "crates/lab/src/",
-    "crates/sandbox/src/",
-    "crates/wasi/src/",
+    PLAYGROUND_LAB,
+    "extensions/playground/sandbox/src/",
+    "extensions/playground/wasi/src/",
     "labs/",
     "src/main.rs",
 ];
 
 /// The directories whose property ids, evidence, stall reasons and cited rules must all be checked by the compiler.
-const CHECKED_NAME_DIRS: [&str; 4] =
-    ["crates/catalogue/src/", "crates/lab-shared/src/", "crates/protocol/src/", "labs/"];
+const CHECKED_NAME_DIRS: [&str; 5] =
+    ["crates/catalogue/src/", "crates/lab-shared/src/", "crates/protocol/src/", "labs/", PLAYGROUND_LAB];
 
 /// Finds forbidden code and text.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {

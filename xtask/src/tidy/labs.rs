@@ -3,6 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use faultscope_site_shared::paths::{PLAYGROUND, lab_folder};
+
 use super::Finding;
 use super::imports::{self, Import};
 use super::tokens::{Token, starts_with_pattern};
@@ -10,6 +12,8 @@ use super::tree::SourceTree;
 
 /// The folder that has one package for each lab.
 pub(super) const LABS_DIR: &str = "labs/";
+/// The package of the lab that an extension adds.
+pub(super) const PLAYGROUND_LAB: &str = "extensions/playground/lab/";
 const SHARED_DIR: &str = "crates/lab-shared/";
 const CHECKS_DIR: &str = "crates/conformance/src/";
 pub(super) const CHECK_LIST: &str = "crates/conformance/src/list.rs";
@@ -18,14 +22,18 @@ const CATALOGUE: &str = "crates/catalogue/src/lib.rs";
 const EXAMPLE_DIR: &str = "examples/ball/src/";
 const PROTOCOLS_DIR: &str = "crates/protocol/src/";
 
-/// Returns the names of the lab directories.
+/// Returns the ids of the labs.
 pub(crate) fn lab_names(tree: &SourceTree) -> Vec<&str> {
-    tree.folders_in(LABS_DIR)
+    let mut names = tree.folders_in(LABS_DIR);
+    if tree.files().any(|(path, _)| path.starts_with(PLAYGROUND_LAB)) {
+        names.push(PLAYGROUND);
+    }
+    names
 }
 
 /// Returns the paths that this check is configured with.
 pub(super) fn configured_paths() -> Vec<String> {
-    [CATALOGUE, CHECK_LIST, EXAMPLE_DIR, PROTOCOLS_DIR, SHARED_DIR].map(str::to_owned).into()
+    [CATALOGUE, CHECK_LIST, EXAMPLE_DIR, PLAYGROUND_LAB, PROTOCOLS_DIR, SHARED_DIR].map(str::to_owned).into()
 }
 
 /// Finds unregistered labs and unused protocols.
@@ -38,7 +46,7 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
 /// Finds labs that lack their chapter in a language. The playground is not part of the course, and has no chapter.
 pub(crate) fn check_chapters(tree: &SourceTree) -> Vec<Finding> {
     let message = "the lab's chapter needs this file: see docs/adding-a-lab.md";
-    let labs = lab_names(tree).into_iter().filter(|lab| *lab != "playground");
+    let labs = tree.folders_in(LABS_DIR).into_iter();
     labs.flat_map(|lab| ["en", "zh"].map(|language| format!("{LABS_DIR}{lab}/chapter.{language}.md")))
         .filter(|path| tree.text(path).is_none())
         .map(|path| Finding::new(&path, 1, message))
@@ -49,7 +57,7 @@ pub(crate) fn check_chapters(tree: &SourceTree) -> Vec<Finding> {
 pub(crate) fn check_conformance(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
     for lab in lab_names(tree) {
-        let path = format!("{LABS_DIR}{lab}/tests/lab/main.rs");
+        let path = format!("{}/tests/lab/main.rs", lab_folder(lab));
         let call = format!("faultscope_conformance : : tests ! ( lab_{lab} : : LAB");
         let has_call =
             |tokens: &[Token]| (0..tokens.len()).any(|at| starts_with_pattern(&tokens[at..], &call));
@@ -88,8 +96,9 @@ pub(crate) fn check_view_imports(tree: &SourceTree) -> Vec<Finding> {
             format!("only a view may use {target_file}: move what both need to query.rs"),
         )
     };
-    let imports =
-        [LABS_DIR, SHARED_DIR, EXAMPLE_DIR].into_iter().flat_map(|folder| imports::find(tree, folder));
+    let imports = [LABS_DIR, PLAYGROUND_LAB, SHARED_DIR, EXAMPLE_DIR]
+        .into_iter()
+        .flat_map(|folder| imports::find(tree, folder));
     imports.filter(|import| !is_view(import.file) && is_view(import.target_file)).map(report).collect()
 }
 
@@ -99,7 +108,7 @@ fn unregistered_labs(tree: &SourceTree) -> Vec<Finding> {
     unregistered
         .map(|lab| {
             let message = format!("the lab `{lab}` is not in {CATALOGUE}");
-            Finding::new(&format!("{LABS_DIR}{lab}/src/lib.rs"), 1, message)
+            Finding::new(&format!("{}/src/lib.rs", lab_folder(lab)), 1, message)
         })
         .collect()
 }
@@ -214,7 +223,7 @@ mod tests {
     fn detects_missing_chapter() {
         let files = [
             RAFT_LAB,
-            ("labs/playground/src/lib.rs", ""),
+            ("extensions/playground/lab/src/lib.rs", ""),
             ("labs/ring/src/lib.rs", ""),
             ("labs/ring/chapter.en.md", ""),
         ];

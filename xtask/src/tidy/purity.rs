@@ -9,9 +9,9 @@ use super::tree::SourceTree;
 const PURE_PATHS: [&str; 5] = [
     "crates/core/src/",
     "crates/protocol/src/",
-    "labs/playground/src/protocol/client.rs",
-    "labs/playground/src/protocol/mod.rs",
-    "labs/playground/src/protocol/server.rs",
+    "extensions/playground/lab/src/protocol/client.rs",
+    "extensions/playground/lab/src/protocol/mod.rs",
+    "extensions/playground/lab/src/protocol/server.rs",
 ];
 
 /// Identifiers that are forbidden in protocol code, each with a hint.

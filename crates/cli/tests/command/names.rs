@@ -55,7 +55,8 @@ fn figure_without_checks_is_described_and_tried() {
 #[test]
 fn gallery_block_of_every_lab_has_working_controls() {
     for lab in faultscope_catalogue::all_labs() {
-        let path = format!("{}/../../labs/{}/lessons/gallery.txt", env!("CARGO_MANIFEST_DIR"), lab.id);
+        let folder = faultscope_site_shared::paths::lab_folder(lab.id);
+        let path = format!("{}/../../{folder}/lessons/gallery.txt", env!("CARGO_MANIFEST_DIR"));
         let block = std::fs::read_to_string(path).unwrap();
         let text = stdout_of(&["lesson", &page("gallery.md", &block)]);
         assert_eq!(text.matches("\n  control ").count(), block.matches("\ncontrol ").count(), "{text}");

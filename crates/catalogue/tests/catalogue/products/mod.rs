@@ -95,7 +95,9 @@ fn every_product_name_is_audited() {
     for lab in all_labs() {
         let problems = audit_problems(&items::of(lab), &read_entries(lab));
         report.extend(
-            problems.iter().map(|problem| format!("labs/{}/tests/data/products.yaml: {problem}", lab.id)),
+            problems
+                .iter()
+                .map(|problem| format!("{}: {problem}", data_dir(lab).join("products.yaml").display())),
         );
     }
     assert!(report.is_empty(), "see docs/adding-a-lab.md\n{}", report.join("\n"));

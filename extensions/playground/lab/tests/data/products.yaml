@@ -12,7 +12,7 @@
   behavior: Clients send requests at about `--rate` per second until `--time-limit`. The final reads follow 10 s after the faults end.
   sources: [https://github.com/jepsen-io/maelstrom/blob/main/src/maelstrom/core.clj]
   model: Clients send a fixed number of requests. Every server gets a final read after 10 s of quiet.
-  tests: [labs/playground/tests/lab/conventions.rs::final_reads_follow_ten_quiet_seconds_on_every_server]
+  tests: [extensions/playground/lab/tests/lab/conventions.rs::final_reads_follow_ten_quiet_seconds_on_every_server]
   difference: The runs are shorter, and every final read must succeed.
 
 - items: [variant kafka]
@@ -20,5 +20,5 @@
   behavior: Clients append to logs, poll them and commit offsets. Offsets may be sparse.
   sources: [https://github.com/jepsen-io/maelstrom/blob/main/src/maelstrom/workload/kafka.clj]
   model: The same requests, checked for lost, skipped, repeated and reordered messages.
-  tests: [labs/playground/tests/lab/workloads.rs::log_anomalies_are_named_and_explained]
+  tests: [extensions/playground/lab/tests/lab/workloads.rs::log_anomalies_are_named_and_explained]
   difference: This is not Apache Kafka's protocol, and there are no consumer groups.

@@ -239,7 +239,7 @@ const EXAMPLES: &[(Model, &str, &[&str])] = &[
 
 #[test]
 fn examples_cover_the_table_of_the_reference() {
-    let reference = include_str!("../../../../docs/reference/playground.md");
+    let reference = include_str!("../../../../../docs/reference/playground.md");
     for model in Model::ALL {
         let row = reference.lines().find(|line| line.starts_with(&format!("| `{}`", model.id()))).unwrap();
         let names = EXAMPLES.iter().filter(|example| example.0 == model).map(|example| example.1);

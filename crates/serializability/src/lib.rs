@@ -6,7 +6,7 @@
 //! without changing the verdict.
 //!
 //! A [`History`] is a short schedule in which the order of all writes is known. If only clients' observations are,
-//! [`crate::workload::transactions`] infers the [`Graph`]. Both find and name its cycles with [`Graph::cycle`].
+//! the history checker infers the [`Graph`]. Both find and name its cycles with [`Graph::cycle`].
 
 mod cycles;
 
@@ -248,7 +248,8 @@ pub struct Graph<K = u8> {
     pub nodes: Vec<TransactionId>,
     /// The dependencies. Two transactions may have several.
     pub edges: Vec<Edge<K>>,
-    pub(crate) read_only: Vec<TransactionId>,
+    /// The transactions that write nothing.
+    pub read_only: Vec<TransactionId>,
     invalid_read: Option<(Anomaly, Edge<K>)>,
 }
 

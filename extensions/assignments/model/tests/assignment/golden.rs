@@ -10,7 +10,7 @@ use crate::{completed, tasks};
 #[test]
 #[ignore = "slow"]
 fn hand_ins_of_every_skill_are_unchanged() {
-    let labs_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../labs");
+    let labs_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../labs");
     for lab in faultscope_catalogue::LABS {
         let mut hashes = String::new();
         for skill in faultscope_catalogue::skills(lab.id) {

@@ -16,7 +16,7 @@ const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
   options: {
     cli: { type: 'string', default: 'target/release/faultscope' },
-    cache: { type: 'string', default: fileURLToPath(new URL('../../../target/mutants', import.meta.url)) },
+    cache: { type: 'string', default: fileURLToPath(new URL('../../../../target/mutants', import.meta.url)) },
     count: { type: 'string', default: 'Infinity' },
     factor: { type: 'string', default: '30' },
     minutes: { type: 'string', default: 'Infinity' },
