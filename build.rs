@@ -1,5 +1,5 @@
-//! Compiles the string catalogues in `locales/`.
+//! Compiles the string catalogues in `locales/`, and those of the enabled extensions.
 
 fn main() {
-    faultscope_i18n::locales::build();
+    faultscope_i18n::locales::build_with_extensions("extensions", "page");
 }

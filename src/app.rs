@@ -1,32 +1,30 @@
 //! The root component, which routes between the pages and owns the language and theme.
 
-use faultscope_controller::intent::{HistoryInput, ThemeChoice};
+use faultscope_controller::intent::{DialogRequest, ThemeChoice};
 use faultscope_controller::url::{Route, expand_lab_id};
 use gloo::events::{EventListener, EventListenerOptions};
 use web_sys::DragEvent;
 use yew::html::Scope;
 
-use crate::components::binary_card::{BinaryProps, BinaryRequest};
 use crate::components::error_card::{LoadFailure, load_failure_card};
-use crate::components::history_dialog::HistoryProps;
 use crate::components::import::{ImportSource, SharedRunError};
-use crate::components::lazy_history;
-use crate::lazy;
-use crate::lazy::LazyPage;
+use crate::hooks::{DialogProps, LazyDialog, LazyPage, ProgramCardProps, ProgramRequest};
 use crate::page_context::{PageContext, PageProps, SharedRun};
 use crate::pages::lazy_runs;
 use crate::platform::events::dropped_files;
+use crate::platform::lazy_code::Load;
 use crate::platform::route::UrlWriter;
 use crate::platform::{embed, panic_screen};
 use crate::prelude::*;
 use crate::state::preferences;
+use crate::{extensions, lazy};
 
 /// The page being displayed.
 enum Page {
     Home,
     Lab(SharedRun),
     /// Another page, and its fragment.
-    Lazy(LazyPage, String),
+    Lazy(&'static LazyPage, String),
 }
 
 /// A message to the root component.
@@ -65,8 +63,8 @@ pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
     let route = route::current();
     if let Route::Run(spec) = &route {
         panic_screen::set_run_spec(spec);
-        if let Some(page) = LazyPage::from_fragment(spec)
-            && page.load().await.is_ok()
+        if let Some(page) = lazy::page_of(spec)
+            && page.code.load().await.is_ok()
         {
             return None;
         }
@@ -75,14 +73,14 @@ pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
         }
     }
     // `App` retries a failed load and can report the error.
-    let _ = lazy::load_home().await;
+    let _ = lazy::HOME.load().await;
     None
 }
 
 async fn open_initial(spec: String) -> Option<SharedRun> {
     let loader = lazy_runs::load_runs().await.ok()?;
     loader.load(spec.clone()).await.ok()?;
-    if loader.needs_binary(&spec) {
+    if loader.needs_program(&spec) {
         return None;
     }
     loader.open_incrementally(spec).await
@@ -96,9 +94,9 @@ pub(crate) struct App {
     failed_load: Option<(LoadFailure, Msg)>,
     /// The title of the open lesson.
     lesson_title: Option<String>,
-    /// The history that is being checked in a dialog.
-    history: Option<HistoryInput>,
-    binary: BinaryRequest,
+    /// The extension's dialog that is open.
+    dialog: Option<DialogRequest>,
+    program: ProgramRequest,
     lang: Lang,
     theme: ThemeChoice,
     resolved_theme: Theme,
@@ -117,8 +115,8 @@ impl Component for App {
             open_error: None,
             failed_load: None,
             lesson_title: None,
-            history: None,
-            binary: BinaryRequest::default(),
+            dialog: None,
+            program: ProgramRequest::default(),
             lang: preferences::language(),
             theme,
             resolved_theme: preferences::resolve_theme(theme),
@@ -149,7 +147,7 @@ impl Component for App {
             Msg::ImportFailed(error) => self.open_error = Some(error),
             Msg::SystemThemeChanged => self.resolved_theme = preferences::resolve_theme(self.theme),
             Msg::Dismiss => {
-                self.binary = BinaryRequest::default();
+                self.program = ProgramRequest::default();
                 self.open_error = None;
                 self.failed_load = None;
                 self.url_writer.reset();
@@ -176,16 +174,13 @@ impl Component for App {
                 load_failure_card(*failure, lang, &retry, &dismiss)
             }
             (None, Some(error_card)) => error_card.card(lang, dismiss),
-            (None, None) => self.binary_card(&on_intent, dismiss).unwrap_or_default(),
+            (None, None) => self.program_card(&on_intent, dismiss).unwrap_or_default(),
         };
-        let dialog = self.history.clone().zip(lazy_history::history_renderer());
-        let dialog = dialog.map(|(input, render)| {
-            render(HistoryProps { input, lang, is_inline: false, on_intent: on_intent.clone() })
-        });
+        let dialog = self.view_dialog(&on_intent);
         let page = match &self.page {
-            Page::Home => match lazy::home_renderer() {
-                // An embed whose run is invalid shows only the error, and a link that needs a binary only its card.
-                Some(home) if !host::is_embedded() && self.binary.link.is_none() => {
+            Page::Home => match lazy::HOME.get() {
+                // An embed whose run is invalid shows only the error, and a link that needs a program only its card.
+                Some(home) if !host::is_embedded() && self.program.link.is_none() => {
                     let fragment = String::new();
                     let url_writer = self.url_writer.clone();
                     home(PageProps {
@@ -205,7 +200,7 @@ impl Component for App {
                 let url_writer = self.url_writer.clone();
                 let props =
                     PageProps { fragment, lang, theme, resolved_theme, on_intent, error_card, url_writer };
-                page.renderer().map(|render| render(props)).unwrap_or_default()
+                page.code.get().map(|render| render(props)).unwrap_or_default()
             }
             Page::Lab(run) => {
                 let url_writer = self.url_writer.clone();
@@ -227,8 +222,8 @@ impl Component for App {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
-        if matches!(self.page, Page::Home) && lazy::home_renderer().is_none() && self.failed_load.is_none() {
-            load_chunk(ctx, Chunk::Home, Msg::HomeLoaded);
+        if matches!(self.page, Page::Home) && lazy::HOME.get().is_none() && self.failed_load.is_none() {
+            load_chunk(ctx, Chunk::Code(&lazy::HOME), Msg::HomeLoaded);
         }
         let title = match &self.page {
             Page::Lazy(..) => gloo::utils::document().title(),
@@ -240,27 +235,34 @@ impl Component for App {
 }
 
 impl App {
-    fn binary_card(&self, on_intent: &Callback<Intent>, dismiss: Callback<()>) -> Option<Html> {
+    fn view_dialog(&self, on_intent: &Callback<Intent>) -> Option<Html> {
+        let request = self.dialog.as_ref()?;
+        let render = dialog_of(request)?.code.get()?;
+        let input = request.input.clone();
+        Some(render(DialogProps { input, lang: self.lang, is_inline: false, on_intent: on_intent.clone() }))
+    }
+
+    fn program_card(&self, on_intent: &Callback<Intent>, dismiss: Callback<()>) -> Option<Html> {
         let loader =
-            lazy_runs::runs().filter(|_| self.binary.link.is_some() || self.binary.file.is_some())?;
+            lazy_runs::runs().filter(|_| self.program.link.is_some() || self.program.file.is_some())?;
         let run = if let Page::Lab(run) = &self.page { Some(run.clone()) } else { None };
-        let request = self.binary.clone();
+        let request = self.program.clone();
         let on_intent = on_intent.clone();
-        Some(loader.binary_card(BinaryProps { request, run, lang: self.lang, on_intent, dismiss }))
+        Some(loader.program_card(ProgramCardProps { request, run, lang: self.lang, on_intent, dismiss }))
     }
 
     /// Navigates to the current URL. An invalid URL shows an error and leaves the page unchanged.
     fn navigate(&mut self) {
         self.url_writer.reset();
-        self.history = None;
-        self.binary = BinaryRequest::default();
+        self.dialog = None;
+        self.program = ProgramRequest::default();
         match route::current() {
             Route::Home => {
                 self.open_error = None;
                 self.page = Page::Home;
                 panic_screen::set_run_spec("");
             }
-            Route::Run(spec) if let Some(page) = LazyPage::from_fragment(&spec) => {
+            Route::Run(spec) if let Some(page) = lazy::page_of(&spec) => {
                 self.open_error = None;
                 self.page = Page::Lazy(page, spec);
             }
@@ -277,10 +279,10 @@ impl App {
     fn open(&mut self, spec: String) -> Option<SharedRun> {
         panic_screen::set_run_spec(&spec);
         let loader = lazy_runs::runs()?;
-        if loader.needs_binary(&spec) {
+        if loader.needs_program(&spec) {
             self.url_writer.suspend();
             self.open_error = None;
-            self.binary = BinaryRequest { link: Some(spec), file: None };
+            self.program = ProgramRequest { link: Some(spec), file: None };
             return None;
         }
         let opened = loader.open(spec);
@@ -290,23 +292,23 @@ impl App {
 
     fn handle_intent(&mut self, intent: Intent) {
         match intent {
-            // The link that waited for its binary already has a history entry.
+            // The link that waited for its program already has a history entry.
             Intent::Open(spec)
-                if self.binary.link.is_some() && route::current() == Route::Run(spec.clone()) =>
+                if self.program.link.is_some() && route::current() == Route::Run(spec.clone()) =>
             {
                 self.navigate();
             }
-            Intent::OpenBinary(file) => {
+            Intent::OpenProgram(file) => {
                 self.open_error = None;
-                self.history = None;
-                self.binary.file = Some(file);
+                self.dialog = None;
+                self.program.file = Some(file);
             }
             Intent::Open(spec) => {
                 if let Some(run) = self.open(spec) {
                     self.show_run(run);
                 }
             }
-            Intent::History(input) => self.history = input,
+            Intent::Dialog(request) => self.dialog = request,
             Intent::Title(lesson) => self.lesson_title = lesson,
             Intent::Lang(lang) => {
                 self.lang = lang;
@@ -329,8 +331,8 @@ impl App {
             previous.0.flush_url(&self.url_writer);
         }
         run.0.push_history();
-        self.history = None;
-        self.binary = BinaryRequest::default();
+        self.dialog = None;
+        self.program = ProgramRequest::default();
         self.open_error = None;
         self.page = Page::Lab(run);
     }
@@ -339,15 +341,15 @@ impl App {
     fn missing_chunk(&self, msg: &Msg) -> Option<Chunk> {
         let spec = match msg {
             Msg::UrlChanged => match route::current() {
-                Route::Run(spec) if let Some(page) = LazyPage::from_fragment(&spec) => {
-                    return page.renderer().is_none().then_some(Chunk::Page(page));
+                Route::Run(spec) if let Some(page) = lazy::page_of(&spec) => {
+                    return Chunk::unless_loaded(&page.code);
                 }
                 Route::Run(spec) => expand_lab_id(spec),
-                Route::Home => return lazy::home_renderer().is_none().then_some(Chunk::Home),
+                Route::Home => return Chunk::unless_loaded(&lazy::HOME),
             },
             Msg::Intent(Intent::Open(spec)) => spec.clone(),
-            Msg::Intent(Intent::History(_)) => {
-                return lazy_history::history_renderer().is_none().then_some(Chunk::History);
+            Msg::Intent(Intent::Dialog(Some(request))) => {
+                return Chunk::unless_loaded(&dialog_of(request)?.code);
             }
             _ => return None,
         };
@@ -358,14 +360,23 @@ impl App {
     }
 }
 
+fn dialog_of(request: &DialogRequest) -> Option<&'static LazyDialog> {
+    extensions::DIALOGS.iter().copied().find(|dialog| dialog.id == request.id)
+}
+
 /// A lazily loaded part of the application.
 enum Chunk {
-    Home,
-    Page(LazyPage),
-    History,
+    /// A page or a dialog.
+    Code(&'static dyn Load),
     Runs,
     /// The code that this link needs.
     Link(&'static dyn lazy_runs::RunLoader, String),
+}
+
+impl Chunk {
+    fn unless_loaded(code: &'static dyn Load) -> Option<Self> {
+        if code.is_loaded() { None } else { Some(Self::Code(code)) }
+    }
 }
 
 /// Loads a chunk, then sends `msg` again. The page does not change in the meantime.
@@ -373,9 +384,7 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
     let link = ctx.link().clone();
     spawn_local(async move {
         let result = match chunk {
-            Chunk::Home => lazy::load_home().await,
-            Chunk::Page(page) => page.load().await,
-            Chunk::History => lazy_history::load_history().await,
+            Chunk::Code(code) => code.load().await,
             Chunk::Runs => lazy_runs::load_runs().await.map(drop),
             Chunk::Link(loader, text) => loader.load(text).await,
         };
@@ -386,7 +395,7 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
     });
 }
 
-/// Opens the run or history contained in an imported file or text.
+/// Opens the run, or whatever else is contained in an imported file or text.
 fn import_run(ctx: &Context<App>, source: ImportSource) {
     let link = ctx.link().clone();
     spawn_local(async move {
@@ -455,7 +464,9 @@ fn file_drop_listeners(window: &web_sys::Window, on_import: Callback<ImportSourc
         }
         event.prevent_default();
         let files = event.dyn_ref().map(dropped_files).unwrap_or_default();
-        ImportSource::first_file(files).into_iter().for_each(|source| on_import.emit(source));
+        if let Some(source) = ImportSource::first_file(files) {
+            on_import.emit(source);
+        }
     });
     [over, drop]
 }

@@ -1,17 +1,13 @@
 //! UI components that the pages are composed of.
 
-pub(crate) mod binary_card;
-pub(crate) mod binary_picker;
 pub(crate) mod block_view;
+pub(crate) mod chunk_loader;
 pub(crate) mod diagram;
 pub(crate) mod error_card;
 pub(crate) mod header;
-pub(crate) mod history_dialog;
-pub(crate) mod history_picker;
 pub(crate) mod icons;
 pub(crate) mod import;
 pub(crate) mod lab_link;
-pub(crate) mod lazy_history;
 pub(crate) mod narrator_script;
 pub(crate) mod notice;
 pub(crate) mod painter;

@@ -3,7 +3,7 @@
 //! The program is split into chunks at functions marked `wasm_split`, and `static/js/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk.
 //!
-//! The other such functions are in the catalogue, the other `lazy_*`
+//! The other such functions are in the catalogue, the extensions, the other `lazy_*`
 //! modules, `src/worker.rs`, `src/pages/figure/chart.rs`,
 //! `src/pages/lab/embedded.rs` and `src/components/panels/animation_files.rs`.
 //! `cargo xtask sizes` checks each chunk's budget.
@@ -11,8 +11,6 @@
 //! `PageKind` keeps figures and other pages out of each other's downloads. *Inspect*, the exercises and the SVG writer arrive
 //! after the diagram is live, and puzzles when one opens. In `index.html`, each style sheet's `data-embeds` says whether a
 //! `figure` and the `player`, which is any other embed, include it.
-
-use std::cell::Cell;
 
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_catalogue::places::SEARCH_FRAGMENT;
@@ -22,66 +20,35 @@ use wasm_split_helpers::wasm_split;
 use yew::prelude::*;
 
 use crate::components::diagram::bench::BenchPage;
+use crate::extensions;
+use crate::hooks::LazyPage;
 use crate::page_context::PageRenderer;
-use crate::pages::assignments::AssignmentsPage;
 use crate::pages::home::Home;
 use crate::pages::lazy_figure::load_figure_chunk;
 use crate::pages::lazy_practice::load_practice_chunk;
 use crate::pages::programmers::ProgrammersPage;
 use crate::pages::search::SearchPage;
+use crate::platform::lazy_code::LazyCode;
 
-/// A page with a chunk of its own, which interprets its URL fragment and sets the document's title.
-#[derive(Clone, Copy)]
-pub(crate) enum LazyPage {
-    Bench,
-    Search,
-    Programmers,
-    Practice,
-    Assignments,
-    Block,
-}
+/// The home page.
+pub(crate) static HOME: LazyCode<PageRenderer> = LazyCode::new(|| Box::pin(load_home_chunk()));
 
-impl LazyPage {
-    /// Returns the page of a fragment without its `#`, or `None` if the fragment should be a run.
-    pub(crate) fn from_fragment(fragment: &str) -> Option<Self> {
-        let prefixes = [
-            ("bench:diagram", Self::Bench),
-            (SEARCH_FRAGMENT, Self::Search),
-            ("programmers", Self::Programmers),
-            (PracticeLink::PREFIX, Self::Practice),
-            (setup::LINK_PREFIX, Self::Practice),
-            ("assignment", Self::Assignments),
-            (BLOCK_PREFIX, Self::Block),
-        ];
-        prefixes.iter().find(|(prefix, _)| fragment.starts_with(prefix)).map(|(_, page)| *page)
-    }
+/// The core's other pages, apart from the lab page.
+static PAGES: [LazyPage; 5] = [
+    LazyPage { prefixes: &["bench:diagram"], code: LazyCode::new(|| Box::pin(load_bench_chunk())) },
+    LazyPage { prefixes: &[SEARCH_FRAGMENT], code: LazyCode::new(|| Box::pin(load_search_chunk())) },
+    LazyPage { prefixes: &["programmers"], code: LazyCode::new(|| Box::pin(load_programmers_chunk())) },
+    LazyPage {
+        prefixes: &[PracticeLink::PREFIX, setup::LINK_PREFIX],
+        code: LazyCode::new(|| Box::pin(load_practice_chunk())),
+    },
+    LazyPage { prefixes: &[BLOCK_PREFIX], code: LazyCode::new(|| Box::pin(load_figure_chunk())) },
+];
 
-    /// Returns the page's renderer, if it has loaded.
-    pub(crate) fn renderer(self) -> Option<PageRenderer> {
-        PAGES.with(|pages| pages[self as usize].get())
-    }
-
-    /// Loads the page's chunk.
-    ///
-    /// # Errors
-    /// Returns [`ChunkLoadError`] if the fetch fails. The call can be retried.
-    pub(crate) async fn load(self) -> Result<(), ChunkLoadError> {
-        let renderer = match self {
-            Self::Bench => load_bench_chunk().await,
-            Self::Programmers => load_programmers_chunk().await,
-            Self::Search => load_search_chunk().await,
-            Self::Practice => load_practice_chunk().await,
-            Self::Assignments => load_assignments_chunk().await,
-            Self::Block => load_figure_chunk().await,
-        }?;
-        PAGES.with(|pages| pages[self as usize].set(Some(renderer)));
-        Ok(())
-    }
-}
-
-thread_local! {
-    static HOME: Cell<Option<PageRenderer>> = const { Cell::new(None) };
-    static PAGES: [Cell<Option<PageRenderer>>; 6] = const { [const { Cell::new(None) }; 6] };
+/// Returns the page of a fragment without its `#`, or `None` if the fragment should be a run.
+pub(crate) fn page_of(fragment: &str) -> Option<&'static LazyPage> {
+    let mut pages = PAGES.iter().chain(extensions::PAGES.iter().copied());
+    pages.find(|page| page.prefixes.iter().any(|prefix| fragment.starts_with(prefix)))
 }
 
 #[wasm_split(home, fallible)]
@@ -102,25 +69,4 @@ fn load_search_chunk() -> Result<PageRenderer, ChunkLoadError> {
 #[wasm_split(programmers, fallible)]
 fn load_programmers_chunk() -> Result<PageRenderer, ChunkLoadError> {
     Ok(|props| html! { <ProgrammersPage ..props /> })
-}
-
-#[wasm_split(assignments, fallible)]
-fn load_assignments_chunk() -> Result<PageRenderer, ChunkLoadError> {
-    Ok(|props| html! { <AssignmentsPage ..props /> })
-}
-
-/// Returns the home page's renderer, if it has loaded.
-pub(crate) fn home_renderer() -> Option<PageRenderer> {
-    HOME.get()
-}
-
-/// Loads the home page chunk.
-///
-/// # Errors
-/// Returns [`ChunkLoadError`] if the fetch fails. The call can be retried.
-pub(crate) async fn load_home() -> Result<(), ChunkLoadError> {
-    if home_renderer().is_none() {
-        HOME.set(Some(load_home_chunk().await?));
-    }
-    Ok(())
 }

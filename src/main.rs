@@ -3,10 +3,17 @@
 //!
 //! The same binary runs in a web worker, where it only handles requests; see `worker`.
 
+// Some of the core exists for the extensions, of which this one needs all others.
+#![cfg_attr(not(feature = "assignments"), allow(dead_code))]
+
 #[cfg(target_family = "wasm")]
 mod app;
 #[cfg(target_family = "wasm")]
 mod components;
+#[cfg(target_family = "wasm")]
+mod extensions;
+#[cfg(target_family = "wasm")]
+mod hooks;
 #[cfg(target_family = "wasm")]
 mod lazy;
 #[cfg(target_family = "wasm")]

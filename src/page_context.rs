@@ -1,15 +1,17 @@
-//! What the root component passes to the pages, and its interface to an open run.
+//! What the root component passes to the pages and they to their panels, and its interface to an open run.
 
 use std::rc::Rc;
 
-use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::intent::{Intent, Selection, ThemeChoice};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::panels::exercise::ExerciseRules;
 use faultscope_lab::i18n::Lang;
 use faultscope_scene::Theme;
 use yew::prelude::*;
 
 use crate::platform::route::UrlWriter;
 
-/// Properties of a [`LazyPage`](crate::lazy::LazyPage).
+/// Properties of a [`LazyPage`](crate::hooks::LazyPage).
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct PageProps {
     /// The decoded fragment of the latest navigation, without its `#`.
@@ -72,3 +74,19 @@ impl PartialEq for SharedRun {
 
 /// Renders a page whose chunk has loaded.
 pub(crate) type PageRenderer = fn(PageProps) -> Html;
+
+/// Properties shared by all panels.
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct PanelProps {
+    /// The displayed run.
+    pub handle: SessionHandle,
+    pub lang: Lang,
+    pub selection: Selection,
+    /// The exercise that restricts the actions, if one is open.
+    pub rules: Option<ExerciseRules>,
+    /// Receives the user's intents.
+    pub on_intent: Callback<Intent>,
+}
+
+/// Renders a panel whose chunk has loaded.
+pub(crate) type PanelRenderer = fn(PanelProps) -> Html;

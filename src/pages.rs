@@ -1,6 +1,5 @@
 //! The top-level pages.
 
-pub(crate) mod assignments;
 pub(crate) mod figure;
 pub(crate) mod home;
 pub(crate) mod lab;

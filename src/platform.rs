@@ -1,12 +1,12 @@
 //! Wrappers around browser facilities: storage, history, files, focus and the hosting page.
 
-pub(crate) mod binary_store;
 pub(crate) mod embed;
 pub(crate) mod events;
 pub(crate) mod files;
 pub(crate) mod focus;
 pub(crate) mod host;
 pub(crate) mod lab_views;
+pub(crate) mod lazy_code;
 pub(crate) mod panic_screen;
 pub(crate) mod route;
 pub(crate) mod size_observer;

@@ -14,13 +14,15 @@ use faultscope_controller::worker::request::{Request, Response};
 use faultscope_core::collections::VecMap;
 use gloo::timers::future::TimeoutFuture;
 use js_sys::{Function, JSON, Object, Promise, Reflect};
+use serde::Serialize;
 use serde_json::Value;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, future_to_promise, spawn_local};
 use wasm_split_helpers::wasm_split;
 use web_sys::{Event, MessageEvent, Worker};
 
-use crate::platform::{binary_store, test_api};
+use crate::extensions;
+use crate::platform::test_api;
 
 /// Handles one request. Called by `static/js/worker.js` in the worker.
 #[wasm_bindgen]
@@ -33,7 +35,7 @@ type RequestHandler = fn(String) -> Pin<Box<dyn Future<Output = Response>>>;
 
 #[wasm_split(worker, fallible)]
 fn load_handlers_chunk() -> Result<RequestHandler, ChunkLoadError> {
-    Ok(|request| Box::pin(handlers::load_and_handle(request, binary_store::read)))
+    Ok(|request| Box::pin(handlers::load_and_handle(request, extensions::WORKER_SERVICES)))
 }
 
 /// Loads the worker's request handlers and handles one request. Returns the JSON of its [`Response`].
@@ -132,8 +134,11 @@ impl JobWorker {
         Self(spawn_if_available())
     }
 
-    /// Sends a request like [`send_request`].
-    pub(crate) fn send(&self, request: &Request) -> impl Future<Output = Result<Value, String>> + use<> {
+    /// Sends a request like [`send_request`]. It may be an extension's.
+    pub(crate) fn send<R: Serialize>(
+        &self,
+        request: &R,
+    ) -> impl Future<Output = Result<Value, String>> + use<R> {
         parse_response(post(self.0.as_ref(), request))
     }
 }
@@ -150,7 +155,7 @@ impl Drop for JobWorker {
     }
 }
 
-fn post(client: Option<&WorkerClient>, request: &Request) -> Promise {
+fn post(client: Option<&WorkerClient>, request: &impl Serialize) -> Promise {
     match serde_json::to_string(request) {
         Ok(text) => dispatch(client, &text),
         Err(error) => Promise::reject(&error.to_string().into()),

@@ -1,6 +1,5 @@
-//! Compiles the catalogues in `src` and `locales`.
+//! Generates Rust code from the catalogues in `locales/`.
 
 fn main() {
-    faultscope_i18n::codegen::build();
     faultscope_i18n::locales::build();
 }

@@ -4,6 +4,8 @@ use faultscope_controller::view::error_excerpt::{error_span, excerpt};
 use faultscope_lesson::import::ImportError;
 use js_sys::Reflect;
 
+use crate::extensions;
+use crate::hooks::Slot;
 use crate::prelude::*;
 
 /// A run spec that could not be opened.
@@ -24,20 +26,18 @@ pub(crate) fn invalid_run_card(invalid: &InvalidRun, lang: Lang, dismiss: &Callb
     let [before, at, after] = excerpt(text, span);
     let is_lesson = matches!(error, ImportError::Lesson(_) | ImportError::DamagedLesson);
     let title = if is_lesson { strings::CANNOT_OPEN_LESSON } else { strings::CANNOT_OPEN };
-    let (href, destination) = match error {
-        // A hand-in or progress file begins with the name of its format, which the excerpt cuts short.
-        ImportError::WrongFormat(_, start) if start.contains("\"faultsc") => {
-            ("#assignments", strings::ASSIGNMENT_FILE)
-        }
-        _ => ("#", strings::HOME),
+    let extension_link = match error {
+        ImportError::WrongFormat(_, start) => extensions::fill(Slot::UnknownFile(start), lang).pop(),
+        _ => None,
     };
+    let link = extension_link.unwrap_or_else(|| html! { <a href="#">{ strings::HOME.get(lang) }</a> });
     html! {
         <div class="error-card" role="alert">
             <b>{ title.get(lang) }</b>
             <p>{ error.message(lang) }</p>
             if !text.is_empty() { <code>{ before }<mark>{ at }</mark>{ after }</code> }
             <div class="btn-group">
-                <a {href}>{ destination.get(lang) }</a>
+                { link }
                 <button type="button" onclick={dismiss.reform(|_: MouseEvent| ())}>
                     { strings::CLOSE.get(lang) }
                 </button>

@@ -1,8 +1,7 @@
-//! Reads the run, history or program in a file or pasted text.
+//! Reads the run in a file or pasted text, or passes the file to an extension.
 
 use faultscope_catalogue as catalogue;
-use faultscope_controller::intent::{ErasedValue, HistoryInput};
-use faultscope_controller::view::import::{is_binary, is_history, validate_spec};
+use faultscope_controller::view::import::validate_spec;
 use faultscope_lesson::import;
 use faultscope_lesson::import::ImportError;
 use faultscope_sim::MAX_SPEC_BYTES;
@@ -11,6 +10,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
 use super::error_card::{InvalidRun, LoadFailure, invalid_run_card};
+use crate::extensions;
 use crate::prelude::*;
 
 /// User input from which to import a run.
@@ -73,11 +73,11 @@ pub(crate) fn import_error(error: ImportError) -> SharedRunError {
     Rc::new(InvalidRun { text: String::new(), error })
 }
 
-/// Returns the intent that opens the run, history or program in a file or pasted text. A lesson file
+/// Returns the intent that opens a file or pasted text. A lesson file
 /// becomes a link that carries it.
 ///
 /// # Errors
-/// Returns an [`ImportError`] if the input contains none of these.
+/// Returns an [`ImportError`] if the input is of no known kind.
 pub(crate) async fn read(source: ImportSource) -> Result<Intent, ImportError> {
     let file = match source {
         ImportSource::Text(text) => return import::spec_from_text(&text).map(Intent::Open),
@@ -86,13 +86,10 @@ pub(crate) async fn read(source: ImportSource) -> Result<Intent, ImportError> {
     let start = file.slice_with_i32_and_i32(0, MAX_SPEC_BYTES as i32).map_err(|_| ImportError::NotText)?;
     let buffer = JsFuture::from(start.array_buffer()).await.map_err(|_| ImportError::NotText)?;
     let bytes = Uint8Array::new(&buffer).to_vec();
-    if is_binary(&file.name(), &bytes) || catalogue::binary::is_script(&file.name()) {
-        return Ok(Intent::OpenBinary(ErasedValue(Rc::new(file))));
+    if let Some(intent) = extensions::FILE_IMPORTERS.iter().find_map(|import| import(&file, &bytes)) {
+        return Ok(intent);
     }
     let lesson = std::str::from_utf8(&bytes).ok().filter(|text| faultscope_lesson::is_lesson(text));
-    if lesson.is_none() && is_history(&file.name(), &bytes) {
-        return Ok(Intent::History(Some(HistoryInput::File(ErasedValue(Rc::new(file))))));
-    }
     import::check_size(file.size() as u64)?;
     lesson.map_or_else(|| import::spec_from_bytes(&bytes), import::link_for_lesson).map(Intent::Open)
 }
@@ -107,7 +104,16 @@ pub(crate) async fn read_and_validate(source: ImportSource) -> Result<Intent, Im
         intent => return Ok(intent),
     };
     catalogue::load_for_link(&text).await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
+    if needs_program(&text) {
+        // The page goes on to ask for the file.
+        return Ok(Intent::Open(text));
+    }
     validate_spec(text).map(Intent::Open).map_err(import_failure)
+}
+
+/// Returns whether a link names a compiled program that is not loaded yet.
+pub(crate) fn needs_program(link: &str) -> bool {
+    extensions::PROGRAM_SUPPORT.iter().any(|support| support.is_missing(link))
 }
 
 fn import_failure(error: ImportError) -> ImportFailure {

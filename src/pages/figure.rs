@@ -15,7 +15,7 @@ use crate::components::block_view::mistake_card;
 use crate::components::error_card::LoadFailure;
 use crate::components::narrator_script::fetch_script;
 use crate::page_context::{PageProps, PageRenderer};
-use crate::pages::lab::figure::FigureProps;
+use crate::pages::lab::figure::{FigurePage, FigureProps};
 use crate::pages::lab::{LabPage, PageKind};
 use crate::pages::{lazy_practice, lazy_runs};
 use crate::platform::styles;
@@ -24,7 +24,7 @@ use crate::prelude::*;
 /// An open block.
 #[derive(Clone)]
 enum Content {
-    Run(SessionHandle, PageKind, Option<FigureProps>),
+    Run(SessionHandle, &'static dyn PageKind, Option<FigureProps>),
     /// A setup, with the fragment that its page opens.
     Setup(PageRenderer, String),
     Chart(chart::Renderer),
@@ -59,7 +59,7 @@ async fn open(fragment: &str) -> Result<Content, LocalizedString> {
         }
         Embed::Figure(figure) => Content::Run(
             SessionHandle::new(figure.start.fork()),
-            PageKind::FIGURE,
+            &FigurePage,
             Some(FigureProps::new(*figure)),
         ),
     })

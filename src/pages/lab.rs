@@ -10,9 +10,10 @@ pub(crate) mod embedded;
 pub(crate) mod figure;
 mod inspect;
 mod layout;
-pub(crate) mod lazy_panels;
+mod lazy_panels;
 pub(crate) mod listeners;
 mod puzzle;
+mod side_panels;
 
 use diagrams::Diagrams;
 use embedded::{EmbedHost, ScriptApi};
@@ -39,7 +40,7 @@ use crate::state::progress;
 pub(crate) struct LabPageProps {
     /// The opened run. A different handle replaces the displayed run.
     pub(crate) opened: SessionHandle,
-    pub(crate) kind: PageKind,
+    pub(crate) kind: &'static dyn PageKind,
     pub(crate) lang: Lang,
     /// The user's theme preference.
     pub(crate) theme: ThemeChoice,
@@ -63,31 +64,33 @@ pub(crate) struct LabPageProps {
 }
 
 /// The code in which a figure differs from every other lab page. It is a property, so that neither downloads the other's.
-#[derive(Clone, Copy)]
-pub(crate) struct PageKind {
-    new_controller: fn(&LabPageProps, Environment) -> (Controller, Vec<Effect>),
-    view: fn(&LabPage, &Context<LabPage>) -> Html,
+pub(crate) trait PageKind {
+    /// Creates the controller, and opens the first run.
+    fn new_controller(&self, props: &LabPageProps, environment: Environment) -> (Controller, Vec<Effect>);
+
+    /// Renders the page.
+    fn view(&self, page: &LabPage, ctx: &Context<LabPage>) -> Html;
 }
 
-impl PageKind {
-    /// Any page but a figure.
-    pub(crate) const LAB: Self = Self {
-        new_controller: |props, environment| {
-            let lesson = embed::take_requested_lesson();
-            Controller::new(
-                props.opened.clone(),
-                lesson.as_deref(),
-                environment,
-                lazy_panels::ACTIVITIES.get(),
-            )
-        },
-        view: LabPage::view_lab,
-    };
+impl PartialEq for dyn PageKind {
+    /// A page keeps the kind with which it was created.
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
 }
 
-impl PartialEq for PageKind {
-    fn eq(&self, other: &Self) -> bool {
-        std::ptr::fn_addr_eq(self.view, other.view)
+/// Any page but a figure.
+pub(crate) struct FullPage;
+
+impl PageKind for FullPage {
+    fn new_controller(&self, props: &LabPageProps, environment: Environment) -> (Controller, Vec<Effect>) {
+        let lesson = embed::take_requested_lesson();
+        let loaded = lazy_panels::ACTIVITIES.with_borrow(Clone::clone);
+        Controller::new(props.opened.clone(), lesson.as_deref(), environment, loaded)
+    }
+
+    fn view(&self, page: &LabPage, ctx: &Context<LabPage>) -> Html {
+        page.view_lab(ctx)
     }
 }
 
@@ -155,7 +158,7 @@ impl Component for LabPage {
         let playhead: Rc<Playhead> = Rc::default();
         let spacetime = Rc::new(SpacetimeCanvas::new(playhead.clone()));
         let environment = environment(ctx, screen_class);
-        let (controller, effects) = (ctx.props().kind.new_controller)(ctx.props(), environment);
+        let (controller, effects) = ctx.props().kind.new_controller(ctx.props(), environment);
         let mut page = Self {
             controller,
             screen_class,
@@ -182,7 +185,9 @@ impl Component for LabPage {
             Msg::Pointer(event, is_main) => self.on_gesture(ctx, event, is_main),
             Msg::Resized => self.on_resize(ctx),
             Msg::ScriptApiLoaded(api) => {
-                self.embed.iter_mut().for_each(|embed| embed.script_api = Some(api));
+                if let Some(embed) = &mut self.embed {
+                    embed.script_api = Some(api);
+                }
                 true
             }
             Msg::Command(command) => self.on_command(ctx, &command),
@@ -211,7 +216,7 @@ impl Component for LabPage {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        (ctx.props().kind.view)(self, ctx)
+        ctx.props().kind.view(self, ctx)
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first_render: bool) {
@@ -261,7 +266,7 @@ impl LabPage {
 
     fn update_environment(&mut self, ctx: &Context<Self>) {
         self.controller.state.environment = environment(ctx, self.screen_class);
-        self.controller.loaded = lazy_panels::ACTIVITIES.get();
+        self.controller.loaded = lazy_panels::ACTIVITIES.with_borrow(Clone::clone);
     }
 
     /// Paints the canvases and updates the readouts.
@@ -274,9 +279,8 @@ impl LabPage {
     /// Moves the playheads and updates the time and step readouts.
     fn update_readouts(&self) {
         let session = self.controller.state.session().read();
-        if let Some(code) = lazy_panels::PANELS.get() {
-            (code.update_playhead)(&self.timeline.playhead, &session);
-            (code.update_spacetime)(&self.timeline.spacetime, &session);
+        if let Some(panels) = lazy_panels::PANELS.get() {
+            panels.follow_cursor(self, &session);
         }
         self.update_scrubber();
     }

@@ -3,20 +3,16 @@
 
 mod run_loader;
 
-use std::pin::Pin;
-
 use faultscope_catalogue::ChunkLoadError;
 use wasm_split_helpers::wasm_split;
 
-use crate::components::binary_card::BinaryProps;
 use crate::components::error_card::LoadFailure;
 use crate::components::import::{ImportFailure, ImportSource, SharedRunError};
+use crate::hooks::ProgramCardProps;
 use crate::page_context::SharedRun;
 use crate::pages::lab::PageKind;
+use crate::platform::lazy_code::LocalBoxFuture;
 use crate::prelude::*;
-
-/// A boxed future that need not be `Send`.
-type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;
 
 /// The interface to the chunk that opens runs.
 pub(crate) trait RunLoader {
@@ -25,11 +21,11 @@ pub(crate) trait RunLoader {
     /// Loads the code that a link needs.
     fn load(&self, link: String) -> LocalBoxFuture<Result<(), ChunkLoadError>>;
     /// Returns whether a link names a compiled program that is not loaded yet.
-    fn needs_binary(&self, link: &str) -> bool;
+    fn needs_program(&self, link: &str) -> bool;
     /// Renders the card that loads a compiled program.
-    fn binary_card(&self, props: BinaryProps) -> Html;
-    /// Returns [`PageKind::LAB`], for a chunk that seldom needs it.
-    fn page_kind(&self) -> PageKind;
+    fn program_card(&self, props: ProgramCardProps) -> Html;
+    /// Returns [`FullPage`](crate::pages::lab::FullPage), for a chunk that seldom needs it.
+    fn page_kind(&self) -> &'static dyn PageKind;
     /// Opens a link leniently, ignoring any parts that cannot be parsed.
     fn open(&self, link: String) -> Result<SharedRun, SharedRunError>;
     /// Opens a link incrementally, yielding to the browser. Returns `None` if it is invalid.

@@ -1,6 +1,7 @@
 //! A site that was built with `--labs` lists exactly those labs, and has no link to another.
 //!
-//! `cargo xtask test lab-subset` builds such a site, and runs these checks on it.
+//! `cargo xtask test lab-subset` builds such a site, and runs these checks on it. So does `no-extensions`, whose site has
+//! no link to an extension either.
 
 use std::collections::BTreeSet;
 use std::env;
@@ -14,15 +15,25 @@ checks![
     Once(every_link_leads_to_something_that_was_built),
     Once(home_page_and_menu_list_the_built_labs),
     Once(search_finds_only_the_built_labs),
+    Once(extensions_are_offered_only_if_built),
 ];
 
-/// The variable that has the value of `--labs`.
+/// The variable that lists the built labs, with the playground if the extensions were built.
 pub(crate) const LABS_VARIABLE: &str = "FAULTSCOPE_LABS";
 
 /// Returns the labs that were built and those that were omitted. Neither has the playground.
 fn built_and_omitted() -> (Vec<&'static Lab>, Vec<&'static Lab>) {
     let ids = env::var(LABS_VARIABLE).unwrap();
     LABS.iter().partition(|lab| ids.split(',').any(|id| id == lab.id))
+}
+
+fn has_extensions() -> bool {
+    env::var(LABS_VARIABLE).unwrap().split(',').any(|id| id == "playground")
+}
+
+/// Returns the built labs and, if it was built, the playground.
+fn available_ids() -> BTreeSet<String> {
+    env::var(LABS_VARIABLE).unwrap().split(',').map(str::to_owned).collect()
 }
 
 fn built_ids() -> BTreeSet<String> {
@@ -51,7 +62,8 @@ fn linked_lab(fragment: &str) -> &str {
 
 fn every_link_leads_to_something_that_was_built() {
     let (built, omitted) = built_and_omitted();
-    let is_omitted = |id: &str| omitted.iter().any(|lab| lab.id == id);
+    let is_omitted =
+        |id: &str| omitted.iter().any(|lab| lab.id == id) || (id == "playground" && !has_extensions());
     let pages = list_pages(&dist_dir());
     for lab in built {
         assert!(pages.contains(&dist_dir().join(format!("book/zh/{}.html", lab.id))), "{}", lab.id);
@@ -75,6 +87,7 @@ fn every_link_leads_to_something_that_was_built() {
             }
             if target.canonicalize().expect(&place) == home {
                 assert!(!is_omitted(linked_lab(fragment)), "{place}");
+                assert!(has_extensions() || !fragment.starts_with("assignment"), "{place}");
             } else if !fragment.is_empty() {
                 assert!(
                     fs::read_to_string(target).unwrap().contains(&format!(" id=\"{fragment}\"")),
@@ -104,7 +117,7 @@ fn home_page_and_menu_list_the_built_labs() {
     if !labs_of_links(&mut page, ".topic-list .puzzle-link").is_empty() {
         page.fast_forward_until("document.querySelector('#live-figure [data-painted]')");
     }
-    for id in built_ids().iter().map(String::as_str).chain(["playground"]) {
+    for id in &available_ids() {
         page.set_hash(&format!("#{id}"));
         wait_for_lab(&mut page, id);
     }
@@ -112,8 +125,7 @@ fn home_page_and_menu_list_the_built_labs() {
 }
 
 fn search_finds_only_the_built_labs() {
-    let mut available = built_ids();
-    available.insert("playground".to_owned());
+    let available = available_ids();
     for lab in LABS {
         let mut page = Page::open(&format!("#search:{}", lab.id), View::DESKTOP);
         page.wait_for("document.querySelector('.search-result, .no-results')");
@@ -122,4 +134,15 @@ fn search_finds_only_the_built_labs() {
         assert_eq!(found.contains(lab.id), available.contains(lab.id), "{}: {found:?}", lab.id);
         page.finish();
     }
+}
+
+fn extensions_are_offered_only_if_built() {
+    assert_eq!(dist_dir().join("quickjs.wasm").exists(), has_extensions());
+    let mut page = Page::open("#programmers", View::DESKTOP);
+    page.wait_for("document.querySelector('.open-run')");
+    for selector in ["a[href='#playground']", "#history-file"] {
+        let is_offered = page.eval(&format!("document.querySelector({selector:?}) !== null"));
+        assert_eq!(is_offered, has_extensions(), "{selector}");
+    }
+    page.finish();
 }

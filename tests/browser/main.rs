@@ -9,9 +9,11 @@
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
 mod accessibility;
+#[path = "../../extensions/assignments/page/tests/assignments.rs"]
 mod assignments;
 mod axe;
 mod benchmarks;
+#[path = "../../extensions/playground/page/tests/binaries.rs"]
 mod binaries;
 mod chapters;
 mod compare;
@@ -28,9 +30,11 @@ mod faults;
 mod figures;
 mod fingerprints;
 mod first_frames;
+#[path = "../../extensions/playground/page/tests/go/mod.rs"]
 mod go;
 mod harness;
 mod header;
+#[path = "../../extensions/histories/page/tests/history.rs"]
 mod history;
 mod home;
 mod hotspots;
@@ -39,6 +43,7 @@ mod keyboard;
 mod lab_page;
 mod lab_subset;
 mod lazy_loading;
+#[path = "../../extensions/assignments/page/tests/learning_platforms.rs"]
 mod learning_platforms;
 mod legend;
 mod lessons;
@@ -52,6 +57,7 @@ mod onboarding;
 mod panels;
 mod phone;
 mod playback;
+#[path = "../../extensions/playground/page/tests/playground.rs"]
 mod playground;
 mod practice;
 mod prelude;

@@ -130,7 +130,7 @@ fn step_by_step_loads_on_demand_and_takes_taps() {
     let has_code = |page: &mut Page| page.requests().iter().any(|url| url.contains("/chunks/puzzle-"));
     page.tap(".more-controls .menu-trigger");
     assert!(!has_code(page));
-    page.tap(".step-by-step");
+    page.tap(".activity-switch");
     page.tap(".puzzle .tools .btn:not([aria-pressed])");
     wait_for_move(page, 1);
     assert!(has_code(page));

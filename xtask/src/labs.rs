@@ -1,4 +1,4 @@
-//! The option `--labs`, which builds the site with only some of its labs.
+//! The options `--labs` and `--no-extensions`, which build only a part of the site.
 
 use std::collections::BTreeSet;
 
@@ -17,26 +17,40 @@ pub(crate) struct LabSelection {
     /// Build only these labs, such as raft,ring, and the playground
     #[arg(long = "labs", value_name = "LABS", value_delimiter = ',', value_parser = parse_id)]
     ids: Vec<String>,
+    /// Leave out the playground, the history checker and assignments
+    #[arg(long)]
+    no_extensions: bool,
 }
 
 impl LabSelection {
     pub(crate) fn new(ids: &[&str]) -> Self {
-        Self { ids: ids.iter().map(|&id| id.to_owned()).collect() }
+        Self { ids: ids.iter().map(|&id| id.to_owned()).collect(), no_extensions: false }
+    }
+
+    pub(crate) fn without_extensions(self) -> Self {
+        Self { no_extensions: true, ..self }
     }
 
     /// Returns whether the lab with this id is built. If none is named, all are.
     pub(crate) fn contains(&self, id: &str) -> bool {
-        self.ids.is_empty() || id == PLAYGROUND || self.ids.iter().any(|named| named == id)
+        if id == PLAYGROUND {
+            return !self.no_extensions;
+        }
+        self.ids.is_empty() || self.ids.iter().any(|named| named == id)
     }
 
-    /// Returns the catalogue's features for these labs, separated by commas.
+    /// Returns the features of the page, the generator or the command for this selection, separated by commas.
     pub(crate) fn features(&self) -> String {
+        let mut features = BTreeSet::new();
         if self.ids.is_empty() {
-            return "faultscope-catalogue/all-labs".to_owned();
+            features.insert("faultscope-catalogue/all-labs".to_owned());
         }
-        let optional = self.ids.iter().filter(|id| *id != PLAYGROUND);
-        let features: BTreeSet<String> =
-            optional.map(|id| format!("faultscope-catalogue/lab-{id}")).collect();
+        for id in self.ids.iter().filter(|id| *id != PLAYGROUND) {
+            features.insert(format!("faultscope-catalogue/lab-{id}"));
+        }
+        if !self.no_extensions {
+            features.insert("extensions".to_owned());
+        }
         features.into_iter().collect::<Vec<_>>().join(",")
     }
 
@@ -119,12 +133,25 @@ mod tests {
     }
 
     #[test]
+    fn nothing_of_the_extensions_is_compiled_without_them() {
+        let has_extension = |package: &str, labs: &LabSelection| {
+            let is_of_extension = |line: &String| line.contains("/extensions/") || line.starts_with("wasmi ");
+            tree(package, labs).iter().any(is_of_extension)
+        };
+        for package in [PAGE_PACKAGE, GENERATOR, "faultscope-cli"] {
+            assert!(has_extension(package, &LabSelection::default()), "{package}");
+            assert!(!has_extension(package, &LabSelection::default().without_extensions()), "{package}");
+        }
+    }
+
+    #[test]
     fn page_and_generator_compile_exactly_the_selected_labs() {
         let all = all_ids().unwrap();
         for (args, expected) in [
             (&[][..], all.iter().map(String::as_str).collect()),
             (&["--labs", "ring,raft"], vec!["playground", "raft", "ring"]),
             (&["--labs", "playground"], vec!["playground"]),
+            (&["--labs", "raft", "--no-extensions"], vec!["raft"]),
         ] {
             let labs = select(args).unwrap();
             assert_eq!(all.iter().filter(|id| labs.contains(id)).collect::<Vec<_>>(), expected);

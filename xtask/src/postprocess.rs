@@ -89,7 +89,9 @@ pub(crate) fn finish_site(
     }
     if let Some(content) = generated {
         content.write_data(site)?;
-        playground::write(site)?;
+        if labs.contains(paths::PLAYGROUND) {
+            playground::write(site)?;
+        }
         video::write(site)?;
         embed::add_lab_titles(site, &content.fragments.lab_titles)?;
         page = fill_shell(&page, &content.fragments).context(HOME_PAGE)?;

@@ -7,13 +7,18 @@
 //! lab itself is loaded on demand as a separate chunk. Native builds link the labs directly.
 //!
 //! Each lab with a built-in protocol has a feature, such as `lab-raft`, and `all-labs` enables them all. The lists here
-//! have only the enabled labs, and [`OMITTED_LABS`] names the others. The coding lab is in every build.
+//! have only the enabled labs, and [`OMITTED_LABS`] names the others. The coding lab is an extension, with the
+//! feature `playground`.
+
+// Without any lab, the functions that choose among them have no cases.
+#![cfg_attr(
+    not(feature = "playground"),
+    allow(dead_code, unreachable_code, unused_imports, unused_variables)
+)]
 
 pub mod bench;
-pub mod binary;
 pub mod places;
 
-use std::pin::Pin;
 use std::sync::Mutex;
 
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun};
@@ -30,8 +35,6 @@ use faultscope_lesson::{Lesson, LessonError, LessonErrorKind, Player};
 use faultscope_practice::Skill;
 use faultscope_practice::setup::Editor;
 use faultscope_sim::RunSpec;
-#[cfg(not(target_family = "wasm"))]
-pub use lab_playground::raft_builder_source;
 
 /// Metadata that is available without loading the lab.
 #[derive(Debug)]
@@ -65,10 +68,14 @@ static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 /// The experiments loaded so far, with the id of their lab.
 static LOADED_EXPERIMENTS: Mutex<Vec<(&str, &[&Experiment])>> = Mutex::new(Vec::new());
 
-/// The lab whose servers run the user's program. It is not part of the course.
-pub static CODING_LAB: LabSummary = LabSummary::from_lab(&lab_playground::LAB);
+/// The id of the lab whose servers run the user's program. It is not part of the course.
+pub const CODING_LAB_ID: &str = "playground";
 
-const CODING_LAB_ID: &str = lab_playground::LAB.id;
+/// That lab, if this build has it.
+pub static CODING_LAB: Option<LabSummary> = cfg_select! {
+    feature = "playground" => Some(LabSummary::from_lab(&lab_playground::LAB)),
+    _ => None,
+};
 
 #[cfg(not(target_family = "wasm"))]
 macro_rules! narrator_file {
@@ -78,17 +85,23 @@ macro_rules! narrator_file {
 }
 
 /// The coding lab, and a future that loads the JavaScript interpreter that it needs.
-type CodingChunk = (&'static Lab, Pin<Box<dyn Future<Output = Result<(), faultscope_sandbox::LoadError>>>>);
+#[cfg(feature = "playground")]
+type CodingChunk =
+    (&'static Lab, std::pin::Pin<Box<dyn Future<Output = Result<(), faultscope_sandbox::LoadError>>>>);
 
 /// Returns [`LABS`] and the coding lab.
 #[cfg(not(target_family = "wasm"))]
 pub fn all_labs() -> impl Iterator<Item = &'static Lab> + Clone {
-    LABS.iter().copied().chain([&lab_playground::LAB])
+    static CODING_LABS: &[&Lab] = &[
+        #[cfg(feature = "playground")]
+        &lab_playground::LAB,
+    ];
+    LABS.iter().chain(CODING_LABS).copied()
 }
 
 /// Returns [`LAB_SUMMARIES`] and [`CODING_LAB`].
 pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
-    LAB_SUMMARIES.iter().chain([&CODING_LAB])
+    LAB_SUMMARIES.iter().chain(&CODING_LAB)
 }
 
 macro_rules! catalogue {
@@ -100,7 +113,11 @@ macro_rules! catalogue {
 
         /// The ids of the labs whose features are not enabled. Content that refers to one of them is left out, whereas
         /// any other unknown id is a mistake.
-        pub static OMITTED_LABS: &[&str] = &[$(#[cfg(not(feature = $feature))] stringify!($name)),*];
+        pub static OMITTED_LABS: &[&str] = &[
+            $(#[cfg(not(feature = $feature))] stringify!($name),)*
+            #[cfg(not(feature = "playground"))]
+            CODING_LAB_ID,
+        ];
 
         /// The summaries of the labs with built-in protocols.
         pub static LAB_SUMMARIES: &[LabSummary] =
@@ -110,6 +127,7 @@ macro_rules! catalogue {
         /// it does not download the summaries.
         pub static OPENINGS: &[(&str, &str)] = &[
             $(#[cfg(feature = $feature)] (stringify!($name), $package::LAB.opening),)*
+            #[cfg(feature = "playground")]
             (CODING_LAB_ID, lab_playground::LAB.opening),
         ];
 
@@ -130,7 +148,9 @@ macro_rules! catalogue {
         pub fn narrator_text(lab: &Lab) -> &'static str {
             match lab.id {
                 $(stringify!($name) => narrator_file!($name),)*
-                _ => include_str!("../../../extensions/playground/lab/lessons/playground.narrator"),
+                #[cfg(feature = "playground")]
+                CODING_LAB_ID => include_str!("../../../extensions/playground/lab/lessons/playground.narrator"),
+                _ => "",
             }
         }
 
@@ -164,6 +184,7 @@ macro_rules! catalogue {
                 )?
             )*
 
+            #[cfg(feature = "playground")]
             #[wasm_split_helpers::wasm_split(playground, fallible)]
             pub(super) fn playground() -> Result<super::CodingChunk, ChunkLoadError> {
                 Ok((&lab_playground::LAB, Box::pin(faultscope_sandbox::load())))
@@ -220,6 +241,7 @@ macro_rules! catalogue {
             }
             let lab = match id {
                 $(#[cfg(feature = $feature)] stringify!($name) => chunks::$name().await?,)*
+                #[cfg(feature = "playground")]
                 CODING_LAB_ID => {
                     let (lab, interpreter) = chunks::playground().await?;
                     interpreter.await.map_err(|_| ChunkLoadError)?;

@@ -2,16 +2,13 @@
 
 use std::ops::Range;
 
-use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use faultscope_export::MAX_ANIMATION_FRAMES;
 use faultscope_framework::analysis::check::{FaultPlan, NemesisOptions};
-use faultscope_history::stored::model_named;
-use faultscope_history::workload::transactions::Model;
 use faultscope_lab::units::parse_duration_us;
-use faultscope_program_check::FaultLevel;
 use faultscope_scene::Theme;
 
+use crate::extensions;
 use crate::prelude::*;
 
 const EXAMPLES: &str = "Examples:
@@ -43,9 +40,6 @@ pub(crate) enum Command {
     Explore(ExploreArgs),
     /// Explain a property violation, verifying each cause by replay.
     Why(WhyArgs),
-    /// Judge a stored Maelstrom run, or check a Jepsen history or a run for linearizability.
-    #[command(after_help = "Exit codes: 0 valid or linearizable, 1 violated, 2 invalid input, 3 undecided.")]
-    History(HistoryArgs),
     /// Show what fails when each protocol rule is disabled.
     Rules(RulesArgs),
     /// Print and check lessons, puzzles and the blocks in documents.
@@ -59,8 +53,8 @@ pub(crate) enum Command {
     Setup(SetupArgs),
     /// Generate practice questions as text, a worksheet or Moodle XML.
     Quiz(QuizArgs),
-    /// Grade an assignment's hand-ins, or submitted runs or programs.
-    Grade(GradeArgs),
+    #[command(flatten)]
+    Extension(extensions::Command),
     /// Benchmark throughput, seek latency and the cost of long runs.
     #[command(hide = true)]
     Bench(BenchArgs),
@@ -147,9 +141,8 @@ pub(crate) struct RunSelection {
     /// Override a setting, such as servers=3 or latency=10ms (may be repeated).
     #[arg(long, value_name = "KEY=VALUE")]
     pub(crate) set: Vec<String>,
-    /// Program for the playground's servers: JavaScript, or a Maelstrom program for Node.js or WASI (.wasm).
-    #[arg(long, value_name = "FILE")]
-    pub(crate) node: Option<String>,
+    #[command(flatten)]
+    pub(crate) extensions: extensions::RunOptions,
 }
 
 /// The arguments that configure random faults. Any of them restricts faults to random times.
@@ -246,13 +239,8 @@ pub(crate) struct CheckArgs {
     /// or 0..8 under Maelstrom's conventions).
     #[arg(long, value_name = "RANGE", value_parser = parse_seed_range)]
     pub(crate) seeds: Option<Range<u64>>,
-    /// Fault level of the playground: none, loss, partitions or crashes (may be repeated; default: all).
-    #[arg(long, value_parser = parse_level)]
-    #[arg(conflicts_with_all = ["swarm", "faults", "fault_rate", "fault_budget", "no_heal"])]
-    pub(crate) level: Vec<FaultLevel>,
-    /// Measure a broadcast program against the goals of Gossip Glomers 3d and 3e, under their conditions.
-    #[arg(long, conflicts_with_all = ["level", "seeds", "until", "swarm", "faults", "fault_rate", "fault_budget", "no_heal"])]
-    pub(crate) efficiency: bool,
+    #[command(flatten)]
+    pub(crate) extensions: extensions::CheckOptions,
     /// Faults to inject, within the variant's fault model.
     #[arg(long, value_enum, default_value_t = FaultsArg::Random)]
     pub(crate) faults: FaultsArg,
@@ -267,7 +255,7 @@ pub(crate) struct CheckArgs {
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
     /// Report a failing run as it was found, without shrinking it.
-    #[arg(long, conflicts_with = "efficiency")]
+    #[arg(long)]
     pub(crate) no_shrink: bool,
     /// Output JSON.
     #[arg(long)]
@@ -291,11 +279,6 @@ fn parse_base_url(text: &str) -> Result<String, &'static str> {
     rest.filter(|rest| !rest.is_empty() && !rest.contains(['?', '#', ' ']))
         .map(|_| text.to_owned())
         .ok_or("expected a URL such as https://example.org/faultscope/, without a query or fragment")
-}
-
-fn parse_level(text: &str) -> Result<FaultLevel, String> {
-    let expected = || format!("expected {}", FaultLevel::ALL.map(FaultLevel::id).join(", "));
-    FaultLevel::ALL.into_iter().find(|level| level.id() == text).ok_or_else(expected)
 }
 
 #[derive(Debug, Args)]
@@ -388,52 +371,6 @@ pub(crate) struct WhyArgs {
     /// Output language.
     #[arg(long, value_enum, default_value_t = LangArg::En)]
     pub(crate) lang: LangArg,
-}
-
-#[derive(Debug, Args)]
-#[command(mut_arg("lab", |arg| arg.value_name("FILE").help(
-    "History in EDN, JSON or Jepsen's text formats ('-' for stdin), or a test's directory; with --run, a lab name, run spec or URL"
-)))]
-pub(crate) struct HistoryArgs {
-    #[command(flatten)]
-    pub(crate) selection: RunSelection,
-    /// Value with which every key starts, e.g. 0 or '"text"' (default: nil).
-    #[arg(long, value_name = "VALUE", conflicts_with = "run", allow_negative_numbers = true)]
-    pub(crate) initial: Option<String>,
-    /// Model for transactions (default: the one in jepsen.log, or read-committed).
-    #[arg(long, alias = "consistency-models", value_name = "MODEL", conflicts_with = "run", value_parser = model_parser())]
-    pub(crate) consistency_model: Option<Model>,
-    /// Whose rules apply to a history of `add` and `read`: Maelstrom's, or Jepsen's for `set` and `counter` (default: detected).
-    #[arg(long, conflicts_with = "run", value_parser = ["g-set", "set", "g-counter", "pn-counter", "counter"])]
-    pub(crate) workload: Option<String>,
-    /// Simulate a run and check the history of its clients.
-    #[arg(long)]
-    pub(crate) run: bool,
-    /// Random seed for the run.
-    #[arg(long)]
-    pub(crate) seed: Option<u64>,
-    /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: 10s, or 1s after the last action).
-    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
-    pub(crate) until: Option<u64>,
-    /// Work after which the history is undecided, in millions of operations examined.
-    #[arg(long, value_name = "MILLIONS", default_value_t = faultscope_history::DEFAULT_BUDGET / 1_000_000)]
-    pub(crate) budget: u64,
-    /// Also draw the operations around the violation, or the first ones, in this file.
-    #[arg(long, value_name = "FILE")]
-    pub(crate) svg: Option<String>,
-    /// Colour theme for the picture.
-    #[arg(long, value_enum, default_value_t = ThemeArg::Light)]
-    pub(crate) theme: ThemeArg,
-    /// Output JSON.
-    #[arg(long)]
-    pub(crate) json: bool,
-    /// Output language.
-    #[arg(long, value_enum, default_value_t = LangArg::En)]
-    pub(crate) lang: LangArg,
-}
-
-fn model_parser() -> impl TypedValueParser<Value = Model> {
-    PossibleValuesParser::new(Model::ALL.map(Model::id)).try_map(|id| model_named(&id).ok_or("unknown model"))
 }
 
 #[derive(Debug, Args)]
@@ -548,48 +485,6 @@ pub(crate) enum QuizFormat {
     Key,
     /// Moodle XML question bank with pictures and feedback.
     Moodle,
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct GradeArgs {
-    /// Directory of submissions, each a hand-in, a run spec, a URL or a program (.js or .wasm). If omitted, print the starting links.
-    pub(crate) directory: Option<String>,
-    /// Lesson whose goal to reach (LAB/ID or a file), naive variant to break, or playground challenge to solve
-    /// (LAB:VARIANT).
-    #[arg(long, value_name = "GOAL")]
-    pub(crate) goal: Option<String>,
-    /// Link of the assignment whose hand-ins to grade, or a file containing it.
-    #[arg(long, value_name = "LINK", conflicts_with_all = ["goal", "level", "seeds"])]
-    pub(crate) assignment: Option<String>,
-    /// Output format.
-    #[arg(long, value_enum, default_value_t = GradeFormat::Text)]
-    pub(crate) format: GradeFormat,
-    /// Student who submitted to Gradescope. The hand-in, or a line of --seeds, must have this name.
-    #[arg(long, value_name = "NAME")]
-    pub(crate) student: Option<String>,
-    /// Hardest fault level that a program must pass: none, loss, partitions or crashes (default: crashes, or for a
-    /// compiled program the last that its challenge demands).
-    #[arg(long, value_parser = parse_level)]
-    pub(crate) level: Option<FaultLevel>,
-    /// Give each student in FILE their own seed. Each line has a name, and optionally a tab and a seed.
-    #[arg(long, value_name = "FILE")]
-    pub(crate) seeds: Option<String>,
-    /// Output JSON Lines.
-    #[arg(long)]
-    pub(crate) json: bool,
-    /// Output language.
-    #[arg(long, value_enum, default_value_t = LangArg::En)]
-    pub(crate) lang: LangArg,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum GradeFormat {
-    /// One line per submission.
-    Text,
-    /// An assignment's table of grades.
-    Csv,
-    /// Treat the directory as one student's submission, and write results.json in the current directory.
-    Gradescope,
 }
 
 #[derive(Debug, Args)]
@@ -749,7 +644,7 @@ pub(crate) fn parse_settings(set: &[String]) -> Result<Vec<(String, String)>, Cl
 
 /// Parses a duration into microseconds. A unit is required, because a bare number is rarely meant as
 /// microseconds.
-fn parse_duration(text: &str) -> Result<u64, String> {
+pub(crate) fn parse_duration(text: &str) -> Result<u64, String> {
     match (text.parse::<u64>(), parse_duration_us(text)) {
         (Ok(0), _) => Ok(0),
         (Ok(number), _) => {

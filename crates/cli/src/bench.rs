@@ -55,10 +55,12 @@ pub(crate) fn execute(args: &BenchArgs, out: &mut dyn Write) -> Result<CliOutcom
         }
         let description = "five nodes, 16 bytes to each other node each 50 ms, latency U[1,10] ms";
         rows.push(bench_throughput("datagrams", description, THROUGHPUT_DURATION_US, || Ok(datagrams()))?);
-        let Workload { name, description, .. } = PROGRAM_WORKLOAD;
-        rows.push(bench_throughput(name, description, PROGRAM_DURATION_US, || {
-            Ok(PROGRAM_WORKLOAD.run(true)?)
-        })?);
+        if faultscope_catalogue::CODING_LAB.is_some() {
+            let Workload { name, description, .. } = PROGRAM_WORKLOAD;
+            rows.push(bench_throughput(name, description, PROGRAM_DURATION_US, || {
+                Ok(PROGRAM_WORKLOAD.run(true)?)
+            })?);
+        }
     }
     if args.selects("large") {
         rows.push(bench_large_cluster());

@@ -20,8 +20,9 @@ use rayon::iter::{IntoParallelIterator, ParallelIterator};
 use serde_json::Map;
 
 use crate::arguments::{CheckArgs, FaultsArg};
+use crate::extensions::RUN_HOOKS;
 use crate::prelude::*;
-use crate::{program, progress, run};
+use crate::{progress, run};
 
 /// The results for one property across all runs.
 #[derive(Clone)]
@@ -102,11 +103,10 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
         eprintln!("faultscope: ignoring the run spec's seed {}; see --seeds", spec.seed);
     }
     let session = run::open_without_actions(&spec)?;
-    if args.efficiency {
-        return program::measure(args, &session, out);
-    }
-    if let Some(levels) = program::requested_levels(args, &session)? {
-        return program::check(args, &session, &levels, out);
+    for hooks in RUN_HOOKS {
+        if let Some(outcome) = hooks.check(args, &session, out)? {
+            return Ok(outcome);
+        }
     }
     let report = Report::new(args, &spec)?;
     if args.json {
@@ -186,7 +186,9 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
                 .call_once(|| bar.suspend(|| eprintln!("{name}: FAILED with seed {seed}: {id}; {advice}")));
         }
         bar.inc(1);
-        program::engine_advice::give_if_slow(variant, &bar);
+        for hooks in RUN_HOOKS {
+            hooks.on_check_progress(variant, &bar);
+        }
         Ok(totals)
     };
     let partial = args.seeds().into_par_iter().try_fold(CheckSummary::default, add_trial);

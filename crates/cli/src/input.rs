@@ -5,6 +5,7 @@ use std::io::Read;
 use std::{fs, io};
 
 use faultscope_lab::cli_tool;
+use flate2::bufread::MultiGzDecoder;
 
 use crate::prelude::*;
 
@@ -15,13 +16,23 @@ const MAX_FILE_BYTES: u64 = 256 << 20;
 pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
     let file_error = |reason: &dyn Display| CliError::Input(format!("{name}: {reason}"));
     let bytes = read_bytes(name, MAX_FILE_BYTES).map_err(|error| file_error(&error))?;
-    let bytes = faultscope_history::decompress(bytes, MAX_FILE_BYTES).map_err(|error| {
+    let bytes = decompress(bytes).map_err(|error| {
         file_error(&format_args!("damaged gzip data ({error}); copy or compress the file again"))
     })?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(file_error(&format_args!("the file exceeds the limit of {} MB", MAX_FILE_BYTES >> 20)));
     }
     decode_utf8(name, bytes)
+}
+
+/// Decompresses a file if it is in the gzip format. Like [`read_bytes`], this stops one byte past the limit.
+fn decompress(file: Vec<u8>) -> io::Result<Vec<u8>> {
+    if !file.starts_with(b"\x1f\x8b") || file.len() as u64 > MAX_FILE_BYTES {
+        return Ok(file);
+    }
+    let mut contents = Vec::new();
+    MultiGzDecoder::new(&file[..]).take(MAX_FILE_BYTES + 1).read_to_end(&mut contents)?;
+    Ok(contents)
 }
 
 /// Converts the contents of the file `name` to text.

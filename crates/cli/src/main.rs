@@ -5,6 +5,9 @@
 //! `explore` exit with 3 if they are inconclusive. This crate is independent of any protocol: labs, variants,
 //! tools and strings all come from the catalogue.
 
+// Some of the core exists for the extensions, of which this one needs all others.
+#![cfg_attr(not(feature = "assignments"), allow(dead_code))]
+
 mod address;
 mod arguments;
 mod bench;
@@ -13,9 +16,9 @@ mod error;
 mod exercise;
 mod experiment;
 mod explore;
+mod extensions;
 mod gif_export;
-mod grade;
-mod history;
+mod hooks;
 mod input;
 mod invocation;
 mod lesson;
@@ -25,7 +28,6 @@ mod list;
 mod narrator;
 mod output;
 mod prelude;
-mod program;
 mod progress;
 mod quiz;
 mod rules;
@@ -75,8 +77,9 @@ fn execute() -> ExitCode {
 }
 
 fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    // During a run, an invalid choice would look like a failure of the user's program.
-    faultscope_wasi::engines::Choice::from_environment().map_err(CliError::Input)?;
+    for hooks in extensions::RUN_HOOKS {
+        hooks.check_environment()?;
+    }
     match command {
         Command::Labs(args) => list::execute(args, out),
         Command::Search(args) => search::execute(args, out),
@@ -95,7 +98,6 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Explore(args) => explore::execute(args, out),
         Command::Rules(args) => rules::execute(args, out),
         Command::Why(args) => why::execute(args, out),
-        Command::History(args) => history::execute(args, out),
         Command::Lesson(args) => {
             let binary_format = (args.format == LessonFormat::Gif).then_some("gif");
             output::redirect(args.output.as_deref(), binary_format, out, |out| lesson::execute(args, out))
@@ -104,7 +106,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Setup(args) => setup::execute(args, out),
         Command::Stills(args) => stills::execute(args, out),
         Command::Quiz(args) => quiz::execute(args, out),
-        Command::Grade(args) => grade::execute(args, out),
+        Command::Extension(command) => command.arguments().execute(out),
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),
         Command::Tool(ToolCall::Words(words)) => tools::execute(words, out),

@@ -19,9 +19,10 @@ use faultscope_raster::Rasterizer;
 use faultscope_sim::MAX_SPEC_BYTES;
 
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
+use crate::extensions::RUN_HOOKS;
 use crate::input::{read_bytes, read_file};
 use crate::prelude::*;
-use crate::{address, gif_export, program, progress, script, settings};
+use crate::{address, gif_export, progress, script, settings};
 
 /// The latest end time allowed without `--until`: one hour.
 const MAX_IMPLICIT_UNTIL_US: u64 = 3_600_000_000;
@@ -256,11 +257,10 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
         spec.fingerprint = None; // It belongs to the unmodified run.
     }
     let given = settings::apply(&mut spec, &parse_settings(&selection.set)?)?;
-    if let Some(file) = &selection.node {
-        program::file::set_node(&mut spec, file)?;
+    for hooks in RUN_HOOKS {
+        hooks.apply_options(selection, &original, &mut spec)?;
     }
     check_overridden_settings(&spec, &given)?;
-    program::check_action_targets(original, &spec, selection.node.is_some())?;
     Ok(spec)
 }
 

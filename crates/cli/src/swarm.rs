@@ -4,6 +4,7 @@ use faultscope_lab::{Correctness, Variant};
 
 use crate::arguments::{CheckArgs, parse_settings};
 use crate::check;
+use crate::extensions::RUN_HOOKS;
 use crate::prelude::*;
 use crate::settings::setting_of;
 
@@ -19,10 +20,11 @@ const COUNTS: [&str; 8] = [
     "/outcomes/info",
 ];
 
-/// Returns the lab if the arguments ask for all of its correct variants. A program solves only one challenge.
+/// Returns the lab if the arguments ask for all of its correct variants.
 pub(crate) fn whole_lab(args: &CheckArgs) -> Option<&'static Lab> {
     let selection = &args.selection;
-    let names_none = args.swarm && selection.variant.is_none() && selection.node.is_none();
+    let is_selected = RUN_HOOKS.iter().any(|hooks| hooks.selects_variant(selection));
+    let names_none = args.swarm && selection.variant.is_none() && !is_selected;
     faultscope_catalogue::lab(&selection.lab).filter(|_| names_none)
 }
 

@@ -4,12 +4,12 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, ValueEnum};
 
 use crate::arguments::{
-    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, FaultsArg, GradeArgs, GradeFormat,
-    LessonFormat, QuizFormat, RunArgs, RunFormat,
+    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, FaultsArg, LessonFormat, QuizFormat,
+    RunArgs, RunFormat,
 };
 
 /// Option names, whether they take effect in this invocation, and the explanation if they do not.
-type Rule = (&'static [&'static str], bool, String);
+pub(crate) type Rule = (&'static [&'static str], bool, String);
 
 const NEMESIS_OPTIONS: &[&str] = &["fault_rate", "fault_budget", "no_heal"];
 
@@ -18,16 +18,12 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
     let rules = match command {
         Command::Run(args) => run_rules(args),
         Command::Check(args) => check_rules(args),
-        Command::Grade(args) => grade_rules(args),
+        Command::Extension(command) => command.arguments().option_rules(),
         Command::Bench(args) => bench_rules(args),
         Command::Experiment(args) => experiment_rules(args),
         Command::Rules(args) => {
             vec![(&["seeds"] as &[_], args.search, "without --search".to_owned())]
         }
-        Command::History(args) => vec![
-            (&["variant", "set", "node", "seed", "until"] as &[_], args.run, "without --run".to_owned()),
-            (&["theme"], args.svg.is_some(), "without --svg".to_owned()),
-        ],
         Command::Lesson(args) => lesson_rules(args.format),
         Command::Narrator(args) => vec![(&["lang"] as &[_], !args.quiet, "with --quiet".to_owned())],
         Command::Quiz(args) => vec![
@@ -106,26 +102,6 @@ fn lesson_rules(format: LessonFormat) -> Vec<Rule> {
 
 fn check_rules(args: &CheckArgs) -> Vec<Rule> {
     vec![(NEMESIS_OPTIONS, args.faults == FaultsArg::Random, "with --faults none".to_owned())]
-}
-
-fn grade_rules(args: &GradeArgs) -> Vec<Rule> {
-    let (is_gradescope, has_assignment) = (args.format == GradeFormat::Gradescope, args.assignment.is_some());
-    vec![
-        (&["format"], args.directory.is_some(), "without a directory of submissions".to_owned()),
-        (
-            &["format"],
-            args.format != GradeFormat::Csv || has_assignment,
-            "here: csv needs --assignment".to_owned(),
-        ),
-        (&["json"], args.format == GradeFormat::Text, "without --format text".to_owned()),
-        (&["student"], is_gradescope, "without --format gradescope".to_owned()),
-        (&["student"], has_assignment || args.seeds.is_some(), "without --assignment or --seeds".to_owned()),
-        (
-            &["seeds"],
-            !is_gradescope || args.student.is_some(),
-            "with --format gradescope unless --student is given".to_owned(),
-        ),
-    ]
 }
 
 fn bench_rules(args: &BenchArgs) -> Vec<Rule> {

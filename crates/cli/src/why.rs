@@ -127,7 +127,7 @@ fn write_report(
         "{title}{step_label}: {}",
         search.describe_violation(search.session().export_wording(lang))
     )?;
-    for step in faultscope_program_check::traced_steps(search, lang).unwrap_or_default() {
+    for step in search.traced_steps(lang).unwrap_or_default() {
         writeln!(out, "   [{}] {}", step.number, step.label())?;
     }
     for (number, cause) in (1..).zip(&explanation.causes) {
@@ -158,7 +158,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
         "replays": explanation.replays,
         "complete": !explanation.hit_replay_limit,
     });
-    if let Some(steps) = faultscope_program_check::traced_steps(search, lang) {
+    if let Some(steps) = search.traced_steps(lang) {
         report["steps"] = steps.iter().map(TracedStep::to_json).collect();
     }
     report

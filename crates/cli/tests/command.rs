@@ -3,7 +3,7 @@
 
 #[path = "command/addresses.rs"]
 mod addresses;
-#[path = "command/binaries.rs"]
+#[path = "../../../extensions/playground/cli/tests/binaries.rs"]
 mod binaries;
 #[path = "command/block_checks.rs"]
 mod block_checks;

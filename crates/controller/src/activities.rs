@@ -1,6 +1,7 @@
-//! The [activities](crate::activity) of the lab page, and the choice among them.
+//! The list of the lab page's [activities](crate::activity).
 //!
-//! To add one, write a module that implements [`Activity`], and say in `choose` when it is open.
+//! To add one, write a module that implements [`Activity`], and list it in `ACTIVITIES`. The page then needs its side panel,
+//! in `src/pages/lab/side_panels.rs`.
 
 mod exercises;
 pub(crate) mod figure;
@@ -12,61 +13,92 @@ use crate::activity::{Activity, Constructor};
 use crate::handlers::intents;
 use crate::input::Input;
 use crate::intent::Intent;
+use crate::puzzle::STEPS_PARAM;
 use crate::state::SharedState;
 
-/// Creates the activity of lessons with their exercises.
-pub fn exercises() -> Box<dyn Activity> {
-    Box::new(exercises::Exercises::default())
+/// The id of a puzzle.
+pub const PUZZLE: &str = "puzzle";
+/// The id of *Step by step*.
+pub const STEP_BY_STEP: &str = STEPS_PARAM;
+/// The id of *Play*.
+pub const PLAY: &str = "play";
+/// The id of lessons with their exercises, and of the list of lessons.
+pub const LESSONS: &str = "lessons";
+
+/// The activities of any page but a figure. The first that applies is open.
+pub(crate) static ACTIVITIES: &[Registration] = &[
+    Registration { id: PUZZLE, opens: Opens::When(SharedState::has_puzzle), create: || Box::new(Loading) },
+    Registration { id: STEP_BY_STEP, opens: Opens::BySwitch, create: || Box::new(Loading) },
+    Registration {
+        id: PLAY,
+        opens: Opens::When(SharedState::shows_play_panel),
+        create: || Box::<play::Play>::default(),
+    },
+    Registration { id: LESSONS, opens: Opens::When(|_| true), create: || Box::new(lessons::Lessons) },
+];
+
+/// An entry in the list of activities.
+pub(crate) struct Registration {
+    /// The name by which the page finds its side panel.
+    pub(crate) id: &'static str,
+    pub(crate) opens: Opens,
+    /// Creates the activity or, if its code is in [`LoadedActivities`], what stands in for it until that has loaded.
+    pub(crate) create: Constructor,
 }
 
-/// Creates the activity of puzzles and of *Step by step*.
-pub fn puzzles() -> Box<dyn Activity> {
-    Box::new(puzzle::Game::default())
+/// When an activity is open.
+pub(crate) enum Opens {
+    /// While the state meets this condition.
+    When(fn(&SharedState) -> bool),
+    /// In place of *Play*, once [`Intent::SwitchActivity`] has named it. The run's link then has its id among the panels.
+    BySwitch,
 }
 
-/// The activities whose code loads on demand. Each is `None` until it has.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct LoadedActivities {
-    /// The function [`exercises()`].
-    pub exercises: Option<Constructor>,
-    /// The function [`puzzles`].
-    pub puzzles: Option<Constructor>,
+impl Registration {
+    pub(crate) fn applies(&self, state: &SharedState) -> bool {
+        match self.opens {
+            Opens::When(condition) => condition(state),
+            Opens::BySwitch => state.switched_activity() == Some(self.id),
+        }
+    }
+
+    /// Returns whether a link with these panels switches the activity on.
+    pub(crate) fn is_linked(&self, panels: &[String]) -> bool {
+        matches!(self.opens, Opens::BySwitch) && panels.iter().any(|panel| panel == self.id)
+    }
 }
+
+/// The constructors of the activities whose code is downloaded on demand, with their ids. Each chunk adds its own.
+#[derive(Clone, Debug, Default)]
+pub struct LoadedActivities(Vec<(&'static str, Constructor)>);
 
 impl LoadedActivities {
     /// Returns all of them, for a program that loads nothing on demand.
     pub fn all() -> Self {
-        Self { exercises: Some(exercises), puzzles: Some(puzzles) }
+        let mut all = Self::default();
+        all.add_exercises();
+        all.add_puzzles();
+        all
     }
-}
 
-/// The activity that should be open.
-#[derive(Clone, Copy)]
-pub(crate) struct Choice {
-    /// The open activity stays for as long as this is the same.
-    pub(crate) name: &'static str,
-    pub(crate) create: Constructor,
-}
+    /// Adds lessons with their exercises.
+    pub fn add_exercises(&mut self) {
+        self.0.push((LESSONS, || Box::<exercises::Exercises>::default()));
+    }
 
-impl Choice {
-    pub(crate) const LOADING: Self = Self { name: "loading", create: || Box::new(Loading) };
-}
+    /// Adds puzzles and *Step by step*, which are the same type.
+    pub fn add_puzzles(&mut self) {
+        let create: Constructor = || Box::<puzzle::Game>::default();
+        self.0.extend([(PUZZLE, create), (STEP_BY_STEP, create)]);
+    }
 
-/// Chooses the activity of any page but a figure.
-pub(crate) fn choose(state: &SharedState, loaded: LoadedActivities) -> Choice {
-    if state.is_step_by_step() {
-        loaded.puzzles.map_or(Choice::LOADING, |create| Choice { name: "puzzles", create })
-    } else if state.shows_play_panel() {
-        Choice { name: "play", create: || Box::new(play::Play::default()) }
-    } else if let Some(create) = loaded.exercises {
-        Choice { name: "exercises", create }
-    } else {
-        Choice { name: "lessons", create: || Box::new(lessons::Lessons) }
+    pub(crate) fn get(&self, id: &str) -> Option<Constructor> {
+        self.0.iter().find(|(loaded, _)| *loaded == id).map(|(_, create)| *create)
     }
 }
 
 /// Stands in for an activity whose code has yet to load, and takes no move.
-struct Loading;
+pub(crate) struct Loading;
 
 impl Activity for Loading {
     fn on_intent(&mut self, state: &mut SharedState, intent: Intent) {

@@ -4,7 +4,17 @@
 //! Exactly one [`Activity`] is open, and the controller passes every input to it. An activity sees only the
 //! [`SharedState`]. For whatever it does not treat specially, it calls the functions of `handlers`, which call it back at the
 //! points that this trait names.
+//!
+//! # Writing one
+//!
+//! - Read the run with `state.run.read()`. To add to it, call `handlers::editing::edit`. To move its cursor, send an intent such
+//!   as [`Intent::StepForward`] to `handlers::intents::handle`, or use `state.run.edit`.
+//! - Define a type for what the panel's buttons ask. The page wraps it with [`Intent::for_activity`], and
+//!   [`Activity::on_intent`] finds it with [`Intent::activity_request`].
+//! - Define a type for what the panel shows. Compute it in [`Activity::update`], and return it from [`Activity::panel`].
+//! - List the activity in [`activities`](crate::activities).
 
+use std::any::Any;
 use std::rc::Rc;
 
 use faultscope_framework::render::diagram::Board;
@@ -13,12 +23,10 @@ use faultscope_framework::run::playback::TickOutcome;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::exercise::attempt::AttemptState;
 use faultscope_scene::HitTarget;
-use faultscope_sim::{Action, RunSpec};
+use faultscope_sim::Action;
 
-use crate::figure::FigureView;
 use crate::input::Input;
 use crate::intent::Intent;
-use crate::puzzle::PuzzleView;
 use crate::state::SharedState;
 use crate::view::panels::exercise::{ExerciseRules, ExerciseView};
 
@@ -50,6 +58,12 @@ pub trait Activity {
         true
     }
 
+    /// Applies permitted actions in the activity's own way, as a puzzle does, where time stands still. Returns whether that
+    /// has changed the run, or `None` to have them applied at the cursor as usual.
+    fn apply_actions(&mut self, _state: &mut SharedState, _actions: &[Action]) -> Option<bool> {
+        None
+    }
+
     /// Returns whether the text view should list a hotspot with this effect.
     fn lists_hotspot(&self, _interaction: &Interaction) -> bool {
         true
@@ -78,9 +92,20 @@ pub trait Activity {
         PanelChange::None
     }
 
-    /// Returns what the page shows of the activity, besides the shared state.
-    fn panel(&self) -> Panel<'_> {
-        Panel::None
+    /// Returns the content of the activity's panel, as a type of its own. The page asks for that type with
+    /// [`Controller::panel`](crate::Controller::panel).
+    fn panel(&self) -> Option<&dyn Any> {
+        None
+    }
+
+    /// Returns the exercise that restricts the user's actions, if the activity has exercises.
+    fn exercise(&self) -> Option<&dyn ExercisePanel> {
+        None
+    }
+
+    /// Returns what the diagram adds while time stands still.
+    fn board(&self) -> Option<&Rc<Board>> {
+        None
     }
 }
 
@@ -134,29 +159,6 @@ impl PanelChange {
     }
 }
 
-/// What the page shows of an activity, besides the shared state.
-#[derive(Clone, Copy)]
-pub enum Panel<'a> {
-    /// Nothing.
-    None,
-    /// A lesson's exercise.
-    Exercise(&'a dyn ExercisePanel),
-    /// A puzzle, or *Step by step*.
-    Puzzle(&'a PuzzlePanel),
-    /// A figure.
-    Figure(&'a FigureView),
-}
-
-impl<'a> Panel<'a> {
-    pub(crate) const fn exercise(self) -> Option<&'a dyn ExercisePanel> {
-        if let Self::Exercise(exercise) = self { Some(exercise) } else { None }
-    }
-
-    pub(crate) const fn puzzle(self) -> Option<&'a PuzzlePanel> {
-        if let Self::Puzzle(puzzle) = self { Some(puzzle) } else { None }
-    }
-}
-
 /// The exercise of a lesson's current step. Each method returns nothing if the step has none, or is still playing.
 pub trait ExercisePanel {
     /// Returns the state of the attempt.
@@ -172,19 +174,4 @@ pub trait ExercisePanel {
     fn is_playing_effects(&self, state: &SharedState) -> bool {
         matches!(self.attempt_state(state), Some(AttemptState::Playing | AttemptState::Waiting(..)))
     }
-}
-
-/// What the page shows and reports of a puzzle, or of *Step by step*.
-#[derive(Default)]
-pub struct PuzzlePanel {
-    /// The content of the side panel.
-    pub view: Rc<PuzzleView>,
-    /// What the diagram adds while time stands still.
-    pub board: Option<Rc<Board>>,
-    /// The user's run while it wins the puzzle.
-    pub solution: Option<RunSpec>,
-    /// The user's moves in the puzzle, [as text](faultscope_lesson::puzzle::format_moves).
-    pub moves: String,
-    /// Whether a hint has given more than the idea.
-    pub has_used_hint: bool,
 }

@@ -6,6 +6,7 @@
 mod publish;
 pub mod script_api;
 
+use std::any::Any;
 use std::rc::Rc;
 
 use faultscope_framework::render::diagram::{Board, TextView};
@@ -20,15 +21,15 @@ use faultscope_sim::RunSpec;
 
 use self::publish::Cause;
 use crate::activities::figure::LiveFigure;
-use crate::activities::{self, Choice, LoadedActivities};
-use crate::activity::{Activity, Event, Panel};
+use crate::activities::{ACTIVITIES, LoadedActivities, Loading, Registration};
+use crate::activity::{Activity, Event};
 use crate::effect::Effect;
 use crate::figure::FigureView;
 use crate::handlers::{gestures, playback, shortcuts};
 use crate::input::{Environment, Input};
 use crate::intent::Intent;
 use crate::lesson::LessonState;
-use crate::puzzle::PuzzleView;
+use crate::puzzle::{PuzzlePanel, PuzzleView};
 use crate::session_handle::SessionHandle;
 use crate::state::lesson::CurrentLesson;
 use crate::state::moves::PendingStart;
@@ -44,10 +45,12 @@ pub struct Controller {
     /// The activities whose code has loaded. After changing it, send [`Intent::PanelLoaded`].
     pub loaded: LoadedActivities,
     activity: Box<dyn Activity>,
-    /// The name of the [`Choice`] that has created the activity.
-    activity_name: &'static str,
-    /// `None` for a figure, which never changes its activity, and so does not download the others.
-    choose: Option<fn(&SharedState, LoadedActivities) -> Choice>,
+    /// The id with which the activity is registered.
+    activity_id: &'static str,
+    /// Whether it comes from `loaded`, and so has replaced its stand-in.
+    is_loaded_activity: bool,
+    /// Empty for a figure, which never changes its activity, and so does not download the others.
+    registrations: &'static [Registration],
 }
 
 impl Controller {
@@ -64,8 +67,7 @@ impl Controller {
             environment,
             Some(reports::make_report),
         );
-        let mut controller =
-            Self { loaded, choose: Some(activities::choose), ..Self::without_activity(state) };
+        let mut controller = Self { loaded, registrations: ACTIVITIES, ..Self::without_activity(state) };
         let effects = controller.open(run, requested_lesson);
         (controller, effects)
     }
@@ -86,13 +88,13 @@ impl Controller {
     }
 
     fn without_activity(state: SharedState) -> Self {
-        let Choice { name, create } = Choice::LOADING;
         Self {
             state,
             loaded: LoadedActivities::default(),
-            activity: create(),
-            activity_name: name,
-            choose: None,
+            activity: Box::new(Loading),
+            activity_id: "",
+            is_loaded_activity: false,
+            registrations: &[],
         }
     }
 
@@ -110,7 +112,8 @@ impl Controller {
             state.notice = None;
             state.player.is_new_link = state.run.read().page_state.is_empty();
         }
-        state.open_view_for_link();
+        let linked = self.registrations.iter().find(|entry| entry.is_linked(state.run.read().panels()));
+        state.open_view_for_link(linked.map(|entry| entry.id));
         state.open_requested_lesson(requested_lesson);
         state.restore_panels();
         state.leave_play_to_teach();
@@ -140,7 +143,7 @@ impl Controller {
         }
         // A link that names only a lab or a variant has no run of its own.
         let is_named = state.environment.is_lab_link || views::is_default_run(&state.run.read());
-        if is_named && !state.is_inspecting() && !state.is_stepping_on {
+        if is_named && !state.is_inspecting() && state.switch.is_none() {
             state.moves.pending_start = Some(PendingStart::Replace);
         }
     }
@@ -198,14 +201,17 @@ impl Controller {
 
     /// Opens the activity that suits the state, unless it is open. Returns whether that is another.
     fn select_activity(&mut self) -> bool {
-        let Some(choose) = self.choose else { return false };
-        let choice = choose(&self.state, self.loaded);
-        if choice.name == self.activity_name {
+        let Some(entry) = self.registrations.iter().find(|entry| entry.applies(&self.state)) else {
+            return false;
+        };
+        let loaded = self.loaded.get(entry.id);
+        if entry.id == self.activity_id && loaded.is_some() == self.is_loaded_activity {
             return false;
         }
         self.activity.on_event(&mut self.state, Event::Closed);
-        self.activity = (choice.create)();
-        self.activity_name = choice.name;
+        self.activity = loaded.unwrap_or(entry.create)();
+        self.activity_id = entry.id;
+        self.is_loaded_activity = loaded.is_some();
         true
     }
 
@@ -217,59 +223,64 @@ impl Controller {
         std::mem::take(&mut self.state.effects)
     }
 
-    /// Returns what the page shows of the open activity, besides the shared state.
-    pub fn panel(&self) -> Panel<'_> {
-        self.activity.panel()
+    /// Returns the id with which the open activity is [registered](crate::activities). A figure's is empty.
+    pub const fn activity_id(&self) -> &'static str {
+        self.activity_id
+    }
+
+    /// Returns the content of the open activity's panel, if it is a `T`.
+    pub fn panel<T: Any>(&self) -> Option<&T> {
+        self.activity.panel()?.downcast_ref()
     }
 
     /// Returns the controls and sentences of a figure, or `None` for any other page.
     pub fn figure_view(&self) -> Option<&FigureView> {
-        if let Panel::Figure(view) = self.panel() { Some(view) } else { None }
+        self.panel()
     }
 
     /// Returns the state of the current exercise, if there is one.
     pub fn attempt_state(&self) -> Option<AttemptState> {
-        self.panel().exercise()?.attempt_state(&self.state)
+        self.activity.exercise()?.attempt_state(&self.state)
     }
 
     /// Returns everything that the page shows of the current exercise, if there is one.
     pub fn exercise_view(&self) -> Option<ExerciseView> {
-        self.panel().exercise()?.view(&self.state)
+        self.activity.exercise()?.view(&self.state)
     }
 
     /// Returns the nodes and messages to mark in the diagram while an exercise waits for a move.
     pub fn move_targets(&self) -> &[HitTarget] {
-        self.panel().exercise().map_or(&[], |exercise| exercise.targets(&self.state))
+        self.activity.exercise().map_or(&[], |exercise| exercise.targets(&self.state))
     }
 
     /// Returns the exercise that restricts the user's actions. Once its goal is reached, it no longer does.
     pub fn exercise_rules(&self) -> Option<ExerciseRules> {
-        self.panel().exercise()?.rules(&self.state)
+        self.activity.exercise()?.rules(&self.state)
     }
 
     /// Returns the content of the panel of a puzzle or of *Step by step*, once the code has loaded.
     pub fn puzzle_view(&self) -> Option<Rc<PuzzleView>> {
-        Some(self.panel().puzzle()?.view.clone())
+        Some(self.panel::<PuzzlePanel>()?.view.clone())
     }
 
     /// Returns what the diagram adds while time stands still.
     pub fn board(&self) -> Option<&Rc<Board>> {
-        self.panel().puzzle()?.board.as_ref()
+        self.activity.board()
     }
 
     /// Returns the user's run while it wins the open puzzle.
     pub fn puzzle_solution(&self) -> Option<&RunSpec> {
-        self.panel().puzzle()?.solution.as_ref()
+        self.panel::<PuzzlePanel>()?.solution.as_ref()
     }
 
     /// Returns the user's moves in the open puzzle, [as text](faultscope_lesson::puzzle::format_moves).
     pub fn puzzle_moves(&self) -> &str {
-        self.panel().puzzle().map_or("", |puzzle| &puzzle.moves)
+        self.panel::<PuzzlePanel>().map_or("", |puzzle| &puzzle.moves)
     }
 
     /// Returns whether a hint has given more than the idea of the open puzzle.
     pub fn has_used_puzzle_hint(&self) -> bool {
-        self.panel().puzzle().is_some_and(|puzzle| puzzle.has_used_hint)
+        self.panel::<PuzzlePanel>().is_some_and(|puzzle| puzzle.has_used_hint)
     }
 
     /// Returns whether the text view should list a hotspot.

@@ -12,3 +12,7 @@ pub struct FigureView {
     /// The sentence on the second run, if two are side by side.
     pub other_sentence: Option<String>,
 }
+
+/// A press of the button with this index among a figure's controls, for [`Intent::for_activity`](crate::intent::Intent::for_activity).
+#[derive(Clone, Copy, Debug)]
+pub struct FigurePress(pub usize);

@@ -79,8 +79,10 @@ pub enum Intent {
     RetryWith(Action),
     /// Presses the button with this index among the lab's controls. If it cannot act yet, the cursor skips ahead until it can.
     Press(usize),
-    /// Presses the button with this index among a figure's controls.
-    PressInFigure(usize),
+    /// Asks something of the open activity, in a type of its own. See [`Intent::for_activity`].
+    ForActivity(ErasedValue),
+    /// Replaces *Play* by the activity with this id, or returns to *Play*.
+    SwitchActivity(Option<&'static str>),
     /// Uses a hotspot of the diagram or a switch.
     Interact {
         /// The effect.
@@ -114,10 +116,10 @@ pub enum Intent {
     Seed(u64),
     /// Opens a run spec.
     Open(String),
-    /// Loads and runs a compiled program, given as the browser's `File`.
-    OpenBinary(ErasedValue),
-    /// Opens the dialog that checks a history, or closes it.
-    History(Option<HistoryInput>),
+    /// Loads a file with a program, given as the browser's `File`, and opens its run.
+    OpenProgram(ErasedValue),
+    /// Opens an extension's dialog, or closes the open one.
+    Dialog(Option<DialogRequest>),
     /// Restarts with the same settings and seed but no actions.
     StartOver,
     /// Returns *Play* to its start, or an embed to the start of its run, clip or lesson.
@@ -169,17 +171,32 @@ pub enum Intent {
     Compare(Option<ComparisonSpec>),
 }
 
-/// The source of a history to check.
-#[derive(Clone, Debug, PartialEq)]
-pub enum HistoryInput {
-    /// A chosen or dropped file, as the browser's `File`.
-    File(ErasedValue),
-    /// A run, as a `SessionHandle`, and the id of the property that supplies its history.
-    Run(ErasedValue, &'static str),
+impl Intent {
+    /// Wraps a request that only one activity understands.
+    pub fn for_activity(request: impl Any) -> Self {
+        Self::ForActivity(ErasedValue(Rc::new(request)))
+    }
+
+    /// Returns the request that [`Self::for_activity`] has wrapped, if it is a `T`.
+    pub fn activity_request<T: Any>(&self) -> Option<&T> {
+        match self {
+            Self::ForActivity(request) => request.0.downcast_ref(),
+            _ => None,
+        }
+    }
 }
 
-/// A value that is compared by identity. Its type is erased to keep browser types out of this crate, and
-/// sessions out of the initial chunk.
+/// A request for an extension's dialog.
+#[derive(Clone, Debug, PartialEq)]
+pub struct DialogRequest {
+    /// The id under which the page lists the dialog.
+    pub id: &'static str,
+    /// What it shows, as a type that the extension defines.
+    pub input: ErasedValue,
+}
+
+/// A value that is compared by identity. Its type is erased because this crate does not know it: it
+/// belongs to the browser, an extension or an activity.
 #[derive(Clone, Debug)]
 pub struct ErasedValue(pub Rc<dyn Any>);
 
@@ -226,8 +243,6 @@ pub enum LessonIntent {
 /// A request that only a run that goes step by step has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PuzzleIntent {
-    /// Stops the clock in *Play*, or resumes it.
-    StepByStep(bool),
     /// Goes to the position after this many moves. The later ones stay until another is made.
     GoTo(usize),
     /// Shows the idea at first, and then a move.

@@ -28,7 +28,6 @@ pub mod notice;
 mod panel_params;
 pub mod panes;
 pub mod practice;
-pub mod program;
 pub mod progress;
 pub mod puzzle;
 pub mod reopen;

@@ -1,11 +1,14 @@
 //! The content of the panel of a puzzle, and of *Step by step* in *Play*.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
+use faultscope_framework::render::diagram::Board;
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::session::Session;
 use faultscope_lesson::puzzle::move_line::message_of;
 use faultscope_scene::HitTarget;
+use faultscope_sim::RunSpec;
 
 use crate::intent::Intent;
 pub use crate::intent::PuzzleIntent;
@@ -105,4 +108,19 @@ impl PuzzleView {
         news.extend(self.note.clone().filter(|_| self.note != earlier.note));
         (!news.is_empty()).then(|| news.join(". "))
     }
+}
+
+/// What the page shows and reports of a puzzle, or of *Step by step*.
+#[derive(Default)]
+pub struct PuzzlePanel {
+    /// The content of the side panel.
+    pub view: Rc<PuzzleView>,
+    /// What the diagram adds while time stands still.
+    pub board: Option<Rc<Board>>,
+    /// The user's run while it wins the puzzle.
+    pub solution: Option<RunSpec>,
+    /// The user's moves in the puzzle, [as text](faultscope_lesson::puzzle::format_moves).
+    pub moves: String,
+    /// Whether a hint has given more than the idea.
+    pub has_used_hint: bool,
 }

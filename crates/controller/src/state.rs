@@ -61,8 +61,8 @@ pub struct SharedState {
     pub(crate) beat_clip: Option<BeatClip>,
     /// Whether the page is a figure.
     pub(crate) is_figure: bool,
-    /// Whether the switch *Step by step* is on.
-    pub(crate) is_stepping_on: bool,
+    /// The id of the activity that the user has switched on in *Play*, such as *Step by step*.
+    pub(crate) switch: Option<&'static str>,
     /// The link to a puzzle's position, which the displayed run may have left for a replay.
     pub(crate) puzzle_link: Option<String>,
     /// The place that the link names and the run with which it opens, for as long as that plays untouched.
@@ -147,7 +147,7 @@ impl SharedState {
             clip,
             beat_clip: None,
             is_figure: false,
-            is_stepping_on: false,
+            switch: None,
             puzzle_link: None,
             opening: None,
             resumes_playback: false,
@@ -168,7 +168,7 @@ impl SharedState {
         self.player.stop();
         self.player.is_new_link = false;
         self.player.playback.reset_end_detection();
-        self.is_stepping_on = false;
+        self.switch = None;
         self.puzzle_link = None;
         self.reset_moves();
         self.live_region.reset();
@@ -196,7 +196,9 @@ impl SharedState {
     /// Closes the selection's menu. Its popover would cover a move's effects, and a phone's sheet the narrator.
     pub(crate) fn close_menu(&mut self) {
         self.selection.shows_popover = false;
-        self.layout.overlay.take_if(|it| *it == Overlay::Actions);
+        if self.layout.overlay == Some(Overlay::Actions) {
+            self.layout.overlay = None;
+        }
     }
 
     /// Returns the displayed run.

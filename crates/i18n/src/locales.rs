@@ -9,7 +9,7 @@
 //!   zh: 第 {step} 步 / 共 {total} 步
 //! ```
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 use crate::codegen::error::CodegenError;
@@ -19,16 +19,39 @@ use crate::{Entry, parse};
 
 /// Writes `strings.rs` to `OUT_DIR`; call it from a build script. Errors are reported through Cargo.
 pub fn build() {
-    println!("cargo::rerun-if-changed=locales");
-    if let Err(error) = write_module() {
+    build_from(&[PathBuf::from("locales")]);
+}
+
+/// Like [`build`], for a program with extensions. Each folder in `extensions` is named after a feature of the program. If
+/// that is enabled, the strings in the folder's `PART/locales` are added, where `PART` is `part`.
+pub fn build_with_extensions(extensions: &str, part: &str) {
+    let mut folders = vec![PathBuf::from("locales")];
+    for feature in env::var("CARGO_CFG_FEATURE").unwrap_or_default().split(',') {
+        let folder = Path::new(extensions).join(feature).join(part).join("locales");
+        if folder.is_dir() {
+            folders.push(folder);
+        }
+    }
+    build_from(&folders);
+}
+
+fn build_from(folders: &[PathBuf]) {
+    for folder in folders {
+        println!("cargo::rerun-if-changed={}", folder.display());
+    }
+    if let Err(error) = write_module(folders) {
         println!("cargo::error=cannot compile locales/: {error}");
     }
 }
 
-fn write_module() -> io::Result<()> {
+fn write_module(folders: &[PathBuf]) -> io::Result<()> {
     let out = PathBuf::from(env::var("OUT_DIR").map_err(io::Error::other)?);
-    let mut paths =
-        fs::read_dir("locales")?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
+    let mut paths = Vec::new();
+    for folder in folders {
+        for entry in fs::read_dir(folder)? {
+            paths.push(entry?.path());
+        }
+    }
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "i18n"));
     paths.sort();
     let mut module = String::new();

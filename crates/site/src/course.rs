@@ -11,6 +11,7 @@ use faultscope_site_shared::fields::{bilingual, field, fields};
 use faultscope_site_shared::{Bilingual, paths};
 use fs_err as fs;
 
+use crate::extensions::HAS_ASSIGNMENTS;
 use crate::labs::{self, SiteLab, SiteLesson};
 use crate::text::{Heading, Link, Localized};
 use crate::{strings, textbooks};
@@ -100,6 +101,7 @@ fn render_body(source: &str, labs: &[&SiteLab], mut appendices: Vec<Section>) ->
     let (mut sections, mut units, mut guides) = (Vec::new(), Vec::new(), Vec::new());
     for entry in &entries {
         match entry.keyword {
+            _ if !HAS_ASSIGNMENTS && fields(entry, "needs-assignments").next().is_some() => {}
             "section" => sections.push(Section::new(entry, Guide::read(entry, "")?.render()?)?),
             "unit" => units.push(Unit::read(entry, labs)?),
             "guide" => guides.push(entry),

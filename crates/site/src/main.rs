@@ -9,6 +9,7 @@ mod cache;
 mod card;
 mod course;
 mod essay;
+mod extensions;
 mod first_frames;
 mod gallery;
 mod glossary;
@@ -113,8 +114,9 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
     for lab in faultscope_catalogue::all_labs() {
         write(&names::path(lab), names::write(lab).as_bytes())?;
     }
-    write(paths::INTERPRETER_FILE, &faultscope_sandbox::web_module())?;
-    write(paths::BUILDER_FILE, faultscope_catalogue::raft_builder_source().as_bytes())?;
+    for (path, content) in extensions::files() {
+        write(path, &content)?;
+    }
 
     let draw = |lab: &SiteLab| {
         let render = || Ok(first_frames::render(lab.definition)? + &posters::render(lab.definition)?);

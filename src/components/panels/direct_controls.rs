@@ -1,5 +1,6 @@
 //! A lab's direct controls: the buttons, sliders, switches and text fields next to its diagram.
 
+use faultscope_controller::figure::FigurePress;
 use faultscope_lab::control::{Control, ControlKind, SwitchOption};
 use faultscope_lab::schema::{SettingValue, Unit};
 use faultscope_lab::text_setting::on_one_line;
@@ -71,8 +72,12 @@ fn button(label: &str, index: usize, is_waiting: bool, is_repair: bool, props: &
         (props.suggested == Some(index)).then_some("suggested"),
         is_repair.then_some("repair")
     );
-    let press = if props.of_figure.is_some() { Intent::PressInFigure } else { Intent::Press };
-    let onclick = props.panel.on_intent.reform(move |_: MouseEvent| press(index));
+    let intent = if props.of_figure.is_some() {
+        Intent::for_activity(FigurePress(index))
+    } else {
+        Intent::Press(index)
+    };
+    let onclick = props.panel.on_intent.reform(move |_: MouseEvent| intent.clone());
     html! { <button type="button" {class} aria-busy={is_waiting.then_some("true")} {onclick}>{ label }</button> }
 }
 

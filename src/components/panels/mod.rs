@@ -5,7 +5,6 @@ mod action_list;
 mod animation_downloads;
 mod animation_files;
 mod branch_sheet;
-pub(crate) mod code;
 mod command;
 mod compare;
 mod console;
@@ -51,11 +50,10 @@ pub(crate) use event_log::EventLog;
 pub(crate) use experiment_sheet::ExperimentSheet;
 pub(crate) use fault_bar::{fault_bar, tool_hint};
 pub(crate) use fault_sheet::FaultSheet;
-use faultscope_controller::view::panels::exercise::ExerciseRules;
 pub(crate) use inspector::Inspector;
 pub(crate) use legend_sheet::LegendSheet;
 pub(crate) use lesson::{LessonPanel, LessonProps};
-pub(crate) use play::{PlayPanel, PlayProps};
+pub(crate) use play::{ActivitySwitch, PlayPanel, PlayProps};
 pub(crate) use puzzle::{PuzzlePanel, PuzzleProps};
 pub(crate) use recorder::Recorder;
 pub(crate) use rules::Rules;
@@ -69,20 +67,8 @@ pub(crate) use statistics::StatisticsPanel;
 pub(crate) use variants::VariantsSheet;
 pub(crate) use verdicts::{Verdicts, assumption_warning};
 
+pub(crate) use crate::page_context::PanelProps;
 use crate::prelude::*;
-
-/// Properties shared by all panels.
-#[derive(Clone, PartialEq, Properties)]
-pub(crate) struct PanelProps {
-    /// The displayed run.
-    pub handle: SessionHandle,
-    pub lang: Lang,
-    pub selection: Selection,
-    /// The exercise that restricts the actions, if one is open.
-    pub rules: Option<ExerciseRules>,
-    /// Receives the user's intents.
-    pub on_intent: Callback<Intent>,
-}
 
 /// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
 pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {

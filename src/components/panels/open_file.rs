@@ -1,8 +1,9 @@
-//! Imports a run from a file, replacing the displayed one, or checks a history.
+//! Imports a run from a file, replacing the displayed one.
 
-use crate::components::history_picker::history_picker;
 use crate::components::icons::icon;
 use crate::components::import::{ImportFailure, ImportSource, read_and_validate};
+use crate::extensions;
+use crate::hooks::Slot;
 use crate::platform::events::take_files;
 use crate::prelude::*;
 
@@ -48,7 +49,7 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
                     </label>
                     <span class="help" id="open-file-help">{ strings::OPEN_FILE_HELP.get(lang) }</span>
                 </li>
-                <li>{ history_picker(lang, &props.on_intent) }</li>
+                { for extensions::fill(Slot::OpenFile(&props.on_intent), lang) }
             </ul>
         </section>
     }

@@ -2,7 +2,6 @@
 
 use faultscope_catalogue::places::Place;
 use faultscope_controller::narrator::{Advice, NarratorView};
-use faultscope_controller::puzzle::PuzzleIntent;
 use faultscope_controller::url;
 use faultscope_controller::view::panels::action_row;
 use faultscope_controller::view_mode::ViewMode;
@@ -22,17 +21,26 @@ use crate::prelude::*;
 pub(crate) struct PlayProps {
     pub panel: PanelProps,
     pub view: Rc<NarratorView>,
+    pub switches: Vec<ActivitySwitch>,
     /// What releasing the dragged node would do. It covers the narrator, so that the diagram keeps its size.
     pub drop_preview: Option<String>,
     pub is_small: bool,
     pub is_inspecting: bool,
 }
 
+/// A button that switches on the activity with this id.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) struct ActivitySwitch {
+    pub activity: &'static str,
+    pub icon: Icon,
+    pub label: LocalizedText,
+}
+
 /// The side panel of *Play*. On a small screen and in *Inspect*, it is *folded*: it shows the sentence and one row of
 /// actions, and has the rest in sheets.
 #[component]
 pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
-    let PlayProps { panel, view, drop_preview, is_small, is_inspecting } = props;
+    let PlayProps { panel, view, drop_preview, is_small, is_inspecting, switches } = props;
     let lang = panel.lang;
     let is_folded = *is_small || *is_inspecting;
     let commentary = use_node_ref();
@@ -72,7 +80,7 @@ pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
                 { folded_controls(props) }
             } else {
                 <DirectControls panel={panel.clone()} suggested={view.suggested_control} />
-                <div class="play-options">{ options(view, panel) }</div>
+                <div class="play-options">{ options(view, switches, panel) }</div>
             }
             if !*is_inspecting && !view.challenges.is_empty() { { challenges(view, panel, is_folded) } }
         </section>
@@ -100,7 +108,7 @@ fn history(view: &NarratorView, panel: &PanelProps) -> Html {
 }
 
 /// Renders the row of actions, and the sheet with all other controls. The sheet covers the sentence, so it has the history.
-fn folded_controls(PlayProps { panel, view, is_inspecting, .. }: &PlayProps) -> Html {
+fn folded_controls(PlayProps { panel, view, switches, is_inspecting, .. }: &PlayProps) -> Html {
     let lang = panel.lang;
     let suggested = view.suggested_control;
     let session = panel.handle.read();
@@ -117,7 +125,7 @@ fn folded_controls(PlayProps { panel, view, is_inspecting, .. }: &PlayProps) -> 
                 <DirectControls panel={panel.clone()} {suggested} indexes={rest} />
                 <div class="play-options">
                     { variant_button(panel) }
-                    { options(view, panel) }
+                    { options(view, switches, panel) }
                     if !*is_inspecting {
                         <button type="button" class="open-inspect" onclick={inspect}>{ icon(Icon::Search) }{ strings::INSPECT.get(lang) }</button>
                     }
@@ -134,21 +142,25 @@ fn close_button(lang: Lang) -> Html {
     html! { <button type="button" class="close" aria-label={strings::CLOSE.get(lang)}>{ icon(Icon::Close) }</button> }
 }
 
-fn options(view: &NarratorView, panel: &PanelProps) -> Html {
+fn options(view: &NarratorView, switches: &[ActivitySwitch], panel: &PanelProps) -> Html {
     let failure = view.failure.clone().map(|(label, intent)| {
         let onclick = panel.on_intent.reform(move |_: MouseEvent| intent.clone());
         html! { <button type="button" class="btn watch-failure" {onclick}>{ label.get(panel.lang) }</button> }
     });
-    let onclick = panel.on_intent.reform(|_: MouseEvent| Intent::Puzzle(PuzzleIntent::StepByStep(true)));
     html! {
         <>
             { failure }
-            if view.can_step {
-                <button type="button" class="step-by-step" {onclick}>{ icon(Icon::Clock) }{ strings::STEP_BY_STEP_SWITCH.get(panel.lang) }</button>
-            }
+            { for switches.iter().map(|switch| activity_switch(*switch, panel)) }
             { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
             <CopyLink ..panel.clone() />
         </>
+    }
+}
+
+fn activity_switch(switch: ActivitySwitch, panel: &PanelProps) -> Html {
+    let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::SwitchActivity(Some(switch.activity)));
+    html! {
+        <button type="button" class="activity-switch" {onclick}>{ icon(switch.icon) }{ switch.label.get(panel.lang) }</button>
     }
 }
 

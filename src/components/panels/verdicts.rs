@@ -1,6 +1,5 @@
 //! The verdict on each property over all simulated steps, including those past the cursor.
 
-use faultscope_controller::intent::{ErasedValue, HistoryInput};
 use faultscope_controller::view::panels::verdicts::{deciding_step, groups, verdict_label};
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{assumptions, verdict};
@@ -11,6 +10,8 @@ use faultscope_sim::Property;
 use super::PanelProps;
 use super::why::CauseAnalysis;
 use crate::components::icons::icon;
+use crate::extensions;
+use crate::hooks::Slot;
 use crate::prelude::*;
 
 /// The verdicts pane.
@@ -87,21 +88,11 @@ fn verdict_row(session: &Session, property: &Property, is_open: bool, props: &Pa
             } else if let Some(cause) = &result.stall_reason {
                 <p class="why">{ cause.describe(session.wording(lang)) }</p>
             }
-            if has_history { { history_button(property.id, props) } }
+            if has_history { { for extensions::fill(Slot::Verdict(&props.handle, property.id, &props.on_intent), lang) } }
             if outcome.is_violated() {
                 <CauseAnalysis handle={props.handle.clone()} {lang} id={property.id} on_intent={props.on_intent.clone()} />
             }
         </li>
-    }
-}
-
-fn history_button(id: &'static str, props: &PanelProps) -> Html {
-    let input = HistoryInput::Run(ErasedValue(Rc::new(props.handle.clone())), id);
-    let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::History(Some(input.clone())));
-    html! {
-        <div class="why show-history">
-            <button type="button" class="context-action" {onclick}>{ strings::SHOW_HISTORY.get(props.lang) }</button>
-        </div>
     }
 }
 

@@ -1,10 +1,10 @@
 //! The markup of a figure: the picture, the author's controls and one sentence.
 
-use faultscope_controller::{Controller, Input};
+use faultscope_controller::{Controller, Effect, Environment, Input};
 use faultscope_lesson::block::Figure;
 
 use super::embedded::full_page_link;
-use super::{LabPage, Msg, PageKind};
+use super::{LabPage, LabPageProps, Msg, PageKind};
 use crate::components::icons::icon;
 use crate::components::panels::DirectControls;
 use crate::components::playback_controls::play_button;
@@ -28,15 +28,18 @@ impl PartialEq for FigureProps {
     }
 }
 
-impl PageKind {
-    /// A figure. The page's properties must have one.
-    pub(crate) const FIGURE: Self = Self {
-        new_controller: |props, environment| {
-            let FigureProps { figure } = props.figure.clone().expect("a figure's page should have a figure");
-            Controller::for_figure(props.opened.clone(), figure, environment)
-        },
-        view: LabPage::view_figure,
-    };
+/// A figure. The page's properties must have one.
+pub(crate) struct FigurePage;
+
+impl PageKind for FigurePage {
+    fn new_controller(&self, props: &LabPageProps, environment: Environment) -> (Controller, Vec<Effect>) {
+        let FigureProps { figure } = props.figure.clone().expect("a figure's page should have a figure");
+        Controller::for_figure(props.opened.clone(), figure, environment)
+    }
+
+    fn view(&self, page: &LabPage, ctx: &Context<LabPage>) -> Html {
+        page.view_figure(ctx)
+    }
 }
 
 impl LabPage {

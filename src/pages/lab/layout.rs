@@ -16,9 +16,7 @@ use super::lazy_panels::LazyView;
 use super::{LabPage, Msg};
 use crate::components::icons::icon;
 use crate::components::panels::{DirectControls, PanelProps, tool_hint};
-use crate::components::playback_controls::{
-    PlaybackControlsProps, fast_forward_badge, next_event_button, play_button,
-};
+use crate::components::playback_controls::{PlaybackControlsProps, fast_forward_badge};
 use crate::components::top_bar::top_bar;
 use crate::components::{notice, view_switch};
 use crate::prelude::*;
@@ -275,34 +273,6 @@ impl LabPage {
         }
     }
 
-    /// Renders the side panel, and the few controls that stand in for the closed *Inspect*.
-    fn view_side_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        // The lesson's panel would say that a puzzle is loading, but at the cost of the panels' chunk.
-        if self.controller.state.is_step_by_step() || self.controller.state.expects_puzzle() {
-            return self.view_lazy(ctx, LazyView::Puzzle, on_intent);
-        }
-        let lang = ctx.props().lang;
-        let session = self.controller.state.session().read();
-        // *Undo* can disable itself, and with `disabled` it would lose the focus.
-        let undo = session.can_undo().then(|| on_intent.reform(|_: MouseEvent| Intent::Undo));
-        let is_disabled = undo.is_none().then_some("true");
-        html! {
-            <>
-                <div class="lesson-pane">{ self.view_lesson(ctx, on_intent) }</div>
-                if !self.controller.state.shows_timeline() && *self.controller.state.lesson_state() == LessonState::About {
-                    <div class="quick-controls">
-                        { play_button(&self.playback_props(lang, on_intent)) }
-                        if self.controller.state.shows_play_panel() {
-                            { next_event_button(&self.playback_props(lang, on_intent)) }
-                            <button type="button" class="undo" aria-disabled={is_disabled} aria-keyshortcuts="U" onclick={undo}>{ strings::UNDO.get(lang) }</button>
-                            <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}>{ strings::RESTART_EMBED.get(lang) }</button>
-                        }
-                    </div>
-                }
-            </>
-        }
-    }
-
     pub(super) fn playback_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PlaybackControlsProps {
         let is_playing = self.controller.state.playback().is_playing();
         let playhead = self.timeline.playhead.clone();
@@ -323,35 +293,6 @@ impl LabPage {
             selection: self.controller.state.selection().item,
             rules: self.controller.exercise_rules(),
             on_intent: on_intent.clone(),
-        }
-    }
-
-    fn view_lesson(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
-        let view = if self.controller.state.shows_play_panel() {
-            LazyView::Play
-        } else if self.controller.state.layout().is_recording
-            && *self.controller.state.lesson_state() == LessonState::About
-        {
-            LazyView::Recorder
-        } else if *self.controller.state.lesson_state() == LessonState::About
-            && self.controller.state.session().read().traits().has_editor
-        {
-            LazyView::Editor
-        } else {
-            LazyView::Lesson
-        };
-        // The diagram precedes the lesson, so Tab would otherwise pass through the rest of the page first.
-        let has_skip_link =
-            self.controller.state.lesson_state().active().is_some() && !self.controller.state.is_on_call();
-        let onclick =
-            |_: MouseEvent| focus::set_within(&gloo::utils::document_element(), ".diagram-list button");
-        html! {
-            <>
-                { self.view_lazy(ctx, view, on_intent) }
-                if has_skip_link {
-                    <button type="button" class="btn skip-link" {onclick}>{ strings::SKIP_TO_NODES.get(self.controller.state.environment.lang) }</button>
-                }
-            </>
         }
     }
 

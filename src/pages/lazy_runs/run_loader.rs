@@ -2,22 +2,22 @@
 
 use faultscope_catalogue as catalogue;
 use faultscope_controller::url::HistoryEntry;
-use faultscope_controller::view::import::missing_binary;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::run::link;
 use faultscope_lesson::import;
 use faultscope_lesson::import::ImportError;
 use gloo::timers::future::TimeoutFuture;
 
-use crate::components::binary_card::BinaryProps;
 use crate::components::error_card::InvalidRun;
 use crate::components::import::{
-    ImportFailure, ImportSource, SharedRunError, import_error, read, read_and_validate,
+    ImportFailure, ImportSource, SharedRunError, import_error, needs_program, read, read_and_validate,
 };
+use crate::extensions;
+use crate::hooks::ProgramCardProps;
 use crate::page_context::{LoadedRun, PageContext, SharedRun};
-use crate::pages::lab::lazy_panels;
-use crate::pages::lab::{LabPage, PageKind};
-use crate::pages::lazy_runs::{Importer, LocalBoxFuture, RunLoader};
+use crate::pages::lab::{FullPage, LabPage, PageKind};
+use crate::pages::lazy_runs::{Importer, RunLoader};
+use crate::platform::lazy_code::LocalBoxFuture;
 use crate::platform::route::UrlWriter;
 use crate::prelude::*;
 
@@ -42,16 +42,16 @@ impl RunLoader for Loader {
         })
     }
 
-    fn needs_binary(&self, link: &str) -> bool {
-        missing_binary(link).is_some()
+    fn needs_program(&self, link: &str) -> bool {
+        needs_program(link)
     }
 
-    fn binary_card(&self, props: BinaryProps) -> Html {
-        lazy_panels::binary_card(props)
+    fn program_card(&self, props: ProgramCardProps) -> Html {
+        extensions::PROGRAM_SUPPORT.first().map(|support| support.card(props)).unwrap_or_default()
     }
 
-    fn page_kind(&self) -> PageKind {
-        PageKind::LAB
+    fn page_kind(&self) -> &'static dyn PageKind {
+        &FullPage
     }
 
     fn open(&self, link: String) -> Result<SharedRun, SharedRunError> {
@@ -131,7 +131,7 @@ impl LoadedRun for SessionHandle {
         let PageContext { lang, theme, resolved_theme, url_writer, on_intent, on_show_run, error_card } =
             context;
         let on_show_run = on_show_run.reform(SharedRun::from);
-        html! { <LabPage opened={self.clone()} kind={PageKind::LAB} {lang} {theme} {resolved_theme} {url_writer} {on_show_run} {on_intent} {error_card} /> }
+        html! { <LabPage opened={self.clone()} kind={&FullPage as &dyn PageKind} {lang} {theme} {resolved_theme} {url_writer} {on_show_run} {on_intent} {error_card} /> }
     }
 
     fn restore_state(&self) {

@@ -10,6 +10,8 @@ use super::header::QuestionLink;
 use crate::components::lab_link::lab_link;
 use crate::components::question::state_badge;
 use crate::components::quiz_export::QuizExport;
+use crate::extensions;
+use crate::hooks::Slot;
 use crate::prelude::*;
 use crate::state::progress;
 
@@ -151,7 +153,7 @@ fn links(lab: &'static LabSummary, round: &Round, lang: Lang) -> Html {
             if host::is_embedded() {
                 { external(url::fragment(&link), strings::OPEN_FULL_PAGE.get(lang).into()) }
             } else {
-                <a class="text-btn" href="#assignments">{ strings::PRACTICE_ASSIGNMENTS.get(lang) }</a>
+                { for extensions::fill(Slot::PracticeLinks, lang) }
                 <QuizExport lab={round.lab} {lang} />
             }
         </>

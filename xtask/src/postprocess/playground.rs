@@ -18,15 +18,13 @@ pub(crate) const FILES: [&str; 3] = [INTERPRETER_FILE, EDITOR_SCRIPT_FILE, EDITO
 pub(super) fn write(site: &Path) -> Result<()> {
     let library = CODEMIRROR.ensure_installed()?;
     let concatenate = |names: &[&str], own: &[&str]| -> Result<String> {
-        let own = own.iter().map(|name| workspace::root().join("static").join(name));
+        let own =
+            own.iter().map(|name| workspace::root().join("extensions/playground/page/static").join(name));
         let paths = names.iter().map(|name| library.join(name)).chain(own);
         Ok(paths.map(fs::read_to_string).collect::<Result<Vec<_>, _>>()?.join("\n"))
     };
     let scripts = ["codemirror.js", "javascript.js", "comment.js", "matchbrackets.js"];
-    fs::write(
-        site.join(EDITOR_SCRIPT_FILE),
-        concatenate(&scripts, &["js/code-editor.js", "js/binary-store.js"])?,
-    )?;
-    fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], &["css/code-editor.css"])?)?;
+    fs::write(site.join(EDITOR_SCRIPT_FILE), concatenate(&scripts, &["code-editor.js", "binary-store.js"])?)?;
+    fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], &["code-editor.css"])?)?;
     Ok(())
 }

@@ -9,6 +9,7 @@ use std::{env, thread};
 
 use anyhow::{Context, Result, ensure};
 use clap::ValueEnum;
+use faultscope_site_shared::paths::PLAYGROUND;
 
 use super::runner::{Runner, Tier};
 use super::{go, integration};
@@ -28,6 +29,11 @@ const TRUNK_TIMEOUT: Duration = Duration::from_secs(900);
 
 /// The labs whose slow tests are in the first tier.
 const MAIN_LABS: [&str; 4] = ["raft", "ring", "commit", "election"];
+
+/// The labs of a partial build. Raft's essay has a figure of the cache lab. Paxos is not on the home page's cards, and has no
+/// experiments or setups.
+const SUBSET: [&str; 2] = ["raft", "paxos"];
+const CLI_PACKAGE: &str = "faultscope-cli";
 
 /// A part of the checks that every commit on the main branch must pass.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -69,6 +75,8 @@ pub(super) enum Step {
     MainPaths,
     /// Lint and build the development site with only some labs, and check its pages and links (tier 2)
     LabSubset,
+    /// Do the same without the extensions, and run the command without them (tier 2)
+    NoExtensions,
     /// Build the release site
     Dist,
     /// Check the transfer budgets of dist/
@@ -112,9 +120,12 @@ impl Step {
             | Self::Dist
             | Self::Sizes
             | Self::Browser => Some(CiTier::First),
-            Self::SlowLabs | Self::Docs | Self::Site | Self::MainPaths | Self::LabSubset => {
-                Some(CiTier::Second)
-            }
+            Self::SlowLabs
+            | Self::Docs
+            | Self::Site
+            | Self::MainPaths
+            | Self::LabSubset
+            | Self::NoExtensions => Some(CiTier::Second),
             Self::DocsWasm
             | Self::Hosts
             | Self::Engines
@@ -131,7 +142,7 @@ impl Step {
     pub(super) fn site_build(self) -> Option<Self> {
         match self {
             Self::Site | Self::MainPaths => Some(Self::Site),
-            Self::LabSubset => Some(Self::LabSubset),
+            Self::LabSubset | Self::NoExtensions => Some(self),
             Self::Dist | Self::Browser | Self::Sizes | Self::Hosts | Self::Engines | Self::Go => {
                 Some(Self::Dist)
             }
@@ -155,9 +166,13 @@ impl Step {
     /// Installs the WebAssembly target that this step needs, if any. Fails early without a second Go release.
     pub(super) fn install_prerequisites(self) -> Result<()> {
         match self {
-            Self::LintWasm | Self::DocsWasm | Self::Site | Self::LabSubset | Self::Dist | Self::Trunk => {
-                ensure_target(WASM_TARGET)
-            }
+            Self::LintWasm
+            | Self::DocsWasm
+            | Self::Site
+            | Self::LabSubset
+            | Self::NoExtensions
+            | Self::Dist
+            | Self::Trunk => ensure_target(WASM_TARGET),
             Self::Go => go::find_old_release().and_then(|_| ensure_target(go::WASI_TARGET)),
             _ => Ok(()),
         }
@@ -186,6 +201,7 @@ impl Step {
                 runner.with_tier(Tier::Full).run_tests(&mut tests)
             }
             Self::LabSubset => test_lab_subset(runner),
+            Self::NoExtensions => test_without_extensions(runner),
             Self::Browser => runner.run_tests(
                 browser_test_command()?
                     .env("FAULTSCOPE_MERMAID", faultscope_npm::MERMAID.ensure_installed()?)
@@ -259,14 +275,30 @@ fn slow_test_packages(tier: CiTier) -> Result<Vec<String>> {
 }
 
 fn test_lab_subset(runner: &Runner) -> Result<()> {
-    // Raft's essay has a figure of the cache lab. Paxos is not on the home page's cards, and has no experiments or setups.
-    const IDS: [&str; 2] = ["raft", "paxos"];
-    let features = labs::LabSelection::new(&IDS).cargo_args();
+    let features = labs::LabSelection::new(&SUBSET).cargo_args();
     runner.run(cargo().args(["clippy", "--bin", GENERATOR]).args(&features).args(DENY_WARNINGS))?;
     runner.run(cargo().arg("clippy").args(FOR_WASM).args(&features).args(DENY_WARNINGS))?;
-    runner.run(Step::Site.subcommand()?.args(["--labs", &IDS.join(",")]))?;
+    runner.run(Step::Site.subcommand()?.args(["--labs", &SUBSET.join(",")]))?;
+    check_partial_site(runner, &[&SUBSET[..], &[PLAYGROUND]].concat())
+}
+
+fn test_without_extensions(runner: &Runner) -> Result<()> {
+    let features = labs::LabSelection::new(&SUBSET).without_extensions().cargo_args();
+    let native = ["--package", GENERATOR, "--package", CLI_PACKAGE];
+    runner.run(cargo().arg("clippy").args(native).args(&features).args(DENY_WARNINGS))?;
+    runner.run(cargo().arg("clippy").args(FOR_WASM).args(&features).args(DENY_WARNINGS))?;
+    runner.run(Step::Site.subcommand()?.args(["--labs", &SUBSET.join(","), "--no-extensions"]))?;
+    // This profile has just compiled most of the same crates for the generator.
+    let mut command = cargo();
+    command.args(["run", "--profile=tools", "--package", CLI_PACKAGE]).args(&features);
+    runner.run(command.args(["--", "check", SUBSET[0], "--seeds", "0..2"]))?;
+    check_partial_site(runner, &SUBSET)
+}
+
+/// Checks the development site, which has the labs with these ids. Only the playground comes with the other extensions.
+fn check_partial_site(runner: &Runner, ids: &[&str]) -> Result<()> {
     let mut tests = browser_test_command()?;
-    tests.env("FAULTSCOPE_DIST", workspace::development_site()).env("FAULTSCOPE_LABS", IDS.join(","));
+    tests.env("FAULTSCOPE_DIST", workspace::development_site()).env("FAULTSCOPE_LABS", ids.join(","));
     runner.with_tier(Tier::Full).run_tests(&mut tests)
 }
 

@@ -18,12 +18,24 @@ const LAB_FOLDER: &str = "labs/*/";
 const EXAMPLE_DIR: &str = "examples/ball/";
 /// The crates whose tests may use the example.
 const EXAMPLE_USERS: [&str; 3] = ["crates/export/", "crates/framework/", "crates/lesson/"];
-/// The only crate that may depend on labs.
+/// The only crate that may depend on the labs in `labs/`.
 const CATALOGUE_DIR: &str = "crates/catalogue/";
+const EDITOR_DIR: &str = "extensions/playground/editor/";
+/// The crates that may depend on the playground's lab besides the catalogue.
+const PLAYGROUND_USERS: [&str; 2] = [EDITOR_DIR, "crates/site/"];
+
+/// The only files outside `extensions/` that may use an extension's crates, apart from the browser tests.
+pub(super) const EXTENSION_LISTS: [&str; 4] = [
+    "src/extensions.rs",
+    "crates/catalogue/src/lib.rs",
+    "crates/cli/src/extensions.rs",
+    "crates/site/src/extensions.rs",
+];
 
 /// The name and the folder of each library of an extension.
 const EXTENSION_CRATES: &[(&str, &str)] = &[
     ("assignment", "extensions/assignments/model/"),
+    ("editor", "extensions/playground/editor/"),
     ("history", "extensions/histories/checker/"),
     ("history-view", "extensions/histories/view/"),
     ("program-check", "extensions/playground/check/"),
@@ -77,7 +89,7 @@ const RULES: &[CrateRule] = &[
     },
     CrateRule {
         folder: "extensions/playground/check/",
-        allowed: &["core", "framework", "i18n", "lab", "sim"],
+        allowed: &["core", "framework", "i18n", "lab", "practice", "sim"],
     },
     CrateRule {
         folder: "extensions/histories/view/",
@@ -112,6 +124,22 @@ const RULES: &[CrateRule] = &[
             "lesson",
             "practice",
             "program-check",
+            "scene",
+            "sim",
+        ],
+    },
+    CrateRule {
+        folder: EDITOR_DIR,
+        allowed: &[
+            "catalogue",
+            "controller",
+            "core",
+            "framework",
+            "i18n",
+            "lab",
+            "lesson",
+            "program-check",
+            "sandbox",
             "scene",
             "sim",
         ],
@@ -164,6 +192,7 @@ const RULES: &[CrateRule] = &[
             "catalogue",
             "controller",
             "core",
+            "editor",
             "export",
             "framework",
             "glossary",
@@ -193,7 +222,6 @@ const RULES: &[CrateRule] = &[
             "lab",
             "lesson",
             "practice",
-            "program-check",
             "scene",
             "search",
             "sim",
@@ -206,6 +234,7 @@ const RULES: &[CrateRule] = &[
             "catalogue",
             "controller",
             "core",
+            "editor",
             "export",
             "framework",
             "history",
@@ -276,6 +305,16 @@ fn rule_for(path: &str) -> Option<(&'static CrateRule, &str)> {
     if let Some(relative) = path.strip_prefix(EXAMPLE_DIR) {
         return RULES.iter().find(|rule| rule.folder == LAB_FOLDER).map(|rule| (rule, relative));
     }
+    // These parts of an extension are modules of the package that lists them.
+    let host = match path.split('/').collect::<Vec<_>>()[..] {
+        ["extensions", _, "page", "tests", ..] => Some("tests/browser/"),
+        ["extensions", _, "page", ..] => Some(""),
+        ["extensions", _, "cli", ..] => Some("crates/cli/"),
+        _ => None,
+    };
+    if let Some(host) = host {
+        return RULES.iter().find(|rule| rule.folder == host).map(|rule| (rule, path));
+    }
     let enclosing = RULES.iter().filter_map(|rule| match rule.folder.split_once('*') {
         Some((prefix, _)) => Some((rule, path.strip_prefix(prefix)?.split_once('/')?.1)),
         None => Some((rule, path.strip_prefix(rule.folder)?)),
@@ -298,11 +337,24 @@ fn check_manifest(tree: &SourceTree, path: &str, rule: &CrateRule) -> Vec<Findin
         {
             findings.push(Finding::new(path, index + 1, rule.violation_message(name)));
         }
+        if in_dependencies
+            && is_core(path)
+            && workspace_packages(&line).any(is_extension)
+            && !line.contains("optional = true")
+        {
+            findings.push(Finding::new(
+                path,
+                index + 1,
+                "the core must build without extensions: make this optional",
+            ));
+        }
+        let uses_playground = PLAYGROUND_USERS.contains(&rule.folder) && line.starts_with("lab-playground");
         let uses_example =
             is_for_tests && EXAMPLE_USERS.contains(&rule.folder) && line.starts_with("lab-ball.");
         if in_dependencies
             && rule.folder != CATALOGUE_DIR
             && !uses_example
+            && !uses_playground
             && words(&line).any(|word| word.starts_with("lab-"))
         {
             findings.push(Finding::new(path, index + 1, "only the catalogue may depend on a lab"));
@@ -321,15 +373,31 @@ fn check_sources(tree: &SourceTree) -> Vec<Finding> {
     for file in tree.rust_files_in("") {
         let Some((rule, relative)) = rule_for(file.path) else { continue };
         for pair in file.tokens().windows(2) {
-            if let Some(name) = pair[0].as_ident().and_then(|name| name.strip_prefix("faultscope_"))
-                && pair[1].is(":")
-                && !rule.allows(&name.replace('_', "-"), relative.starts_with("tests/"))
-            {
+            let Some(name) = pair[0].as_ident().and_then(|name| name.strip_prefix("faultscope_")) else {
+                continue;
+            };
+            if !pair[1].is(":") {
+                continue;
+            }
+            let package = name.replace('_', "-");
+            if !rule.allows(&package, relative.starts_with("tests/")) {
                 findings.push(Finding::new(file.path, pair[0].line, rule.violation_message(name)));
+            } else if is_extension(&package) && is_core(file.path) && !EXTENSION_LISTS.contains(&file.path) {
+                let message = "only extensions.rs may name an extension: add a hook";
+                findings.push(Finding::new(file.path, pair[0].line, message));
             }
         }
     }
     findings
+}
+
+fn is_extension(package: &str) -> bool {
+    EXTENSION_CRATES.iter().any(|(name, _)| *name == package)
+}
+
+/// Returns whether a file must compile without the extensions.
+fn is_core(path: &str) -> bool {
+    !path.starts_with("extensions/") && !path.starts_with("tests/")
 }
 
 impl CrateRule {
@@ -457,6 +525,20 @@ mod tests {
             assert_eq!(locations(&[("Cargo.toml", &manifest)]), [], "{line}");
         }
         assert_eq!(locations(&[("crates/controller/Cargo.toml", "[dependencies]\nserde = \"1\"")]), []);
+    }
+
+    #[test]
+    fn core_uses_extensions_only_through_its_lists() {
+        let count = |path, text| locations(&[(path, text)]).len();
+        let code = "use faultscope_history::read;";
+        assert_eq!(count("crates/cli/src/run.rs", code), 1);
+        assert_eq!(count("src/app.rs", code), 1);
+        assert_eq!(count("crates/controller/src/lib.rs", code), 1);
+        assert_eq!(count("labs/ring/src/lib.rs", code), 1);
+        assert_eq!(count("crates/cli/src/extensions.rs", code), 0);
+        assert_eq!(count("extensions/histories/page/mod.rs", code), 0);
+        assert_eq!(count("Cargo.toml", "[dependencies]\nfaultscope-history.workspace = true"), 1);
+        assert_eq!(count("Cargo.toml", "[dependencies]\nfaultscope-history = { optional = true }"), 0);
     }
 
     #[test]

@@ -29,7 +29,9 @@ pub(super) fn configured_paths() -> Vec<String> {
 
 /// Finds the imports that are part of a cycle or use a higher layer, and folders that belong to no layer.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
-    let imports = imports::find(tree, "");
+    let mut imports = imports::find(tree, "");
+    // The core calls the extensions through their list, although they are built on the core.
+    imports.retain(|import| !import.target_file.ends_with("src/extensions.rs"));
     let mut graph: BTreeMap<Node<'_>, BTreeSet<Node<'_>>> = BTreeMap::new();
     for (importer, target) in imports.iter().map(siblings) {
         graph.entry(importer).or_default().insert(target);

@@ -1,6 +1,7 @@
 //! Checks that the simulator, the web app and the CLI do not refer to any specific protocol.
 
 use super::Finding;
+use super::crate_deps::EXTENSION_LISTS;
 use super::labs::{LABS_DIR, lab_names};
 use super::tokens::{Token, split_words, starts_with_pattern};
 use super::tree::SourceTree;
@@ -40,6 +41,9 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let labs = lab_names(tree);
     let mut findings = Vec::new();
     for file in GENERIC_DIRS.iter().flat_map(|dir| tree.rust_files_in(dir)) {
+        if EXTENSION_LISTS.contains(&file.path) {
+            continue;
+        }
         let tokens = file.non_test_tokens();
         for (index, token) in tokens.iter().enumerate() {
             if let Some(lab) = labs.iter().find(|lab| refers_to_lab(tokens, index, lab)) {

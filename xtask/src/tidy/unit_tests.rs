@@ -11,8 +11,14 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     });
     let page = "the page's unit tests are not run: move the test and its logic to crates/controller";
     let mut findings = Vec::new();
-    for (folder, message) in libraries.chain([("", page.to_owned())]) {
-        for file in tree.rust_files_in(&format!("{folder}src/")) {
+    let mut folders: Vec<(String, String)> =
+        libraries.map(|(folder, message)| (format!("{folder}src/"), message)).collect();
+    folders.push(("src/".to_owned(), page.to_owned()));
+    for extension in tree.folders_in("extensions/") {
+        folders.push((format!("extensions/{extension}/page/"), page.to_owned()));
+    }
+    for (folder, message) in folders {
+        for file in tree.rust_files_in(&folder) {
             // This file's macro declares tests in other packages.
             if file.path == super::labs::CHECK_LIST {
                 continue;

@@ -12,7 +12,7 @@ use faultscope_scene::HitTarget;
 use faultscope_sim::Action;
 
 use super::lessons;
-use crate::activity::{Activity, Event, ExercisePanel, FrameUse, Panel, PanelChange};
+use crate::activity::{Activity, Event, ExercisePanel, FrameUse, PanelChange};
 use crate::handlers::editing::{self, Edit};
 use crate::handlers::{gestures, playback};
 use crate::input::Input;
@@ -142,8 +142,8 @@ impl Activity for Exercises {
         lessons::update(state)
     }
 
-    fn panel(&self) -> Panel<'_> {
-        Panel::Exercise(self)
+    fn exercise(&self) -> Option<&dyn ExercisePanel> {
+        Some(self)
     }
 }
 

@@ -3,6 +3,7 @@
 //! Of two runs side by side, the second is independent and shares only the clock. A button makes its own moves in each,
 //! and gestures and settings are repeated in it.
 
+use std::any::Any;
 use std::rc::Rc;
 
 use faultscope_framework::run::comparison::ComparisonSpec;
@@ -17,9 +18,9 @@ use faultscope_lesson::narrator::{PlannedMove, Story, StoryKey};
 use faultscope_sim::{Action, ScheduledAction};
 
 use super::play::Play;
-use crate::activity::{Activity, Event, FrameUse, Panel, PanelChange};
+use crate::activity::{Activity, Event, FrameUse, PanelChange};
 use crate::comparison::open_counterpart;
-use crate::figure::FigureView;
+use crate::figure::{FigurePress, FigureView};
 use crate::handlers::editing::{self, Edit};
 use crate::handlers::intents;
 use crate::intent::Intent;
@@ -134,9 +135,11 @@ impl SecondRun {
 
 impl Activity for LiveFigure {
     fn on_intent(&mut self, state: &mut SharedState, intent: Intent) {
+        if let Some(&FigurePress(index)) = intent.activity_request() {
+            return self.press(state, index);
+        }
         match &intent {
             Intent::Restart => return self.reset(state),
-            Intent::PressInFigure(index) => return self.press(state, *index),
             Intent::AdjustSetting(key, value) => return self.adjust_setting(state, key, value),
             Intent::Interact { interaction: Interaction::Insert(added), .. } => {
                 self.edit_second_run(state, &|second| {
@@ -184,8 +187,8 @@ impl Activity for LiveFigure {
         PanelChange::text_if(has_new_remark || has_new_view)
     }
 
-    fn panel(&self) -> Panel<'_> {
-        Panel::Figure(&self.view)
+    fn panel(&self) -> Option<&dyn Any> {
+        Some(&self.view)
     }
 }
 

@@ -13,7 +13,7 @@ use crate::activity::{Activity, Event, FrameUse, PanelChange};
 use crate::effect::Effect;
 use crate::handlers::editing::{self, Edit};
 use crate::handlers::{intents, playback};
-use crate::intent::{Intent, PuzzleIntent};
+use crate::intent::Intent;
 use crate::narrator::{Advice, Narrator, Refusal};
 use crate::state::SharedState;
 use crate::state::moves::PendingStart;
@@ -84,7 +84,7 @@ impl Activity for Play {
         match intent {
             Intent::Press(index) => return self.press(state, index),
             Intent::Restart => return self.start_again(state),
-            Intent::Puzzle(PuzzleIntent::StepByStep(true)) => self.hasten_fault(state, &[]),
+            Intent::SwitchActivity(Some(_)) => self.hasten_fault(state, &[]),
             Intent::RunTo(_) | Intent::RunUntil(_) => self.refusal = None,
             _ => {}
         }
@@ -175,11 +175,7 @@ impl Play {
             state.moves.pending_start = Some(PendingStart::Push);
             return;
         }
-        state.run.edit(|session| {
-            while session.undo() {}
-            session.seek_step(session.boot_steps());
-        });
-        state.reset_for_run();
+        editing::edit(self, state, Edit::UndoAll);
         *self = Self::default();
         state.moves.log.is_own_setup = is_own_setup;
         state.play_if_motion_is_welcome();

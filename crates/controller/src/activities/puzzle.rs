@@ -5,10 +5,11 @@
 mod playout;
 mod view;
 
+use std::any::Any;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use faultscope_framework::run::move_log::MoveKind;
+use faultscope_framework::render::diagram::Board;
 use faultscope_framework::run::pacing::{CursorTransition, TimeLimits};
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::{buttons, link};
@@ -21,13 +22,14 @@ use faultscope_lesson::puzzle::{GameStatus, Hint, Puzzle, Standing, format_moves
 use faultscope_sim::{Action, InFlightMessage, RunSpec};
 
 use self::playout::Playout;
-use crate::activity::{Activity, Event, Panel, PanelChange, PuzzlePanel};
+use crate::activity::{Activity, Event, PanelChange};
 use crate::effect::Effect;
-use crate::handlers::{editing, intents, playback};
+use crate::handlers::editing::{self, Edit};
+use crate::handlers::{intents, playback};
 use crate::input::Input;
 use crate::intent::{Intent, Overlay, Selection, Tool};
 use crate::lesson::LessonState;
-use crate::puzzle::PuzzleIntent;
+use crate::puzzle::{PuzzleIntent, PuzzlePanel};
 use crate::state::SharedState;
 use crate::state::embed::MAX_SEEK_STEPS;
 use crate::strings;
@@ -104,6 +106,10 @@ impl Activity for Game {
         true
     }
 
+    fn apply_actions(&mut self, state: &mut SharedState, actions: &[Action]) -> Option<bool> {
+        self.has_started.then(|| self.try_move(state, actions))
+    }
+
     /// A puzzle omits the hotspots that it would refuse.
     fn lists_hotspot(&self, interaction: &Interaction) -> bool {
         let (Some(puzzle), Some(standing)) = (&self.puzzle, &self.standing) else { return true };
@@ -147,8 +153,12 @@ impl Activity for Game {
         if std::mem::take(&mut self.has_moved) { PanelChange::Move } else { PanelChange::None }
     }
 
-    fn panel(&self) -> Panel<'_> {
-        if self.has_started { Panel::Puzzle(&self.panel) } else { Panel::None }
+    fn panel(&self) -> Option<&dyn Any> {
+        if self.has_started { Some(&self.panel) } else { None }
+    }
+
+    fn board(&self) -> Option<&Rc<Board>> {
+        self.panel.board.as_ref()
     }
 }
 
@@ -163,9 +173,7 @@ fn parse_hint(answer: &Response) -> Result<Hint, &str> {
 impl Game {
     /// Starts *Step by step* in the displayed run.
     fn stop_clock(&mut self, state: &mut SharedState) {
-        state.run.edit(stepping::begin);
-        state.end_edit_group();
-        state.record_move(None);
+        editing::edit(self, state, Edit::StopClock(stepping::begin));
         state.player.stop();
         state.selection.select(Selection::Nothing, false);
         state.notice = None;
@@ -296,14 +304,13 @@ impl Game {
             Intent::Puzzle(PuzzleIntent::ToggleReplay) => self.toggle_replay(state),
             Intent::Puzzle(toggle @ (PuzzleIntent::ToggleDrop | PuzzleIntent::ToggleDuplicate)) => {
                 let has_messages = state.run.read().world().messages_in_flight().next().is_some();
-                self.toggle = Some(*toggle).filter(|it| has_messages && self.toggle != Some(*it));
+                let is_pressed = self.toggle == Some(*toggle);
+                self.toggle = if has_messages && !is_pressed { Some(*toggle) } else { None };
                 self.refusal = None;
             }
-            Intent::Puzzle(PuzzleIntent::StepByStep(false)) if self.puzzle.is_none() => {
-                state.is_stepping_on = false;
-                state.run.edit(stepping::resume_clock);
-                let kind = MoveKind::latest_actions(1, None, &state.run.read());
-                editing::finish_edit(self, state, Some(kind));
+            Intent::SwitchActivity(None) if self.puzzle.is_none() => {
+                state.switch_activity(None);
+                editing::edit(self, state, Edit::ResumeClock(stepping::resume_clock));
                 state.play();
             }
             Intent::Tool(Some(Tool::Drop)) => self.toggle = Some(PuzzleIntent::ToggleDrop),
@@ -383,8 +390,13 @@ impl Game {
     }
 
     fn make_move(&mut self, state: &mut SharedState, actions: &[Action]) {
+        editing::edit(self, state, Edit::Act(actions, None));
+    }
+
+    /// Applies a move if the rules allow it, and returns whether they do.
+    fn try_move(&mut self, state: &mut SharedState, actions: &[Action]) -> bool {
         if self.is_won() || actions.is_empty() {
-            return;
+            return false;
         }
         let result = state.run.edit(|session| match &self.puzzle {
             Some(puzzle) => puzzle.make_move(session, actions),
@@ -407,6 +419,7 @@ impl Game {
             self.has_moved = true;
             state.selection.select(Selection::Nothing, false);
         }
+        result.is_ok()
     }
 
     /// Records the win that a move has just made.
@@ -562,9 +575,10 @@ impl Game {
                 let standing = puzzle.standing(&session);
                 let spec = puzzle.spec(&session);
                 self.panel.solution = (standing.outcome == GameStatus::Won).then(|| spec.clone());
-                let moves = self.made[..self.position].iter().map(|(made, _)| made.actions.clone());
-                self.panel.moves = format_moves(&Vec::from_iter(moves));
-                let panels = Vec::from_iter(state.lesson.state.url_param());
+                let moves: Vec<Move> =
+                    self.made[..self.position].iter().map(|(made, _)| made.actions.clone()).collect();
+                self.panel.moves = format_moves(&moves);
+                let panels = state.lesson.state.url_param().into_iter().collect();
                 state.puzzle_link = Some(link::encode_link(&RunSpec { panels, ..spec }));
                 self.legal = standing.moves.clone();
                 self.standing = Some(standing);

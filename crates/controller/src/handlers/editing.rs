@@ -1,9 +1,10 @@
-//! The shared path for edits of the displayed run, which is [`edit`], and the run's replacement by another.
+//! The one path for edits of the displayed run, which is [`edit`], and the run's replacement by another.
 
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::move_log::{MoveKind, VARIANT_KEY};
 use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
 use faultscope_framework::run::session::Session;
+use faultscope_lab::code_setting;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::narrator::PlannedMove;
@@ -15,7 +16,7 @@ use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::intent::BranchIntent;
 use crate::notice::Notice;
-use crate::program::spec_with_program;
+use crate::puzzle::STEPS_PARAM;
 use crate::reopen::{self, ReopenedRun};
 use crate::session_handle::SessionHandle;
 use crate::state::lesson::CurrentLesson;
@@ -45,6 +46,16 @@ pub(crate) enum Edit<'a> {
     Variant(&'a str),
     /// Changes to a variant that has been chosen from the list. Only *Play* keeps the time, and only after a move.
     ListedVariant(&'a str),
+    /// Repeats the run's actions from its start, with another value of the setting with this key.
+    RestartWithSetting(&'static str, &'a str),
+    /// Repeats them with another seed.
+    RestartWithSeed(u64),
+    /// Takes back every edit, and returns to the start.
+    UndoAll,
+    /// Stops the clock, which is no move. The function does so, and belongs to the chunk of *Step by step*.
+    StopClock(fn(&mut Session)),
+    /// Lets it run again, which is a move of one action.
+    ResumeClock(fn(&mut Session)),
 }
 
 /// What has come of an [`Edit`].
@@ -82,6 +93,24 @@ pub(crate) fn edit(activity: &mut dyn Activity, state: &mut SharedState, edit: E
         Edit::Setting(key, value) => adjust_setting(state, key, value),
         Edit::Variant(id) => reopen_at_same_time(state, with_variant(state, id), VARIANT_KEY),
         Edit::ListedVariant(id) => switch_variant(activity, state, id),
+        Edit::RestartWithSetting(key, value) => {
+            let reopened = reopen::with_setting(&state.run.read(), key, value);
+            reopen(state, reopened, Some(key))
+        }
+        Edit::RestartWithSeed(seed) => {
+            let reopened = reopen::with_seed(&state.run.read(), seed);
+            reopen(state, reopened, None)
+        }
+        Edit::UndoAll => undo_all(state),
+        Edit::StopClock(stop) => {
+            state.run.edit(stop);
+            state.end_edit_group();
+            EditResult::Edited(None)
+        }
+        Edit::ResumeClock(resume) => {
+            state.run.edit(resume);
+            EditResult::Edited(Some(MoveKind::latest_actions(1, None, &state.run.read())))
+        }
     };
     if let EditResult::Edited(kind) = result {
         finish_edit(activity, state, kind);
@@ -90,7 +119,7 @@ pub(crate) fn edit(activity: &mut dyn Activity, state: &mut SharedState, edit: E
 
 /// Records the move that has edited the run, if any, drops what playback knew about the run before, and announces the step at
 /// the cursor.
-pub(crate) fn finish_edit(activity: &mut dyn Activity, state: &mut SharedState, kind: Option<MoveKind>) {
+fn finish_edit(activity: &mut dyn Activity, state: &mut SharedState, kind: Option<MoveKind>) {
     state.record_move(kind.clone());
     activity.on_event(state, Event::Edited(kind.as_ref()));
     if state.player.is_searching() {
@@ -110,7 +139,7 @@ pub(crate) fn act_and_play(
     planned: Option<&PlannedMove>,
 ) {
     // An exercise starts and stops playback itself.
-    let is_exercise = activity.panel().exercise().is_some_and(|exercise| exercise.rules(state).is_some());
+    let is_exercise = activity.exercise().is_some_and(|exercise| exercise.rules(state).is_some());
     let before = state.run.read().spec_without_cursor();
     edit(activity, state, Edit::Act(actions, planned));
     if !is_exercise && state.run.read().spec_without_cursor() != before {
@@ -131,6 +160,9 @@ fn act(
     actions: &[Action],
     planned: Option<&PlannedMove>,
 ) -> EditResult {
+    if let Some(has_changed) = activity.apply_actions(state, actions) {
+        return if has_changed { EditResult::Edited(None) } else { EditResult::NotEdited };
+    }
     state.selection.lesson_nodes.clear();
     if let Err(error) = state.run.edit(|session| session.apply_actions(actions)) {
         state.report_rejection(&error);
@@ -202,6 +234,15 @@ fn undo(state: &mut SharedState) -> EditResult {
     EditResult::Edited(Some(MoveKind::undo(&before, &state.run.read(), &state.moves.log)))
 }
 
+fn undo_all(state: &mut SharedState) -> EditResult {
+    state.run.edit(|session| {
+        while session.undo() {}
+        session.seek_step(session.boot_steps());
+    });
+    state.reset_for_run();
+    EditResult::NotEdited
+}
+
 fn adjust_setting(state: &mut SharedState, key: &'static str, value: &str) -> EditResult {
     let session = state.run.read();
     let is_slider_or_field = |control: &Control| {
@@ -211,7 +252,9 @@ fn adjust_setting(state: &mut SharedState, key: &'static str, value: &str) -> Ed
         session.variant().controls(session.world(), session.settings()).iter().any(is_slider_or_field);
     let reopened = reopen::with_setting(&session, key, value);
     drop(session);
-    state.moves.adjusted.take_if(|earlier| *earlier != key);
+    if state.moves.adjusted != Some(key) {
+        state.moves.adjusted = None;
+    }
     let result = reopen_at_same_time(state, reopened, key);
     state.moves.adjusted = is_gradual.then_some(key);
     result
@@ -225,8 +268,7 @@ fn with_variant(state: &SharedState, id: &str) -> Result<ReopenedRun, OpenError>
 fn switch_variant(activity: &mut dyn Activity, state: &mut SharedState, id: &str) -> EditResult {
     let reopened = with_variant(state, id);
     let Some(script) = state.script() else {
-        reopen(state, reopened, Some(VARIANT_KEY));
-        return EditResult::NotEdited;
+        return reopen(state, reopened, Some(VARIANT_KEY));
     };
     let has_moved = script.start_actions(&state.run.read()) != state.run.read().run().actions().len();
     if has_moved {
@@ -321,6 +363,23 @@ pub(crate) fn run_program(activity: &mut dyn Activity, state: &mut SharedState, 
     state.notice = state.notice.take().or(omission_notice(state, &omitted));
 }
 
+/// Returns the run spec with another value of the code setting, and the actions that it omits. A JavaScript program has
+/// only the services that it names, so an edit can renumber or remove them.
+fn spec_with_program(session: &Session, code: String) -> (RunSpec, Vec<String>) {
+    let mut spec = session.spec_without_cursor();
+    code_setting::set(&mut spec, code);
+    let uses_stdio = |session: &Session| session.variant().uses_stdio(session.settings());
+    let without_actions = RunSpec { actions: Vec::new(), ..spec.clone() };
+    let omitted = match Session::at_start(session.lab(), &without_actions) {
+        // A program for Node.js has a different cluster and workload from one with handlers.
+        Ok(new) if uses_stdio(&new) != uses_stdio(session) => {
+            std::mem::take(&mut spec.actions).iter().map(|it| it.action.to_string()).collect()
+        }
+        _ => reopen::remove_stale_actions(session, &mut spec),
+    };
+    (spec, omitted)
+}
+
 fn omission_notice(state: &SharedState, omitted: &[String]) -> Option<Notice> {
     (!omitted.is_empty())
         .then(|| strings::OMITTED.fill(state.environment.lang, &[("what", &omitted.join(" "))]).into())
@@ -341,7 +400,7 @@ fn step_history(
     // With its switch off, *Play* cannot go on from a stopped clock. All that was done step by step is one edit.
     while state.shows_play_panel() && !state.is_inspecting() && state.run.read().world().is_manual() {
         if !state.run.edit(step) {
-            state.set_step_by_step(true);
+            state.switch_activity(Some(STEPS_PARAM));
             break;
         }
     }
@@ -359,11 +418,11 @@ fn step_history(
 
 /// Displays a reopened run, which plays if the displayed one did, or a notice if reopening failed. `key` names the
 /// setting that has changed, if any, or the variant.
-pub(crate) fn reopen(
+fn reopen(
     state: &mut SharedState,
     reopened: Result<ReopenedRun, OpenError>,
     key: Option<&'static str>,
-) {
+) -> EditResult {
     if let Some(session) = adopt_reopened(state, reopened) {
         state.moves.carry_over(key.map(|key| MoveKind::change(key, &state.run.read())), &session);
         let replays_moves = state.shows_play_panel() && state.player.is_idle;
@@ -372,6 +431,7 @@ pub(crate) fn reopen(
         state.is_reopening = true;
         state.effects.push(Effect::ShowRun(SessionHandle::new(session)));
     }
+    EditResult::NotEdited
 }
 
 /// Gives a reopened run the displayed run's branches, undo history and comparison, and reports errors and omissions.

@@ -69,7 +69,7 @@ pub(crate) fn interact(activity: &mut dyn Activity, state: &mut SharedState, int
 /// wherever the user plays freely.
 pub(crate) fn accepts_drags(activity: &dyn Activity, state: &SharedState) -> bool {
     let inspects_freely = state.is_inspecting() && state.lesson.state == LessonState::About;
-    let has_board = activity.panel().puzzle().is_some_and(|puzzle| puzzle.board.is_some());
+    let has_board = activity.board().is_some();
     inspects_freely || state.shows_play_panel() || has_board
 }
 

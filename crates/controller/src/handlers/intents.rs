@@ -13,10 +13,9 @@ use crate::highlight::ResolvedHighlight;
 use crate::intent::{Intent, LessonIntent};
 use crate::lesson::LessonState;
 use crate::notice::Notice;
-use crate::puzzle::PuzzleIntent;
 use crate::state::SharedState;
 use crate::view_mode::ViewMode;
-use crate::{reopen, speed, strings};
+use crate::{speed, strings};
 
 /// Interrupts the current animation if the intent calls for that, and applies the intent.
 pub(crate) fn handle(activity: &mut dyn Activity, state: &mut SharedState, intent: Intent) {
@@ -104,14 +103,8 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
 
         Intent::Variant(id) if state.run.read().variant().info().id == id => state.layout.overlay = None,
         Intent::Variant(id) => editing::edit(activity, state, Edit::ListedVariant(id)),
-        Intent::Setting(key, value) => {
-            let reopened = reopen::with_setting(&state.run.read(), key, &value);
-            editing::reopen(state, reopened, Some(key));
-        }
-        Intent::Seed(seed) => {
-            let reopened = reopen::with_seed(&state.run.read(), seed);
-            editing::reopen(state, reopened, None);
-        }
+        Intent::Setting(key, value) => editing::edit(activity, state, Edit::RestartWithSetting(key, &value)),
+        Intent::Seed(seed) => editing::edit(activity, state, Edit::RestartWithSeed(seed)),
         Intent::AdjustSetting(key, value) => editing::edit(activity, state, Edit::Setting(key, &value)),
         Intent::OpenAndPlay(text) => editing::open_and_play(activity, state, &text),
         Intent::ShowRunAt(text, step) => editing::show_spec(activity, state, &text, step),
@@ -161,15 +154,15 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         Intent::Tab(tab) => state.open_tab(tab),
         Intent::TogglePane(pane) => state.effects.push(Effect::TogglePane(pane)),
         Intent::ViewChanged => state.run.is_edited = true,
-        Intent::Puzzle(PuzzleIntent::StepByStep(is_on)) => state.set_step_by_step(is_on),
+        Intent::SwitchActivity(id) => state.switch_activity(id),
         Intent::PanelLoaded => {}
         // These mean something only to another activity.
-        Intent::Lesson(_) | Intent::RetryWith(_) | Intent::PressInFigure(_) | Intent::Puzzle(_) => {}
+        Intent::Lesson(_) | Intent::RetryWith(_) | Intent::ForActivity(_) | Intent::Puzzle(_) => {}
         Intent::Notify(text) => state.notice = Some(text.into()),
         Intent::Title(_)
         | Intent::Open(_)
-        | Intent::OpenBinary(_)
-        | Intent::History(_)
+        | Intent::OpenProgram(_)
+        | Intent::Dialog(_)
         | Intent::Lang(_)
         | Intent::Theme(_) => {
             state.effects.push(Effect::Forward(intent));

@@ -16,7 +16,7 @@ pub(crate) fn on_shortcut(activity: &mut dyn Activity, state: &mut SharedState, 
     if state.environment.is_embedded && shortcut.needs_full_page() {
         return;
     }
-    let is_playing_effects = activity.panel().exercise().is_some_and(|it| it.is_playing_effects(state));
+    let is_playing_effects = activity.exercise().is_some_and(|it| it.is_playing_effects(state));
     // During an animation, all shortcuts but these only skip to its end.
     let keeps_animation = match shortcut {
         Shortcut::Presentation

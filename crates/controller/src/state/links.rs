@@ -3,7 +3,6 @@
 use super::SharedState;
 use crate::lesson::RECORDER_PARAM;
 use crate::panel_params;
-use crate::puzzle::STEPS_PARAM;
 
 impl SharedState {
     /// Restores the panels named in the run's link, leaving unspecified ones unchanged.
@@ -23,8 +22,8 @@ impl SharedState {
     pub(crate) fn store_panels(&mut self) {
         let mut params = panel_params::encode(self.run.read().lab(), self.layout.tab, self.layout.overlay);
         params.extend(self.lesson.state.url_param());
-        if self.is_step_by_step() && !self.has_puzzle() {
-            params.push(STEPS_PARAM.to_owned());
+        if let Some(id) = self.switched_activity() {
+            params.push(id.to_owned());
         }
         if self.layout.is_recording {
             params.push(RECORDER_PARAM.to_owned());

@@ -66,22 +66,26 @@ fn names_panels(session: &Session) -> bool {
     session.panels().iter().any(|panel| Some(panel) != lesson_token && panel != RECORDER_PARAM)
 }
 
-/// Returns whether a run's link names *Step by step*, or leaves all of a manual run to the user.
-fn asks_for_steps(session: &Session) -> bool {
+/// Returns whether a link leaves all of a manual run to the user, who can then only go step by step.
+fn is_unplayed_manual_run(session: &Session) -> bool {
     let is_unplayed = session.run().config().manual && session.run().actions().is_empty();
-    session.panels().iter().any(|panel| panel == STEPS_PARAM)
-        || is_unplayed && session.panels().is_empty() && session.user_lesson().is_none()
+    is_unplayed && session.panels().is_empty() && session.user_lesson().is_none()
 }
 
 impl SharedState {
     /// Opens the view to which the displayed run's link belongs. The projector view stays, and so does the drawer unless
-    /// the link names only a place.
-    pub(crate) fn open_view_for_link(&mut self) {
+    /// the link names only a place. `switch` is the id of the activity that the link switches on, if any.
+    pub(crate) fn open_view_for_link(&mut self, mut switch: Option<&'static str>) {
         let is_presenting = self.layout.view_mode == ViewMode::Presentation;
         let is_reopened = std::mem::take(&mut self.is_reopening);
-        if asks_for_steps(&self.run.read()) && !self.environment.is_embedded {
-            self.set_step_by_step(true);
-            if self.run.read().panels().iter().any(|panel| panel != STEPS_PARAM) {
+        if is_unplayed_manual_run(&self.run.read()) {
+            switch = Some(STEPS_PARAM);
+        }
+        if let Some(id) = switch
+            && !self.environment.is_embedded
+        {
+            self.switch_activity(switch);
+            if self.run.read().panels().iter().any(|panel| panel != id) {
                 self.layout.view_mode = ViewMode::Inspect;
             }
         } else if self.environment.is_play_link && is_presenting {
@@ -218,13 +222,18 @@ impl SharedState {
 
     /// Returns whether a puzzle is open, or *Play* goes step by step, even if their code has yet to load.
     pub fn is_step_by_step(&self) -> bool {
-        self.has_puzzle() || (self.is_stepping_on && self.shows_play_panel())
+        self.has_puzzle() || self.switched_activity() == Some(STEPS_PARAM)
     }
 
-    /// Sets the switch in *Play*. The game starts once its code has loaded.
-    pub(crate) fn set_step_by_step(&mut self, is_on: bool) {
-        self.is_stepping_on = is_on;
-        if is_on {
+    /// Returns the id of the activity that takes the place of *Play*, if one is switched on and *Play* would be shown.
+    pub(crate) fn switched_activity(&self) -> Option<&'static str> {
+        if self.shows_play_panel() { self.switch } else { None }
+    }
+
+    /// Switches on the activity with this id in place of *Play*, or switches it off.
+    pub(crate) fn switch_activity(&mut self, id: Option<&'static str>) {
+        self.switch = id;
+        if id.is_some() {
             self.layout.view_mode = ViewMode::Play;
             self.layout.tab = Tab::default();
             self.layout.overlay = None;

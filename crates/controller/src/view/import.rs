@@ -1,35 +1,11 @@
 //! The validation of an imported run.
 
-use faultscope_catalogue::binary;
-use faultscope_lesson::import::{ImportError, resolve_link};
+use faultscope_lesson::import::ImportError;
 
-/// Returns whether a file looks like a history, judging by its name and first bytes.
-pub fn is_history(name: &str, start: &[u8]) -> bool {
-    let contains = |word: &str| start.windows(word.len()).any(|window| window == word.as_bytes());
-    // No other kind of file that the page opens is compressed with gzip.
-    name.ends_with(".edn")
-        || start.starts_with(b"\x1f\x8b")
-        || [":invoke", "\"invoke\"", "\"call_us\"", "jepsen."].into_iter().any(contains)
-}
-
-/// Returns whether a file looks like a compiled program, even one for the wrong target, which the loader explains.
-pub fn is_binary(name: &str, start: &[u8]) -> bool {
-    // WebAssembly, ELF, PE, Mach-O, universal Mach-O, and the archive that Go builds from a library package.
-    let signatures: [&[u8]; 6] =
-        [b"\0asm", b"\x7fELF", b"MZ", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"!<arch>"];
-    name.ends_with(".wasm") || signatures.iter().any(|signature| start.starts_with(signature))
-}
-
-/// Returns the digest of a binary that a link or its lesson names, if it is not loaded.
-pub fn missing_binary(link: &str) -> Option<String> {
-    binary::missing(&resolve_link(link).ok()?.0)
-}
-
-/// Returns the run spec if it opens, or if the page must first ask for its binary. Its lab must already be loaded.
+/// Returns the run spec if it opens. Its lab must already be loaded.
 pub fn validate_spec(text: String) -> Result<String, ImportError> {
     match faultscope_catalogue::open(&text) {
         Ok(_) => Ok(text),
-        Err(_) if missing_binary(&text).is_some() => Ok(text),
         Err(error) => Err(ImportError::Run(error)),
     }
 }

@@ -22,7 +22,7 @@ pub struct ViolationLine {
 }
 
 /// Returns the first invariant that is violated within `steps`, and the step that violates it.
-pub(crate) fn first_within(session: &Session, steps: RangeInclusive<u64>) -> Option<(&Property, u64)> {
+pub fn first_within(session: &Session, steps: RangeInclusive<u64>) -> Option<(&Property, u64)> {
     let violations = session.properties().iter().filter_map(|property| match property.status {
         MonitorStatus::Triggered { step, .. } if property.is_violated() => Some((property, step)),
         _ => None,

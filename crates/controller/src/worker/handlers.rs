@@ -1,11 +1,11 @@
 //! Handlers for the web worker's requests. Tests also compare their responses with a native build's.
 
 mod experiment;
-mod program;
 mod search;
 mod why;
 
 use std::cell::RefCell;
+use std::pin::Pin;
 
 use faultscope_catalogue as catalogue;
 use faultscope_catalogue::bench::{WORKLOADS, Workload};
@@ -31,19 +31,36 @@ thread_local! {
     static STORED_RUN: RefCell<Option<Run>> = const { RefCell::new(None) };
 }
 
-/// Parses a request, loads the lab and binaries that it needs and handles it. `read_binary` returns the contents
-/// of the file with a digest.
-pub async fn load_and_handle(text: String, read_binary: impl AsyncFn(String) -> Option<Vec<u8>>) -> Response {
+/// A future that borrows for `'a`.
+pub type LocalFuture<'a, T> = Pin<Box<dyn Future<Output = T> + 'a>>;
+
+/// What an extension adds to the worker.
+pub trait Service: Sync {
+    /// Loads whatever a run needs besides its lab. The error is the reason for failing the request.
+    fn prepare_run<'a>(&'a self, link: &'a str) -> LocalFuture<'a, Result<(), String>>;
+
+    /// Starts to handle a request, given as JSON. Returns `None` if it is not one of the extension's.
+    fn handle(&self, request: &str) -> Option<LocalFuture<'_, Response>>;
+}
+
+/// Loads the lab of a run spec, or the lab with an id.
+///
+/// # Errors
+/// Returns the reason for failing the request.
+pub async fn load_lab(link: &str) -> Result<(), String> {
+    catalogue::load_for_link(link).await.map_err(|_| format!("failed to load the lab of `{link}`"))
+}
+
+/// Parses a request, loads what it needs, and handles it.
+pub async fn load_and_handle(text: String, services: &[&dyn Service]) -> Response {
+    if let Some(response) = services.iter().find_map(|service| service.handle(&text)) {
+        return response.await;
+    }
     let request = parse_request(&text)?;
-    if let Some(name) = required_lab(&request) {
-        if catalogue::load_for_link(name).await.is_err() {
-            return Err(format!("failed to load the lab of `{name}`"));
-        }
-        while let Some(digest) = catalogue::binary::missing(name) {
-            let bytes = read_binary(digest.clone())
-                .await
-                .ok_or_else(|| format!("the page has no binary with the digest {digest}"))?;
-            catalogue::binary::load(bytes, Some(&digest)).await.map_err(|error| error.message(Lang::En))?;
+    if let Some(link) = required_lab(&request) {
+        load_lab(link).await?;
+        for service in services {
+            service.prepare_run(link).await?;
         }
     }
     if let Request::OpenExperiment(options) = &request {
@@ -59,11 +76,9 @@ fn parse_request(text: &str) -> Result<Request, String> {
 /// Returns the lab id or run spec that a request needs loaded. Workloads are named after their labs.
 fn required_lab(request: &Request) -> Option<&str> {
     match request {
-        Request::Fingerprint { run, .. }
-        | Request::Hint { run, .. }
-        | Request::OpenAnalysis { run, .. }
-        | Request::OpenMeasurement { run }
-        | Request::CheckProgram { run, .. } => Some(run),
+        Request::Fingerprint { run, .. } | Request::Hint { run, .. } | Request::OpenAnalysis { run, .. } => {
+            Some(run)
+        }
         Request::CheckPuzzle { lab, .. } => Some(lab),
         Request::Fingerprints(seeds) => Some(&seeds.variant),
         Request::Bench { workload, .. } | Request::StoreRun { workload, .. } => Some(workload),
@@ -91,10 +106,6 @@ pub fn handle_request(request: Request) -> Response {
         Request::OpenExperiment(options) => experiment::open(&options),
         Request::RunExperiment { trials } => experiment::run(trials),
         Request::ExperimentResult { width_px, lang } => experiment::result(lang, width_px),
-        Request::CheckProgram { run, level, seed, lang } => program::check(&run, level, seed, lang),
-        Request::ShrinkFailure { run, level, seed, lang } => program::shrink(&run, level, seed, lang),
-        Request::OpenMeasurement { run } => program::open_measurement(&run),
-        Request::RunMeasurement { steps, lang } => program::run_measurement(steps, lang),
         Request::OpenAnalysis { run, property, until_us } => why::open(&run, &property, until_us),
         Request::RunAnalysis { property, replays, lang } => why::run(&property, replays, lang),
     };

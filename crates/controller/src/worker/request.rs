@@ -56,32 +56,6 @@ pub enum Request {
         #[serde(with = "LangCode")]
         lang: Lang,
     },
-    /// Checks a run's user program with one seed, at the fault level with index `level`. Returns JSON with the
-    /// cost, the situations and any failure, which is not yet shrunk.
-    CheckProgram {
-        run: String,
-        level: usize,
-        seed: u64,
-        #[serde(with = "LangCode")]
-        lang: Lang,
-    },
-    /// Shrinks the failure of such a check further, even if another worker has found it. Returns JSON with the progress
-    /// in percent, which is 100 only at the end, and the failure if it has changed.
-    ShrinkFailure {
-        run: String,
-        level: usize,
-        seed: u64,
-        #[serde(with = "LangCode")]
-        lang: Lang,
-    },
-    /// Starts measuring the efficiency of a run's user program, replacing any other measurement.
-    OpenMeasurement { run: String },
-    /// Simulates more steps. Returns JSON with the progress in percent and, once finished, the report's lines.
-    RunMeasurement {
-        steps: u64,
-        #[serde(with = "LangCode")]
-        lang: Lang,
-    },
     /// Starts finding the causes of a violation, and discards the analyses of other runs.
     OpenAnalysis { run: String, property: String, until_us: u64 },
     /// Performs more replays. Returns JSON with their count and, once finished, each cause with its step.
@@ -93,10 +67,13 @@ pub enum Request {
     },
 }
 
+/// The form of a [`Lang`] in a request, for `#[serde(with)]`.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Lang", rename_all = "lowercase")]
-enum LangCode {
+pub enum LangCode {
+    /// English.
     En,
+    /// Chinese.
     Zh,
 }
 

@@ -347,7 +347,7 @@ fn boards_of_every_lab_are_legible() {
             continue;
         }
         screen.page.send(Intent::SetViewMode(ViewMode::Play));
-        screen.page.send(Intent::Puzzle(PuzzleIntent::StepByStep(true)));
+        screen.page.send(Intent::SwitchActivity(Some(STEP_BY_STEP)));
         if lab.id == "clocks" {
             // Only a drag sends a message here.
             screen.page.send(Intent::Act(Action::command(NodeId::server(1), "send.n2")));
@@ -418,7 +418,7 @@ fn each_of_sixty_messages_is_reached_by_finger_and_by_keyboard() {
 fn clock_of_different_timers_selects_its_node() {
     let screen = &mut open(faultscope_catalogue::lab("queue").unwrap(), None, Lang::En, SIZES[0]);
     screen.page.send(Intent::SetViewMode(ViewMode::Play));
-    screen.page.send(Intent::Puzzle(PuzzleIntent::StepByStep(true)));
+    screen.page.send(Intent::SwitchActivity(Some(STEP_BY_STEP)));
     screen.paint();
     let is_clock = |it: &&Mark| {
         it.hit_target == HitTarget::Node(3) && matches!(it.shape, Shape::Glyph { icon: Icon::Clock, .. })

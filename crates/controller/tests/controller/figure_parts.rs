@@ -69,7 +69,7 @@ fn omissions_survive_a_new_setting_but_a_busy_client_appears() {
 #[test]
 fn key_travels_without_its_hidden_name() {
     let mut page = open("lab ring|control add-server");
-    page.send(Intent::PressInFigure(0));
+    page.send(Intent::for_activity(FigurePress(0)));
     page.wait_until(|page| drawn(page).contains(" 1 key"));
 }
 

@@ -58,7 +58,7 @@ fn actions(session: &Session) -> String {
 /// Presses a button, or gives another control a new value.
 fn operate(page: &mut Page, index: usize) {
     let intent = match view(page).controls.remove(index).kind {
-        ControlKind::Button(_) => Intent::PressInFigure(index),
+        ControlKind::Button(_) => Intent::for_activity(FigurePress(index)),
         ControlKind::Slider { key, stops } => {
             let current = page.session().settings().get(key).unwrap().to_string();
             Intent::AdjustSetting(
@@ -90,16 +90,16 @@ fn starts(lab: &'static Lab) -> (Script, Vec<Session>) {
 #[test]
 fn heal_without_a_fault_says_so() {
     let mut page = open("lab crdt|control heal");
-    page.send(Intent::PressInFigure(0));
+    page.send(Intent::for_activity(FigurePress(0)));
     assert!(view(&page).sentence.ends_with("nothing to heal."));
 }
 
 #[test]
 fn no_server_joins_once_the_names_are_used_up() {
     let mut page = open(STORE);
-    page.send(Intent::PressInFigure(0));
+    page.send(Intent::for_activity(FigurePress(0)));
     page.wait_until(|page| !page.is_playing());
-    page.send(Intent::PressInFigure(0));
+    page.send(Intent::for_activity(FigurePress(0)));
     assert!(view(&page).sentence.contains("already joined") && !actions(&page.session()).contains("n5"));
 }
 
@@ -115,7 +115,7 @@ fn a_store_joins_and_takes_keys() {
     );
     page.send(Intent::Restart);
     assert!((view(&page), page.diagram()) == first && !page.frame());
-    page.send(Intent::PressInFigure(0));
+    page.send(Intent::for_activity(FigurePress(0)));
     play(&mut page, 0);
     assert_eq!(holds(&page, "run.servers = 5"), [true]);
 }
@@ -123,7 +123,7 @@ fn a_store_joins_and_takes_keys() {
 #[test]
 fn pending_fault_leaves_a_menu_open() {
     let mut page = open(CHECKOUT);
-    page.send(Intent::PressInFigure(0));
+    page.send(Intent::for_activity(FigurePress(0)));
     page.input(Input::Tap(Selection::Node(NodeId::server(2))));
     page.settle();
     assert_eq!(label(&page), "Restart Checkout");
@@ -135,7 +135,7 @@ fn checkout_stalls_until_it_restarts() {
     let mut page = open(CHECKOUT);
     for presses in [1, 2] {
         assert_eq!(label(&page), "Crash Checkout");
-        (0..presses).for_each(|_| page.send(Intent::PressInFigure(0)));
+        (0..presses).for_each(|_| page.send(Intent::for_activity(FigurePress(0))));
         assert_eq!(view(&page).controls[0].is_waiting, presses == 1);
         assert_eq!(view(&page).sentence.starts_with("You chose"), presses == 1);
         page.settle();
@@ -155,7 +155,7 @@ fn reset_cancels_a_waiting_fault_and_pause_delays_it() {
     let mut page = open(CHECKOUT);
     for (intent, expected) in [(Intent::Restart, "Crash Checkout"), (Intent::TogglePlay, "Restart Checkout")]
     {
-        page.send(Intent::PressInFigure(0));
+        page.send(Intent::for_activity(FigurePress(0)));
         page.send(intent);
         assert!(!page.frame());
         page.send(Intent::TogglePlay);
@@ -167,7 +167,7 @@ fn reset_cancels_a_waiting_fault_and_pause_delays_it() {
 #[test]
 fn a_fault_uses_the_request_that_is_under_way() {
     let mut page = open(&format!("{CHECKOUT}|control transfer"));
-    page.send(Intent::PressInFigure(1));
+    page.send(Intent::for_activity(FigurePress(1)));
     play(&mut page, 0);
     assert_eq!(actions(&page.session()), "do.c1.transfer.20.n2.n3.n4 crash.n1");
 }
@@ -175,7 +175,7 @@ fn a_fault_uses_the_request_that_is_under_way() {
 #[test]
 fn a_fault_whose_moment_never_comes_strikes_at_once() {
     let mut page = open(&format!("{CHECKOUT}|do crash.c1"));
-    page.send(Intent::PressInFigure(0));
+    page.send(Intent::for_activity(FigurePress(0)));
     assert_eq!(actions(&page.session()), "crash.c1 crash.n1");
     play(&mut page, 0);
     assert_eq!(holds(&page, "n1.status = up and c1.status = down"), [true]);
@@ -213,8 +213,8 @@ fn the_coordinator_crashes_between_the_votes_and_the_decision() {
             // One-phase commit has no votes, so its moment is when all have done their work.
             let voted = if variant == "one-phase" { "count locks.len >= 1" } else { "run.in_doubt" };
             for round in 0..2 {
-                page.send(Intent::PressInFigure(0));
-                page.send(Intent::PressInFigure(0));
+                page.send(Intent::for_activity(FigurePress(0)));
+                page.send(Intent::for_activity(FigurePress(0)));
                 let moment = format!("n1.status = down and {voted} = {size} and run.decision = null");
                 assert_eq!(holds(&page, &moment), [true], "round {round} of {}", page.session().spec());
                 page.settle();
@@ -573,7 +573,7 @@ fn second_press_does_not_leave_a_snapshot_waiting_for_a_disk() {
 fn reversed_arrivals_are_held_back() {
     for variant in ["fifo", "causal", "total"] {
         let mut page = open(&format!("lab broadcast|variant {variant}|control reverse-arrivals"));
-        page.send(Intent::PressInFigure(0));
+        page.send(Intent::for_activity(FigurePress(0)));
         page.wait_until(|page| holds(page, "any.held_back >= 1")[0]);
         page.settle();
         assert!(view(&page).sentence.contains("hold-back queue"), "{variant}: {}", view(&page).sentence);
@@ -585,7 +585,7 @@ fn no_loss_is_drawn_at_rest() {
     let mut stopped_losses = 0;
     for block in ["lab raft|control crash-leader", "lab raft|control partition", CHECKOUT] {
         let mut page = open(block);
-        page.send(Intent::PressInFigure(0));
+        page.send(Intent::for_activity(FigurePress(0)));
         assert_eq!(page.controller.state.figure_phase(), Some(FigurePhase::Active));
         page.settle();
         let is_cross = |shape: &Shape| matches!(shape, Shape::Circle { radius: 7.0, .. });

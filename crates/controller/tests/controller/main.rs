@@ -2,7 +2,6 @@
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
 mod beats;
-mod binaries;
 mod blocks;
 mod boards;
 mod branches;
@@ -13,7 +12,6 @@ mod effects;
 mod every_lab;
 mod exercise_feedback;
 mod exercises;
-mod failure_steps;
 mod figure_parts;
 mod figures;
 mod forced_colors;

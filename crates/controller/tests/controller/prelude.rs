@@ -1,6 +1,8 @@
 //! The names that most of the controller's tests use.
 
 pub(crate) use faultscope_catalogue::LABS;
+pub(crate) use faultscope_controller::activities::STEP_BY_STEP;
+pub(crate) use faultscope_controller::figure::FigurePress;
 pub(crate) use faultscope_controller::headless::{Page, Screen};
 pub(crate) use faultscope_controller::intent::{Intent, LessonIntent, Selection};
 pub(crate) use faultscope_controller::{Environment, Input};

@@ -255,13 +255,13 @@ fn every_lab_can_go_step_by_step_and_resume() {
         if page.session().traits().is_untested {
             continue;
         }
-        page.send(Intent::Puzzle(PuzzleIntent::StepByStep(true)));
+        page.send(Intent::SwitchActivity(Some(STEP_BY_STEP)));
         page.send(Intent::Press(0));
         play_randomly(&mut page, 2, 12);
         let lines = view(&page).lines.clone();
         page.reload();
         assert_eq!(view(&page).lines, lines, "{}", lab.id);
-        page.send(Intent::Puzzle(PuzzleIntent::StepByStep(false)));
+        page.send(Intent::SwitchActivity(None));
         assert!(page.is_playing() && !page.session().world().is_manual(), "{}", lab.id);
         page.send(Intent::Undo);
         assert_eq!(page.session().world().is_manual(), page.controller.state.is_step_by_step(), "{}", lab.id);

@@ -20,9 +20,11 @@ use counterfactual::apply_changes;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort_by_key};
 use faultscope_lab::config_builder::validate_actions;
+use faultscope_lab::failure_trace::{FailureTrace, TracedStep};
+use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::{Setting, SettingKind, SettingValue};
 use faultscope_lab::{Correctness, Lab, Variant, liveness_timeout_us};
-use faultscope_sim::{Action, Evidence, Run, RunSpec, ScheduledAction};
+use faultscope_sim::{Action, Evidence, Property, Run, RunSpec, ScheduledAction};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
@@ -153,6 +155,15 @@ impl CauseSearch {
     /// Returns the session being analysed.
     pub fn session(&self) -> &Session {
         &self.session
+    }
+
+    /// Returns the steps that led to the failure, with display ids, or `None` if the variant cannot trace failures.
+    pub fn traced_steps(&self, lang: Lang) -> Option<Vec<TracedStep>> {
+        let session = self.session();
+        session.variant().coding_task()?;
+        let property = session.properties().iter().find(|property| property.id == self.property());
+        let trace = property.and_then(|property| trace_failure(session, property, lang));
+        Some(trace.unwrap_or_default().steps)
     }
 
     /// Returns the number of replays so far.
@@ -483,6 +494,18 @@ fn find_correct_alternatives(session: &Session, spec: &RunSpec, until_us: u64) -
     }
     sort_by_key(&mut correct_alternatives, |(distance, alternative)| (!alternative.has_rule, *distance));
     correct_alternatives.into_iter().map(|(_, alternative)| alternative).collect()
+}
+
+/// Traces the failure of a session's program: a violated invariant, or a liveness property that is unmet at the last
+/// simulated step. Returns `None` if there is no program, or the property has not failed.
+pub fn trace_failure(session: &Session, property: &Property, lang: Lang) -> Option<FailureTrace> {
+    let task = session.variant().coding_task()?;
+    let verdict = verdict::evaluate_property(session, property).verdict;
+    if !verdict.is_violated() {
+        return None;
+    }
+    let step = verdict.step_and_time().map_or(session.len(), |(step, _)| step);
+    Some((task.trace_failure)(session.run(), property, step, session.export_wording(lang)))
 }
 
 /// Returns the ids of the correct variants that tolerate the faults of a naive variant's run, closest first.

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use faultscope_controller::figure::FigurePress;
 use faultscope_controller::headless::{Page, Screen};
 use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::session_handle::SessionHandle;
@@ -216,7 +217,7 @@ impl FigurePage {
         let acts = !matches!(control.kind, ControlKind::Button(_))
             || self.runs().any(|run| !self.figure.plan(&control, &run.read()).is_empty());
         let intent = match control.kind {
-            ControlKind::Button(_) => Some(Intent::PressInFigure(index)),
+            ControlKind::Button(_) => Some(Intent::for_activity(FigurePress(index))),
             ControlKind::Switch(options) => options
                 .into_iter()
                 .find(|it| !it.is_selected)
@@ -322,7 +323,7 @@ impl Actor for Reader<'_> {
         {
             figure.check_targets(index, &self.session).map_err(|error| error.kind)?;
         }
-        self.page.send(Intent::PressInFigure(index));
+        self.page.send(Intent::for_activity(FigurePress(index)));
         Ok(())
     }
 

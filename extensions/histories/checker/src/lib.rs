@@ -40,4 +40,4 @@ pub use error::{ReadError, ReadErrorKind};
 pub use faultscope_serializability as isolation;
 pub use gzip::decompress;
 pub use model::{Call, CompletionStatus, Event, History, Operation, Value};
-pub use read::{Contents, Reader, read};
+pub use read::{Contents, Reader, is_history, read};

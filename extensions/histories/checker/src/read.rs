@@ -130,6 +130,15 @@ fn outcome(name: &str) -> Option<CompletionStatus> {
         .find(|outcome| outcome.id() == name)
 }
 
+/// Returns whether a file looks like a history, judging by its name and first bytes.
+pub fn is_history(name: &str, start: &[u8]) -> bool {
+    let contains = |word: &str| start.windows(word.len()).any(|window| window == word.as_bytes());
+    // No other kind of file that the page opens is compressed with gzip.
+    name.ends_with(".edn")
+        || start.starts_with(b"\x1f\x8b")
+        || [":invoke", "\"invoke\"", "\"call_us\"", "jepsen."].into_iter().any(contains)
+}
+
 /// Reads a history in any supported format.
 ///
 /// # Errors

@@ -1,6 +1,6 @@
 //! Describes the failure of a user's program, with the steps that led to it, for the page and the CLI alike.
 
-use faultscope_framework::analysis::explain::CauseSearch;
+use faultscope_framework::analysis::explain::trace_failure;
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::evaluate_property;
 use faultscope_framework::run::session::Session;
@@ -43,30 +43,20 @@ impl FailureReport {
     /// Describes the failure of a session's program: a violated invariant, or a liveness property that is unmet at the
     /// last simulated step. Returns `None` if there is no program, or the property has not failed.
     pub fn of_violation(session: &Session, property: &Property, lang: Lang) -> Option<Self> {
-        let task = session.variant().coding_task()?;
-        let result = Some(evaluate_property(session, property)).filter(|it| it.verdict.is_violated())?;
-        let step = result.verdict.step_and_time().map_or(session.len(), |(step, _)| step);
+        let trace = trace_failure(session, property, lang)?;
+        let result = evaluate_property(session, property);
         let wording = session.export_wording(lang);
         let message = match result.verdict.evidence() {
             Some(evidence) => session.lab().describe_evidence(property.id, evidence, wording),
             None => result.reason(wording).unwrap_or_default(),
         };
-        Some(Self::from_trace(message, (task.trace_failure)(session.run(), property, step, wording), lang))
+        Some(Self::from_trace(message, trace, lang))
     }
 
     /// Returns the steps as an array of objects with the keys `step`, `at_us` and `text`.
     pub fn steps_json(&self) -> Value {
         self.steps.iter().map(TracedStep::to_json).collect()
     }
-}
-
-/// Returns the steps that led to the failure, with display ids, or `None` if the variant cannot trace failures.
-pub fn traced_steps(search: &CauseSearch, lang: Lang) -> Option<Vec<TracedStep>> {
-    let session = search.session();
-    session.variant().coding_task()?;
-    let property = session.properties().iter().find(|property| property.id == search.property());
-    let report = property.and_then(|property| FailureReport::of_violation(session, property, lang));
-    Some(report.map(|report| report.steps).unwrap_or_default())
 }
 
 fn trace(session: &mut Session, id: &str, last: u64, lang: Lang) -> Option<FailureTrace> {

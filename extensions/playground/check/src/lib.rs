@@ -8,6 +8,7 @@ mod remark;
 mod shrinking;
 mod situations;
 mod strings;
+mod totals;
 mod variation;
 
 use std::cell::RefCell;
@@ -23,12 +24,13 @@ use faultscope_sim::FaultKind;
 
 use self::adversary::{Excerpt, Rounds};
 pub use self::efficiency::{EfficiencyReport, Measurement};
-pub use self::failure_report::{FailureReport, traced_steps};
+pub use self::failure_report::FailureReport;
 pub use self::plan::CheckPlan;
 pub use self::remark::Remark;
 pub use self::shrinking::Shrinking;
 use self::situations::SituationObserver;
 pub use self::situations::Situations;
+pub use self::totals::LevelTotals;
 pub use self::variation::trials;
 
 /// The default number of seeds per level.

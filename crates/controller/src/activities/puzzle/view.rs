@@ -371,13 +371,13 @@ impl Presenter<'_> {
     fn offer(&self) -> Option<Button> {
         let game = self.game;
         let count = self.game.followed_moves();
-        let (label, intent) = match &game.puzzle {
-            None => (self.text(strings::RESUME_AUTOMATIC), PuzzleIntent::StepByStep(false)),
+        let Some(puzzle) = &game.puzzle else {
+            return Some(button(self.text(strings::RESUME_AUTOMATIC), Intent::SwitchActivity(None)));
+        };
+        let (label, intent) = match puzzle.rule {
             _ if game.is_playing() => (self.text(strings::GAME_SKIP), PuzzleIntent::Skip),
             _ if game.is_replay() => (self.text(strings::GAME_OWN_RUN), PuzzleIntent::ToggleReplay),
-            Some(puzzle) if game.is_won() && puzzle.rule.is_some() => {
-                (self.text(strings::GAME_REPLAY), PuzzleIntent::ToggleReplay)
-            }
+            Some(_) if game.is_won() => (self.text(strings::GAME_REPLAY), PuzzleIntent::ToggleReplay),
             _ if !game.should_go_back() => return None,
             _ if count == 0 => (self.text(strings::GAME_GO_TO_START), PuzzleIntent::GoTo(0)),
             _ => (fill!(strings::GAME_GO_BACK, self.lang, count), PuzzleIntent::GoTo(count)),

@@ -43,7 +43,7 @@ fn advance(analysis: &mut CauseSearch, replays: u32, lang: Lang) -> Value {
     json!({
         "replays": explanation.replays,
         "causes": explanation.causes.iter().map(cause).collect::<Vec<_>>(),
-        "steps": faultscope_program_check::traced_steps(analysis, lang).iter().flatten().map(TracedStep::to_json).collect::<Vec<_>>(),
+        "steps": analysis.traced_steps(lang).iter().flatten().map(TracedStep::to_json).collect::<Vec<_>>(),
         "verification": analysis.describe_verification(&explanation, lang),
     })
 }

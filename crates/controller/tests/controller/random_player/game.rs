@@ -7,7 +7,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 
 use faultscope_controller::narrator::{Advice, NarratorView};
-use faultscope_controller::puzzle::PuzzleIntent;
 use faultscope_framework::render::diagram::{Frame, render_into};
 use faultscope_framework::run::focus::Focus;
 use faultscope_lesson::narrator::{Remark, RemarkKind, Script};
@@ -222,7 +221,7 @@ impl Game {
     /// Switches *Step by step* on, makes some listed moves, undoes one, and switches it off. Returns the description.
     fn go_step_by_step(&mut self, made: Move) -> String {
         let view = |game: &Self| game.screen.page.controller.puzzle_view().unwrap();
-        self.screen.page.send(Intent::Puzzle(PuzzleIntent::StepByStep(true)));
+        self.screen.page.send(Intent::SwitchActivity(Some(STEP_BY_STEP)));
         self.moves.push("step by step".to_owned());
         let purposes = ["first", "second", "third", "fourth"];
         for purpose in purposes {
@@ -247,7 +246,7 @@ impl Game {
             }
         }
         self.check_link();
-        self.screen.page.send(Intent::Puzzle(PuzzleIntent::StepByStep(false)));
+        self.screen.page.send(Intent::SwitchActivity(None));
         // The picture has been at rest after each of these moves.
         self.note_headline();
         self.moves.pop().unwrap()

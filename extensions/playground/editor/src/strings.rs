@@ -1,0 +1,3 @@
+//! Localised strings, generated from the catalogues in `locales/`.
+
+include!(concat!(env!("OUT_DIR"), "/strings.rs"));
