@@ -2,7 +2,7 @@
 
 use faultscope_scene::{Point, Rect, Segment, flatten, unit_vector};
 
-use super::enclosure::{Footprint, dot};
+use super::footprint::{Footprint, dot};
 
 /// The number of directions that are tried. A multiple of four includes the horizontal and the vertical.
 const DIRECTIONS: usize = 48;

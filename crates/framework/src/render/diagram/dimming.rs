@@ -7,35 +7,11 @@ use faultscope_core::NodeId;
 use faultscope_lab::diagram::{Diagram, parts};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Mark, Rect, Shape, Text, Weight};
 
+use super::marks::{is_background, owner_of, parts_of};
 use crate::run::focus::Focus;
 
 /// The font size from which a lower contrast is enough, in pixels (WCAG 2.2, 1.4.3).
 const LARGE_TEXT_SIZE: f32 = 24.0;
-
-/// Returns the node to which a mark belongs.
-pub(super) fn owner_of(mark: &Mark) -> Option<NodeId> {
-    match mark.hit_target {
-        HitTarget::Node(code) | HitTarget::Part { node: code, .. } => NodeId::from_code(code),
-        _ => None,
-    }
-}
-
-/// Returns the bits of the parts to which a mark belongs.
-pub(super) fn parts_of(mark: &Mark) -> u32 {
-    let is_shared = matches!(mark.hit_target, HitTarget::None | HitTarget::Link(..) | HitTarget::Key(_));
-    if mark.groups == 0 && is_shared { parts::FIGURE } else { mark.groups }
-}
-
-/// Returns whether a mark is only a backdrop for others.
-pub(super) fn is_background(mark: &Mark) -> bool {
-    let is_faint = |color| match color {
-        ColorToken::Sheet | ColorToken::Paper => true,
-        ColorToken::Sunk => mark.hit_target == HitTarget::None,
-        _ => false,
-    };
-    !matches!(mark.shape, Shape::Text(_))
-        && mark.style.fill.into_iter().chain(mark.style.stroke).all(is_faint)
-}
 
 /// Returns whether a mark shows a fault: it is red, a partition, or the badge of a frozen node.
 fn is_fault(mark: &Mark) -> bool {

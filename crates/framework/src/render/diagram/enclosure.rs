@@ -8,6 +8,8 @@ use std::rc::Rc;
 
 use faultscope_scene::{Point, Rect, Segment, edge_distance, unit_vector};
 
+use super::footprint::{Footprint, dot};
+
 /// The number of sides of the hull.
 const HULL_SIDES: u8 = 32;
 /// The distance that the border keeps from the other side if there is room, in pixels.
@@ -33,44 +35,6 @@ struct CacheKey {
     outside: Vec<Footprint>,
     margin: f64,
     frame: Rect,
-}
-
-/// The space that a node or a panel takes: all points within `radius` pixels of `core`.
-#[derive(Clone, Copy, PartialEq)]
-pub(super) struct Footprint {
-    core: Rect,
-    radius: f64,
-}
-
-impl Footprint {
-    pub(super) fn new(bounds: Rect, is_round: bool) -> Self {
-        let max_radius = bounds.width.min(bounds.height) / 2.0;
-        let radius = if is_round { max_radius } else { max_radius.min(8.0) };
-        Self { core: bounds.inflated(-radius), radius }
-    }
-
-    pub(super) fn bounds(&self) -> Rect {
-        self.core.inflated(self.radius)
-    }
-
-    /// Returns the distance to `point`, in pixels. It is negative inside, down to `-radius`.
-    fn distance(&self, point: Point) -> f64 {
-        let Self { core, radius } = *self;
-        let nearest =
-            Point::new(point.x.max(core.x).min(core.right()), point.y.max(core.y).min(core.bottom()));
-        point.distance(nearest) - radius
-    }
-
-    /// Returns the largest dot product of one of its points with a unit vector.
-    pub(super) fn reach(&self, normal: Point) -> f64 {
-        let far_end = |component: f64| if component > 0.0 { 1.0 } else { 0.0 };
-        let corner = self.core.at(far_end(normal.x), far_end(normal.y));
-        dot(corner, normal) + self.radius
-    }
-}
-
-pub(super) fn dot(a: Point, b: Point) -> f64 {
-    a.x * b.x + a.y * b.y
 }
 
 /// A side of a sample within an area, beyond which the next sample lies outside.

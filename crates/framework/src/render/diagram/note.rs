@@ -9,7 +9,7 @@ use faultscope_scene::{
     Anchor, ColorToken, HitTarget, Layer, Mark, Point, Rect, Scene, Segment, Shape, Style,
 };
 
-use super::dimming::{is_background, owner_of, parts_of};
+use super::marks::{is_background, owner_of, parts_of};
 use super::places;
 use crate::run::focus::FocusNote;
 

@@ -4,19 +4,20 @@
 //!
 //! A partition avoids only nodes and their fixed panels, so it stays in place while the run plays.
 
+mod label;
+
 use std::rc::Rc;
 
 use faultscope_core::NodeId;
-use faultscope_lab::diagram::{Diagram, NodePlacement, font};
-use faultscope_scene::{
-    ColorToken, HitTarget, Layer, Mark, Pen, Point, Rect, Segment, Shape, Style, flatten,
-};
+use faultscope_lab::diagram::{Diagram, NodePlacement};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Pen, Point, Rect, Segment, Style};
 use faultscope_sim::{NetworkPartition, World};
 
+use self::label::draw_label;
 use super::cut::Cut;
-use super::enclosure::{Enclosure, Footprint};
+use super::enclosure::Enclosure;
+use super::footprint::Footprint;
 use super::route::Route;
-use crate::strings;
 
 /// The largest number of blocked links that get a bar each.
 const MAX_BARS: usize = 12;
@@ -29,9 +30,6 @@ const OVERHANG: f64 = 5.0;
 
 /// The depth of the margin of a disc's panel that a cut may use, in pixels.
 const PANEL_PADDING_PX: f64 = 2.5;
-
-/// The greatest distance between two places along a border at which its label is tried, in pixels.
-const LABEL_PITCH: f64 = 16.0;
 
 /// The area that one side of a partition takes.
 enum Side {
@@ -230,94 +228,6 @@ fn draw_bars(diagram: &mut Diagram<'_>, partition: &NetworkPartition) {
             draw_blocked_arrow(&mut pen, middle, direction);
         }
     }
-}
-
-/// Names the partition beside its `border`, where the label covers nothing. Returns whether there is such a place.
-fn draw_label(
-    diagram: &mut Diagram<'_>,
-    partition: &NetworkPartition,
-    border: &[Segment],
-    shapes: &[PartitionShape],
-) -> bool {
-    let content =
-        diagram.localize(if partition.one_way { strings::ONE_WAY_PARTITION } else { strings::PARTITION });
-    let font = font::BODY.bold().middle();
-    let Some(bounds) = label_place(diagram, border, shapes, font.width_of(content)) else { return false };
-    diagram.occupied.push((bounds, None));
-    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Partition(partition.id));
-    pen.rect(bounds, 3.0, Style::fill(ColorToken::Sheet));
-    pen.text(bounds.center() + Point::new(0.0, 3.9), content, font, Style::fill(ColorToken::Danger));
-    true
-}
-
-/// Returns a free place beside `border` for a label that is `width` pixels wide.
-fn label_place(
-    diagram: &Diagram<'_>,
-    border: &[Segment],
-    shapes: &[PartitionShape],
-    width: f64,
-) -> Option<Rect> {
-    let view = diagram.scene.viewport().inset(2.0, 2.0);
-    let mut anchors = Vec::new();
-    flatten(border, |from, to| {
-        let count = (from.distance(to) / LABEL_PITCH) as u32 + 1;
-        anchors.extend((0..count).map(|index| from.lerp(to, (f64::from(index) + 0.5) / f64::from(count))));
-    });
-    // The gap keeps the label clear of the crosses of lost messages.
-    let beside = width / 2.0 + 12.0;
-    let offsets =
-        [(0.0, 18.0), (0.0, -18.0), (beside, 0.0), (-beside, 0.0), (0.0, 36.0), (0.0, -36.0), (0.0, -14.0)];
-    // A place within a panel is the last resort, because the panel's contents may need it later.
-    let mut in_panel = None;
-    for (x, y) in offsets {
-        for &anchor in &anchors {
-            let bounds = Rect::from_center(anchor + Point::new(x, y), width, 15.0).moved_into(view);
-            if !is_free_for_label(diagram, shapes, bounds) {
-                continue;
-            }
-            if !diagram.panels.iter().any(|(panel, _)| panel.intersects(bounds)) {
-                return Some(bounds);
-            }
-            in_panel.get_or_insert(bounds);
-        }
-    }
-    in_panel
-}
-
-fn is_free_for_label(diagram: &Diagram<'_>, shapes: &[PartitionShape], bounds: Rect) -> bool {
-    let scene = &diagram.scene;
-    diagram.is_free(bounds)
-        && !scene.marks().any(|mark| is_on_node(bounds, mark))
-        && !scene.layer(Layer::Links).iter().any(|mark| is_on_outline(bounds, mark))
-        && !shapes.iter().filter_map(|shape| shape.side.as_ref()).any(|side| is_on_border(bounds, side))
-        && !scene.marks().any(|mark| is_on_ring(bounds, mark))
-}
-
-fn is_on_node(bounds: Rect, mark: &Mark) -> bool {
-    match (mark.hit_target, &mark.shape) {
-        (HitTarget::Node(_), Shape::Rect { rect, .. }) => rect.intersects(bounds),
-        _ => false,
-    }
-}
-
-fn is_on_outline(bounds: Rect, mark: &Mark) -> bool {
-    let Shape::Rect { rect, .. } = mark.shape else { return false };
-    mark.style.stroke.is_some() && rect.intersects(bounds) && !rect.contains_rect(bounds)
-}
-
-/// Returns whether the border of `side` runs between the centre of `bounds` and a point on its top or bottom edge.
-fn is_on_border(bounds: Rect, side: &Side) -> bool {
-    let is_inside = side.contains(bounds.center());
-    let padded = bounds.inflated(3.0);
-    let is_across = |x: f64, y: f64| side.contains(padded.at(x, y)) != is_inside;
-    [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().any(|x| is_across(x, 0.0) || is_across(x, 1.0))
-}
-
-fn is_on_ring(bounds: Rect, mark: &Mark) -> bool {
-    let Shape::Arc { center, radius, .. } = mark.shape else { return false };
-    let reach = bounds.inflated(f64::from(mark.style.width) / 2.0);
-    let nearest = Rect::from_center(center, 0.0, 0.0).moved_into(reach).center();
-    nearest.distance(center) < radius && reach.corners().iter().any(|corner| corner.distance(center) > radius)
 }
 
 /// Draws an arrow that ends at a one-way partition, to show the blocked direction.

@@ -8,7 +8,7 @@ use faultscope_lab::i18n::{Lang, fill, format_list, status_label};
 use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Scene, Shape, Text};
 use faultscope_sim::{NetworkPartition, Status};
 
-use super::dimming::owner_of;
+use super::marks::owner_of;
 use super::names::fill_stand_ins;
 use crate::run::session::Session;
 use crate::strings;

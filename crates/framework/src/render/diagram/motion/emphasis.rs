@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_scene::{HitTarget, Mark};
 
 use super::track::FADE;
-use crate::render::diagram::dimming::owner_of;
+use crate::render::diagram::marks::owner_of;
 use crate::run::pacing::Emphasis;
 
 /// The opacity of a token during a deciding event. It may have stopped on the lit node's texts, which must show through.
