@@ -1,4 +1,17 @@
-//! A line between the two sides of a partition, which is straight or has as few bends as possible: at most two.
+//! A *cut*: a line between the two sides of a partition, which is straight or has as few bends as possible, at most two.
+//!
+//! The side that will be shaded is the *inside*, and the other the *outside*. For each of [`DIRECTIONS`] directions, a
+//! line is moved outwards until the whole inside is just behind it, and the *gap* from there to each outside node is
+//! measured:
+//!
+//! ```text
+//!  inside  |<-- gap -->|  outside
+//!   n1  n2 |     :     | n3   n4       direction -->
+//!               cut
+//! ```
+//!
+//! If all gaps of a direction are wide enough, a straight cut can run through the middle of the narrowest. Otherwise, two
+//! or three directions are combined into a bent cut, so that each outside node lies beyond at least one of its pieces.
 
 use faultscope_scene::{Point, Rect, Segment, flatten, unit_vector};
 
@@ -28,11 +41,12 @@ struct HalfPlane {
 }
 
 impl HalfPlane {
+    /// Returns the distance of `point` from the edge, in pixels. It is negative outside.
     fn depth(self, point: Point) -> f64 {
         self.offset - dot(point, self.normal)
     }
 
-    /// Returns the part of a convex polygon that lies inside.
+    /// Returns the part of a convex polygon that lies inside (the Sutherland-Hodgman algorithm).
     fn clip(self, corners: &[Point]) -> Vec<Point> {
         let mut clipped = Vec::new();
         for (index, &from) in corners.iter().enumerate() {
@@ -63,8 +77,9 @@ impl Direction {
     /// Measures the gaps in the direction with this index, which is less than [`DIRECTIONS`].
     fn new(index: usize, inside: &[Footprint], outside: &[Footprint]) -> Self {
         let normal = unit_vector(index as f64 / DIRECTIONS as f64);
-        let offset = inside.iter().map(|it| it.reach(normal)).fold(f64::NEG_INFINITY, f64::max);
-        let gaps = outside.iter().map(|it| -it.reach(normal * -1.0) - offset).collect();
+        let offset = inside.iter().map(|footprint| footprint.reach(normal)).fold(f64::NEG_INFINITY, f64::max);
+        let near_edge = |footprint: &Footprint| -footprint.reach(normal * -1.0);
+        let gaps = outside.iter().map(|footprint| near_edge(footprint) - offset).collect();
         Self {
             tangent: HalfPlane { normal, offset },
             gaps,
@@ -76,10 +91,16 @@ impl Direction {
         self.gaps.iter().copied().fold(f64::INFINITY, f64::min)
     }
 
-    /// Returns the narrowest gap to the footprints that this direction separates no worse than any of `others` does.
-    fn narrowest_gap_beside(&self, others: &[&Self]) -> f64 {
-        let is_own = |(index, gap): &(usize, f64)| others.iter().all(|other| *gap >= other.gaps[*index]);
-        self.gaps.iter().copied().enumerate().filter(is_own).map(|(_, gap)| gap).fold(f64::INFINITY, f64::min)
+    /// Returns the narrowest gap that this direction has as one of the `pieces` of a bent cut. Each outside footprint
+    /// counts only for the piece that has the widest gap to it. The result is infinite if none counts for this one.
+    fn narrowest_gap_among(&self, pieces: &[&Self]) -> f64 {
+        let mut narrowest = f64::INFINITY;
+        for (footprint, &gap) in self.gaps.iter().enumerate() {
+            if pieces.iter().all(|piece| gap >= piece.gaps[footprint]) {
+                narrowest = narrowest.min(gap);
+            }
+        }
+        narrowest
     }
 
     /// Returns how good a line through a gap of this width is.
@@ -87,6 +108,7 @@ impl Direction {
         if self.is_slanting { gap / SLANT_PENALTY } else { gap }
     }
 
+    /// Returns the half-plane whose edge runs through the middle of a gap of this width.
     fn midway(&self, gap: f64) -> HalfPlane {
         HalfPlane { offset: self.tangent.offset + gap / 2.0, ..self.tangent }
     }
@@ -94,7 +116,9 @@ impl Direction {
 
 /// The part of a frame that lies within one to three half-planes.
 pub(super) struct Cut {
+    /// One for each straight piece of the line.
     half_planes: Vec<HalfPlane>,
+    /// The corners of the convex polygon that is left of the frame.
     corners: Vec<Point>,
 }
 
@@ -106,12 +130,14 @@ impl Cut {
         }
         let directions: Vec<Direction> =
             (0..DIRECTIONS).map(|index| Direction::new(index, inside, outside)).collect();
-        let straight = find_straight(&directions, frame);
-        let straight_gap = straight.as_ref().map_or(0.0, |(gap, _)| *gap);
-        let straight = straight.map(|(_, cut)| cut);
+        let (straight, straight_gap) = match find_straight(&directions, frame) {
+            Some((gap, cut)) => (Some(cut), gap),
+            None => (None, 0.0),
+        };
         if straight_gap >= ROOMY_GAP_PX || outside.len() > MAX_FOOTPRINTS_FOR_BEND {
             return straight;
         }
+        // One bend must give twice the room of the straight cut. Two bends are the last resort.
         find_bent(with_one_bend(&directions), MIN_GAP_PX.max(2.0 * straight_gap), frame)
             .or(straight)
             .or_else(|| find_bent(with_two_bends(&directions), MIN_GAP_PX, frame))
@@ -120,7 +146,10 @@ impl Cut {
     /// Returns the part of `frame` within the half-planes, unless its border would not look like a cut. A row of nodes,
     /// for example, leaves room only for stubs.
     fn within(half_planes: Vec<HalfPlane>, frame: Rect) -> Option<Self> {
-        let corners = half_planes.iter().fold(frame.corners().to_vec(), |corners, it| it.clip(&corners));
+        let mut corners = frame.corners().to_vec();
+        for half_plane in &half_planes {
+            corners = half_plane.clip(&corners);
+        }
         let cut = Self { half_planes, corners };
         let border = cut.border();
         let mut length = 0.0;
@@ -141,20 +170,32 @@ impl Cut {
     /// Returns the line, from one edge of the frame to another.
     pub(super) fn border(&self) -> Vec<Segment> {
         let count = self.corners.len();
-        let edge = |index: usize| [self.corners[index % count], self.corners[(index + 1) % count]];
-        let is_border = |index: usize| {
-            self.half_planes.iter().any(|it| edge(index).iter().all(|&end| it.depth(end).abs() < 1e-6))
-        };
-        let Some(first) = (0..count).find(|&index| !is_border(index)) else { return Vec::new() };
+        // Starting after a side on the frame keeps the line in one piece where the indices wrap around.
+        let Some(on_frame) = (0..count).find(|&index| !self.is_on_line(index)) else { return Vec::new() };
         let mut border = Vec::new();
-        for index in (first + 1..first + count).filter(|&index| is_border(index)) {
-            let [from, to] = edge(index);
-            if !is_border(index - 1) {
+        for index in on_frame + 1..on_frame + count {
+            if !self.is_on_line(index) {
+                continue;
+            }
+            let [from, to] = self.side(index);
+            if !self.is_on_line(index - 1) {
                 border.push(Segment::Move(from));
             }
             border.push(Segment::Line(to));
         }
         border
+    }
+
+    /// Returns the ends of a side of the polygon. The index wraps around.
+    fn side(&self, index: usize) -> [Point; 2] {
+        let count = self.corners.len();
+        [self.corners[index % count], self.corners[(index + 1) % count]]
+    }
+
+    /// Returns whether a side of the polygon is a piece of the line, and not of the frame.
+    fn is_on_line(&self, index: usize) -> bool {
+        let ends = self.side(index);
+        self.half_planes.iter().any(|half_plane| ends.iter().all(|&end| half_plane.depth(end).abs() < 1e-6))
     }
 }
 
@@ -201,10 +242,11 @@ fn find_bent<'a, const PIECES: usize>(
     let mut best = None;
     let mut best_score = 0.0;
     for pieces in lines {
-        let gaps = pieces.map(|piece| piece.narrowest_gap_beside(&pieces));
+        let gaps = pieces.map(|piece| piece.narrowest_gap_among(&pieces));
         let narrowest = gaps.into_iter().fold(f64::INFINITY, f64::min);
         let score = pieces.iter().map(|piece| piece.score(narrowest)).sum();
-        if narrowest <= min_gap || gaps.contains(&f64::INFINITY) || score <= best_score {
+        let has_needless_piece = gaps.contains(&f64::INFINITY);
+        if narrowest <= min_gap || has_needless_piece || score <= best_score {
             continue;
         }
         let half_planes = pieces.iter().zip(gaps).map(|(piece, gap)| piece.midway(gap)).collect();

@@ -2,6 +2,9 @@
 
 use faultscope_scene::{Point, Rect};
 
+/// The radius of the corners of a footprint that is not round, in pixels.
+const CORNER_RADIUS: f64 = 8.0;
+
 /// The space that a node or a panel takes: all points within `radius` pixels of `core`.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct Footprint {
@@ -10,9 +13,10 @@ pub(super) struct Footprint {
 }
 
 impl Footprint {
+    /// Creates the footprint that fills `bounds`. If it `is_round`, it is a disc, or has semicircular ends.
     pub(super) fn new(bounds: Rect, is_round: bool) -> Self {
         let max_radius = bounds.width.min(bounds.height) / 2.0;
-        let radius = if is_round { max_radius } else { max_radius.min(8.0) };
+        let radius = if is_round { max_radius } else { max_radius.min(CORNER_RADIUS) };
         Self { core: bounds.inflated(-radius), radius }
     }
 
@@ -28,7 +32,8 @@ impl Footprint {
         point.distance(nearest) - radius
     }
 
-    /// Returns the largest dot product of one of its points with a unit vector.
+    /// Returns how far the footprint extends in the direction of the unit vector `normal`: the largest dot product of
+    /// `normal` with one of its points. For `(1, 0)`, that is the x coordinate of its right edge.
     pub(super) fn reach(&self, normal: Point) -> f64 {
         let far_end = |component: f64| if component > 0.0 { 1.0 } else { 0.0 };
         let corner = self.core.at(far_end(normal.x), far_end(normal.y));
@@ -36,6 +41,7 @@ impl Footprint {
     }
 }
 
+/// Returns the dot product of two vectors.
 pub(super) fn dot(a: Point, b: Point) -> f64 {
     a.x * b.x + a.y * b.y
 }

@@ -1,6 +1,6 @@
 //! Draws a network partition as one [cut](super::cut) of red dashes, and shades its smaller side. Where no cut
-//! separates the sides, the border goes around that side. If the partition leaves other servers connected to both sides,
-//! each blocked link gets a bar instead.
+//! separates the sides, the border [goes around](super::enclosure) that side. If the partition leaves other servers
+//! connected to both sides, each blocked link gets a bar instead.
 //!
 //! A partition avoids only nodes and their fixed panels, so it stays in place while the run plays.
 
@@ -30,6 +30,9 @@ const OVERHANG: f64 = 5.0;
 
 /// The depth of the margin of a disc's panel that a cut may use, in pixels.
 const PANEL_PADDING_PX: f64 = 2.5;
+
+/// The number of points of a route that are tested to find where it crosses a border.
+const CROSSING_SAMPLES: u32 = 64;
 
 /// The area that one side of a partition takes.
 enum Side {
@@ -71,15 +74,19 @@ impl PartitionShape {
         self.partition.since_us
     }
 
-    /// Returns the fraction of a route at which it first crosses the barrier, or one half if it does not.
+    /// Returns the fraction of a route at which it first crosses the border, or one half if it does not.
     pub(super) fn crossing(&self, route: &Route) -> f64 {
         let Some(side) = &self.side else { return 0.5 };
         let starts_inside = side.contains(route.at(0.0));
-        let has_crossed = |&fraction: &f64| side.contains(route.at(fraction)) != starts_inside;
-        (1..=64)
-            .map(|step| f64::from(step) / 64.0)
-            .find(has_crossed)
-            .map_or(0.5, |fraction| fraction - 0.5 / 64.0)
+        let samples = f64::from(CROSSING_SAMPLES);
+        for step in 1..=CROSSING_SAMPLES {
+            let fraction = f64::from(step) / samples;
+            if side.contains(route.at(fraction)) != starts_inside {
+                // The border lies between this sample and the previous one.
+                return fraction - 0.5 / samples;
+            }
+        }
+        0.5
     }
 }
 
@@ -88,6 +95,7 @@ pub(super) fn wash() -> Style {
     Style::fill(ColorToken::DangerWash).faded(0.7)
 }
 
+/// Returns the style of the border.
 pub(super) fn stroke() -> Style {
     Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0)
 }
@@ -134,13 +142,13 @@ fn smaller_side(
     }
     let servers = |side: &[NodeId]| side.iter().filter(|id| !id.is_client()).count();
     let side = if servers(from) <= servers(to) { from } else { to };
-    let (inside, outside) = footprints(diagram, side, hidden, false);
+    let (inside, outside) = footprints(diagram, side, hidden, PanelMargins::Included);
     let used = inside.iter().chain(&outside).map(Footprint::bounds).reduce(Rect::union)?;
     let frame = used.inflated(OVERHANG).intersection(diagram.scene.viewport().inset(3.0, 3.0))?;
     let cut = if diagram.encloses_partitions {
         None
     } else {
-        let (inside, outside) = footprints(diagram, side, hidden, true);
+        let (inside, outside) = footprints(diagram, side, hidden, PanelMargins::Excluded);
         Cut::between(&inside, &outside, frame)
     };
     Some(match cut {
@@ -149,13 +157,20 @@ fn smaller_side(
     })
 }
 
-/// Returns the space that the nodes of a `side` take with their panels, and that of the others. If it `is_tight`, the
-/// empty margins and corners of a disc's panels do not count.
+/// Whether the empty margins and corners of a disc's panels count as space that it takes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PanelMargins {
+    Included,
+    Excluded,
+}
+
+/// Returns the space that the nodes of a `side` take with their panels, and that of the others. A panel is an area that
+/// is set aside for a node's captions and data.
 fn footprints(
     diagram: &Diagram<'_>,
     side: &[NodeId],
     hidden: &[NodeId],
-    is_tight: bool,
+    margins: PanelMargins,
 ) -> (Vec<Footprint>, Vec<Footprint>) {
     let mut inside = Vec::new();
     let mut outside = Vec::new();
@@ -169,12 +184,13 @@ fn footprints(
         add(body.id, body.bounds, body.is_round);
     }
     for &(panel, id) in &diagram.panels {
+        // No border could pass between a panel and another node that stands within it.
         let covers = |other: &NodePlacement| other.id != id && panel.contains(other.bounds.center());
         if diagram.placements.iter().any(covers) {
             continue;
         }
         match diagram.placement(id) {
-            Some(disc) if is_tight && disc.is_round => {
+            Some(disc) if margins == PanelMargins::Excluded && disc.is_round => {
                 // A panel that is centred above a disc is drawn as an arch around it, so its corners are empty.
                 let offset = panel.center() - disc.bounds.center();
                 let is_arch = offset.x.abs() < 1.0 && offset.y < 0.0;
@@ -186,6 +202,7 @@ fn footprints(
     (inside, outside)
 }
 
+/// Shades the smaller side and draws its `border`, with arrows if only one direction is blocked.
 fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segment>) {
     let partition = &shape.partition;
     let target = HitTarget::Partition(partition.id);
@@ -206,6 +223,7 @@ fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segm
     }
 }
 
+/// Returns each pair of nodes that the partition separates.
 fn links(partition: &NetworkPartition) -> impl Iterator<Item = (NodeId, NodeId)> {
     partition.from.iter().flat_map(|&from| partition.to.iter().map(move |&to| (from, to)))
 }
@@ -216,6 +234,7 @@ fn place_on(diagram: &Diagram<'_>, route: &Route, progress: f64) -> (Point, Poin
     (at, route.heading(progress))
 }
 
+/// Draws each blocked link as a dashed line with a bar across its middle.
 fn draw_bars(diagram: &mut Diagram<'_>, partition: &NetworkPartition) {
     for (from, to) in links(partition) {
         let Some(route) = Route::between(diagram, from, to) else { continue };

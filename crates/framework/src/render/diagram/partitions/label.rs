@@ -38,11 +38,7 @@ fn label_place(
     width: f64,
 ) -> Option<Rect> {
     let view = diagram.scene.viewport().inset(2.0, 2.0);
-    let mut anchors = Vec::new();
-    flatten(border, |from, to| {
-        let count = (from.distance(to) / LABEL_PITCH) as u32 + 1;
-        anchors.extend((0..count).map(|index| from.lerp(to, (f64::from(index) + 0.5) / f64::from(count))));
-    });
+    let anchors = points_along(border);
     // The gap keeps the label clear of the crosses of lost messages.
     let beside = width / 2.0 + 12.0;
     let offsets =
@@ -64,6 +60,16 @@ fn label_place(
     in_panel
 }
 
+/// Returns points on `border` that are at most [`LABEL_PITCH`] apart.
+fn points_along(border: &[Segment]) -> Vec<Point> {
+    let mut points = Vec::new();
+    flatten(border, |from, to| {
+        let count = (from.distance(to) / LABEL_PITCH) as u32 + 1;
+        points.extend((0..count).map(|index| from.lerp(to, (f64::from(index) + 0.5) / f64::from(count))));
+    });
+    points
+}
+
 fn is_free_for_label(diagram: &Diagram<'_>, shapes: &[PartitionShape], bounds: Rect) -> bool {
     let scene = &diagram.scene;
     diagram.is_free(bounds)
@@ -80,6 +86,7 @@ fn is_on_node(bounds: Rect, mark: &Mark) -> bool {
     }
 }
 
+/// Returns whether `mark` is a rectangle whose outline runs through `bounds`.
 fn is_on_outline(bounds: Rect, mark: &Mark) -> bool {
     let Shape::Rect { rect, .. } = mark.shape else { return false };
     mark.style.stroke.is_some() && rect.intersects(bounds) && !rect.contains_rect(bounds)
@@ -93,6 +100,7 @@ fn is_on_border(bounds: Rect, side: &Side) -> bool {
     [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().any(|x| is_across(x, 0.0) || is_across(x, 1.0))
 }
 
+/// Returns whether `mark` is an arc whose circle runs through `bounds`, which are then partly inside it and partly outside.
 fn is_on_ring(bounds: Rect, mark: &Mark) -> bool {
     let Shape::Arc { center, radius, .. } = mark.shape else { return false };
     let reach = bounds.inflated(f64::from(mark.style.width) / 2.0);
