@@ -1,10 +1,13 @@
-//! The picture of a run that waits for the user's next move. Messages rest on their links as cards, and timers and other
-//! moves are buttons beside their nodes.
+//! The *board*: the picture of a run that the user schedules step by step, while it waits for the next move.
 //!
-//! Both go in the space that the lab left free. A card lies on its own arrow and on nothing else. Messages without such a place
-//! share an *envelope*, which is open while one of them is selected. A card keeps its place between moves, so a board depends on
-//! the previous position, unlike any other picture. On a crowded board, a card that is old, or that its recipient would ignore,
-//! may go into an envelope to make room for the newest.
+//! - Each link with waiting messages has a dotted *arrow*.
+//! - A message lies on its arrow as a *card*, which the user taps to deliver it. Equal messages on one link form a
+//!   *stack*, and share a card.
+//! - Messages without room for a card share an *envelope*, which is open while one of them is selected.
+//! - Timers and other moves are *buttons* beside their nodes.
+//!
+//! All of these go in the [space] that the lab left free, and [`layout`] decides where. A card keeps its place between
+//! moves, so a board depends on the previous position, unlike any other picture.
 
 mod arrow;
 mod buttons;
@@ -23,7 +26,7 @@ use faultscope_lab::interaction::Hotspot;
 use faultscope_scene::{HitTarget, Layer, Point, Rect, Shape, Style};
 
 use self::cards::Stack;
-use self::layout::{Card, Fits, Layout, Spot};
+use self::layout::{Card, Layout, Plan, Spot};
 use self::space::Space;
 use super::motion::dropped_marker;
 use crate::run::focus::Focus;
@@ -64,7 +67,8 @@ struct Places {
     latest: Vec<Spot>,
     /// The places before the latest move, for the messages that still wait.
     earlier: Vec<Spot>,
-    fits: Fits,
+    /// The cached search for the places of the new cards.
+    plan: Plan,
 }
 
 impl Places {
@@ -81,7 +85,7 @@ impl Places {
         }
         self.view = view;
         self.fingerprint = fingerprint;
-        self.fits = Fits::default();
+        self.plan = Plan::default();
     }
 
     /// Records where `layout` has the card of each message.
@@ -140,14 +144,15 @@ impl PartialEq for Board {
     }
 }
 
+/// Places and draws the buttons, arrows, cards and envelopes.
 fn draw(board: &Board, diagram: &mut Diagram<'_>, variant: &dyn Variant, focus: &Focus) {
     let mut space = Space::new(diagram, &focus.hidden_nodes);
-    let later = draw_timers(board, diagram, &mut space, focus);
+    let other_buttons = draw_timers(board, diagram, &mut space, focus);
     let stacks = cards::stacks(board, diagram, variant, focus);
     let world = diagram.source.world;
     let places = &mut *board.places.borrow_mut();
     places.start_frame(diagram.scene.viewport(), world.fingerprint(), &stacks);
-    let layout = Layout::new(diagram, &mut space, &stacks, &places.earlier, &mut places.fits);
+    let layout = Layout::new(diagram, &mut space, &stacks, &places.earlier, &mut places.plan);
     places.record(&layout);
     for (arrow, stack) in &layout.arrows {
         arrow.draw(&mut diagram.scene, stack.link(), stack.color());
@@ -159,7 +164,7 @@ fn draw(board: &Board, diagram: &mut Diagram<'_>, variant: &dyn Variant, focus: 
         envelope.draw(diagram);
     }
     // Buttons that appear on a tap or a hint are placed after the cards, so that no card moves to make room for them.
-    for button in later {
+    for button in other_buttons {
         buttons::draw_anywhere(diagram, &mut space, button);
     }
     for envelope in &layout.envelopes {
@@ -184,30 +189,36 @@ fn draw_timers<'a>(
 ) -> Vec<&'a MoveButton> {
     let max_timers = if diagram.is_wide() { MAX_WIDE_TIMERS } else { MAX_NARROW_TIMERS };
     let is_crowded = board.buttons.iter().filter(|button| button.is_timer).count() > max_timers;
-    let mut later = Vec::new();
+    let mut other_buttons = Vec::new();
     for (index, button) in board.buttons.iter().enumerate() {
         if focus.hidden_nodes.contains(&button.node) {
             continue;
         }
-        let is_sibling = |other: &&MoveButton| other.is_timer && other.node == button.node;
-        let mut earlier = board.buttons[..index].iter().filter(is_sibling);
-        let is_first_timer = earlier.clone().next().is_none();
-        let is_standing = button.is_timer && (!is_crowded || is_first_timer);
-        let is_alone = is_crowded || board.buttons.iter().filter(is_sibling).count() == 1;
-        let has_choice =
-            is_crowded && board.buttons.iter().filter(is_sibling).any(|it| it.text != button.text);
-        if is_standing && has_choice {
-            buttons::draw_menu_clock(diagram, space, button);
-        } else if is_standing && buttons::draw_beside(diagram, space, button, is_alone) {
-            continue;
+        let mut earlier_timers = timers_at(&board.buttons[..index], button.node);
+        let is_first_timer = earlier_timers.clone().next().is_none();
+        if button.is_timer && (!is_crowded || is_first_timer) {
+            let mut all_timers = timers_at(&board.buttons, button.node);
+            let may_omit_text = is_crowded || all_timers.clone().count() == 1;
+            let stands_for_different_timers = is_crowded && all_timers.any(|timer| timer.text != button.text);
+            if stands_for_different_timers {
+                buttons::draw_menu_clock(diagram, space, button);
+            } else if buttons::draw_beside(diagram, space, button, may_omit_text) {
+                continue;
+            }
         }
-        let is_in_menu =
-            diagram.options.selected == Some(button.node) && earlier.all(|it| it.text != button.text);
+        // The menu of the selected node lists each text once.
+        let is_in_menu = diagram.options.selected == Some(button.node)
+            && earlier_timers.all(|timer| timer.text != button.text);
         if is_in_menu || button.is_lit || !button.is_timer {
-            later.push(button);
+            other_buttons.push(button);
         }
     }
-    later
+    other_buttons
+}
+
+/// Returns those of `buttons` that are timers of `node`.
+fn timers_at(buttons: &[MoveButton], node: NodeId) -> impl Iterator<Item = &MoveButton> + Clone {
+    buttons.iter().filter(move |button| button.is_timer && button.node == node)
 }
 
 /// Removes the texts that something drawn at `rect`, such as a menu, would cover.

@@ -1,7 +1,10 @@
 //! The dotted arrow on which the messages of one link wait.
+//!
+//! The *direct* arrow follows the link's route, a little to one side, so that the arrow in the opposite direction has
+//! room. The layout may bend it to make room for cards. For tests against rectangles, it is approximated by a polyline.
 
 use faultscope_core::NodeId;
-use faultscope_lab::diagram::Diagram;
+use faultscope_lab::diagram::{Diagram, NodePlacement};
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style};
 
 use crate::render::diagram::halos::touches;
@@ -24,6 +27,7 @@ pub(super) struct Arrow {
     start: f64,
     /// The fraction of the route at which it ends.
     end: f64,
+    /// The polyline from its start to its head.
     points: [Point; PIECES + 1],
     pub(super) bounds: Rect,
     /// The distance of its middle from that of the direct arrow, in pixels.
@@ -34,13 +38,15 @@ impl Arrow {
     /// Returns the direct arrow from one node to another, if both are drawn and it would not seem to end at a third.
     pub(super) fn of(diagram: &Diagram<'_>, (from, to): (NodeId, NodeId)) -> Option<Self> {
         let arrow = Self::along(diagram, Route::between(diagram, from, to)?.lane(LANE_OFFSET))?;
-        let mut boxes = diagram.placements.iter().filter(|it| {
-            !it.is_round
-                && !it.has_roof
-                && ![from, to].contains(&it.id)
-                && !diagram.source.hidden_nodes.contains(&it.id)
-        });
-        if boxes.any(|it| arrow.enters(it.bounds.inflated(-4.0))) { None } else { Some(arrow) }
+        let is_third_box = |node: &NodePlacement| {
+            let is_box = !node.is_round && !node.has_roof;
+            is_box && node.id != from && node.id != to && !diagram.source.hidden_nodes.contains(&node.id)
+        };
+        let enters_third_box = diagram
+            .placements
+            .iter()
+            .any(|node| is_third_box(node) && arrow.enters(node.bounds.inflated(-4.0)));
+        if enters_third_box { None } else { Some(arrow) }
     }
 
     /// Returns whether any part of the whole route lies in `rect`.
@@ -53,6 +59,7 @@ impl Arrow {
         Some(Self { bend: self.bend + distance, ..Self::along(diagram, self.route.bent(distance))? })
     }
 
+    /// Returns the arrow from the first to the last point of `route` that no text or chip covers.
     fn along(diagram: &Diagram<'_>, route: Route) -> Option<Self> {
         let is_clear =
             |&fraction: &f64| diagram.is_uncovered(Rect::from_center(route.at(fraction), 6.0, 6.0));

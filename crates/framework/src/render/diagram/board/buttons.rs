@@ -1,7 +1,10 @@
 //! Draws the buttons of timers and other moves.
+//!
+//! A button stands beside its node if there is room, and a timer may shrink to a bare clock to find some. The buttons
+//! that appear when a node is selected form its *menu*, along its lower edge.
 
 use faultscope_lab::diagram::{Diagram, NodePlacement, font};
-use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, Point, Rect, Style};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, Pen, Point, Rect, Style};
 
 use super::space::{REACH, Space, Wish};
 use super::{MoveButton, remove_texts};
@@ -19,8 +22,9 @@ fn wish(diagram: &Diagram<'_>, node: &NodePlacement, width: f64) -> Wish {
     // A button between two boxes could belong to either, so it goes above or below.
     let mut others = diagram.placements.iter().filter(|other| other.id != node.id);
     let is_beside =
-        node.is_round || others.all(|it| it.bounds.y > body.bottom() || it.bounds.bottom() < body.y);
+        node.is_round || others.all(|other| other.bounds.y > body.bottom() || other.bounds.bottom() < body.y);
     let (offset, along) = if node.has_roof {
+        // At the right end of the top edge.
         (Point::new(body.width - width, -body.height) * 0.5, Point::new(1.0, 0.0))
     } else if is_beside {
         (Point::new(side * (body.width + width), 0.0), Point::default())
@@ -94,7 +98,8 @@ fn menu_place(space: &Space, node: &NodePlacement, width: f64) -> Rect {
         let center = node.bounds.at(0.5, 1.0) + Point::new(side * (width + 4.0), 4.0);
         Wish { bounds: Rect::from_center(center, width, SIZE), along: Point::new(1.0, 0.0) }
     });
-    let wish = if space.cover(left) == space.ideal(left) { left } else { right };
+    let is_left_free = space.cover(left) == space.ideal(left);
+    let wish = if is_left_free { left } else { right };
     let place = space.cover(wish);
     // If a card has pushed the button up, it would cover the node's own text.
     if place.y >= space.ideal(wish).y { place } else { space.anywhere(wish) }
@@ -119,11 +124,16 @@ fn draw(diagram: &mut Diagram<'_>, space: &mut Space, button: &MoveButton, body:
     } else {
         (ColorToken::Wash, ColorToken::Ink)
     };
+    // A line shows to which node a distant button belongs.
     if !rect.intersects(body.inflated(REACH)) {
         let style = Style::stroke(ColorToken::Accent, 1.0).faded(0.5);
         diagram.scene.pen(Layer::Links, HitTarget::None).line(body.center(), rect.center(), style);
     }
-    let mut pen = diagram.scene.pen(Layer::Labels, target);
+    paint(&mut diagram.scene.pen(Layer::Labels, target), button, rect, fill, ink);
+}
+
+/// Paints a button's body, its clock if it is a timer, and its text if `rect` has room for one.
+fn paint(pen: &mut Pen<'_>, button: &MoveButton, rect: Rect, fill: ColorToken, ink: ColorToken) {
     pen.identify(Identity::named((button.node, &button.text)));
     // The fill may be translucent, so it needs an opaque background.
     pen.rect(rect, 6.0, Style::fill(ColorToken::Sheet));

@@ -1,11 +1,14 @@
 //! The card of a waiting message, which names its content, sender and recipient.
+//!
+//! Equal messages on one link form a [`Stack`], and share a card. It has two lines: a title such as "write x ×2", and
+//! below it the lab's details and the ends of the link, such as "n1→n2". A [`Form`] is one of its three sizes.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_lab::Variant;
 use faultscope_lab::diagram::{CardEntry, Chip, Diagram, MessageStyle, elide, font};
 use faultscope_scene::{
-    ColorToken, HitTarget, Identity, Layer, MarkRole, Point, Rect, Style, TextStyle, digest,
+    ColorToken, HitTarget, Identity, Layer, MarkRole, Pen, Point, Rect, Style, TextStyle, digest,
 };
 use faultscope_sim::{InFlightMessage, Status};
 
@@ -61,7 +64,9 @@ struct CardStyle {
 /// The equal messages on one link, which share a card.
 pub(super) struct Stack<'a> {
     pub(super) oldest: &'a InFlightMessage,
+    /// The ids of all its messages.
     pub(super) ids: Vec<u64>,
+    /// Whether a hint lights one of them.
     pub(super) is_lit: bool,
     /// Whether the recipient would ignore the messages, or has left their term.
     is_idle: bool,
@@ -73,8 +78,8 @@ pub(super) struct Stack<'a> {
 impl Stack<'_> {
     /// Returns the stack that a hint lights, or else the last that is not idle, or else the last.
     pub(super) fn foremost<'a>(stacks: &[&'a Self]) -> Option<&'a Self> {
-        let lit = stacks.iter().find(|it| it.is_lit);
-        lit.or_else(|| stacks.iter().rfind(|it| !it.is_idle)).or(stacks.last()).copied()
+        let lit = stacks.iter().find(|stack| stack.is_lit);
+        lit.or_else(|| stacks.iter().rfind(|stack| !stack.is_idle)).or(stacks.last()).copied()
     }
 
     /// Returns whether the recipient would ignore the messages. Unlike [`Self::is_dimmed`], this does not depend on a
@@ -93,6 +98,7 @@ impl Stack<'_> {
         if self.style.label.is_empty() { self.oldest.body.name() } else { &self.style.label }
     }
 
+    /// Returns whether `message` is the id of one of its messages.
     pub(super) fn has(&self, message: Option<u64>) -> bool {
         message.is_some_and(|id| self.ids.contains(&id))
     }
@@ -139,25 +145,42 @@ impl Stack<'_> {
         parts.join(" ")
     }
 
-    /// Returns the title and the line below it. If the card is too wide, a part of one moves to the other.
-    fn lines(&self, diagram: &Diagram<'_>, form: &Form) -> [String; 2] {
-        let style = &self.style;
-        let label = style.label.as_str();
-        let name = self.oldest.body.name();
-        let payload = match (&style.payload, &style.entry) {
+    /// Returns the label and the payload for the title. A message without a label is named by its type, unless the
+    /// payload says the same.
+    fn label_and_payload(&self) -> (&str, &str) {
+        let payload = match (&self.style.payload, &self.style.entry) {
             (Some(chip), None) => chip.label.as_str(),
             _ => "",
         };
-        let label = if label.is_empty() && !name.eq_ignore_ascii_case(payload) { name } else { label };
+        let type_name = self.oldest.body.name();
+        if self.style.label.is_empty() && !type_name.eq_ignore_ascii_case(payload) {
+            (type_name, payload)
+        } else {
+            (self.style.label.as_str(), payload)
+        }
+    }
+
+    /// Returns the sender and the recipient, as in "n1→n2".
+    fn ends_text(&self, diagram: &Diagram<'_>, form: &Form) -> String {
+        let from = node_name(diagram, self.oldest.from, form);
+        let to = node_name(diagram, self.oldest.to, form);
+        format!("{from}→{to}")
+    }
+
+    /// Returns the title and the line below it. If the card is too wide, a part of one moves to the other.
+    fn lines(&self, diagram: &Diagram<'_>, form: &Form) -> [String; 2] {
+        let style = &self.style;
+        let (label, payload) = self.label_and_payload();
         let count = self.count_text();
         let title = join(&[label, payload, &count], " ");
         let [long_detail, short_detail] = &style.details;
         let detail = if form.has_short_details { short_detail } else { long_detail };
         let detail = diagram.with_custom_names(detail, font::CAPTION, form.max_line_width);
-        let [from, to] = [self.oldest.from, self.oldest.to].map(|id| node_name(diagram, id, form));
-        let ends = if form.has_ends || detail.is_empty() { format!("{from}→{to}") } else { String::new() };
+        let ends =
+            if form.has_ends || detail.is_empty() { self.ends_text(diagram, form) } else { String::new() };
         let separator = if form.has_short_details { " " } else { " · " };
         if let Some(entry) = &style.entry {
+            // A log entry is drawn at the end of the second line, so the ends move up.
             return [join(&[&title, &ends], " "), join(&[&detail, &entry.caption], separator)];
         }
         let mut lines = [title.clone(), join(&[&detail, &ends], separator)];
@@ -177,7 +200,7 @@ impl Stack<'_> {
         let options = diagram.options;
         let (from, to) = self.link();
         let is_blocked =
-            world.is_partitioned(from, to) || world.node(to).is_none_or(|it| it.status != Status::Up);
+            world.is_partitioned(from, to) || world.node(to).is_none_or(|node| node.status != Status::Up);
         let is_pointed = self.has(options.hovered_message) || self.has(options.selected_message);
         let outline = Style::stroke(self.color(), if is_pointed { 3.0 } else { 1.5 });
         if self.is_lit {
@@ -199,10 +222,7 @@ impl Stack<'_> {
         let InFlightMessage { id, from, to, .. } = self.oldest;
         let card_style = self.card_style(diagram);
         diagram.occupied.push((bounds, None));
-        let [title, detail] = self.lines(diagram, form);
-        let fit = |text: &str, font| elide(text, font, bounds.width).unwrap_or_default();
-        let title = fit(&title, form.title_font);
-        let detail = fit(&detail, font::CAPTION);
+        let lines = self.lines(diagram, form);
         let corner = (form.padding + 5.0).min(bounds.height / 2.0);
         if self.is_lit {
             let halo = Style::fill(ColorToken::Accent).faded(0.25);
@@ -213,19 +233,33 @@ impl Stack<'_> {
         let datum = self.style.payload.as_ref().map_or(0, Chip::digest);
         pen.identify(Identity { name: digest(id), datum, role: MarkRole::Message(from.code(), to.code()) });
         pen.rect(bounds, corner, card_style.body);
-        let line = |offset: f64| bounds.center() + Point::new(0.0, offset);
+        self.draw_lines(&mut pen, lines, bounds, form, &card_style);
+    }
+
+    /// Draws the two lines of a card, and the log entry that ends the second.
+    fn draw_lines(
+        &self,
+        pen: &mut Pen<'_>,
+        [title, detail]: [String; 2],
+        bounds: Rect,
+        form: &Form,
+        style: &CardStyle,
+    ) {
+        let title = elide(&title, form.title_font, bounds.width).unwrap_or_default();
+        let title_at = bounds.center() + Point::new(0.0, -2.5);
         let title_font =
             if self.is_dimmed() { TextStyle::sans(form.title_font.size) } else { form.title_font };
-        pen.text(line(-2.5), title, title_font.middle(), Style::fill(card_style.title));
-        let detail_at = line(5.5 + form.height / 6.0) - Point::new(self.entry_width() / 2.0, 0.0);
+        pen.text(title_at, title, title_font.middle(), Style::fill(style.title));
+
+        let detail = elide(&detail, font::CAPTION, bounds.width).unwrap_or_default();
+        // The text and the entry are centred together.
+        let line_middle = bounds.center() + Point::new(0.0, 5.5 + form.height / 6.0);
+        let detail_at = line_middle - Point::new(self.entry_width() / 2.0, 0.0);
         let detail_end = detail_at.x + font::CAPTION.width_of(&detail) / 2.0;
-        pen.text(detail_at, detail, font::CAPTION.middle(), Style::fill(card_style.detail));
+        pen.text(detail_at, detail, font::CAPTION.middle(), Style::fill(style.detail));
         if let Some(CardEntry { chip, .. }) = &self.style.entry {
             let top = detail_at.y - ENTRY_ASCENT;
-            chip.draw_as_entry(
-                &mut pen,
-                Rect::new(detail_end + ENTRY_GAP, top, chip.entry_width(), ENTRY_HEIGHT),
-            );
+            chip.draw_as_entry(pen, Rect::new(detail_end + ENTRY_GAP, top, chip.entry_width(), ENTRY_HEIGHT));
         }
     }
 }
@@ -242,17 +276,22 @@ pub(super) fn node_name(diagram: &Diagram<'_>, id: NodeId, form: &Form) -> Strin
     if !form.has_short_details {
         return full(id);
     }
-    let shorten = |name: String| match name.rsplit_once(' ') {
-        Some((_, last)) if last.len() <= 2 && last.starts_with(|it: char| it.is_ascii_alphabetic()) => {
+    let short = shorten(full(id));
+    let mut others = diagram.placements.iter().filter(|other| other.id != id);
+    let is_ambiguous = short != full(id) && others.any(|other| shorten(full(other.id)) == short);
+    if is_ambiguous { full(id) } else { short }
+}
+
+/// Keeps only a last word such as the "A" of "Bank A", or else drops the last word, or else cuts a long single word.
+fn shorten(name: String) -> String {
+    match name.rsplit_once(' ') {
+        Some((_, last)) if last.len() <= 2 && last.starts_with(|ch: char| ch.is_ascii_alphabetic()) => {
             last.to_owned()
         }
         Some((first, _)) => first.to_owned(),
         None if name.chars().count() > 9 => name.chars().take(5).chain(['.']).collect(),
         None => name,
-    };
-    let short = shorten(full(id));
-    let mut others = diagram.placements.iter().filter(|other| other.id != id);
-    if short != full(id) && others.any(|other| shorten(full(other.id)) == short) { full(id) } else { short }
+    }
 }
 
 /// Returns the stacks between the nodes that are not hidden, the oldest first.
@@ -264,7 +303,7 @@ pub(super) fn stacks<'a>(
 ) -> Vec<Stack<'a>> {
     let world = diagram.source.world;
     let is_shown = |id: u64| board.shown_messages.as_ref().is_none_or(|shown| shown.contains(&id));
-    let mut messages: Vec<_> = world.messages_in_flight().filter(|it| is_shown(it.id)).collect();
+    let mut messages: Vec<_> = world.messages_in_flight().filter(|message| is_shown(message.id)).collect();
     sort_by_key(&mut messages, |message| message.id);
     let mut stacks: Vec<Stack<'a>> = Vec::new();
     for message in messages {
@@ -279,7 +318,8 @@ pub(super) fn stacks<'a>(
         } else if !focus.hidden_nodes.iter().any(|id| [from, to].contains(id)) {
             let style = variant.message_style(world, message, diagram.wording());
             let style = names::in_message(style, diagram.source.fit_names);
-            let lookalikes = stacks.iter().filter(|it| it.link() == (from, to) && it.style == style).count();
+            let lookalikes =
+                stacks.iter().filter(|older| older.link() == (from, to) && older.style == style).count();
             let is_idle = style.is_stale || board.ignored_messages.contains(&message.id);
             stacks.push(Stack { oldest: message, ids: vec![message.id], is_lit, is_idle, style, lookalikes });
         }

@@ -1,4 +1,7 @@
-//! Draws the messages that have no room for cards as an envelope that names their types. It is open while one of them is selected.
+//! Draws the messages that have no room for cards as an envelope that names their types.
+//!
+//! While one of them is selected, the envelope is open: a panel above the picture shows their cards, on several pages if
+//! necessary.
 
 use faultscope_lab::diagram::{Diagram, font};
 use faultscope_lab::i18n::fill;
@@ -43,29 +46,40 @@ pub(super) fn message_count(stacks: &[&Stack<'_>]) -> usize {
     stacks.iter().map(|stack| stack.ids.len()).sum()
 }
 
-/// Returns what an envelope may say, the longest first: each type with its number, the foremost type with the number of other
-/// messages, and that type abbreviated.
+/// Returns what an envelope may say, the longest first:
+///
+/// 1. Each type with its number, as in "Accept ×2, Prepare", if there are a few types.
+/// 2. The type of the newest message that is not idle, with the number of others, as in "Accept +2".
+/// 3. That type [abbreviated].
 pub(super) fn labels(stacks: &[&Stack<'_>]) -> Vec<String> {
-    let Some(foremost) = stacks.iter().rfind(|it| !it.is_idle()).or(stacks.last()) else { return Vec::new() };
-    let mut types = vec![(foremost.kind(), 0)];
+    let Some(foremost) = stacks.iter().rfind(|stack| !stack.is_idle()).or(stacks.last()) else {
+        return Vec::new();
+    };
+    let main_kind = foremost.kind();
+    let mut counts = vec![(main_kind, 0)];
     for stack in stacks.iter().rev() {
-        match types.iter_mut().find(|(kind, _)| *kind == stack.kind()) {
+        match counts.iter_mut().find(|(kind, _)| *kind == stack.kind()) {
             Some((_, count)) => *count += stack.ids.len(),
-            None => types.push((stack.kind(), stack.ids.len())),
+            None => counts.push((stack.kind(), stack.ids.len())),
         }
     }
-    let counted =
-        |kind: &str, count: usize| if count == 1 { kind.to_owned() } else { format!("{kind} ×{count}") };
-    let total = message_count(stacks);
-    let led_by =
-        |kind: &str| if types.len() == 1 { counted(kind, total) } else { format!("{kind} +{}", total - 1) };
     let mut labels = Vec::new();
-    if (2..=MAX_TYPES).contains(&types.len()) {
-        labels.push(types.iter().map(|&(kind, count)| counted(kind, count)).collect::<Vec<_>>().join(", "));
+    if (2..=MAX_TYPES).contains(&counts.len()) {
+        let parts: Vec<String> = counts.iter().map(|&(kind, count)| with_count(kind, count)).collect();
+        labels.push(parts.join(", "));
     }
-    labels.push(led_by(foremost.kind()));
-    labels.push(abbreviated(foremost.kind()));
+    let total = message_count(stacks);
+    if counts.len() == 1 {
+        labels.push(with_count(main_kind, total));
+    } else {
+        labels.push(format!("{main_kind} +{}", total - 1));
+    }
+    labels.push(abbreviated(main_kind));
     labels
+}
+
+fn with_count(kind: &str, count: usize) -> String {
+    if count == 1 { kind.to_owned() } else { format!("{kind} ×{count}") }
 }
 
 /// Shortens the name of a type to the letters that fit the smallest envelope, and a full stop.
@@ -112,43 +126,53 @@ impl Envelope<'_> {
 
     /// Draws the page of cards that has the selected message above the picture, if that message is in this envelope.
     pub(super) fn draw_contents(&self, diagram: &mut Diagram<'_>) {
-        let Some(selected) = self.stacks.iter().position(|it| it.has(diagram.options.selected_message))
+        let Some(selected) = self.stacks.iter().position(|stack| stack.has(diagram.options.selected_message))
         else {
             return;
         };
         let view = diagram.scene.viewport().inflated(-GAP);
-        let count = self.stacks.len();
-        let widest =
-            self.stacks.iter().map(|it| it.size(diagram, &LARGE).width).fold(MIN_CARD_WIDTH, f64::max);
-        let pitch = Point::new((widest + PADDING).min(view.width - PADDING), LARGE.height + PADDING);
-        let max_columns = ((view.width - PADDING) / pitch.x) as usize;
-        let columns = max_columns.min(count.div_ceil(MAX_ROWS)).max(1);
-        let rows = count.div_ceil(columns).min(MAX_ROWS);
+        let PageGrid { pitch, columns, rows } = self.page_grid(diagram, view);
         let page_len = rows * columns;
         let page = selected / page_len;
-        let pages = count.div_ceil(page_len);
+        let pages = self.stacks.len().div_ceil(page_len);
 
         // The button that turns the page takes a row of its own.
         let all_rows = if pages > 1 { rows + 1 } else { rows };
         let width = columns as f64 * pitch.x + PADDING;
         let height = HEADING_HEIGHT + all_rows as f64 * pitch.y;
         let frame = Rect::from_center(self.bounds.center(), width, height).moved_into(view);
-        let mut grid = draw_frame(diagram, frame);
+        let mut area = draw_frame(diagram, frame);
         if pages > 1 {
             let next_page = (page + 1) % pages;
+            let first_on_next_page = self.stacks[next_page * page_len].oldest.id;
             let text = fill!(strings::BOARD_MORE, diagram.lang(), page = page + 1, pages);
-            draw_page_button(
-                diagram,
-                grid.take_bottom(pitch.y),
-                text,
-                self.stacks[next_page * page_len].oldest.id,
-            );
+            draw_page_button(diagram, area.take_bottom(pitch.y), text, first_on_next_page);
         }
         for (index, stack) in self.stacks[page * page_len..].iter().take(page_len).enumerate() {
-            let bounds = grid.column(index / rows, columns, PADDING).row(index % rows, rows, PADDING);
+            let bounds = area.column(index / rows, columns, PADDING).row(index % rows, rows, PADDING);
             stack.draw(diagram, bounds, &LARGE);
         }
     }
+
+    /// Arranges the cards in as few columns as will hold them all, or in as many as fit `view`.
+    fn page_grid(&self, diagram: &Diagram<'_>, view: Rect) -> PageGrid {
+        let count = self.stacks.len();
+        let widest =
+            self.stacks.iter().map(|stack| stack.size(diagram, &LARGE).width).fold(MIN_CARD_WIDTH, f64::max);
+        let pitch = Point::new((widest + PADDING).min(view.width - PADDING), LARGE.height + PADDING);
+        let max_columns = ((view.width - PADDING) / pitch.x) as usize;
+        let columns = max_columns.min(count.div_ceil(MAX_ROWS)).max(1);
+        let rows = count.div_ceil(columns).min(MAX_ROWS);
+        PageGrid { pitch, columns, rows }
+    }
+}
+
+/// The arrangement of the cards on a page of an open envelope.
+struct PageGrid {
+    /// The distance from one column and row to the next, in pixels.
+    pitch: Point,
+    columns: usize,
+    rows: usize,
 }
 
 /// Draws a button that turns to another page by selecting `message`, which is on it.

@@ -1,12 +1,15 @@
-//! Decides where each waiting message rests.
+//! Decides where each waiting message rests on the [board](crate::render::diagram::board).
 //!
-//! A card is placed only where its own arrow passes through it, no other arrow does, and nothing else is drawn. The
-//! messages that find no such place share an envelope: on their arrow under the same conditions, or else at their
-//! recipient, or else in a corner of the picture. A broadcast has a single envelope, at its sender.
+//! A card is placed only where its own arrow passes through it, no other arrow does, and nothing else is drawn. A layout
+//! is built in three stages:
 //!
-//! A card keeps its place from one move to the next, unless the lab or a timer needs it. New cards and arrows give way.
-//! A message is *idle* if its recipient would ignore it. If one that is not idle lacks room, the idle ones go into
-//! envelopes. Next, the cards become narrow, and at last an old one may go into an envelope in favour of the newest.
+//! 1. The cards from before the latest move keep their places, unless the lab or a timer now needs those.
+//! 2. Link by link, the [`search`] finds places for the other cards. It may bend the arrow, and may *fold* some
+//!    messages into an envelope on the arrow.
+//! 3. The messages that are still left go into [`envelopes`] beside their nodes.
+//!
+//! If that leaves messages without cards, the first two stages are tried again with ever greater [`Concession`]s. The
+//! first to lose their cards are the *idle* messages, which their recipients would ignore.
 
 mod envelopes;
 mod link;
@@ -53,18 +56,19 @@ pub(super) struct Spot {
     pub(super) bend: f64,
 }
 
-/// The result of the search for each link, which is too slow to repeat in every frame of a movement.
+/// The cached result of the search, which is too slow to repeat in every frame of a movement.
 #[derive(Debug, Default)]
-pub(super) struct Fits {
+pub(super) struct Plan {
     /// The obstacles and the cards' sizes for which it holds.
     inputs: Vec<Rect>,
-    saving: Saving,
+    concession: Concession,
+    /// The fit of each link that has been searched, or `None` if it has nothing to place or no room.
     by_link: Vec<Option<Fit>>,
 }
 
 /// What a crowded board gives up to make room.
 #[derive(Clone, Copy, Debug, Default)]
-struct Saving {
+struct Concession {
     /// Whether the idle messages lose their cards.
     folds_idle: bool,
     /// Whether all cards are narrow.
@@ -73,10 +77,33 @@ struct Saving {
     folded: Option<u64>,
 }
 
-impl Saving {
+impl Concession {
+    /// Returns the concessions that are worth trying, the smallest first: none, folding the idle messages, also making
+    /// the cards narrow, and also folding one older message. `live` are those of `stacks` that are not idle.
+    fn in_order(stacks: &[Stack<'_>], live: &[&Stack<'_>]) -> Vec<Self> {
+        let mut concessions = vec![Self::default()];
+        if live.len() < stacks.len() {
+            concessions.push(Self { folds_idle: true, ..Self::default() });
+        }
+        let narrow = Self { folds_idle: true, is_narrow: true, folded: None };
+        concessions.push(narrow);
+        if live.len() <= MAX_TRADED_STACKS {
+            for stack in live.iter().filter(|stack| !is_newest(stack, stacks)) {
+                concessions.push(Self { folded: Some(stack.oldest.id), ..narrow });
+            }
+        }
+        concessions
+    }
+
+    /// Returns whether `stack` must go into an envelope.
     fn folds(self, stack: &Stack<'_>) -> bool {
         (self.folds_idle && stack.is_idle()) || stack.has(self.folded)
     }
+}
+
+/// Returns whether `stack` was sent at the same time as the last of `stacks`.
+fn is_newest(stack: &Stack<'_>, stacks: &[Stack<'_>]) -> bool {
+    stacks.last().is_some_and(|last| last.oldest.sent_us == stack.oldest.sent_us)
 }
 
 /// The numbers of stacks that a layout leaves without cards, the most important first.
@@ -88,7 +115,7 @@ struct Shortfall {
     live: usize,
 }
 
-/// A way to show a link.
+/// A way to fit the unplaced stacks of a link onto its arrow.
 #[derive(Clone, Debug)]
 struct Fit {
     arrow: Arrow,
@@ -107,14 +134,14 @@ impl<'a> Layout<'a> {
         space: &mut Space,
         stacks: &'a [Stack<'a>],
         earlier: &[Spot],
-        fits: &mut Fits,
+        plan: &mut Plan,
     ) -> Self {
         let mut inputs = space.taken.clone();
         inputs.extend(stacks.iter().map(|stack| stack.size(diagram, &LARGE)));
-        if fits.inputs != inputs {
-            *fits = Fits { inputs, ..Self::search(diagram, space, stacks, earlier) };
+        if plan.inputs != inputs {
+            *plan = Plan { inputs, ..Self::best_plan(diagram, space, stacks, earlier) };
         }
-        let (mut layout, mut rest) = Self::on_arrows(diagram, space, stacks, earlier, fits);
+        let (mut layout, mut rest) = Self::on_arrows(diagram, space, stacks, earlier, plan);
         for stack in stacks.iter().take(MAX_ARROWS) {
             layout.gather_broadcast(diagram, space, &mut rest, stack);
         }
@@ -123,34 +150,27 @@ impl<'a> Layout<'a> {
         layout
     }
 
-    /// Finds the least saving that gives cards to most of the newest messages, and then to most of the others that are not idle.
-    fn search(diagram: &Diagram<'_>, space: &Space, stacks: &'a [Stack<'a>], earlier: &[Spot]) -> Fits {
-        let is_newest =
-            |it: &&Stack<'_>| stacks.last().is_some_and(|last| last.oldest.sent_us == it.oldest.sent_us);
-        let live: Vec<&Stack<'_>> = stacks.iter().filter(|it| !it.is_idle()).collect();
-        let mut savings = vec![Saving::default()];
-        if live.len() < stacks.len() {
-            savings.push(Saving { folds_idle: true, ..Saving::default() });
-        }
-        let narrow = Saving { folds_idle: true, is_narrow: true, folded: None };
-        savings.push(narrow);
-        if live.len() <= MAX_TRADED_STACKS {
-            let old = live.iter().filter(|it| !is_newest(it));
-            savings.extend(old.map(|it| Saving { folded: Some(it.oldest.id), ..narrow }));
-        }
-        let mut best = Fits::default();
+    /// Finds the smallest concession that gives cards to most of the newest messages, and then to most of the others that
+    /// are not idle.
+    fn best_plan(diagram: &Diagram<'_>, space: &Space, stacks: &'a [Stack<'a>], earlier: &[Spot]) -> Plan {
+        let live: Vec<&Stack<'_>> = stacks.iter().filter(|stack| !stack.is_idle()).collect();
+        let mut best = Plan::default();
         let mut least = Shortfall { newest: usize::MAX, live: usize::MAX };
-        for saving in savings {
-            if least.newest == 0 && (least.live == 0 || saving.folded.is_some()) {
+        for concession in Concession::in_order(stacks, &live) {
+            // An older card is given up only for the sake of the newest.
+            let is_needless = least.newest == 0 && (least.live == 0 || concession.folded.is_some());
+            if is_needless {
                 break;
             }
-            let mut fits = Fits { saving, ..Fits::default() };
-            let (layout, _) = Self::on_arrows(diagram, &mut space.clone(), stacks, earlier, &mut fits);
-            let missing = live.iter().copied().filter(|stack| !layout.has_card(stack));
-            let shortfall =
-                Shortfall { newest: missing.clone().filter(is_newest).count(), live: missing.count() };
+            let mut plan = Plan { concession, ..Plan::default() };
+            let (layout, _) = Self::on_arrows(diagram, &mut space.clone(), stacks, earlier, &mut plan);
+            let missing = live.iter().filter(|stack| !layout.has_card(stack));
+            let shortfall = Shortfall {
+                newest: missing.clone().filter(|stack| is_newest(stack, stacks)).count(),
+                live: missing.count(),
+            };
             if shortfall < least {
-                best = fits;
+                best = plan;
                 least = shortfall;
             }
         }
@@ -167,48 +187,23 @@ impl<'a> Layout<'a> {
         space: &mut Space,
         stacks: &'a [Stack<'a>],
         earlier: &[Spot],
-        fits: &mut Fits,
+        plan: &mut Plan,
     ) -> (Self, Vec<&'a Stack<'a>>) {
         let mut layout = Self::default();
         let mut links = links(stacks);
-        let mut rest = Vec::new();
-        let saving = fits.saving;
         for index in 0..links.len() {
-            layout.keep_cards(diagram, space, &mut links, index, earlier, saving);
+            layout.keep_cards(diagram, space, &mut links, index, earlier, plan.concession);
         }
         let has_arrows = links.len() <= MAX_ARROWS;
         if has_arrows {
-            for link in links.iter_mut().filter(|it| it.arrow.is_none()) {
+            // Each link gets a provisional arrow, so that the cards of the links before it leave room for one.
+            for link in links.iter_mut().filter(|link| link.arrow.is_none()) {
                 let straightest = link.arrows(diagram, space).next();
                 link.arrow = straightest;
             }
         }
-        for index in 0..links.len() {
-            // Cards avoid the arrows of all links, so this link's own is removed during the search.
-            let arrow = links[index].arrow.take();
-            let link = &links[index];
-            let is_cached = index < fits.by_link.len();
-            if !is_cached {
-                let fit = if arrow.is_some() && !link.unplaced.is_empty() {
-                    let (from, to) = link.ends();
-                    let reply = Arrow::of(diagram, (to, from));
-                    Search { diagram, space, links: &links, earlier, saving, reply }.best(link)
-                } else {
-                    None
-                };
-                fits.by_link.push(fit);
-            }
-            if let Some(fit) = &fits.by_link[index] {
-                layout.add_fit(space, fit, &link.unplaced);
-                links[index].arrow = Some(fit.arrow);
-            } else {
-                rest.extend_from_slice(&link.unplaced);
-                if !link.kept.is_empty() {
-                    links[index].arrow = arrow;
-                }
-            }
-        }
-        for link in links.iter().filter(|it| has_arrows || it.arrow.is_some()) {
+        let rest = layout.place_new_cards(diagram, space, &mut links, earlier, plan);
+        for link in links.iter().filter(|link| has_arrows || link.arrow.is_some()) {
             // A link whose messages wait at their recipient still has an arrow, if one can avoid all cards.
             let arrow = link.arrow.or_else(|| link.arrows(diagram, space).next());
             if let Some(arrow) = arrow
@@ -218,6 +213,46 @@ impl<'a> Layout<'a> {
             }
         }
         (layout, rest)
+    }
+
+    /// Puts the unplaced stacks of each link on its arrow, as `plan` says. A link that is not yet in the plan is searched
+    /// and added to it. Returns the stacks that have no room.
+    fn place_new_cards(
+        &mut self,
+        diagram: &Diagram<'_>,
+        space: &mut Space,
+        links: &mut [Link<'a>],
+        earlier: &[Spot],
+        plan: &mut Plan,
+    ) -> Vec<&'a Stack<'a>> {
+        let mut rest = Vec::new();
+        for index in 0..links.len() {
+            // Cards avoid the arrows of all links, so this link's own is removed during the search.
+            let arrow = links[index].arrow.take();
+            let link = &links[index];
+            let is_planned = index < plan.by_link.len();
+            if !is_planned {
+                let mut fit = None;
+                if arrow.is_some() && !link.unplaced.is_empty() {
+                    let (from, to) = link.ends();
+                    let reply = Arrow::of(diagram, (to, from));
+                    let search =
+                        Search { diagram, space, links, earlier, concession: plan.concession, reply };
+                    fit = search.best(link);
+                }
+                plan.by_link.push(fit);
+            }
+            if let Some(fit) = &plan.by_link[index] {
+                self.add_fit(space, fit, &link.unplaced);
+                links[index].arrow = Some(fit.arrow);
+            } else {
+                rest.extend_from_slice(&link.unplaced);
+                if !link.kept.is_empty() {
+                    links[index].arrow = arrow;
+                }
+            }
+        }
+        rest
     }
 
     /// Adds the envelope and the cards that `fit` has for the unplaced `stacks` of a link.
@@ -246,11 +281,11 @@ impl<'a> Layout<'a> {
         links: &mut [Link<'a>],
         index: usize,
         earlier: &[Spot],
-        saving: Saving,
+        concession: Concession,
     ) {
         let mut kept_arrow = None;
         for stack in links[index].stacks.clone() {
-            let search = Search { diagram, space, links, earlier, saving, reply: None };
+            let search = Search { diagram, space, links, earlier, concession, reply: None };
             let Some((arrow, card)) = search.earlier_card(&links[index], stack) else {
                 links[index].unplaced.push(stack);
                 continue;

@@ -1,9 +1,12 @@
-//! Finds free places for cards and buttons.
+//! Finds free places for cards, envelopes and buttons.
+//!
+//! [`Space`] starts as a list of the rectangles that the lab has drawn on, and grows as the board takes places. A caller
+//! states where it would like something to be, as a [`Wish`], and gets the [`nearest`] place that is free.
 
 use faultscope_core::NodeId;
 use faultscope_lab::diagram::{Diagram, NodePlacement};
 use faultscope_lab::interaction::HotspotKind;
-use faultscope_scene::{HitTarget, Point, Rect, Shape};
+use faultscope_scene::{HitTarget, Mark, Point, Rect, Shape};
 
 use super::arrow::Arrow;
 
@@ -49,40 +52,31 @@ impl Wish {
 }
 
 impl Space {
+    /// Collects the areas that the lab has used. The `hidden` nodes take none.
     pub(super) fn new(diagram: &Diagram<'_>, hidden: &[NodeId]) -> Self {
         let mut taken: Vec<Rect> = diagram.occupied.iter().map(|(rect, _)| rect.inflated(1.0)).collect();
         // A hotspot would take the taps of a card on top of it.
-        let hotspots = diagram.hotspots.iter();
-        let hotspots = hotspots.filter(|it| matches!(it.kind, HotspotKind::Control | HotspotKind::Gesture));
-        taken.extend(hotspots.map(|it| it.bounds));
+        for hotspot in &diagram.hotspots {
+            if matches!(hotspot.kind, HotspotKind::Control | HotspotKind::Gesture) {
+                taken.push(hotspot.bounds);
+            }
+        }
         let nodes: Vec<NodePlacement> =
-            diagram.placements.iter().copied().filter(|it| !hidden.contains(&it.id)).collect();
+            diagram.placements.iter().copied().filter(|node| !hidden.contains(&node.id)).collect();
         let mut borders = Vec::new();
         for mark in diagram.scene.marks().filter(|mark| mark.style.is_visible()) {
             let bounds = mark.bounds();
-            let is_content = match mark.shape {
-                Shape::Text(_) | Shape::Glyph { .. } => true,
-                // A shape around a node is its body or a region.
-                Shape::Rect { .. } | Shape::Circle { .. } => {
-                    !nodes.iter().any(|it| bounds.contains(it.bounds.center()))
+            if is_content(mark, bounds, &nodes) {
+                if !taken.iter().any(|area| area.contains_rect(bounds)) {
+                    taken.push(bounds);
                 }
-                _ => false,
-            };
-            let is_outline = mark.hit_target == HitTarget::None
-                && mark.style.stroke.is_some()
-                && matches!(mark.shape, Shape::Rect { .. });
-            if !is_content && is_outline {
-                let [a, b, c, d] = bounds.corners();
-                borders.extend(
-                    [(a, b), (b, c), (c, d), (d, a)]
-                        .map(|(from, to)| Rect::from_corners(from, to).inflated(0.5)),
-                );
-            } else if is_content && !taken.iter().any(|it| it.contains_rect(bounds)) {
-                taken.push(bounds);
+            } else if is_region_outline(mark) {
+                borders.extend(edges_of(bounds));
             }
         }
-        for disc in nodes.iter().filter(|it| it.is_round).map(|it| it.bounds.inflated(2.0)) {
-            // These two cover the disc, but not the corners of its bounds.
+        for node in nodes.iter().filter(|node| node.is_round) {
+            let disc = node.bounds.inflated(2.0);
+            // These two form a cross that covers the disc, but not the corners of its bounds.
             taken.extend([disc.inset(0.14 * disc.width, 0.0), disc.inset(0.0, 0.14 * disc.height)]);
         }
         Self {
@@ -98,19 +92,23 @@ impl Space {
     /// Returns whether `place` is in view and covers nothing.
     pub(super) fn is_free(&self, place: Rect) -> bool {
         self.view.contains_rect(place)
-            && !self.nodes.iter().any(|it| !it.is_round && it.bounds.inflated(2.0).intersects(place))
-            && !self.taken.iter().rev().chain(&self.borders).any(|it| it.intersects(place))
+            && !self.nodes.iter().any(|node| !node.is_round && node.bounds.inflated(2.0).intersects(place))
+            && !self.taken.iter().rev().chain(&self.borders).any(|area| area.intersects(place))
     }
 
     /// Returns whether `arrow` is in view, passes under its `own` cards and no others, and meets no node that the `direct` one avoids.
     pub(super) fn allows(&self, arrow: &Arrow, direct: &Arrow, own: &[Rect]) -> bool {
-        let mut cores =
-            self.nodes.iter().map(|it| it.bounds.inflated(-0.15 * it.bounds.width.min(it.bounds.height)));
+        let suits_card = |card: &Rect| {
+            if own.contains(card) { arrow.carries(*card) } else { !arrow.crosses(card.inflated(GAP)) }
+        };
+        let suits_node = |node: &NodePlacement| {
+            // The arrow may graze the edge of a node.
+            let core = node.bounds.inflated(-0.15 * node.bounds.width.min(node.bounds.height));
+            !arrow.crosses(core) || direct.crosses(core)
+        };
         self.view.contains_rect(arrow.bounds)
-            && self.messages.iter().all(|it| {
-                if own.contains(it) { arrow.carries(*it) } else { !arrow.crosses(it.inflated(GAP)) }
-            })
-            && cores.all(|core| !arrow.crosses(core) || direct.crosses(core))
+            && self.messages.iter().all(suits_card)
+            && self.nodes.iter().all(suits_node)
     }
 
     /// Returns the free place nearest to the wish that is within reach of `node` and of no other. It lies on the node only if it must.
@@ -123,19 +121,20 @@ impl Space {
         );
         let area = area.intersection(self.view)?;
         let mut obstacles = self.taken.clone();
-        obstacles.extend(self.nodes.iter().filter(|it| it.id != node.id).map(|it| it.bounds.inflated(REACH)));
-        obstacles.retain(|it| it.intersects(area));
-        let touching = nearest(wish, area, &obstacles)?;
+        let other_nodes = self.nodes.iter().filter(|other| other.id != node.id);
+        obstacles.extend(other_nodes.map(|other| other.bounds.inflated(REACH)));
+        obstacles.retain(|obstacle| obstacle.intersects(area));
+        let maybe_on_node = nearest(wish, area, &obstacles)?;
         if !node.is_round && !node.has_roof {
             obstacles.push(node.bounds.inflated(2.0));
         }
-        nearest(wish, area, &obstacles).or(Some(touching))
+        nearest(wish, area, &obstacles).or(Some(maybe_on_node))
     }
 
     /// Returns the nearest free place or, in a picture that has none, [covers](Self::cover) a part of it.
     pub(super) fn anywhere(&self, wish: Wish) -> Rect {
         let mut obstacles = self.taken.clone();
-        obstacles.extend(self.nodes.iter().map(|it| it.bounds));
+        obstacles.extend(self.nodes.iter().map(|node| node.bounds));
         let free = nearest(wish, self.view, &obstacles).or_else(|| nearest(wish, self.view, &self.taken));
         free.unwrap_or_else(|| self.cover(wish))
     }
@@ -154,11 +153,40 @@ impl Space {
         self.taken.push(place.inflated(GAP));
     }
 
+    /// Frees a place that was [taken](Self::take).
+    pub(super) fn release(&mut self, place: Rect) {
+        self.taken.retain(|area| *area != place.inflated(GAP));
+    }
+
     /// Takes a place that later arrows must avoid too.
     pub(super) fn take_for_message(&mut self, place: Rect) {
         self.take(place);
         self.messages.push(place);
     }
+}
+
+/// Returns whether a mark with these `bounds` is a text, an icon or a datum, which nothing may cover.
+fn is_content(mark: &Mark, bounds: Rect, nodes: &[NodePlacement]) -> bool {
+    match mark.shape {
+        Shape::Text(_) | Shape::Glyph { .. } => true,
+        // A shape around a node is its body or a region.
+        Shape::Rect { .. } | Shape::Circle { .. } => {
+            !nodes.iter().any(|node| bounds.contains(node.bounds.center()))
+        }
+        _ => false,
+    }
+}
+
+fn is_region_outline(mark: &Mark) -> bool {
+    mark.hit_target == HitTarget::None
+        && mark.style.stroke.is_some()
+        && matches!(mark.shape, Shape::Rect { .. })
+}
+
+/// Returns a thin rectangle along each edge of `rect`.
+fn edges_of(rect: Rect) -> [Rect; 4] {
+    let [a, b, c, d] = rect.corners();
+    [(a, b), (b, c), (c, d), (d, a)].map(|(from, to)| Rect::from_corners(from, to).inflated(0.5))
 }
 
 /// Returns the nearest place within `area` that covers none of `taken`.
@@ -171,19 +199,21 @@ fn nearest(wish: Wish, area: Rect, taken: &[Rect]) -> Option<Rect> {
     let mut best_distance = f64::INFINITY;
     let mut obstacles: Vec<Rect> = Vec::new();
     for index in 1..(2.0 * view.height / ROW_PITCH) as u32 {
+        // The rows alternate: the ideal one, one below, one above, two below, and so on.
         let shift = f64::from(index / 2) * ROW_PITCH;
+        // A displacement counts at least half, so no row from here on can be nearer.
         if shift > 2.0 * best_distance {
             break;
         }
         let row = Rect { y: ideal.y + if index.is_multiple_of(2) { shift } else { -shift }, ..ideal };
         obstacles.clear();
-        obstacles.extend(taken.iter().filter(|it| it.y < row.bottom() && row.y < it.bottom()));
-        let beside = obstacles.iter().flat_map(|it| [it.x - row.width - 0.01, it.right() + 0.01]);
+        obstacles.extend(taken.iter().filter(|rect| rect.y < row.bottom() && row.y < rect.bottom()));
+        let beside = obstacles.iter().flat_map(|rect| [rect.x - row.width - 0.01, rect.right() + 0.01]);
         for place in beside.chain([row.x]).map(|x| Rect { x, ..row }) {
             let distance = wish.distance(place);
             if distance < best_distance
                 && view.contains_rect(place)
-                && !obstacles.iter().any(|it| it.x < place.right() && place.x < it.right())
+                && !obstacles.iter().any(|rect| rect.x < place.right() && place.x < rect.right())
             {
                 best = Some(place);
                 best_distance = distance;

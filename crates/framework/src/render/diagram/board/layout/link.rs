@@ -35,7 +35,7 @@ impl Link<'_> {
         let direct = Arrow::of(diagram, self.ends());
         BENDS.into_iter().filter_map(move |bend| {
             let direct = direct.as_ref()?;
-            direct.bent(diagram, bend).filter(|it| space.allows(it, direct, &self.kept))
+            direct.bent(diagram, bend).filter(|arrow| space.allows(arrow, direct, &self.kept))
         })
     }
 }
@@ -52,10 +52,17 @@ pub(super) fn links<'a>(stacks: &'a [Stack<'a>]) -> Vec<Link<'a>> {
         }
     }
     for link in &mut links {
+        // The sort is stable, so the idle stacks and the others each stay in the order of their age.
         sort_by_key(&mut link.stacks, |stack| u64::from(!stack.is_idle()));
     }
-    let newest_us =
-        |link: &Link<'_>| link.stacks.last().filter(|it| !it.is_idle()).map(|it| it.oldest.sent_us);
-    sort_by_key(&mut links, |link| u64::MAX - newest_us(link).map_or(0, |sent_us| sent_us + 1));
+    sort_by_key(&mut links, |link| u64::MAX - recency(link));
     links
+}
+
+/// Returns a number that is greater the later the link's newest stack was sent, and 0 if all its stacks are idle.
+fn recency(link: &Link<'_>) -> u64 {
+    match link.stacks.last() {
+        Some(newest) if !newest.is_idle() => newest.oldest.sent_us + 1,
+        _ => 0,
+    }
 }

@@ -1,10 +1,17 @@
 //! Searches for the places of one link's cards on its arrow.
+//!
+//! The search is four nested loops, from the most important choice to the least:
+//!
+//! 1. [`Search::best`] varies how many stacks are folded into an envelope, and wants as few as possible.
+//! 2. [`Search::fit`] tries each size of card and each bend of the arrow, and takes the first that works.
+//! 3. [`Search::line_up`] places the envelope and the cards on that arrow, one after another.
+//! 4. [`Search::nearest_place`] tries points along the arrow for one of them.
 
 use faultscope_lab::diagram::Diagram;
 use faultscope_scene::{Point, Rect};
 
 use super::link::Link;
-use super::{Card, Fit, Saving, Spot};
+use super::{Card, Concession, Fit, Spot};
 use crate::render::diagram::board::arrow::{Arrow, MIN_INSET};
 use crate::render::diagram::board::cards::{Form, LARGE, NARROW, SMALL, Stack};
 use crate::render::diagram::board::envelope::{shortest_label, wish};
@@ -14,7 +21,7 @@ use crate::render::diagram::board::space::{GAP, Space};
 const CLEARANCE: f64 = 9.0;
 /// The fraction of its arrow at which a single card rests, which leaves room for the next behind it.
 const RESTING_FRACTION: f64 = 0.7;
-/// The distance by which a card gives way to the arrow of a future reply, in pixels.
+/// The penalty of a place that the arrow of a future reply would cross, in pixels of distance from the ideal place.
 const REPLY_DETOUR: f64 = 100.0;
 /// The number of places that are tried along an arrow.
 const STEPS: u32 = 32;
@@ -26,7 +33,7 @@ pub(super) struct Search<'a, 'd> {
     /// All links. The one that is being placed has no arrow.
     pub(super) links: &'a [Link<'a>],
     pub(super) earlier: &'a [Spot],
-    pub(super) saving: Saving,
+    pub(super) concession: Concession,
     /// The arrow that a reply would have.
     pub(super) reply: Option<Arrow>,
 }
@@ -40,6 +47,17 @@ struct Item {
     message: Option<u64>,
 }
 
+/// Where on an arrow its items would best lie.
+#[derive(Clone, Copy)]
+enum Packing {
+    /// As near to the recipient as possible.
+    AtHead,
+    /// As near to the sender as possible.
+    AtTail,
+    /// Near their earlier places, or else near [`RESTING_FRACTION`].
+    Loose,
+}
+
 impl Search<'_, '_> {
     /// Returns the card of `stack` in its earlier place, and its arrow, if both are still clear.
     pub(super) fn earlier_card<'s>(
@@ -47,16 +65,16 @@ impl Search<'_, '_> {
         link: &Link<'_>,
         stack: &'s Stack<'s>,
     ) -> Option<(Arrow, Card<'s>)> {
-        if self.saving.folds(stack) {
+        if self.concession.folds(stack) {
             return None;
         }
-        let spot = self.earlier.iter().find(|it| stack.has(Some(it.message)))?;
+        let spot = self.earlier.iter().find(|spot| stack.has(Some(spot.message)))?;
         let direct = Arrow::of(self.diagram, stack.link())?;
         let arrow = direct.bent(self.diagram, spot.bend)?;
         if !self.space.allows(&arrow, &direct, &link.kept) {
             return None;
         }
-        let forms = if self.saving.is_narrow { [&NARROW, spot.form] } else { [spot.form, &NARROW] };
+        let forms = if self.concession.is_narrow { [&NARROW, spot.form] } else { [spot.form, &NARROW] };
         for form in forms {
             let size = stack.size(self.diagram, form);
             let bounds = Rect::from_center(spot.center, size.width, size.height);
@@ -71,10 +89,12 @@ impl Search<'_, '_> {
     pub(super) fn best(&self, link: &Link<'_>) -> Option<Fit> {
         let stacks = &link.unplaced;
         let (from, to) = link.ends();
-        let is_two_way = self.links.iter().any(|it| it.arrow.is_some() && it.ends() == (to, from));
+        let is_two_way = self.links.iter().any(|other| other.arrow.is_some() && other.ends() == (to, from));
+        // A negative bend would lead towards the arrow in the opposite direction.
         let arrows: Vec<Arrow> =
-            link.arrows(self.diagram, self.space).filter(|it| it.bend >= 0.0 || !is_two_way).collect();
-        let min_folded = stacks.iter().rposition(|it| self.saving.folds(it)).map_or(0, |index| index + 1);
+            link.arrows(self.diagram, self.space).filter(|arrow| arrow.bend >= 0.0 || !is_two_way).collect();
+        let min_folded =
+            stacks.iter().rposition(|stack| self.concession.folds(stack)).map_or(0, |index| index + 1);
         // Start with all stacks in the envelope, and take out one after another for as long as they fit.
         let mut best = None;
         for folded in (min_folded..=stacks.len()).rev() {
@@ -86,7 +106,7 @@ impl Search<'_, '_> {
 
     /// Returns the forms that cards may have, the largest first.
     fn forms(&self) -> &'static [&'static Form] {
-        if self.saving.is_narrow {
+        if self.concession.is_narrow {
             &[&NARROW]
         } else if self.diagram.is_wide() {
             &[&LARGE, &SMALL, &NARROW]
@@ -106,9 +126,15 @@ impl Search<'_, '_> {
             for stack in &stacks[folded..] {
                 items.push(Item { size: stack.size(self.diagram, form), message: Some(stack.oldest.id) });
             }
-            let ends: &[_] = if items.len() > 1 { &[Some(1.0), Some(0.0), None] } else { &[None] };
+            let packings: &[Packing] = if items.len() > 1 {
+                &[Packing::AtHead, Packing::AtTail, Packing::Loose]
+            } else {
+                &[Packing::Loose]
+            };
             for arrow in arrows {
-                if let Some(places) = ends.iter().find_map(|&end| self.line_up(arrow, &items, end)) {
+                if let Some(places) =
+                    packings.iter().find_map(|&packing| self.line_up(arrow, &items, packing))
+                {
                     return Some(Fit { arrow: *arrow, form, folded, places });
                 }
             }
@@ -116,17 +142,17 @@ impl Search<'_, '_> {
         None
     }
 
-    /// Places `items` on an arrow. They are packed towards the fraction `end`, if any, and otherwise stay near their
-    /// earlier places or [`RESTING_FRACTION`].
-    fn line_up(&self, arrow: &Arrow, items: &[Item], end: Option<f64>) -> Option<Vec<Rect>> {
+    /// Returns a place on `arrow` for each of `items`, if all have one.
+    fn line_up(&self, arrow: &Arrow, items: &[Item], packing: Packing) -> Option<Vec<Rect>> {
         let mut places: Vec<Rect> = Vec::new();
         let stops: Vec<Point> = (1..STEPS).map(|step| arrow.at(f64::from(step) / f64::from(STEPS))).collect();
         for &item in items {
-            let earlier = self.earlier.iter().find(|it| Some(it.message) == item.message);
-            let ideal = match (end, earlier) {
-                (Some(end), _) => arrow.at(end),
-                (None, Some(spot)) => spot.center,
-                (None, None) => arrow.at(RESTING_FRACTION),
+            let earlier = self.earlier.iter().find(|spot| Some(spot.message) == item.message);
+            let ideal = match (packing, earlier) {
+                (Packing::AtHead, _) => arrow.at(1.0),
+                (Packing::AtTail, _) => arrow.at(0.0),
+                (Packing::Loose, Some(spot)) => spot.center,
+                (Packing::Loose, None) => arrow.at(RESTING_FRACTION),
             };
             places.push(self.nearest_place(arrow, &stops, item, ideal, &places)?);
         }
@@ -144,6 +170,7 @@ impl Search<'_, '_> {
     ) -> Option<Rect> {
         let Rect { width, height, .. } = item.size;
         let side = arrow.side();
+        // How far the item can move sideways with the arrow still passing well inside it.
         let leeway = Point::new(side.x * (width / 2.0 - MIN_INSET), side.y * (height / 2.0 - MIN_INSET));
         let mut best = None;
         let mut best_distance = f64::INFINITY;
@@ -179,11 +206,12 @@ impl Search<'_, '_> {
             .any(|spot| spot.message != message && place.inflated(CLEARANCE).contains(spot.center))
     }
 
+    /// Returns whether `place` lies on `arrow`, and on no other arrow, none of the `siblings` placed so far, and nothing else.
     fn is_clear(&self, place: Rect, arrow: &Arrow, siblings: &[Rect]) -> bool {
         let padded = place.inflated(GAP);
         arrow.carries(place)
-            && !siblings.iter().any(|it| it.intersects(padded))
+            && !siblings.iter().any(|sibling| sibling.intersects(padded))
             && self.space.is_free(place)
-            && !self.links.iter().any(|link| link.arrow.as_ref().is_some_and(|it| it.crosses(padded)))
+            && !self.links.iter().any(|link| link.arrow.as_ref().is_some_and(|other| other.crosses(padded)))
     }
 }
