@@ -1,6 +1,16 @@
-//! Interpolates between the true frames of a diagram, so that the changes made by a step move instead of jumping.
+//! Animates a diagram, so that the changes made by a step move instead of jumping.
 //!
-//! [`Motion`] is given every frame in turn. Only identity connects one frame with the next:
+//! The renderer draws *true frames*, each exact for one instant of the run. If a step adds an entry to a log, one true
+//! frame lacks the entry and the next has it. [`Motion`] is given every true frame in turn, and returns the *picture* to
+//! paint instead, in which the entry takes a moment to slide in. For each frame, it
+//!
+//! 1. wraps each mark in a [`track`], which records its fading, and groups the tracks into [objects](object);
+//! 2. finds what the frame has in common with the previous one ([`pairing`]);
+//! 3. starts the [`entrances`] of what is new, and the [`departures`] of what has gone;
+//! 4. composes the picture from the marks as they are now.
+//!
+//! *Exact* marks, such as messages in flight, have no tracks. Times are in durations of a movement, so 1 means
+//! [`MOVEMENT_US`] of real time. Only the [`Identity`] of its marks connects one frame with the next:
 //!
 //! - An *object* is a node, a widget, or the marks that share a name. If the next frame has it in another place, it
 //!   moves there as one piece, and shows that frame's marks on the way.
@@ -11,8 +21,9 @@
 //! - The caption of a message keeps its place for as long as it can.
 //! - A message with a name is a card that waits on a board. It comes out of its sender, and leaves into its recipient.
 //!
-//! Causes come before effects. While a datum or vote travels to its place, the changes that came with it wait. So do
-//! the messages that a vote has caused, but only while the cursor stands still, so that no part of a flight is hidden.
+//! Causes come before effects. While a datum or vote travels to its place, on a *journey*, the changes that came with it
+//! wait. So do the messages that a vote has caused, but only while the cursor stands still, so that no part of a flight
+//! is hidden.
 //!
 //! Playback may also [dim](Motion::emphasize) messages that stop, and the nodes around a deciding event.
 //!
@@ -78,6 +89,15 @@ pub struct Motion {
     latest: Option<(CursorPosition, Rect)>,
 }
 
+/// What [`Motion`] knew about the frame before the latest.
+struct PreviousFrame {
+    frame: TrackedFrame,
+    messages: Vec<MessagePart>,
+    tokens: Vec<TokenTrack>,
+    captions: Vec<CaptionTrack>,
+    dimming: Dimming,
+}
+
 impl Motion {
     /// Sets what the following pictures dim and withhold.
     pub fn emphasize(&mut self, emphasis: Emphasis) -> &mut Self {
@@ -100,38 +120,87 @@ impl Motion {
             *self = Self::default();
             return Cow::Borrowed(scene);
         }
-        let previous = self.latest.replace((position, scene.viewport())).filter(|(before, viewport)| {
-            *viewport == scene.viewport() && before.step <= position.step && before.now_us <= position.now_us
-        });
-        let mut old = std::mem::replace(&mut self.frame, TrackedFrame::of(scene, &is_exact));
-        let old_messages = std::mem::replace(&mut self.messages, MessagePart::all_of(scene));
-        let old_tokens = std::mem::replace(&mut self.tokens, TokenTrack::all_of(scene));
-        let old_captions = std::mem::replace(&mut self.captions, CaptionTrack::all_of(scene));
-        let old_dimming = std::mem::replace(&mut self.dimming, Dimming::of(scene));
-        let (Some((before, _)), Some(elapsed_us)) = (previous, elapsed_us) else {
+        let before = self.replace_position(position, scene.viewport());
+        let old = self.replace_frame(scene);
+        let (Some(before), Some(elapsed_us)) = (before, elapsed_us) else {
             self.journeys.clear();
             self.absorptions.clear();
             self.withheld_messages.clear();
             self.emphasis = ShownEmphasis::default();
             return Cow::Borrowed(scene);
         };
+        self.animate(old, scene, before, position, elapsed_us);
+        if self.is_moving() { Cow::Owned(self.compose(scene)) } else { Cow::Borrowed(scene) }
+    }
+
+    /// Records the cursor and the viewport of a new frame. Returns the previous cursor, if the new frame can be animated
+    /// from there: the size is the same, and the cursor has not moved backwards.
+    fn replace_position(&mut self, position: CursorPosition, viewport: Rect) -> Option<CursorPosition> {
+        let (before, old_viewport) = self.latest.replace((position, viewport))?;
+        let is_forwards = before.step <= position.step && before.now_us <= position.now_us;
+        (old_viewport == viewport && is_forwards).then_some(before)
+    }
+
+    /// Makes `scene` the latest frame, with everything at rest, and returns the previous one.
+    fn replace_frame(&mut self, scene: &Scene) -> PreviousFrame {
+        PreviousFrame {
+            frame: std::mem::replace(&mut self.frame, TrackedFrame::of(scene, &is_exact)),
+            messages: std::mem::replace(&mut self.messages, MessagePart::all_of(scene)),
+            tokens: std::mem::replace(&mut self.tokens, TokenTrack::all_of(scene)),
+            captions: std::mem::replace(&mut self.captions, CaptionTrack::all_of(scene)),
+            dimming: std::mem::replace(&mut self.dimming, Dimming::of(scene)),
+        }
+    }
+
+    /// Continues the movements of the `old` frame in the latest one, and starts those that its changes need. The cursor
+    /// has moved from `before` to `position` in `elapsed_us` of real time.
+    fn animate(
+        &mut self,
+        mut old: PreviousFrame,
+        scene: &Scene,
+        before: CursorPosition,
+        position: CursorPosition,
+        elapsed_us: u64,
+    ) {
         let steps = position.step - before.step;
-        let aged_us = elapsed_us.saturating_add(steps.saturating_mul(HASTE_PER_STEP_US));
-        let elapsed = aged_us as f64 / MOVEMENT_US as f64;
-        old.age(elapsed);
-        self.dimming.continue_from(&old_dimming, elapsed);
+        let virtual_us = position.now_us - before.now_us;
+        let is_cursor_still = position == before;
+        let hastened_us = elapsed_us.saturating_add(steps.saturating_mul(HASTE_PER_STEP_US));
+        let elapsed = hastened_us as f64 / MOVEMENT_US as f64;
+
+        old.frame.age(elapsed);
+        self.dimming.continue_from(&old.dimming, elapsed);
         self.emphasis.age(elapsed);
         for token in &mut self.tokens {
-            token.continue_from(&old_tokens, position.now_us - before.now_us, elapsed);
+            token.continue_from(&old.tokens, virtual_us, elapsed);
         }
         for caption in &mut self.captions {
-            caption.continue_from(&old_captions, scene, position == before, elapsed);
+            caption.continue_from(&old.captions, scene, is_cursor_still, elapsed);
         }
+        self.age_journeys(elapsed, is_cursor_still);
+
+        let arrived = self.arrivals(&old.messages, scene);
+        let change = match steps {
+            0 if virtual_us == 0 => Change::Redraw,
+            0 => Change::Time,
+            _ => Change::Step,
+        };
+        let earlier_journeys = self.journeys.len();
+        self.continue_from(old.frame, &arrived, change);
+        if change == Change::Step {
+            self.absorb(&old.tokens, &arrived, earlier_journeys);
+        }
+        self.absorptions.retain_mut(|absorption| absorption.age(elapsed));
+        self.withhold_messages_after_votes(&old.messages);
+    }
+
+    /// Lets time pass for the journeys, and for the messages that wait for them.
+    fn age_journeys(&mut self, elapsed: f64, is_cursor_still: bool) {
         self.journeys.retain_mut(|journey| {
             journey.remaining -= elapsed;
             journey.remaining > 0.0
         });
-        if position == before {
+        if is_cursor_still {
             self.withheld_messages.retain_mut(|(_, remaining)| {
                 *remaining -= elapsed;
                 *remaining > 0.0
@@ -139,20 +208,6 @@ impl Motion {
         } else {
             self.withheld_messages.clear();
         }
-        let arrived = self.arrivals(&old_messages, scene);
-        let change = match steps {
-            0 if position.now_us == before.now_us => Change::Redraw,
-            0 => Change::Time,
-            _ => Change::Step,
-        };
-        let earlier_journeys = self.journeys.len();
-        self.continue_from(old, &arrived, change);
-        if change == Change::Step {
-            self.absorb(&old_tokens, &arrived, earlier_journeys);
-        }
-        self.absorptions.retain_mut(|absorption| absorption.age(elapsed));
-        self.withhold_messages_after_votes(&old_messages);
-        if self.is_moving() { Cow::Owned(self.compose(scene)) } else { Cow::Borrowed(scene) }
     }
 
     /// Returns whether the latest picture differs from its true frame.
@@ -191,8 +246,8 @@ impl Motion {
         }
     }
 
-    /// Starts to absorb the tokens that have `arrived`, except where a journey after the first `earlier_journeys`
-    /// continues them.
+    /// Lets the tokens that have `arrived` shrink into their recipients. A token whose datum has just set out on a journey
+    /// is left out. `earlier_journeys` is the number of journeys that began before this frame.
     fn absorb(&mut self, old_tokens: &[TokenTrack], arrived: &[MessagePart], earlier_journeys: usize) {
         for token in old_tokens {
             let Some(part) = arrived.iter().find(|part| part.message == token.message()) else { continue };
@@ -205,7 +260,7 @@ impl Motion {
         }
     }
 
-    /// Connects the latest frame with the previous one.
+    /// Pairs the latest frame with the previous one, and starts the entrances and departures of what differs.
     fn continue_from(&mut self, old: TrackedFrame, arrived: &[MessagePart], change: Change) {
         let new = &mut self.frame;
         let mut pairing = Pairing::by_identity(&old, new, change);
@@ -218,19 +273,13 @@ impl Motion {
         let destinations: Vec<Rect> = arriving.map(|object| object.body.bounds()).collect();
         pairing.add_indistinguishable(&old, new);
         let sweeps = Sweep::all_of(new, &pairing);
-        // A node's changes wait for all that is on its way to it. Shared marks wait for what set out in the same frame.
         let wait_of = |mark: &Mark| {
-            let target = mark.hit_target;
-            let is_shared = !matches!(target, HitTarget::Node(_));
-            let mut wait = sweeps.iter().map(|sweep| sweep.time_to_reach(mark)).fold(0.0, f64::max);
+            let for_sweeps = sweeps.iter().map(|sweep| sweep.time_to_reach(mark)).fold(0.0, f64::max);
             if change == Change::Step {
-                for (index, journey) in self.journeys.iter().enumerate() {
-                    if journey.owner == target || (is_shared && index >= earlier_journeys) {
-                        wait = wait.max(journey.remaining);
-                    }
-                }
+                for_sweeps.max(wait_for_journeys(mark, &self.journeys, earlier_journeys))
+            } else {
+                for_sweeps
             }
-            wait
         };
         if change == Change::Time {
             for (track, is_explained) in new.tracks.iter_mut().zip(&pairing.is_explained) {
@@ -249,59 +298,30 @@ impl Motion {
         };
         let leaving = departures.start(old.tracks, change);
         for track in leaving.into_iter().take(MAX_TRACKS) {
-            let is_below = |other: &Track| {
-                other.order < track.order || (other.order == track.order && other.is_leaving())
-            };
-            new.tracks.insert(new.tracks.partition_point(is_below), track);
+            new.insert_leaving(track);
         }
     }
 
     /// Returns the picture: the exact marks of `scene`, and the others as they are now.
     fn compose(&self, scene: &Scene) -> Scene {
-        let TrackedFrame { tracks, objects } = &self.frame;
         let moving_nodes: Vec<&Object> =
-            objects.iter().filter(|object| object.is_node() && object.is_displaced()).collect();
+            self.frame.objects.iter().filter(|object| object.is_node() && object.is_displaced()).collect();
         let mut marks = Vec::with_capacity(scene.len());
+        // The marks that pass over others, and so are painted after them.
         let mut raised = Vec::new();
-        let mut tracks = tracks.iter().peekable();
-        // The last round has no mark of the scene, and adds the leaving marks that are painted above all others.
-        for (order, mark) in scene.marks().map(Some).chain([None]).enumerate() {
+        // The tracks and the exact marks are merged in paint order.
+        let mut tracks = self.frame.tracks.iter().peekable();
+        for (order, mark) in scene.marks().enumerate() {
             while let Some(track) = tracks.next_if(|track| track.order <= order) {
-                let Some(mut mark) = track.shown() else { continue };
-                self.dimming.apply(&mut mark);
-                match track.object.map(|object| &objects[object]).filter(|object| object.is_displaced()) {
-                    Some(object) => {
-                        object.displace(&mut mark, track.is_body);
-                        if object.is_raised() {
-                            raised.push((Mark { layer: Layer::Labels, ..mark }, Precedence::Moving));
-                        } else {
-                            marks.push((mark, Precedence::Moving));
-                        }
-                    }
-                    None if track.is_leaving() => marks.push((mark, Precedence::Leaving)),
-                    None => marks.push((mark, Precedence::InPlace)),
-                }
+                self.add_tracked_mark(track, &mut marks, &mut raised);
             }
-            let Some(mark) = mark.filter(|mark| is_exact(mark)) else { continue };
-            if self.emphasis.withholds(mark)
-                || self.withheld_messages.iter().any(|(message, _)| *message == mark.hit_target)
-            {
-                continue;
+            if is_exact(mark) && !self.withholds(mark) {
+                marks.push(self.shown_exact_mark(mark, order, &moving_nodes));
             }
-            let mut shown = mark.clone();
-            // A timer arc stays with its node.
-            if let Some(node) = moving_nodes.iter().find(|node| node.carries(mark)) {
-                node.displace(&mut shown, false);
-            }
-            for token in &self.tokens {
-                token.displace(&mut shown, order);
-            }
-            for caption in &self.captions {
-                caption.displace(&mut shown);
-            }
-            self.dimming.apply(&mut shown);
-            let precedence = if shown.shape == mark.shape { Precedence::InPlace } else { Precedence::Moving };
-            marks.push((shown, precedence));
+        }
+        // These are leaving, and were painted above all that the scene still has.
+        for track in tracks {
+            self.add_tracked_mark(track, &mut marks, &mut raised);
         }
         marks.append(&mut raised);
         for (mark, _) in &mut marks {
@@ -312,6 +332,66 @@ impl Motion {
         overprinting::paint_legibly(marks, &mut picture);
         picture
     }
+
+    /// Adds the mark of `track` as it is drawn now: to `raised` if it passes over others, and otherwise to `marks`.
+    fn add_tracked_mark(
+        &self,
+        track: &Track,
+        marks: &mut Vec<(Mark, Precedence)>,
+        raised: &mut Vec<(Mark, Precedence)>,
+    ) {
+        let Some(mut mark) = track.shown() else { return };
+        self.dimming.apply(&mut mark);
+        match track.object.map(|index| &self.frame.objects[index]) {
+            Some(object) if object.is_displaced() => {
+                object.displace(&mut mark, track.is_body);
+                if object.is_raised() {
+                    raised.push((Mark { layer: Layer::Labels, ..mark }, Precedence::Moving));
+                } else {
+                    marks.push((mark, Precedence::Moving));
+                }
+            }
+            _ if track.is_leaving() => marks.push((mark, Precedence::Leaving)),
+            _ => marks.push((mark, Precedence::InPlace)),
+        }
+    }
+
+    /// Returns whether a mark belongs to a message that is not to be shown yet.
+    fn withholds(&self, mark: &Mark) -> bool {
+        self.emphasis.withholds(mark)
+            || self.withheld_messages.iter().any(|(message, _)| *message == mark.hit_target)
+    }
+
+    /// Returns the exact mark at index `order` of the scene as it is drawn now.
+    fn shown_exact_mark(&self, mark: &Mark, order: usize, moving_nodes: &[&Object]) -> (Mark, Precedence) {
+        let mut shown = mark.clone();
+        // A timer arc stays with its node.
+        if let Some(node) = moving_nodes.iter().find(|node| node.carries(mark)) {
+            node.displace(&mut shown, false);
+        }
+        for token in &self.tokens {
+            token.displace(&mut shown, order);
+        }
+        for caption in &self.captions {
+            caption.displace(&mut shown);
+        }
+        self.dimming.apply(&mut shown);
+        let precedence = if shown.shape == mark.shape { Precedence::InPlace } else { Precedence::Moving };
+        (shown, precedence)
+    }
+}
+
+/// Returns the time for which a change of `mark` waits for `journeys`, of which the first `earlier_journeys` began before
+/// this frame. A node's changes wait for all that is on its way to it. Shared marks wait for what has just set out.
+fn wait_for_journeys(mark: &Mark, journeys: &[Journey], earlier_journeys: usize) -> f64 {
+    let is_shared = !matches!(mark.hit_target, HitTarget::Node(_));
+    let mut wait = 0.0_f64;
+    for (index, journey) in journeys.iter().enumerate() {
+        if journey.owner == mark.hit_target || (is_shared && index >= earlier_journeys) {
+            wait = wait.max(journey.remaining);
+        }
+    }
+    wait
 }
 
 /// Returns whether a mark is drawn as it is in the true frame, without a track.

@@ -67,6 +67,7 @@ impl CaptionTrack {
         })
     }
 
+    /// Returns the vector from the true place to where the caption is drawn now.
     fn offset(&self) -> Point {
         self.lag * smoothstep(1.0 - self.progress.unwrap_or(0.0))
     }

@@ -1,4 +1,8 @@
-//! Starts the departures of the marks that a new frame no longer has. All times are in durations of a movement.
+//! Starts the departures of the marks that a new frame no longer has.
+//!
+//! Such a mark stays in the picture for a moment, as a *leaving* track. Most wait until the cause of the change has been
+//! shown, and then fade out. [`Departures::start_leaving`] has the exceptions, each as a wait and a duration. All times
+//! are in durations of a movement.
 
 use faultscope_scene::{Mark, MarkRole, Rect, Shape};
 
@@ -34,6 +38,7 @@ impl Departures<'_> {
                 }
                 _ if track.is_leaving() => true,
                 Fate::Vanishes => false,
+                // What follows virtual time is redrawn in every frame, and would leave a trail if it faded.
                 _ if change == Change::Time || track.follows_time => false,
                 Fate::Fades | Fate::GivesWay => self.start_leaving(&mut track, fate),
             };
@@ -60,6 +65,7 @@ impl Departures<'_> {
         let wait = (self.wait_of)(&track.mark);
         let is_at_destination = self.destinations.iter().any(|body| body.intersects(place));
         match identity.role {
+            // A card that has been delivered moves into its recipient.
             MarkRole::Message(_, to) => {
                 let is_delivered = self.arrived.iter().any(|part| part.message == hit_target);
                 if is_delivered && let Some(recipient) = self.new.center_of(to) {

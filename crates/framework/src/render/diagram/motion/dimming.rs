@@ -7,8 +7,14 @@ use faultscope_scene::{HitTarget, Layer, Mark, Scene, Shape};
 
 use super::track::FADE;
 
-/// What the marks have in common that are dimmed together: a hit target, groups, a layer, and whether they are text.
-type Class = (HitTarget, u32, Layer, bool);
+/// What the marks have in common that are dimmed together.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Class {
+    hit_target: HitTarget,
+    groups: u32,
+    layer: Layer,
+    is_text: bool,
+}
 
 /// How far a class of marks is dimmed, from 0 to 1.
 #[derive(Clone, Copy)]
@@ -24,7 +30,12 @@ struct Level {
 pub(super) struct Dimming(VecMap<Class, Level>);
 
 fn class_of(mark: &Mark) -> Class {
-    (mark.hit_target, mark.groups, mark.layer, matches!(mark.shape, Shape::Text(_)))
+    Class {
+        hit_target: mark.hit_target,
+        groups: mark.groups,
+        layer: mark.layer,
+        is_text: matches!(mark.shape, Shape::Text(_)),
+    }
 }
 
 impl Dimming {
@@ -34,6 +45,7 @@ impl Dimming {
         let mut previous = None;
         for mark in scene.marks() {
             let class = class_of(mark);
+            // Consecutive marks often have one class, which then needs no second lookup.
             if previous.replace(class) != Some(class) {
                 levels
                     .entry(class)

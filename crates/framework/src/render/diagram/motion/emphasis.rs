@@ -1,4 +1,7 @@
-//! Applies playback's [`Emphasis`] to the picture. Dimming fades out again, and that of nodes also fades in.
+//! Applies playback's [`Emphasis`] to the picture: it dims some messages, hides others, and puts a *spotlight* on the node
+//! of a deciding event by dimming all other nodes.
+//!
+//! Messages are dimmed at once and recover gradually. The spotlight fades both in and out.
 
 use faultscope_core::NodeId;
 use faultscope_scene::{HitTarget, Mark};

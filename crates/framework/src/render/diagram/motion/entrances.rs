@@ -1,4 +1,15 @@
-//! Starts the entrances of objects and marks that are new: from where their datum was, or in their own place.
+//! Starts the entrances of the objects and marks that are new in a frame.
+//!
+//! An entrance shows where something came from, if that is known. The three kinds are tried in this order, and each
+//! marks what it has handled as *explained* in the [`Pairing`]:
+//!
+//! 1. [`start_journeys`]: a datum or vote travels from the message that delivered it, or from its owner's previous place
+//!    for it.
+//! 2. [`start_crossings`]: a coin travels from the stack that had it before.
+//! 3. [`start_in_place`]: everything else fades in, grows or slides in where it is.
+//!
+//! A mark's `datum` is a digest of what it depicts, or 0 if it depicts nothing. A payload and the chip that stores it
+//! have the same one.
 
 use std::mem::discriminant;
 
@@ -36,19 +47,48 @@ pub(super) struct MessagePart {
 
 impl MessagePart {
     pub(super) fn all_of(scene: &Scene) -> Vec<Self> {
-        let parts = scene.marks().filter_map(|mark| match (mark.identity.role, &mark.shape) {
-            (MarkRole::Message(from, to), Shape::Rect { .. } | Shape::Circle { .. }) => Some(Self {
-                message: mark.hit_target,
-                sender: HitTarget::Node(from),
-                recipient: HitTarget::Node(to),
-                datum: mark.identity.datum,
-                bounds: mark.bounds(),
-                is_card: mark.identity.name != 0,
-            }),
-            _ => None,
-        });
-        parts.collect()
+        scene.marks().filter_map(Self::of).collect()
     }
+
+    fn of(mark: &Mark) -> Option<Self> {
+        let MarkRole::Message(from, to) = mark.identity.role else { return None };
+        if !matches!(mark.shape, Shape::Rect { .. } | Shape::Circle { .. }) {
+            return None;
+        }
+        Some(Self {
+            message: mark.hit_target,
+            sender: HitTarget::Node(from),
+            recipient: HitTarget::Node(to),
+            datum: mark.identity.datum,
+            bounds: mark.bounds(),
+            is_card: mark.identity.name != 0,
+        })
+    }
+
+    /// Returns whether this part of an arrived message can be the source of the new object with this `body`. `claimed`
+    /// has the messages that are already the source of another.
+    fn has_delivered(&self, body: &Mark, pass: Pass, claimed: &[HitTarget]) -> bool {
+        let Identity { datum, role, .. } = body.identity;
+        let is_shared_datum = role == MarkRole::Datum && body.hit_target == HitTarget::None;
+        if !is_shared_datum && self.recipient != body.hit_target {
+            return false;
+        }
+        match role {
+            MarkRole::Vote => !claimed.contains(&self.message),
+            MarkRole::Cell if pass == Pass::Sharing => self.datum != 0 && !claimed.contains(&self.message),
+            _ => self.datum == datum,
+        }
+    }
+}
+
+/// One of the two passes in which new objects are matched with the messages that have arrived.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Pass {
+    /// Each vote, and each datum that equals a payload, claims its message.
+    Claiming,
+    /// New log entries share the unclaimed messages, because one message may have delivered several of them. A datum
+    /// that no message has delivered comes from its owner's previous place for it.
+    Sharing,
 }
 
 /// A datum or vote on its way to its place.
@@ -85,9 +125,7 @@ pub(super) fn start_journeys(
         });
     }
     let mut claimed: Vec<HitTarget> = Vec::new();
-    // In the first pass, each vote, and each datum that equals a payload, claims its message. In the second, new log
-    // entries share the unclaimed messages, because one message may have delivered several of them.
-    for is_sharing in [false, true] {
+    for pass in [Pass::Claiming, Pass::Sharing] {
         for index in 0..new.objects.len() {
             let object = &mut new.objects[index];
             let Identity { datum, role, .. } = object.body.identity;
@@ -95,26 +133,20 @@ pub(super) fn start_journeys(
             if datum == 0 || role == MarkRole::Coin || !pairing.is_new[index] {
                 continue;
             }
-            let has_delivered = |part: &&MessagePart| match role {
-                MarkRole::Datum if owner == HitTarget::None => part.datum == datum,
-                _ if part.recipient != owner => false,
-                MarkRole::Vote => !claimed.contains(&part.message),
-                MarkRole::Cell if is_sharing => part.datum != 0 && !claimed.contains(&part.message),
-                _ => part.datum == datum,
-            };
-            let from = match arrived.iter().rfind(has_delivered) {
-                Some(part) => {
-                    if !is_sharing {
-                        claimed.push(part.message);
-                    }
-                    Some((part.bounds, Approach::Delivery))
+            let delivery = arrived.iter().rfind(|part| part.has_delivered(&object.body, pass, &claimed));
+            let (from, approach) = if let Some(part) = delivery {
+                if pass == Pass::Claiming {
+                    claimed.push(part.message);
                 }
-                None if role == MarkRole::Datum && is_sharing => {
-                    take_from_old_place(old, pairing, datum, owner).map(|from| (from, Approach::Transfer))
-                }
-                None => None,
+                (part.bounds, Approach::Delivery)
+            } else if role == MarkRole::Datum
+                && pass == Pass::Sharing
+                && let Some(old_place) = take_from_old_place(old, pairing, datum, owner)
+            {
+                (old_place, Approach::Transfer)
+            } else {
+                continue;
             };
-            let Some((from, approach)) = from else { continue };
             journeys.push(Journey { owner, is_vote: role == MarkRole::Vote, remaining: approach.duration() });
             let scale = (from.height / object.body.bounds().height.max(1.0)).clamp(INITIAL_SCALE, 1.25);
             start_scaled(object, from.center(), scale, approach, 0.0);
@@ -124,7 +156,7 @@ pub(super) fn start_journeys(
     journeys
 }
 
-/// Makes each new coin with a serial cross from where that coin last was.
+/// Makes each new coin travel from the place of the old coin with the same serial number, which is its `datum`.
 pub(super) fn start_crossings(new: &mut TrackedFrame, old: &TrackedFrame, pairing: &mut Pairing) {
     let mut delay = 0.0;
     // The top coin of a stack leaves first.
@@ -197,6 +229,7 @@ fn fade_in_marks(
         let is_sudden = track.follows_time || replaces_text(track, old, pairing);
         let delay = if track.follows_time { 0.0 } else { wait_of(&track.mark) };
         track.fade_in = FadeIn { delay, remaining: if is_sudden { 0.0 } else { FADE } };
+        // An object whose mark appears at once makes no entrance, except for a stamp.
         if is_sudden
             && track.mark.identity.role != MarkRole::Stamp
             && let Some(object) = track.object
@@ -220,6 +253,7 @@ fn enter_objects(new: &mut TrackedFrame, pairing: &Pairing, wait_of: &dyn Fn(&Ma
         {
             delay = delay.max(new.time_to_clear(body.hit_target));
         }
+        // A new card comes out of its sender.
         if let MarkRole::Message(from, _) = body.identity.role
             && let Some(sender) = new.center_of(from)
         {

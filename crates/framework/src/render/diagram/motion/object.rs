@@ -1,7 +1,9 @@
-//! Objects: the groups of marks that have one identity, and move as one piece.
+//! Objects: the groups of marks that have one identity, and move as one piece. A chip, for example, is a rectangle and
+//! the text on it.
 //!
-//! The first mark of an object is its body, which changes its size on the way. The other marks keep their places on
-//! it. All times are in durations of a movement.
+//! The first mark of an object is its *body*, which changes its size on the way. The other marks keep their places on
+//! it. An object always holds its true place, and a [`Movement`] records from where it approaches that. All times are in
+//! durations of a movement.
 
 use std::mem::discriminant;
 
@@ -75,6 +77,7 @@ impl Movement {
         1.0 - if self.approach == Approach::Redirect { ease_out(progress) } else { smoothstep(progress) }
     }
 
+    /// Returns the present size of the marks other than the body, as a fraction of their own.
     fn scale(&self) -> f64 {
         1.0 + (self.scale - 1.0) * self.ahead()
     }
@@ -103,6 +106,7 @@ fn extent(shape: &Shape) -> Rect {
     }
 }
 
+/// Returns the key by which an object is recognised in another frame.
 fn key_of(identity: Identity, target: HitTarget) -> u32 {
     // The target of a link is its ends, one of which may change.
     digest((identity, if matches!(target, HitTarget::Link(..)) { HitTarget::None } else { target }))
@@ -121,24 +125,17 @@ impl TrackedFrame {
         let marks = scene.marks().enumerate().filter(|(_, mark)| !is_exact(mark));
         let tracks = marks.map(|(order, mark)| Track::new(mark.clone(), order)).collect();
         let mut frame = Self { tracks, objects: Vec::new() };
-        let mut indices: VecMap<u32, usize> = VecMap::new();
+        let mut objects_by_key: VecMap<u32, usize> = VecMap::new();
         // Nodes come first, because their marks can be below their bodies.
+        frame.add_nodes(&mut objects_by_key);
         for index in 0..frame.tracks.len() {
-            let Mark { identity, hit_target, layer, .. } = frame.tracks[index].mark;
-            if identity == Identity::default()
-                && layer == Layer::Nodes
-                && matches!(hit_target, HitTarget::Node(_))
-            {
-                indices.entry(key_of(identity, hit_target)).or_insert_with(|| frame.add_object(index));
-            }
-        }
-        for index in 0..frame.tracks.len() {
-            let object = frame.object_of(index, &mut indices);
+            let object = frame.object_of(index, &mut objects_by_key);
             frame.tracks[index].object = object;
             if let (Some(object), Shape::Text(_)) = (object, &frame.tracks[index].mark.shape) {
                 frame.objects[object].has_text = true;
             }
         }
+        // An object without a name of its own can only be recognised by its place.
         for object in frame.objects.iter_mut().filter(|object| !object.is_named) {
             let Rect { x, y, width, height } = extent(&object.body.shape);
             object.key = digest((object.key, [x, y, width, height].map(f64::to_bits)));
@@ -146,21 +143,38 @@ impl TrackedFrame {
         frame
     }
 
+    /// Adds an object for each node. Its body is the node's first mark in the layer of the nodes that has no identity.
+    fn add_nodes(&mut self, objects_by_key: &mut VecMap<u32, usize>) {
+        for index in 0..self.tracks.len() {
+            let Mark { identity, hit_target, layer, .. } = self.tracks[index].mark;
+            if identity == Identity::default()
+                && layer == Layer::Nodes
+                && matches!(hit_target, HitTarget::Node(_))
+            {
+                objects_by_key.entry(key_of(identity, hit_target)).or_insert_with(|| self.add_object(index));
+            }
+        }
+    }
+
     /// Returns the object of the track at `index`, after adding it if the track is its body.
-    fn object_of(&mut self, index: usize, indices: &mut VecMap<u32, usize>) -> Option<usize> {
+    fn object_of(&mut self, index: usize, objects_by_key: &mut VecMap<u32, usize>) -> Option<usize> {
         let mark = &self.tracks[index].mark;
         let key = key_of(mark.identity, mark.hit_target);
+        // A mark without an identity moves with its node, if it lies on that.
         if mark.identity == Identity::default() {
-            return indices.get(&key).copied().filter(|&node| self.objects[node].carries(mark));
+            return objects_by_key.get(&key).copied().filter(|&node| self.objects[node].carries(mark));
         }
+        // All plain marks with one name form one object.
         if mark.identity.role == MarkRole::Plain {
-            return Some(*indices.entry(key).or_insert_with(|| self.add_object(index)));
+            return Some(*objects_by_key.entry(key).or_insert_with(|| self.add_object(index)));
         }
+        // Any other mark is part of a widget, whose marks are consecutive.
         if index > 0 && continues_widget(&self.tracks[index - 1].mark, mark) {
             return self.tracks[index - 1].object;
         }
         let object = self.add_object(index);
-        if let Some(namesake) = indices.insert(key, object) {
+        // Two widgets with the same name, such as two equal chips, cannot be told apart by it.
+        if let Some(namesake) = objects_by_key.insert(key, object) {
             self.objects[namesake].is_named = false;
             self.objects[object].is_named = false;
         }
@@ -191,9 +205,20 @@ impl TrackedFrame {
 
     /// Returns the centre of the node with this code, if it is drawn.
     pub(super) fn center_of(&self, node: u16) -> Option<Point> {
-        let object =
-            self.objects.iter().find(|it| it.is_node() && it.body.hit_target == HitTarget::Node(node))?;
+        let object = self
+            .objects
+            .iter()
+            .find(|object| object.is_node() && object.body.hit_target == HitTarget::Node(node))?;
         Some(object.body.bounds().center())
+    }
+
+    /// Inserts a leaving track of an earlier frame: after others that leave at its place in the paint order, and before
+    /// the mark of this frame that has that place.
+    pub(super) fn insert_leaving(&mut self, track: Track) {
+        let is_below =
+            |other: &Track| other.order < track.order || (other.order == track.order && other.is_leaving());
+        let index = self.tracks.partition_point(is_below);
+        self.tracks.insert(index, track);
     }
 
     /// Lets time pass.
@@ -265,6 +290,7 @@ impl Object {
     pub(super) fn continue_from(&mut self, old: &Self, change: Change, may_move: bool) -> bool {
         let center = extent(&self.body.shape).center();
         let has_moved = may_move && center.distance(extent(&old.body.shape).center()) > 1e-6;
+        // What moves without a step, such as a marker on a time axis, is drawn in its true place, so that it never lags.
         self.follows_time = if change == Change::Time { has_moved } else { old.follows_time };
         if !has_moved {
             self.movement.clone_from(&old.movement);
@@ -286,19 +312,19 @@ impl Object {
     /// Returns the body where it is drawn now.
     pub(super) fn shown_body(&self) -> Shape {
         let mut shape = self.body.shape.clone();
-        if let Some(movement) = &self.movement {
-            let ahead = movement.ahead();
-            shape.move_towards(&movement.origin, ahead);
-            if movement.approach == Approach::Crossing {
-                let rise = movement.origin.bounds().y - self.body.shape.bounds().y;
-                let behind = 1.0 - ahead;
-                let rise_ahead = if rise > 0.0 { 1.0 - behind.powi(6) } else { ahead.powi(6) };
-                let mut mark = Mark { shape, ..self.body.clone() };
-                mark.transform(1.0, Point::new(0.0, rise * (rise_ahead - ahead)));
-                return mark.shape;
-            }
+        let Some(movement) = &self.movement else { return shape };
+        let ahead = movement.ahead();
+        shape.move_towards(&movement.origin, ahead);
+        if movement.approach != Approach::Crossing {
+            return shape;
         }
-        shape
+        // A crossing leaves the straight line to stay at the lower level: it rises late, or descends early.
+        let rise = movement.origin.bounds().y - self.body.shape.bounds().y;
+        let behind = 1.0 - ahead;
+        let rise_ahead = if rise > 0.0 { 1.0 - behind.powi(6) } else { ahead.powi(6) };
+        let mut mark = Mark { shape, ..self.body.clone() };
+        mark.transform(1.0, Point::new(0.0, rise * (rise_ahead - ahead)));
+        mark.shape
     }
 
     /// Moves one of the object's marks from its true place to where it is drawn now.
@@ -308,6 +334,7 @@ impl Object {
             mark.shape = self.shown_body();
             return;
         }
+        // The mark follows the nearest point of the body, so a badge stays at its corner while the body grows.
         let body = extent(&self.body.shape);
         let center = extent(&mark.shape).center();
         let fraction =

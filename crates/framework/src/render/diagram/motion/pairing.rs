@@ -1,10 +1,18 @@
 //! Finds what two consecutive frames have in common: objects with one identity, and marks that have not changed.
+//!
+//! At first, every old mark is to fade out and every new one is *unexplained*. Then these are paired:
+//!
+//! 1. Marks that have the same identity and look the same. They simply stay.
+//! 2. Objects with the same key. If one has changed its place, it moves there.
+//! 3. Marks that look the same, although their identities differ. They stay too.
+//!
+//! The new marks that are still unexplained then make an entrance, and the old ones that are *left over* depart.
 
 use faultscope_core::collections::VecMap;
 use faultscope_scene::{HitTarget, Mark, Shape, Style};
 
 use super::object::TrackedFrame;
-use super::track::{Change, FadeIn};
+use super::track::{Change, FadeIn, Track};
 
 /// What becomes of a mark of the previous frame.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -31,11 +39,32 @@ pub(super) struct Pairing {
     pub(super) is_new: Vec<bool>,
 }
 
+/// What two marks must share in order to be paired.
+#[derive(Clone, Copy)]
+enum Likeness {
+    IdentityAndLook,
+    LookOnly,
+}
+
 /// Returns whether two marks are painted alike, apart from their dimming.
 fn look_alike(one: &Mark, other: &Mark) -> bool {
     one.layer == other.layer
         && one.shape == other.shape
         && Style { dimming: other.style.dimming, ..one.style } == other.style
+}
+
+/// Returns whether `mark` may continue a track of the `old` frame, provided that they look alike.
+fn may_pair(old: &TrackedFrame, old_track: &Track, mark: &Mark, likeness: Likeness) -> bool {
+    match likeness {
+        Likeness::IdentityAndLook => {
+            old_track.mark.identity == mark.identity && old_track.mark.hit_target == mark.hit_target
+        }
+        Likeness::LookOnly => {
+            // A reply often takes the place of its request, but is another message.
+            let is_message = matches!(mark.hit_target, HitTarget::Message(_));
+            !is_message && old_track.object.is_none_or(|object| !old.objects[object].is_displaced())
+        }
+    }
 }
 
 impl Pairing {
@@ -47,7 +76,7 @@ impl Pairing {
             is_kept: vec![false; old.objects.len()],
             is_new: vec![true; new.objects.len()],
         };
-        pairing.add_unchanged(old, new, true);
+        pairing.add_unchanged(old, new, Likeness::IdentityAndLook);
         let moved = pairing.pair_objects(old, new, change);
         pairing.replace_marks_of_objects(old, new, &moved);
         pairing
@@ -60,13 +89,13 @@ impl Pairing {
         new: &mut TrackedFrame,
         change: Change,
     ) -> Vec<Option<usize>> {
-        let mut indices: VecMap<u32, usize> = VecMap::new();
+        let mut old_by_key: VecMap<u32, usize> = VecMap::new();
         for (index, object) in old.objects.iter().enumerate() {
-            indices.insert(object.key, index);
+            old_by_key.insert(object.key, index);
         }
         let mut moved = vec![None; old.objects.len()];
         for (index, object) in new.objects.iter_mut().enumerate() {
-            let Some(&before) = indices.get(&object.key) else { continue };
+            let Some(&before) = old_by_key.get(&object.key) else { continue };
             if object.can_follow(&old.objects[before]) {
                 // An object moves as one piece, so it stays if any of its marks is unchanged.
                 let may_move = self.is_new[index];
@@ -87,6 +116,7 @@ impl Pairing {
         new: &mut TrackedFrame,
         moved: &[Option<usize>],
     ) {
+        // How far the body of each moving object had appeared, by its new index.
         let mut fade_ins: Vec<Option<FadeIn>> = vec![None; new.objects.len()];
         for (track, fate) in old.tracks.iter().zip(&mut self.fates) {
             let moved_to = track.object.and_then(|object| moved[object]);
@@ -119,7 +149,7 @@ impl Pairing {
 
     /// Lets the marks stay whose identity has changed, but that look as they did in the same place.
     pub(super) fn add_indistinguishable(&mut self, old: &TrackedFrame, new: &mut TrackedFrame) {
-        self.add_unchanged(old, new, false);
+        self.add_unchanged(old, new, Likeness::LookOnly);
     }
 
     /// Records that the new object at `index` has started its movement, and so needs no entrance.
@@ -145,7 +175,7 @@ impl Pairing {
     }
 
     /// Pairs each unexplained new track with a left-over one that looks the same.
-    fn add_unchanged(&mut self, old: &TrackedFrame, new: &mut TrackedFrame, needs_identity: bool) {
+    fn add_unchanged(&mut self, old: &TrackedFrame, new: &mut TrackedFrame, likeness: Likeness) {
         // Most marks keep their order, so the search starts after the latest match.
         let mut next = 0;
         for (index, track) in new.tracks.iter_mut().enumerate() {
@@ -153,16 +183,10 @@ impl Pairing {
                 continue;
             }
             let is_same = |&before: &usize| {
-                let other = &old.tracks[before];
-                let may_pair = if needs_identity {
-                    other.mark.identity == track.mark.identity
-                        && other.mark.hit_target == track.mark.hit_target
-                } else {
-                    // A reply often takes the place of its request, but is another message.
-                    let is_message = matches!(track.mark.hit_target, HitTarget::Message(_));
-                    !is_message && other.object.is_none_or(|object| !old.objects[object].is_displaced())
-                };
-                may_pair && self.is_left_over(old, before) && look_alike(&other.mark, &track.mark)
+                let old_track = &old.tracks[before];
+                may_pair(old, old_track, &track.mark, likeness)
+                    && self.is_left_over(old, before)
+                    && look_alike(&old_track.mark, &track.mark)
             };
             let Some(before) = (next..old.tracks.len()).chain(0..next).find(is_same) else { continue };
             next = before + 1;

@@ -1,4 +1,5 @@
-//! Arcs that sweep over a ring. Whatever changes along such an arc waits until the sweep reaches it.
+//! Arcs that sweep over a ring, as when a server takes over a range of a hash ring. The new arc grows from its clockwise
+//! end, and whatever changes along it, such as the colour of a key, waits until the sweep reaches it.
 
 use faultscope_scene::{HitTarget, Mark, MarkRole, Point, Shape};
 
@@ -17,7 +18,9 @@ const OUTER_REACH_PX: f64 = 100.0;
 pub(super) struct Sweep {
     center: Point,
     radius: f64,
+    /// The angle of the clockwise end, at which the sweep starts.
     end: f64,
+    /// The angle that the whole arc spans.
     extent: f64,
 }
 
@@ -44,6 +47,7 @@ impl Sweep {
             return 0.0;
         }
         let at = mark.shape.bounds().center();
+        // The share of the sweep after which it passes the mark. Above 1, the mark lies beyond the arc.
         let share = (self.end - self.center.turn_to(at)).rem_euclid(1.0) / self.extent;
         let is_along = (-INNER_REACH_PX..OUTER_REACH_PX).contains(&(at.distance(self.center) - self.radius));
         if is_along && share <= 1.0 { share * (Approach::Sweep.duration() - FADE / 2.0) } else { 0.0 }

@@ -1,5 +1,8 @@
 //! Follows the tokens of messages from frame to frame. One that jumps, as when a held message is released, glides to
 //! its new place. One that arrives shrinks into its recipient.
+//!
+//! A token has jumped if it is far from where its speed so far would have taken it. It is then drawn at an offset from
+//! its true place, its *lag*, which shrinks to nothing within one movement.
 
 use faultscope_scene::{HitTarget, Identity, Mark, Point, Scene, Shape};
 
@@ -85,12 +88,17 @@ impl TokenTrack {
         } else if virtual_us > 0 {
             self.velocity = Some(moved * (1.0 / virtual_us as f64));
         }
-        // An unnoticed jump spoils the estimate of the speed, so keep the token between its last place and its true one.
         if self.is_moving() {
-            let limit = (old.offset() - moved) * (1.0 / smoothstep(self.remaining));
-            let limited = |lag: f64, limit: f64| lag.max(limit.min(0.0)).min(limit.max(0.0));
-            self.lag = Point::new(limited(self.lag.x, limit.x), limited(self.lag.y, limit.y));
+            self.limit_lag(old.offset() - moved);
         }
+    }
+
+    /// Keeps the token between its true place and where it was last drawn, which is `to_last_drawn` from there. An
+    /// unnoticed jump spoils the estimate of the speed, and the token could otherwise be drawn moving backwards.
+    fn limit_lag(&mut self, to_last_drawn: Point) {
+        let limit = to_last_drawn * (1.0 / smoothstep(self.remaining));
+        let between_zero_and = |limit: f64, lag: f64| lag.max(limit.min(0.0)).min(limit.max(0.0));
+        self.lag = Point::new(between_zero_and(limit.x, self.lag.x), between_zero_and(limit.y, self.lag.y));
     }
 
     pub(super) fn is_moving(&self) -> bool {
@@ -113,6 +121,7 @@ impl TokenTrack {
         Some(Absorption { body, exit, progress: 0.0 })
     }
 
+    /// Returns the vector from the true place to where the token is drawn now.
     fn offset(&self) -> Point {
         self.lag * smoothstep(self.remaining)
     }

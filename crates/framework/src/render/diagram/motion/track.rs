@@ -39,9 +39,9 @@ pub(super) struct Track {
     pub(super) is_body: bool,
     pub(super) fade_in: FadeIn,
     /// The time since the mark began to leave, which is negative while it waits to.
-    left: Option<f64>,
+    leaving_for: Option<f64>,
     /// The time that leaving takes.
-    leaving_time: f64,
+    leaving_duration: f64,
     /// The vector by which it moves while it leaves.
     pub(super) exit: Point,
     /// Whether the mark changed when only time last passed.
@@ -68,8 +68,8 @@ impl Track {
             object: None,
             is_body: false,
             fade_in: FadeIn::default(),
-            left: None,
-            leaving_time: 0.0,
+            leaving_for: None,
+            leaving_duration: 0.0,
             follows_time: false,
         }
     }
@@ -79,8 +79,8 @@ impl Track {
         let FadeIn { delay, remaining } = self.fade_in;
         self.fade_in.delay = (delay - elapsed).max(0.0);
         self.fade_in.remaining = (remaining - (elapsed - delay).max(0.0)).max(0.0);
-        self.left = self.left.map(|left| left + elapsed);
-        self.left.is_none_or(|left| left < self.leaving_time)
+        self.leaving_for = self.leaving_for.map(|time| time + elapsed);
+        self.leaving_for.is_none_or(|time| time < self.leaving_duration)
     }
 
     pub(super) fn is_fading(&self) -> bool {
@@ -88,13 +88,13 @@ impl Track {
     }
 
     pub(super) const fn is_leaving(&self) -> bool {
-        self.left.is_some()
+        self.leaving_for.is_some()
     }
 
     /// Makes the mark fade out within `duration`, after `wait`. Returns whether it is still to be drawn.
     pub(super) fn leave(&mut self, wait: f64, duration: f64) -> bool {
-        self.left = Some(-wait);
-        self.leaving_time = duration;
+        self.leaving_for = Some(-wait);
+        self.leaving_duration = duration;
         if self.fade_in.delay > 0.0 {
             // A mark that is out of date before it has appeared is only shown if there will be time to see it.
             return self.fade_in.delay < wait;
@@ -107,9 +107,10 @@ impl Track {
         // Halfway through a cross-fade, both marks have 75% opacity. At 50%, the background would show through.
         let mut opacity = ease_out(1.0 - self.fade_in.remaining / FADE);
         let mut mark = self.mark.clone();
-        if let Some(left) = self.left.filter(|&left| left > 0.0) {
-            let progress = left / self.leaving_time;
+        if let Some(time) = self.leaving_for.filter(|&time| time > 0.0) {
+            let progress = time / self.leaving_duration;
             match (mark.identity.role, &mut mark.shape) {
+                // A bar shrinks to its left end instead of fading.
                 (MarkRole::Extent, Shape::Rect { rect, .. }) => rect.width *= 1.0 - smoothstep(progress),
                 _ => opacity *= 1.0 - progress * progress,
             }
