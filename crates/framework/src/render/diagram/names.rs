@@ -1,4 +1,8 @@
-//! An author's names in the diagram. Where a name does not fit, it is abbreviated so that it still differs from all others.
+//! Shows the names that an author has given to nodes, such as "db-eu-west" instead of "n1".
+//!
+//! Only the widget that draws a text knows how much room it has. Texts are therefore written with a *mention*, a
+//! placeholder for a name, and [`Names::fit`] later replaces that by the longest form of the name that fits. The
+//! shorter forms are chosen in [`abbreviation`], so that each still differs from all others.
 
 mod abbreviation;
 mod addresses;
@@ -27,7 +31,7 @@ const FIRST_STAND_IN: char = '\u{E000}';
 pub(super) struct Names {
     renamer: Renamer,
     pub(super) custom: Vec<CustomName>,
-    /// The names, in the same order, in ever shorter forms.
+    /// A list of all names, in the order of `custom`, for each length: the full names first, and the shortest forms last.
     forms: Vec<Vec<String>>,
 }
 
@@ -43,7 +47,7 @@ impl Names {
             return None;
         }
         let full: Vec<(NodeId, String)> =
-            names.iter().map(|it| (it.node, it.name.get(options.lang).to_owned())).collect();
+            names.iter().map(|custom| (custom.node, custom.name.get(options.lang).to_owned())).collect();
         let renamer = Renamer::new(variant, world, &full, options.lang);
         let plain: Vec<String> = full.iter().map(|(_, name)| name.clone()).collect();
         let forms = if options.is_text_view {
@@ -103,7 +107,8 @@ impl Naming for Names {
 pub(super) fn fill_stand_ins(text: &str, names: &[NodeName], lang: Lang) -> String {
     let mut filled = String::new();
     for ch in text.chars() {
-        match (ch as usize).checked_sub(FIRST_STAND_IN as usize).and_then(|index| names.get(index)) {
+        let index = (ch as usize).checked_sub(FIRST_STAND_IN as usize);
+        match index.and_then(|index| names.get(index)) {
             Some(custom) => filled.push_str(custom.name.get(lang)),
             None => filled.push(ch),
         }

@@ -2,28 +2,38 @@
 
 /// The characters between the numbers of an IPv4 address with a port.
 const ADDRESS_SEPARATORS: [char; 2] = ['.', ':'];
+
 /// Returns, for each name that is an IPv4 address, the last numbers that tell all addresses apart, such as ".2" or ":7001".
 /// Without its separator, "0.2" would read as a quantity.
 pub(super) fn address_ends(names: &[String]) -> Vec<Option<&str>> {
-    for (keeps_port, count) in [(false, 1), (false, 2), (false, 3), (true, 1), (true, 2), (true, 3)] {
-        let mut ends = Vec::new();
-        for name in names {
-            let host = name.split(':').next().unwrap_or(name);
-            let is_address =
-                host.split('.').count() == 4 && host.bytes().all(|it| it == b'.' || it.is_ascii_digit());
-            if !is_address {
-                ends.push(None);
-                continue;
+    for keeps_port in [false, true] {
+        for count in 1..=3 {
+            let ends: Vec<_> = names.iter().map(|name| last_numbers(name, count, keeps_port)).collect();
+            if are_distinct(&ends) {
+                return ends;
             }
-            let text = if keeps_port { name.as_str() } else { host };
-            let mut separators = text.char_indices().filter(|(_, ch)| ADDRESS_SEPARATORS.contains(ch));
-            ends.push(separators.nth_back(count - 1).map(|(at, _)| &text[at..]));
-        }
-        if ends.iter().enumerate().all(|(index, end)| end.is_none() || !ends[..index].contains(end)) {
-            return ends;
         }
     }
     vec![None; names.len()]
+}
+
+/// Returns the last `count` numbers of an address with the separator before them, or `None` if `name` is no address.
+fn last_numbers(name: &str, count: usize, keeps_port: bool) -> Option<&str> {
+    let host = name.split(':').next().unwrap_or(name);
+    let is_address =
+        host.split('.').count() == 4 && host.bytes().all(|byte| byte == b'.' || byte.is_ascii_digit());
+    if !is_address {
+        return None;
+    }
+    let text = if keeps_port { name } else { host };
+    let mut separators = text.char_indices().filter(|(_, ch)| ADDRESS_SEPARATORS.contains(ch));
+    let (start, _) = separators.nth_back(count - 1)?;
+    Some(&text[start..])
+}
+
+/// Returns whether no two addresses have the same end.
+fn are_distinct(ends: &[Option<&str>]) -> bool {
+    ends.iter().enumerate().all(|(index, end)| end.is_none() || !ends[..index].contains(end))
 }
 
 /// Returns the `end` of an address without its first separator, and without a suffix that all `ends` share.
