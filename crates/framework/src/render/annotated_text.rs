@@ -81,27 +81,45 @@ pub fn split_segments<'a>(
         // Do not match inside a word or a path.
         let at_word_start =
             !text[..offset].ends_with(|before: char| before.is_ascii_alphanumeric() || before == '/');
-        let node = name_at(rest, names).or_else(|| node_at(rest).filter(|(node, _)| is_node(*node)));
-        let node = node.filter(|(_, word)| at_word_start || !word.starts_with(|ch: char| ch.is_ascii()));
-        let term = term_at(rest, terms, at_word_start).filter(|(index, word)| {
-            !explained.contains(index) && node.is_none_or(|(_, name)| name.len() <= word.len())
-        });
-        explained.extend(term.map(|(index, _)| index));
-        let found = term.map(|(index, word)| (TextSegment::Term(index, word), word.len()));
-        let found = found.or(node.map(|(node, word)| (TextSegment::Node(node, word), word.len())));
-        match found {
-            Some((segment, length)) => {
-                segments
-                    .extend((plain_start < offset).then(|| TextSegment::Plain(&text[plain_start..offset])));
-                segments.push(segment);
-                offset += length;
-                plain_start = offset;
-            }
-            None => offset += ch.len_utf8(),
+        let node = node_mention_at(rest, names, &is_node, at_word_start);
+        let term = term_at(rest, terms, at_word_start);
+        let node_len = node.map_or(0, |(_, word)| word.len());
+        let (segment, word) = if let Some((index, word)) = term
+            && !explained.contains(&index)
+            && word.len() >= node_len
+        {
+            explained.push(index);
+            (TextSegment::Term(index, word), word)
+        } else if let Some((id, word)) = node {
+            (TextSegment::Node(id, word), word)
+        } else {
+            offset += ch.len_utf8();
+            continue;
+        };
+        if plain_start < offset {
+            segments.push(TextSegment::Plain(&text[plain_start..offset]));
         }
+        segments.push(segment);
+        offset += word.len();
+        plain_start = offset;
     }
-    segments.extend((plain_start < offset).then(|| TextSegment::Plain(&text[plain_start..])));
+    if plain_start < offset {
+        segments.push(TextSegment::Plain(&text[plain_start..]));
+    }
     segments
+}
+
+/// Returns the node whose role name or id is at the start of `text`, with those words.
+fn node_mention_at<'a>(
+    text: &'a str,
+    names: &[(NodeId, String)],
+    is_node: impl Fn(NodeId) -> bool,
+    at_word_start: bool,
+) -> Option<(NodeId, &'a str)> {
+    let (id, word) = name_at(text, names).or_else(|| node_at(text).filter(|(id, _)| is_node(*id)))?;
+    // Chinese has no spaces between words, so a Chinese name may start anywhere.
+    let is_latin = word.starts_with(|ch: char| ch.is_ascii());
+    if is_latin && !at_word_start { None } else { Some((id, word)) }
 }
 
 /// Returns the longest role name at the start of `text`.
@@ -120,15 +138,25 @@ fn node_at(text: &str) -> Option<(NodeId, &str)> {
 
 /// Returns the longest term at the start of `text`. ASCII terms match whole words, ignoring case.
 fn term_at<'a>(text: &'a str, terms: &[GlossaryEntry], at_word_start: bool) -> Option<(usize, &'a str)> {
-    let match_form = |form: &str| {
-        let word = text.get(..form.len())?;
-        let is_latin = form.is_ascii();
-        let at_word_end = !text[form.len()..].starts_with(|next: char| next.is_ascii_alphanumeric());
-        (word.eq_ignore_ascii_case(form) && (!is_latin || (at_word_start && at_word_end))).then_some(word)
-    };
-    let all =
-        terms.iter().enumerate().flat_map(|(index, term)| term.forms.iter().map(move |form| (index, form)));
-    all.filter_map(|(index, form)| Some((index, match_form(form)?))).max_by_key(|(_, word)| word.len())
+    let mut longest: Option<(usize, &str)> = None;
+    for (index, term) in terms.iter().enumerate() {
+        for form in term.forms {
+            if let Some(word) = form_at(text, form, at_word_start)
+                && longest.is_none_or(|(_, other)| word.len() >= other.len())
+            {
+                longest = Some((index, word));
+            }
+        }
+    }
+    longest
+}
+
+/// Returns the start of `text`, if it is this spelling of a term.
+fn form_at<'a>(text: &'a str, form: &str, at_word_start: bool) -> Option<&'a str> {
+    let word = text.get(..form.len())?;
+    let at_word_end = !text[form.len()..].starts_with(|next: char| next.is_ascii_alphanumeric());
+    let is_delimited = !form.is_ascii() || (at_word_start && at_word_end);
+    (word.eq_ignore_ascii_case(form) && is_delimited).then_some(word)
 }
 
 #[cfg(test)]

@@ -14,6 +14,8 @@ use crate::strings;
 
 /// The largest gap, in steps, between two lines that share one replay.
 const MAX_GAP_STEPS: u64 = 500;
+/// The colour index of a message whose type the lab does not list.
+const UNLISTED_COLOR_INDEX: u8 = 7;
 
 /// One line of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -156,6 +158,7 @@ pub fn lines(session: &Session, steps: &[u64], lang: Lang) -> Vec<LogLine> {
     let mut lines = Vec::with_capacity(steps.len());
     let mut rest = steps;
     while let Some(&first) = rest.first() {
+        // Steps that are close together share one replay, which is cheaper than starting one for each.
         let count = rest.windows(2).take_while(|pair| pair[1] - pair[0] <= MAX_GAP_STEPS).count() + 1;
         let (batch, later) = rest.split_at(count);
         session.run().replay(first, batch[count - 1], |sim_state, step| {
@@ -172,13 +175,17 @@ fn build_line(session: &Session, sim_state: &faultscope_sim::SimState, step: &St
     let world = &sim_state.world;
     let node = step.node.and_then(|node| world.node(node));
     let has_message = matches!(step.kind, StepKind::Deliver | StepKind::Lost);
-    let body = step.body.as_ref().filter(|_| has_message);
+    let message = match &step.body {
+        Some(body) if has_message => {
+            let kind = session.lab().message_kind(body.name());
+            Some((kind.map_or(UNLISTED_COLOR_INDEX, |kind| kind.color_index), body.is_reply()))
+        }
+        _ => None,
+    };
     LogLine {
         row: session.row(step, lang),
         epoch: node.map_or(0, |node| session.variant().appearance(world, node, lang.into()).epoch),
-        message: body.map(|body| {
-            (session.lab().message_kind(body.name()).map_or(7, |kind| kind.color_index), body.is_reply())
-        }),
+        message,
     }
 }
 
@@ -202,6 +209,7 @@ pub fn search(
             lines.push(build_line(session, sim_state, step, lang));
         }
     });
+    // Keep half of the lines on each side of `around`, or more on one side if the other has too few.
     let before = lines.iter().filter(|line| line.row.step <= around).count();
     let start = before.saturating_sub(max / 2).min(lines.len().saturating_sub(max));
     lines.drain(..start);
