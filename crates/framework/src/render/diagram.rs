@@ -1,5 +1,15 @@
-//! Renders the main diagram. The lab draws its nodes and data with [`faultscope_lab::diagram`]; this module adds links
-//! and partitions, applies a lesson's focus, adds its note, the messages and the selection, and scales the result.
+//! Renders the main diagram: a [`Frame`] goes in, and a [`Scene`] of *marks* (shapes and texts in layers) comes out.
+//!
+//! [`render_with_hotspots`] builds the picture in these stages:
+//!
+//! 1. The lab draws its nodes and data with [`faultscope_lab::diagram`].
+//! 2. Partitions and links are added.
+//! 3. A lesson's [`Focus`] hides some marks and dims others.
+//! 4. The lesson's note, the messages and the selection are added. If the user schedules the run step by step, a
+//!    [`Board`] takes the place of the last two.
+//! 5. The picture is scaled to the size of the view.
+//!
+//! The result is exact for one instant. [`Motion`] animates the changes from one such picture to the next.
 //!
 //! Diagrams and panels format no float, which would add 8 KB to the download. They use `format_length`, and `max` and `min`
 //! instead of a `clamp` with variable bounds, whose panic prints them.
@@ -44,6 +54,7 @@ pub use legend::{LegendEntry, legend};
 pub use motion::{MOVEMENT_US, Motion, SETTLING_US};
 pub use text_view::TextView;
 
+use self::partitions::PartitionShape;
 use crate::run::focus::Focus;
 use crate::run::session::{NodeName, Session};
 
@@ -124,6 +135,7 @@ pub fn render_with_hotspots(
     scene.width = layout.width;
     scene.height = layout.height;
     scene.label = format!("{}, {}", lab.title.get(lang), variant.info().id);
+
     let names = names::Names::new(variant, world, custom_names, options);
     let wording = Wording { names: names.as_ref().map(|names| names as &dyn Naming), ..lang.into() };
     let fit_names = names.as_ref().map(|names| move |text: &str, font, width| names.fit(text, font, width));
@@ -153,6 +165,7 @@ pub fn render_with_hotspots(
         barriers = partitions::draw(&mut diagram, world, &focus.hidden_nodes);
         links::draw(&mut diagram, world, &barriers);
     }
+
     dimming::conceal(&mut diagram, focus);
     if options.is_text_view {
         // Messages are listed separately, but a paused frame also names those that were just lost.
@@ -162,17 +175,8 @@ pub fn render_with_hotspots(
         return (diagram.scene, Vec::new());
     }
     dimming::dim(&mut diagram, focus);
-    if let Some(board) = board {
-        (board.draw)(board, &mut diagram, variant, focus);
-    }
-    halos::add(&mut diagram.scene);
-    if let Some(note) = &focus.note {
-        note::draw(&mut diagram, note);
-    }
-    if !options.is_dashboard && board.is_none() {
-        messages::draw(&mut diagram, variant, focus, world, &barriers);
-        draw_selection(&mut diagram);
-    }
+    draw_overlays(&mut diagram, frame, options, &barriers);
+
     let Diagram { mut scene, mut hotspots, .. } = diagram;
     scene.remove_overlapping_texts();
     if zoom != 1.0 {
@@ -181,6 +185,27 @@ pub fn render_with_hotspots(
         scene.height = options.height;
     }
     (scene, hotspots)
+}
+
+/// Draws what lies on top of the lab's picture: the board or the messages, a lesson's note, and the selection.
+fn draw_overlays(
+    diagram: &mut Diagram<'_>,
+    frame: Frame<'_>,
+    options: &RenderOptions,
+    barriers: &[PartitionShape],
+) {
+    let Frame { variant, state, focus, board, .. } = frame;
+    if let Some(board) = board {
+        (board.draw)(board, diagram, variant, focus);
+    }
+    halos::add(&mut diagram.scene);
+    if let Some(note) = &focus.note {
+        note::draw(diagram, note);
+    }
+    if !options.is_dashboard && board.is_none() {
+        messages::draw(diagram, variant, focus, &state.world, barriers);
+        draw_selection(diagram);
+    }
 }
 
 /// Converts `options` to the coordinates in which the diagram is laid out, before it is scaled by `zoom`.
@@ -237,6 +262,9 @@ pub fn node_body_style(session: &Session, id: NodeId) -> Option<Style> {
 }
 
 /// Returns the factor by which the picture is scaled after layout.
+///
+/// Labs lay out only for sizes from `MIN_SIZE` to `MAX_SIZE`, so the picture is reduced for a smaller view and enlarged for
+/// a larger one. In between, it is enlarged by up to [`LEGIBLE_ZOOM`], as far as the layout stays roomy.
 fn zoom(options: &RenderOptions) -> f64 {
     let ratio = |(width, height): (f64, f64)| (options.width / width).min(options.height / height).max(0.01);
     let roomy_size = if options.width < MIN_WIDE_WIDTH { ROOMY_NARROW_SIZE } else { ROOMY_WIDE_SIZE };

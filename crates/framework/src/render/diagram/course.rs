@@ -1,7 +1,13 @@
-//! The position of a token on its route.
+//! Finds where the token of a message is on its route at a given time.
 //!
 //! A token covers equal distances in equal virtual times, from just outside its sender to just outside its recipient.
-//! If a partition is going to drop it, it travels only as far as the cut.
+//! If a partition is going to drop it, it travels only as far as the *cut*, the partition's border.
+//!
+//! Three measures are used, and converted in this order:
+//!
+//! - *Progress* is the share of the message's flight time that has passed, from 0 to 1.
+//! - *Distance* is measured in pixels along the route, from its start.
+//! - *Fraction* is the parameter of the route's curve, from 0 to 1. On a bent route, it is not proportional to distance.
 
 use faultscope_scene::Point;
 use faultscope_sim::{DeliveryOutcome, InFlightMessage};
@@ -35,8 +41,8 @@ pub(super) struct QueuePosition {
 struct Barrier {
     /// The fraction of the route at which it meets the cut.
     crossing: f64,
-    /// The fraction of the flight that had passed when the partition began, unless it began earlier.
-    progress_at_cut: Option<f64>,
+    /// The progress of the message when the partition began, or `None` if the message was sent after that.
+    progress_at_onset: Option<f64>,
 }
 
 impl Barrier {
@@ -48,15 +54,29 @@ impl Barrier {
         let Some(partition) = partitions.iter().find(|partition| partition.blocks(message.from, message.to))
         else {
             // The cross of a lost message may outlast its partition.
-            return Some(Self { crossing: 0.5, progress_at_cut: None });
+            return Some(Self { crossing: 0.5, progress_at_onset: None });
         };
         let since_us = partition.since_us();
-        let progress_at_cut = (since_us >= message.sent_us).then(|| progress_at(message, since_us));
-        Some(Self { crossing: partition.crossing(route), progress_at_cut })
+        let progress_at_onset = (since_us >= message.sent_us).then(|| progress_at(message, since_us));
+        Some(Self { crossing: partition.crossing(route), progress_at_onset })
     }
 }
 
-/// The way of one token. Distances are in pixels along the route, from its start.
+/// The stretch of a route that the centre of a token covers, as two distances.
+#[derive(Clone, Copy)]
+struct Way {
+    start: f64,
+    end: f64,
+}
+
+impl Way {
+    /// Returns the distance after this share of the way.
+    fn at(self, share: f64) -> f64 {
+        self.start + (self.end - self.start) * share
+    }
+}
+
+/// The movement of one token along its route.
 pub(super) struct Course {
     pub(super) route: Route,
     /// The distance to the end of each piece, after a 0.
@@ -98,48 +118,69 @@ impl Course {
         self.barrier.as_ref().map(|barrier| barrier.crossing)
     }
 
-    /// Returns the fraction of the route at which the token is after this fraction of its flight. Returns `None` if
-    /// a partition drops it that began when it had no room left before the cut. Beyond the cut, it would seem to get through.
+    /// Returns the fraction of the route at which the token is at this `progress`.
+    ///
+    /// Returns `None` if a partition drops the message, but began when the token had no room left before the cut. Drawn
+    /// beyond the cut, it would seem to get through.
     pub(super) fn fraction(&self, progress: f64) -> Option<f64> {
-        let (start, end) = self.ends_before(1.0);
-        let unhindered = |progress: f64| start + (end - start) * progress;
-        let Some(Barrier { crossing, progress_at_cut }) = self.barrier else {
-            return Some(self.fraction_at(unhindered(progress)));
+        let distance = match &self.barrier {
+            None => self.way_up_to(1.0).at(progress),
+            Some(barrier) => self.distance_before_barrier(barrier, progress)?,
         };
-        let (short_start, stop) = self.ends_before(crossing);
-        let at_cut = self.distance_at(crossing);
-        // A token that was in flight when the partition began continues from where it was, so that it does not jump.
-        // One that was sent at that very instant does so only if it has room before the cut.
-        let (from, progress_at_cut) = match progress_at_cut {
-            Some(progress) if progress > 0.0 || start + MIN_WAY_PX <= at_cut => {
-                (unhindered(progress), progress)
-            }
-            // Close to the cut, it starts within its sender.
-            _ => (short_start.min(stop - MIN_WAY_PX), 0.0),
-        };
-        let stop = stop.max(from.midpoint(at_cut)).max(from + MIN_WAY_PX);
-        if stop > at_cut || progress_at_cut >= DROP_PROGRESS {
-            return None;
-        }
-        let share = ((progress - progress_at_cut) / (DROP_PROGRESS - progress_at_cut)).clamp(0.0, 1.0);
-        Some(self.fraction_at(from + (stop - from) * share))
+        Some(self.fraction_at(distance))
     }
 
-    /// Returns the distances at which the token's centre starts and ends, if it has the route up to `fraction`.
-    fn ends_before(&self, fraction: f64) -> (f64, f64) {
-        let length = self.distance_at(fraction);
-        let at_end = self.reach(fraction).min(MAX_TRIMMED_SHARE * length);
-        let at_start = self.reach(0.0).min(MAX_TRIMMED_SHARE * length);
-        let excess = (at_start + at_end - MAX_TRIMMED_SHARE * length).max(0.0);
-        // Where there is little room, the token may overlap the nodes, but not a cut.
-        let start_share = if fraction < 1.0 { 1.0 } else { at_start / (at_start + at_end).max(1e-9) };
-        let start = at_start - excess * start_share;
-        let end = length - at_end + excess * (1.0 - start_share);
+    /// Returns the distance of a token that moves so as to reach the cut at the moment when its message is dropped.
+    fn distance_before_barrier(&self, barrier: &Barrier, progress: f64) -> Option<f64> {
+        let whole_way = self.way_up_to(1.0);
+        let way_to_cut = self.way_up_to(barrier.crossing);
+        let cut = self.distance_at(barrier.crossing);
+        // A token that was in flight when the partition began continues from where it was, so that it does not jump.
+        // One that was sent at that very instant does so only if it has room before the cut.
+        let has_room_before_cut = whole_way.start + MIN_WAY_PX <= cut;
+        let (start, start_progress) = match barrier.progress_at_onset {
+            Some(onset) if onset > 0.0 || has_room_before_cut => (whole_way.at(onset), onset),
+            // Close to the cut, it starts within its sender.
+            _ => (way_to_cut.start.min(way_to_cut.end - MIN_WAY_PX), 0.0),
+        };
+        // To be seen to move, the token goes at least halfway to the cut, and at least the shortest way.
+        let end = way_to_cut.end.max(start.midpoint(cut)).max(start + MIN_WAY_PX);
+        if end > cut || start_progress >= DROP_PROGRESS {
+            return None;
+        }
+        let share = ((progress - start_progress) / (DROP_PROGRESS - start_progress)).clamp(0.0, 1.0);
+        Some(Way { start, end }.at(share))
+    }
 
+    /// Returns the token's way, if it may use the route up to `fraction`.
+    fn way_up_to(&self, fraction: f64) -> Way {
+        self.shifted_in_queue(self.trimmed_way(fraction))
+    }
+
+    /// Returns the route up to `fraction`, shortened at both ends so that the token covers neither its sender nor what
+    /// it stops at.
+    fn trimmed_way(&self, fraction: f64) -> Way {
+        let length = self.distance_at(fraction);
+        let max_trim = MAX_TRIMMED_SHARE * length;
+        let end_trim = self.reach(fraction).min(max_trim);
+        let start_trim = self.reach(0.0).min(max_trim);
+        // On a short route, the two ends give back what they trim too much. The token may then overlap the nodes, but
+        // not a cut, so before a cut the start gives back all of it.
+        let excess = (start_trim + end_trim - max_trim).max(0.0);
+        let ends_at_cut = fraction < 1.0;
+        let start_share = if ends_at_cut { 1.0 } else { start_trim / (start_trim + end_trim).max(1e-9) };
+        Way {
+            start: start_trim - excess * start_share,
+            end: length - end_trim + excess * (1.0 - start_share),
+        }
+    }
+
+    /// Leaves room on `way` for the tokens behind this one at the start, and for those ahead of it at the end.
+    fn shifted_in_queue(&self, way: Way) -> Way {
         let QueuePosition { ahead, behind } = self.queue;
-        let max_pitch = MAX_TRIMMED_SHARE * (end - start) / (ahead + behind).max(1) as f64;
-        let pitch = (2.0 * self.reach(0.5) + QUEUE_GAP_PX).min(max_pitch);
-        (start + behind as f64 * pitch, end - ahead as f64 * pitch)
+        let max_spacing = MAX_TRIMMED_SHARE * (way.end - way.start) / (ahead + behind).max(1) as f64;
+        let spacing = (2.0 * self.reach(0.5) + QUEUE_GAP_PX).min(max_spacing);
+        Way { start: way.start + behind as f64 * spacing, end: way.end - ahead as f64 * spacing }
     }
 
     /// Returns the distance from the token's centre to its edge, in the direction that the route has at `fraction`.
@@ -150,6 +191,7 @@ impl Course {
         (width - height).max(0.0) / 2.0 * x.abs() + height / 2.0 * x.abs().max(y.abs())
     }
 
+    /// Converts a fraction of the route to a distance.
     fn distance_at(&self, fraction: f64) -> f64 {
         let position = fraction * PIECES as f64;
         let piece = (position as usize).min(PIECES - 1);
@@ -157,6 +199,7 @@ impl Course {
             + (self.distances[piece + 1] - self.distances[piece]) * (position - piece as f64)
     }
 
+    /// Converts a distance to a fraction of the route.
     fn fraction_at(&self, distance: f64) -> f64 {
         let piece = self.distances[1..PIECES].partition_point(|&end| end < distance);
         let length = (self.distances[piece + 1] - self.distances[piece]).max(1e-9);
@@ -164,7 +207,8 @@ impl Course {
         if self.route.is_straight || share < 0.0 {
             return (piece as f64 + share) / PIECES as f64;
         }
-        // A curve's points are not evenly spaced, least of all near an end that has its control point close by.
+        // A curve's points are not evenly spaced, least of all near an end that has its control point close by,
+        // so the point within the piece is found by bisection.
         let mut before = piece as f64 / PIECES as f64;
         let mut after = (piece + 1) as f64 / PIECES as f64;
         let start = self.route.at(before);

@@ -179,7 +179,7 @@ fn draw_common_symbol(common: CommonSymbol) -> Scene {
 
 /// Draws a request that travels to the right, and below it a reply that travels to the left.
 fn draw_request_and_reply(pen: &mut Pen<'_>, area: Rect) {
-    for (index, is_reply) in [(0, false), (1, true)] {
+    for (index, is_reply) in [false, true].into_iter().enumerate() {
         let row = area.row(index, 2, 4.0).inset(6.0, 4.0);
         let look = Look { tint: Tint::Neutral, is_reply };
         let head = if is_reply { 0.0 } else { 1.0 };

@@ -13,13 +13,14 @@ use super::route::Route;
 const MIN_STREAM_WIDTH: f32 = 3.0;
 
 pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World, barriers: &[PartitionShape]) {
-    let altered = Style::stroke(ColorToken::Warn, 1.0).dashed(2.0, 4.0);
+    let altered_style = Style::stroke(ColorToken::Warn, 1.0).dashed(2.0, 4.0);
     let mut links = std::mem::take(&mut diagram.links);
+    // A link that an action has altered is drawn even if the lab has not chosen it.
     for node in world.nodes() {
         for to in overridden(world, node) {
             let directions = [(node.id, to), (to, node.id)];
             if !links.iter().any(|&(one, other, ..)| directions.contains(&(one, other))) {
-                links.push((node.id, to, altered, 0));
+                links.push((node.id, to, altered_style, 0));
             }
         }
     }
@@ -31,7 +32,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World, barriers: &[Partiti
         // The identity leaves out `to`. If a client switches servers, its only line then moves to the new one instead of
         // fading out and in. So does its only stream.
         let identity = Identity { role: MarkRole::Line, ..Identity::named((from, is_line)) };
-        let style = if is_line && is_altered(world, from, to) { altered } else { style };
+        let style = if is_line && is_altered(world, from, to) { altered_style } else { style };
         let barrier = barriers.iter().find(|barrier| barrier.blocks(from, to) && style.dash.is_none());
         let end = barrier.map_or(1.0, |barrier| barrier.crossing(&route));
         route.draw(pen.identify(identity), 0.0..end, style);

@@ -12,7 +12,7 @@ pub(super) fn owner_of(mark: &Mark) -> Option<NodeId> {
     }
 }
 
-/// Returns the bits of the parts to which a mark belongs.
+/// Returns a bit for each part to which a mark belongs. A mark without a part or an owner is in the part `figure`.
 pub(super) fn parts_of(mark: &Mark) -> u32 {
     let is_shared = matches!(mark.hit_target, HitTarget::None | HitTarget::Link(..) | HitTarget::Key(_));
     if mark.groups == 0 && is_shared { parts::FIGURE } else { mark.groups }

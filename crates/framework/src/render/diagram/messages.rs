@@ -4,8 +4,8 @@
 //!
 //! A token never leaves its [course](super::course), so it may pass over other things.
 //!
-//! In a beat, all this applies only to the lit types. Other messages are faint dots, which are not drawn before they
-//! have left their senders. When the step has ended and the picture rests, no dot covers a text.
+//! If a lesson's [`Focus`] lights some types of message, all this applies only to those. The others are faint dots, which
+//! are not drawn before they have left their senders. When the lesson's step has ended, no dot covers a text.
 
 mod losses;
 mod selection;
@@ -17,8 +17,9 @@ use std::borrow::Cow;
 use faultscope_core::collections::sort_by_key;
 use faultscope_lab::Variant;
 use faultscope_lab::appearance::FigurePhase;
-use faultscope_lab::diagram::Diagram;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Rect, Style};
+use faultscope_lab::diagram::{Diagram, NameFitter};
+use faultscope_lab::i18n::Wording;
+use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Style};
 use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status, World};
 
 pub(super) use self::losses::paint_cross;
@@ -37,6 +38,30 @@ const MAX_RESTING_TOKENS: usize = 16;
 /// The in-flight count above which messages are plain dots, batched by style.
 const MAX_STYLED_MESSAGES: usize = 200;
 
+/// What decides how each message of a frame is drawn.
+struct Styler<'a> {
+    variant: &'a dyn Variant,
+    focus: &'a Focus,
+    world: &'a World,
+    wording: Wording<'a>,
+    fit_names: Option<NameFitter<'a>>,
+    /// Whether a lesson's step has ended with more than [`MAX_RESTING_TOKENS`] messages in flight.
+    is_crowded_at_rest: bool,
+}
+
+impl Styler<'_> {
+    fn style<'m>(&self, message: &'m InFlightMessage) -> StyledMessage<'m> {
+        let focus = self.focus;
+        let style = focus.message_style(self.variant, self.world, message, self.wording);
+        let style = names::in_message(style, self.fit_names);
+        let is_faint = is_unlit(focus, message)
+            || (focus.dims() && style.is_background)
+            || (self.is_crowded_at_rest && !focus.lights(message.body.name()));
+        StyledMessage { message, style, is_faint }
+    }
+}
+
+/// Draws the messages that are in flight, and those that were lost a moment ago.
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
     variant: &dyn Variant,
@@ -44,68 +69,91 @@ pub(super) fn draw(
     world: &World,
     barriers: &[PartitionShape],
 ) {
-    let wording = diagram.wording();
     let now_us = diagram.now_us();
-    let fit_names = diagram.source.fit_names;
-    let style_of = |message: &InFlightMessage| {
-        names::in_message(focus.message_style(variant, world, message, wording), fit_names)
+    let styler = Styler {
+        variant,
+        focus,
+        world,
+        wording: diagram.wording(),
+        fit_names: diagram.source.fit_names,
+        is_crowded_at_rest: focus.is_at_rest && world.messages_in_flight().nth(MAX_RESTING_TOKENS).is_some(),
     };
-    let is_resting_crowd = focus.is_at_rest && world.messages_in_flight().nth(MAX_RESTING_TOKENS).is_some();
-    let styled = |message| {
-        let style = style_of(message);
-        let is_faint = is_unlit(focus, message)
-            || (focus.dims() && style.is_background)
-            || (is_resting_crowd && !focus.lights(message.body.name()));
-        StyledMessage { message, style, is_faint }
-    };
-    let is_hidden = |message: &InFlightMessage| {
-        focus.hidden_nodes.iter().any(|id| [message.from, message.to].contains(id))
-    };
-    let current: Vec<_> = world.messages_in_flight().map(|message| as_of(world, message, now_us)).collect();
     draw_unanswered(diagram, focus, world);
     // Crosses fade in virtual time, so those in a figure that has stopped would stay for good. The figure cannot play on
     // until the last has faded, because retries may be lost without end.
     let shows_losses = diagram.options.figure != Some(FigurePhase::AtRest);
-    let mut latest_loss = None;
-    for lost in world.recently_dropped().filter(|lost| now_us < lost.lost_us.saturating_add(FADE_US)) {
-        if !shows_losses || is_hidden(&lost.message) {
-            continue;
-        }
-        let styled = styled(&lost.message);
-        let is_lit = !is_unlit(focus, &lost.message);
-        let Some(cross) = draw_lost(diagram, lost, &styled, is_lit, barriers) else { continue };
-        if is_lit && lost.lost_us == now_us && diagram.options.is_paused {
-            latest_loss = Some((styled, cross));
-        }
-    }
+    let loss_to_name = if shows_losses { draw_recent_losses(diagram, &styler, barriers) } else { None };
+
+    let current: Vec<_> = world.messages_in_flight().map(|message| as_of(world, message, now_us)).collect();
     let mut in_flight: Vec<&InFlightMessage> = current.iter().map(AsRef::as_ref).collect();
-    in_flight.retain(|message| !is_hidden(message) && !focus.withholds(world, message, now_us));
-    in_flight.retain(|message| shows_losses || message.held || message.outcome == DeliveryOutcome::Arrive);
+    in_flight.retain(|message| !is_hidden(focus, message) && !focus.withholds(world, message, now_us));
+    if !shows_losses {
+        in_flight.retain(|message| message.held || message.outcome == DeliveryOutcome::Arrive);
+    }
     if in_flight.len() > MAX_STYLED_MESSAGES {
         draw_batched(diagram, focus, &in_flight, barriers);
     } else {
         sort_by_key(&mut in_flight, |message| message.id);
-        let messages: Vec<StyledMessage<'_>> = in_flight.iter().map(|message| styled(message)).collect();
-        let mut travelers = place(diagram, &messages, barriers);
-        if focus.is_at_rest {
-            let view = diagram.scene.viewport();
-            travelers
-                .retain(|traveler| traveler.token.is_some() || diagram.is_uncovered(traveler.bounds(view)));
-        }
-        draw_travelers(diagram, variant, &travelers);
+        draw_styled(diagram, &styler, &in_flight, barriers);
     }
+
     // These labels come last, so that pointing and pausing move no caption.
-    if let Some((styled, cross)) = latest_loss {
+    if let Some((styled, cross)) = loss_to_name {
         label_lost(diagram, name_of(&styled), cross);
     }
     let pointed = [diagram.options.selected_message, diagram.options.hovered_message];
     for message in in_flight.into_iter().filter(|message| pointed.contains(&Some(message.id))) {
-        label_pointed(diagram, &styled(message));
+        label_pointed(diagram, &styler.style(message));
     }
 }
 
-/// Marks a message as waiting if it has reached a frozen or slow node by `now_us`. That takes no step, so whether the world
-/// knows it depends on how the cursor was reached.
+/// Draws the crosses that have not yet faded out. If playback is paused at the very moment of a loss, returns that
+/// message and the position of its cross.
+fn draw_recent_losses<'a>(
+    diagram: &mut Diagram<'_>,
+    styler: &Styler<'a>,
+    barriers: &[PartitionShape],
+) -> Option<(StyledMessage<'a>, Point)> {
+    let now_us = diagram.now_us();
+    let mut loss_to_name = None;
+    for lost in styler.world.recently_dropped() {
+        let has_faded = now_us >= lost.lost_us.saturating_add(FADE_US);
+        if has_faded || is_hidden(styler.focus, &lost.message) {
+            continue;
+        }
+        let styled = styler.style(&lost.message);
+        let is_lit = !is_unlit(styler.focus, &lost.message);
+        let Some(cross) = draw_lost(diagram, lost, &styled, is_lit, barriers) else { continue };
+        if is_lit && lost.lost_us == now_us && diagram.options.is_paused {
+            loss_to_name = Some((styled, cross));
+        }
+    }
+    loss_to_name
+}
+
+/// Draws the messages, which are sorted by id, each in its own style.
+fn draw_styled(
+    diagram: &mut Diagram<'_>,
+    styler: &Styler<'_>,
+    in_flight: &[&InFlightMessage],
+    barriers: &[PartitionShape],
+) {
+    let messages: Vec<StyledMessage<'_>> = in_flight.iter().map(|message| styler.style(message)).collect();
+    let mut travelers = place(diagram, &messages, barriers);
+    if styler.focus.is_at_rest {
+        let view = diagram.scene.viewport();
+        travelers.retain(|traveler| traveler.token.is_some() || diagram.is_uncovered(traveler.bounds(view)));
+    }
+    draw_travelers(diagram, styler.variant, &travelers);
+}
+
+/// Returns whether a lesson hides the sender or the recipient of a message.
+fn is_hidden(focus: &Focus, message: &InFlightMessage) -> bool {
+    focus.hidden_nodes.contains(&message.from) || focus.hidden_nodes.contains(&message.to)
+}
+
+/// Returns a message as it is at `now_us`: marked as waiting if it has reached a frozen or slow node by then. Such an
+/// arrival is no step of the run, so whether the world has recorded it depends on how the cursor was reached.
 fn as_of<'a>(world: &World, message: &'a InFlightMessage, now_us: u64) -> Cow<'a, InFlightMessage> {
     let defers = |node: &Node| node.status == Status::Paused || node.slow_processor_us().is_some();
     let has_arrived = message.arrives_us <= now_us && !message.held && !message.waiting && !world.is_manual();

@@ -1,6 +1,9 @@
-//! Draws a beat's note or an event's label: a few teal words in a free place, with a thin line to their subject.
+//! Draws a lesson's note or an event's label: a few teal words in a free place, with a thin line to their *subject*, the
+//! node or part that they are about.
 //!
-//! The note is placed before the messages are drawn, so that it stands still while they pass.
+//! Places are tried in ever wider rings around the subject. If none is entirely clear, the search is repeated with
+//! weaker [requirements](Requirement). The note is placed before the messages are drawn, so that it stands still while
+//! they pass.
 
 use std::ops::Range;
 
@@ -42,7 +45,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, note: &FocusNote) {
     let narrow = font::NOTE.wrap(content, (0.65 * wide_width).max(MIN_WIDTH));
     let subject = subject_of(diagram, note);
     let Some((bounds, lines)) = place(diagram, &subject, &wide, &narrow, note.is_label) else { return };
-    let (anchor, start, end) = line_from(bounds, &subject);
+    let LeaderLine { anchor, start, end } = line_from(bounds, &subject);
     diagram.occupied.push((bounds, None));
     // A passing event's label matters less than the messages, which pass over it.
     let layer = if note.is_label { Layer::Labels } else { Layer::Selection };
@@ -77,7 +80,9 @@ fn subject_of<'a>(diagram: &'a Diagram<'_>, note: &FocusNote) -> Vec<&'a Mark> {
     let mut marks: Vec<&Mark> = marks.filter(|mark| parts_of(mark) & group != 0).collect();
     let owner = match note.node {
         Some(node) if marks.iter().any(|mark| owner_of(mark) == Some(node)) => Some(node),
+        // The node has no share of the part, so the shared marks are meant.
         Some(_) => None,
+        // Take the owner of the first mark that is not dimmed, or else of the first of all.
         None => marks.iter().min_by_key(|mark| mark.style.is_dimmed()).and_then(|mark| owner_of(mark)),
     };
     marks.retain(|mark| owner_of(mark) == owner);
@@ -132,8 +137,68 @@ impl<'a> Obstacles<'a> {
     }
 }
 
+/// What a place for a note must keep clear of, the strictest first. No place may cover a text.
+#[derive(Clone, Copy)]
+enum Requirement {
+    /// It covers no shape, and its line crosses no text or timer.
+    Clear,
+    /// It covers only shapes that are dimmed.
+    OffLitShapes,
+    /// It does not cover the subject.
+    OffSubject,
+    /// It may cover any shape.
+    OffTexts,
+}
+
+/// The search for a place around one subject.
+struct PlaceSearch<'a> {
+    subject: &'a [&'a Mark],
+    /// The bounds of the subject.
+    extent: Rect,
+    obstacles: Obstacles<'a>,
+    view: Rect,
+    /// The direction from the subject that is tried first, in turns.
+    first_turn: f64,
+    is_label: bool,
+}
+
+impl PlaceSearch<'_> {
+    /// Returns the nearest place for `lines` that meets `requirement`, less than `max_distance` pixels from the subject.
+    fn nearest(&self, lines: &[String], max_distance: u16, requirement: Requirement) -> Option<Rect> {
+        let min_distance = if self.is_label { LABEL_DISTANCES.start } else { MIN_DISTANCE };
+        places::around(
+            self.extent,
+            size_of_lines(lines),
+            self.view,
+            self.first_turn,
+            min_distance..max_distance,
+        )
+        .find(|&place| self.meets(place, requirement))
+    }
+
+    fn meets(&self, place: Rect, requirement: Requirement) -> bool {
+        if self.obstacles.has_text_at(place) {
+            return false;
+        }
+        match requirement {
+            Requirement::Clear => {
+                !self.obstacles.has_shape_at(place, &|_| true) && self.has_clear_line(place)
+            }
+            Requirement::OffLitShapes => !self.obstacles.has_shape_at(place, &|mark| !mark.style.is_dimmed()),
+            Requirement::OffSubject => !place.intersects(self.extent),
+            Requirement::OffTexts => true,
+        }
+    }
+
+    fn has_clear_line(&self, place: Rect) -> bool {
+        let LeaderLine { start, end, .. } = line_from(place, self.subject);
+        let is_long_enough = self.is_label || start.distance(end) >= MIN_LINE_LENGTH;
+        is_long_enough && !self.obstacles.blocks_line(start, end)
+    }
+}
+
 /// Returns the place for a note, and its lines there. The `narrow` ones are used only if the `wide` ones have no
-/// clear place. If neither have, the note avoids what is lit, or else at least its subject.
+/// clear place. If neither have, a label is left out, and a note avoids as much as it can.
 fn place<'a>(
     diagram: &Diagram<'_>,
     subject: &[&Mark],
@@ -142,35 +207,32 @@ fn place<'a>(
     is_label: bool,
 ) -> Option<(Rect, &'a [String])> {
     let extent = subject.iter().map(|mark| mark.bounds()).reduce(Rect::union)?;
-    let obstacles = Obstacles::of(&diagram.scene);
-    let is_legible = |place: &Rect| !obstacles.has_text_at(*place);
-    let is_clear = |place: &Rect| {
-        if !is_legible(place) || obstacles.has_shape_at(*place, &|_| true) {
-            return false;
+    let search = PlaceSearch {
+        subject,
+        extent,
+        obstacles: Obstacles::of(&diagram.scene),
+        view: diagram.scene.viewport(),
+        // Messages fly between the nodes, so the outside is tried first.
+        first_turn: diagram.middle_of_nodes().turn_to(extent.center()),
+        is_label,
+    };
+    let attempts: &[_] = if is_label {
+        &[(wide, LABEL_DISTANCES.end, Requirement::Clear), (narrow, LABEL_DISTANCES.end, Requirement::Clear)]
+    } else {
+        &[
+            (wide, MAX_CLEAR_DISTANCE, Requirement::Clear),
+            (narrow, MAX_CLEAR_DISTANCE, Requirement::Clear),
+            (wide, MAX_CLEAR_DISTANCE, Requirement::OffLitShapes),
+            (wide, MAX_CLEAR_DISTANCE, Requirement::OffSubject),
+            (wide, MAX_DISTANCE, Requirement::OffTexts),
+        ]
+    };
+    for &(lines, max_distance, requirement) in attempts {
+        if let Some(bounds) = search.nearest(lines, max_distance, requirement) {
+            return Some((bounds, lines));
         }
-        let (_, start, end) = line_from(*place, subject);
-        (is_label || start.distance(end) >= MIN_LINE_LENGTH) && !obstacles.blocks_line(start, end)
-    };
-    // Messages fly between the nodes, so the outside is tried first.
-    let outwards = diagram.middle_of_nodes().turn_to(extent.center());
-    let find = |lines: &'a [String], limit: u16, is_good: &dyn Fn(&Rect) -> bool| {
-        let size = size_of_lines(lines);
-        let view = diagram.scene.viewport();
-        let nearest = if is_label { LABEL_DISTANCES.start } else { MIN_DISTANCE };
-        let found = places::around(extent, size, view, outwards, nearest..limit).find(is_good);
-        found.map(|bounds| (bounds, lines))
-    };
-    if is_label {
-        return [wide, narrow].into_iter().find_map(|lines| find(lines, LABEL_DISTANCES.end, &is_clear));
     }
-    let avoids_lit =
-        |place: &Rect| is_legible(place) && !obstacles.has_shape_at(*place, &|mark| !mark.style.is_dimmed());
-    let avoids_subject = |place: &Rect| is_legible(place) && !place.intersects(extent);
-    find(wide, MAX_CLEAR_DISTANCE, &is_clear)
-        .or_else(|| find(narrow, MAX_CLEAR_DISTANCE, &is_clear))
-        .or_else(|| find(wide, MAX_CLEAR_DISTANCE, &avoids_lit))
-        .or_else(|| find(wide, MAX_CLEAR_DISTANCE, &avoids_subject))
-        .or_else(|| find(wide, MAX_DISTANCE, &is_legible))
+    None
 }
 
 /// Returns whether a shape with these `bounds` reaches into `place`. A filled one that surrounds it does not.
@@ -178,17 +240,26 @@ fn touches(mark: &Mark, bounds: Rect, place: Rect) -> bool {
     if !bounds.intersects(place) || (mark.style.fill.is_some() && bounds.contains_rect(place)) {
         return false;
     }
+    // A mark can only tell its distance from a point, so the place is approximated by a row of overlapping discs.
     let radius = place.height / 2.0;
     let count = (place.width / radius).ceil().max(1.0) as u32;
     let middle = place.inset(radius / 2.0, 0.0);
     (0..=count).any(|step| mark.distance(middle.at(f64::from(step) / f64::from(count), 0.5)) < radius)
 }
 
-/// Returns the side of a note at which its line starts, that start, and the end at the nearest mark of `subject`.
-fn line_from(bounds: Rect, subject: &[&Mark]) -> (Anchor, Point, Point) {
-    let distance = |mark: &&&Mark| mark.distance(bounds.center()) as u32;
-    let Some(nearest) = subject.iter().min_by_key(distance) else {
-        return (Anchor::Middle, bounds.center(), bounds.center());
+/// The line from a note to its subject.
+struct LeaderLine {
+    /// The side of the note at which the line starts, and to which the text is aligned.
+    anchor: Anchor,
+    start: Point,
+    end: Point,
+}
+
+/// Returns the line from a note with these `bounds` to the nearest mark of `subject`.
+fn line_from(bounds: Rect, subject: &[&Mark]) -> LeaderLine {
+    let center = bounds.center();
+    let Some(nearest) = subject.iter().min_by_key(|mark| mark.distance(center) as u32) else {
+        return LeaderLine { anchor: Anchor::Middle, start: center, end: center };
     };
     let target = nearest.bounds().center();
     let outline = bounds.inflated(LINE_GAP);
@@ -205,5 +276,5 @@ fn line_from(bounds: Rect, subject: &[&Mark]) -> (Anchor, Point, Point) {
         let remaining = nearest.distance(end).min(end.distance(target));
         end = end.towards(target, (remaining - LINE_GAP).max(0.0));
     }
-    (anchor, start, end)
+    LeaderLine { anchor, start, end }
 }

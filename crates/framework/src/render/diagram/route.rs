@@ -1,4 +1,8 @@
 //! The path between two nodes, which their link and their messages follow.
+//!
+//! A lab may choose a route itself. Otherwise, two discs are joined by a straight line, and other nodes by the
+//! [curve](curved) that passes behind the fewest others. A place on a route is given as a *fraction*: the parameter of
+//! its Bézier curve, which is 0 at the sender and 1 at the receiver.
 
 use std::ops::Range;
 
@@ -11,10 +15,20 @@ use faultscope_sim::InFlightMessage;
 const MAX_ROUTED_NODES: usize = 40;
 /// The width of a tail where it meets its message, in pixels.
 const TAIL_WIDTH: f64 = 9.0;
+/// The distance from a node to the control points of a route to itself, in pixels.
+const LOOP_REACH: f64 = 30.0;
+/// The distance from its nodes to the control points of a detour, in pixels.
+const DETOUR_REACH: f64 = 44.0;
+/// The vertical gap between two nodes from which a vertical route is preferred, whatever the horizontal gap, in pixels.
+const ROOMY_VERTICAL_GAP: f64 = 36.0;
+
+const UP: Point = Point::new(0.0, -1.0);
+const RIGHT: Point = Point::new(1.0, 0.0);
 
 /// A cubic Bézier curve from the edge of one node to the edge of another.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Route {
+    /// The start, the two control points and the end.
     points: [Point; 4],
     pub(super) is_straight: bool,
     /// The bodies of the sender and the receiver.
@@ -73,8 +87,7 @@ impl Route {
         if (1..8).all(|eighths| area.contains(self.at(f64::from(eighths) / 8.0))) {
             return self;
         }
-        let moved = |point| Rect::from_center(point, 0.0, 0.0).moved_into(area).center();
-        Self { points: self.points.map(moved), is_straight: false, ..self }
+        Self { points: self.points.map(|point| moved_into(point, area)), is_straight: false, ..self }
     }
 
     /// Moves the route sideways by up to `offset` pixels, so that it is apart from that in the opposite direction.
@@ -121,19 +134,17 @@ impl Route {
         if self.is_straight {
             pen.line(self.at(start), self.at(end), style);
         } else {
-            let control = |middle| blossom(self.points, [start, middle, end]);
-            pen.path(
-                vec![
-                    Segment::Move(self.at(start)),
-                    Segment::Cubic(control(start), control(end), self.at(end)),
-                ],
-                style,
-            );
+            let first_control = blossom(self.points, [start, start, end]);
+            let second_control = blossom(self.points, [start, end, end]);
+            let curve = Segment::Cubic(first_control, second_control, self.at(end));
+            pen.path(vec![Segment::Move(self.at(start)), curve], style);
         }
     }
 
     /// Fills a tail that widens from the start of the route to the fraction `end`.
     pub(super) fn draw_tail(&self, pen: &mut Pen<'_>, end: f64, style: Style) {
+        // Returns a control point of the route up to `end`, moved to either edge of the tail. `share` is how far along
+        // the tail it lies, and so how much of the full width the tail has there.
         let edges = |parameters: [f64; 3], share: f64| {
             let heading = self.heading(share * end);
             let middle = blossom(self.points, parameters);
@@ -159,50 +170,40 @@ impl Route {
     }
 }
 
-/// Evaluates de Casteljau's algorithm with one parameter per level, which gives both the points of a curve and
-/// the control points of its parts (Ramshaw 1987, "Blossoming").
-fn blossom([a, b, c, d]: [Point; 4], [t, u, v]: [f64; 3]) -> Point {
-    let [e, f, g] = [a.lerp(b, t), b.lerp(c, t), c.lerp(d, t)];
-    e.lerp(f, u).lerp(f.lerp(g, u), v)
+/// Evaluates de Casteljau's algorithm with one parameter per level (Ramshaw 1987, "Blossoming").
+///
+/// The parameters `[t, t, t]` give the point of the curve at `t`. The part of the curve from `s` to `t` is itself a
+/// cubic curve, whose control points are given by `[s, s, t]` and `[s, t, t]`.
+fn blossom([a, b, c, d]: [Point; 4], [first, second, third]: [f64; 3]) -> Point {
+    let ab = a.lerp(b, first);
+    let bc = b.lerp(c, first);
+    let cd = c.lerp(d, first);
+    let abc = ab.lerp(bc, second);
+    let bcd = bc.lerp(cd, second);
+    abc.lerp(bcd, third)
 }
 
+/// Returns the straight line between the rims of two discs.
 fn straight(one: NodePlacement, other: NodePlacement) -> [Point; 4] {
     let rim = |from: Rect, to: Rect| from.center().towards(to.center(), from.width / 2.0 + 1.0);
     line(rim(one.bounds, other.bounds), rim(other.bounds, one.bounds))
 }
 
+/// Returns a straight line as a cubic curve.
 fn line(start: Point, end: Point) -> [Point; 4] {
     [start, start.lerp(end, 1.0 / 3.0), start.lerp(end, 2.0 / 3.0), end]
 }
 
-/// Chooses among curves between facing sides and detours on either side, preferring the one that passes behind
-/// the fewest other nodes.
+/// Returns the first of the [`candidate_curves`] that passes behind the fewest other nodes. The route from a node to
+/// itself is a loop from its top to its right side.
 fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [Point; 4] {
-    let a = one.bounds;
-    let b = other.bounds;
-    let gap_x = (b.x - a.right()).max(a.x - b.right());
-    let gap_y = (b.y - a.bottom()).max(a.y - b.bottom());
-    let delta = b.center() - a.center();
-    let across = Point::new(1.0_f64.copysign(delta.x), 0.0);
-    let down = Point::new(0.0, 1.0_f64.copysign(delta.y));
-    let view = diagram.scene.viewport().inset(7.0, 7.0);
-    let curve = |out: Point, back: Point, reach: f64| {
-        let start = port(one, out, b.center());
-        let end = port(other, back, a.center());
-        let in_view = |point| Rect::from_center(point, 0.0, 0.0).moved_into(view).center();
-        [start, start + out * reach, end + back * reach, end].map(in_view)
-    };
+    let ends = CurveEnds { one, other, view: diagram.scene.viewport().inset(7.0, 7.0) };
     if one.id == other.id {
-        return curve(Point::new(0.0, -1.0), Point::new(1.0, 0.0), 30.0);
+        return ends.curve(UP, RIGHT, LOOP_REACH);
     }
-    let vertical = (gap_y > 0.0).then(|| curve(down, down * -1.0, gap_y / 2.0));
-    let horizontal = (gap_x > 0.0).then(|| curve(across, across * -1.0, gap_x / 2.0));
-    let facing = if gap_y >= gap_x.min(36.0) { [vertical, horizontal] } else { [horizontal, vertical] };
-    let side = if gap_y > gap_x { Point::new(1.0, 0.0) } else { Point::new(0.0, -1.0) };
-    let detours = [side, side * -1.0].map(|side| Some(curve(side, side, 44.0)));
     let mut best = straight(one, other);
     let mut least_hidden = usize::MAX;
-    for points in facing.into_iter().chain(detours).flatten() {
+    for points in candidate_curves(&ends).into_iter().flatten() {
         let hidden = hidden_samples(diagram, points, [one.id, other.id]);
         if hidden < least_hidden {
             best = points;
@@ -213,6 +214,54 @@ fn curved(diagram: &Diagram<'_>, one: NodePlacement, other: NodePlacement) -> [P
         }
     }
     best
+}
+
+/// The two nodes that a curve joins, and the area in which it must stay.
+struct CurveEnds {
+    one: NodePlacement,
+    other: NodePlacement,
+    view: Rect,
+}
+
+impl CurveEnds {
+    /// Returns the curve between the sides of the nodes that face in these directions. Its control points lie `reach`
+    /// pixels in front of those sides.
+    fn curve(&self, side_of_one: Point, side_of_other: Point, reach: f64) -> [Point; 4] {
+        let start = port(self.one, side_of_one, self.other.bounds.center());
+        let end = port(self.other, side_of_other, self.one.bounds.center());
+        let points = [start, start + side_of_one * reach, end + side_of_other * reach, end];
+        points.map(|point| moved_into(point, self.view))
+    }
+}
+
+/// Returns the curves that could join two nodes, the preferred one first: those between sides that face each other, if
+/// there is a gap between them, and then a detour on either side.
+fn candidate_curves(ends: &CurveEnds) -> [Option<[Point; 4]>; 4] {
+    let from = ends.one.bounds;
+    let to = ends.other.bounds;
+    // A gap is negative if the nodes overlap on that axis.
+    let gap_x = (to.x - from.right()).max(from.x - to.right());
+    let gap_y = (to.y - from.bottom()).max(from.y - to.bottom());
+    let offset = to.center() - from.center();
+    let towards_x = Point::new(1.0_f64.copysign(offset.x), 0.0);
+    let towards_y = Point::new(0.0, 1.0_f64.copysign(offset.y));
+    let vertical = (gap_y > 0.0).then(|| ends.curve(towards_y, towards_y * -1.0, gap_y / 2.0));
+    let horizontal = (gap_x > 0.0).then(|| ends.curve(towards_x, towards_x * -1.0, gap_x / 2.0));
+
+    let side = if gap_y > gap_x { RIGHT } else { UP };
+    let opposite_side = side * -1.0;
+    let detour = Some(ends.curve(side, side, DETOUR_REACH));
+    let opposite_detour = Some(ends.curve(opposite_side, opposite_side, DETOUR_REACH));
+    if gap_y >= gap_x.min(ROOMY_VERTICAL_GAP) {
+        [vertical, horizontal, detour, opposite_detour]
+    } else {
+        [horizontal, vertical, detour, opposite_detour]
+    }
+}
+
+/// Returns the point of `area` that is nearest to `point`.
+fn moved_into(point: Point, area: Rect) -> Point {
+    Rect::from_center(point, 0.0, 0.0).moved_into(area).center()
 }
 
 /// Returns how many of nine points along a curve lie behind nodes other than its `ends`.
@@ -235,6 +284,7 @@ fn port(placement: NodePlacement, direction: Point, target: Point) -> Point {
     if is_round || (has_roof && direction.y < 0.0) {
         return middle;
     }
+    // The shift grows with the target's offset, but stays below 35% of the side's length, and so clear of the corners.
     let shift = |offset: f64, length: f64| 0.35 * length * offset / (offset.abs() + 0.35 * length + 1.0);
     let offset = target - middle;
     if direction.x == 0.0 {

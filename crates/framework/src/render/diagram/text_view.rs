@@ -28,43 +28,70 @@ impl TextView {
         let lang = options.lang;
         let options = RenderOptions { now_us: session.now_us(), is_text_view: true, ..options };
         let scene = super::render(session, &options);
-        let separator = strings::MOVE_SEPARATOR.get(lang);
-        let mut owned: VecMap<NodeId, Vec<String>> = VecMap::new();
-        let mut shared: Vec<String> = Vec::new();
-        let mut previous: Option<&Mark> = None;
-        let mut previous_shared: Option<&Mark> = None;
-        let layers = [Layer::Nodes, Layer::Strips, Layer::Labels, Layer::Links];
-        for mark in layers.iter().flat_map(|layer| scene.layer(*layer)) {
-            let body = previous.replace(mark);
-            let texts = owner_of(mark).map(|id| owned.entry(id).or_default());
-            let Shape::Text(text) = &mark.shape else { continue };
-            let label = fill_stand_ins(unshortened(&scene, text), session.custom_names(), lang);
-            let words = with_chip_state(&label, text, body, lang);
-            if words.is_empty() || matches!(mark.hit_target, HitTarget::Partition(_) | HitTarget::Message(_))
-            {
-                continue;
-            }
-            if let Some(texts) = texts {
-                texts.push(words);
-                continue;
-            }
-            let is_in_row = previous_shared.replace(mark).is_some_and(|before| share_a_line(before, mark));
-            if is_in_row && let Some(row) = shared.last_mut() {
-                row.push_str(separator);
-                row.push_str(&words);
-            } else {
-                shared.push(words);
-            }
-        }
+        let SceneTexts { by_node, mut shared } = read_texts(&scene, session, lang);
         if !options.is_dashboard {
-            shared
-                .extend(session.world().partitions().iter().map(|it| describe_partition(session, it, lang)));
+            for partition in session.world().partitions() {
+                shared.push(describe_partition(session, partition, lang));
+            }
         }
-        let line = |(&id, texts): (&NodeId, &Vec<String>)| {
-            (id, node_parts(session, id, texts, lang).join(separator))
-        };
-        Self { nodes: owned.iter().map(line).collect(), shared }
+        let separator = strings::MOVE_SEPARATOR.get(lang);
+        let nodes =
+            by_node.iter().map(|(&id, texts)| (id, node_parts(session, id, texts, lang).join(separator)));
+        Self { nodes: nodes.collect(), shared }
     }
+}
+
+/// The texts of a diagram, in the order in which they are read.
+#[derive(Default)]
+struct SceneTexts {
+    /// The texts of each node that is drawn, even if it has none.
+    by_node: VecMap<NodeId, Vec<String>>,
+    /// The lines that belong to no node.
+    shared: Vec<String>,
+}
+
+/// Sorts the texts of `scene` by their owners, and joins the shared ones that form a row into one line.
+fn read_texts(scene: &Scene, session: &Session, lang: Lang) -> SceneTexts {
+    let mut texts = SceneTexts::default();
+    let mut previous: Option<&Mark> = None;
+    let mut previous_shared: Option<&Mark> = None;
+    let layers = [Layer::Nodes, Layer::Strips, Layer::Labels, Layer::Links];
+    for mark in layers.iter().flat_map(|layer| scene.layer(*layer)) {
+        let words = words_of(scene, mark, previous, session, lang);
+        previous = Some(mark);
+        if let Some(owner) = owner_of(mark) {
+            texts.by_node.entry(owner).or_default().extend(words);
+            continue;
+        }
+        let Some(words) = words else { continue };
+        let is_in_row = previous_shared.is_some_and(|before| share_a_line(before, mark));
+        previous_shared = Some(mark);
+        if is_in_row && let Some(row) = texts.shared.last_mut() {
+            row.push_str(strings::MOVE_SEPARATOR.get(lang));
+            row.push_str(&words);
+        } else {
+            texts.shared.push(words);
+        }
+    }
+    texts
+}
+
+/// Returns what a mark says, if anything. `previous` is the mark that was drawn just before. Partitions and messages are
+/// left out, because they are described separately.
+fn words_of(
+    scene: &Scene,
+    mark: &Mark,
+    previous: Option<&Mark>,
+    session: &Session,
+    lang: Lang,
+) -> Option<String> {
+    let Shape::Text(text) = &mark.shape else { return None };
+    if matches!(mark.hit_target, HitTarget::Partition(_) | HitTarget::Message(_)) {
+        return None;
+    }
+    let label = fill_stand_ins(unshortened(scene, text), session.custom_names(), lang);
+    let words = with_chip_state(&label, text, previous, lang);
+    if words.is_empty() { None } else { Some(words) }
 }
 
 /// Returns the content of `text` as it was before an ellipsis replaced a part of it.
@@ -79,11 +106,13 @@ fn unshortened<'a>(scene: &'a Scene, text: &'a Text) -> &'a str {
 
 /// Returns whether two consecutive texts are read together: they are side by side, both chips, or both in the headline.
 fn share_a_line(one: &Mark, other: &Mark) -> bool {
-    let both = |test: &dyn Fn(&Mark) -> bool| test(one) && test(other);
     let is_level = (one.bounds().center().y - other.bounds().center().y).abs() < other.bounds().height / 2.0;
-    (is_level && both(&|mark| mark.style.is_visible()))
-        || both(&|mark| matches!(mark.identity.role, MarkRole::Chip | MarkRole::Datum | MarkRole::Stamp))
-        || both(&|mark| mark.groups & parts::group_of(&parts::STANDARD, "headline") != 0)
+    let is_chip =
+        |mark: &Mark| matches!(mark.identity.role, MarkRole::Chip | MarkRole::Datum | MarkRole::Stamp);
+    let is_in_headline = |mark: &Mark| mark.groups & parts::group_of(&parts::STANDARD, "headline") != 0;
+    (is_level && one.style.is_visible() && other.style.is_visible())
+        || (is_chip(one) && is_chip(other))
+        || (is_in_headline(one) && is_in_headline(other))
 }
 
 /// Adds to a label the state that its chip shows by its outline. `body` is the mark that was drawn just before.

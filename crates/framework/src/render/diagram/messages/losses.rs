@@ -15,7 +15,7 @@ use crate::strings;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
 pub(super) const FADE_US: u64 = 20_000;
-/// The opacity of the cross of a lost message that a beat does not light.
+/// The opacity of the cross of a lost message that a lesson does not light.
 const UNLIT_CROSS_OPACITY: f32 = 0.4;
 
 /// Draws a cross at the recipient of each request that the lab has marked as unanswered.

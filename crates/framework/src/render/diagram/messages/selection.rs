@@ -14,7 +14,8 @@ pub(super) fn label_pointed(diagram: &mut Diagram<'_>, styled: &StyledMessage<'_
     let Some(body) = diagram.scene.body_of(target) else { return };
     let token = styled.token();
     let is_drawn_in_full = token.is_some() && body.height > 2.0 * BATCHED_RADIUS_PX;
-    if is_drawn_in_full && !styled.style.label.is_empty() && token.is_some_and(|it| !it.needs_caption()) {
+    if is_drawn_in_full && !styled.style.label.is_empty() && token.is_some_and(|token| !token.needs_caption())
+    {
         return;
     }
     let payload = if is_drawn_in_full {
@@ -24,7 +25,8 @@ pub(super) fn label_pointed(diagram: &mut Diagram<'_>, styled: &StyledMessage<'_
     };
     let label = Token::labeled(name_of(styled), payload);
     let view = diagram.scene.viewport();
-    let size @ (_, height) = label.size();
+    let size = label.size();
+    let (_, height) = size;
     let offset = Point::new(0.0, body.height.midpoint(height) + 8.0);
     let above = places::at(body.center() - offset, size, view);
     let bounds = if above.intersects(body) { places::at(body.center() + offset, size, view) } else { above };
@@ -36,6 +38,7 @@ pub(super) fn label_pointed(diagram: &mut Diagram<'_>, styled: &StyledMessage<'_
     );
 }
 
+/// Draws a ring around a message if it is selected.
 pub(super) fn draw_selection(diagram: &mut Diagram<'_>, message: &InFlightMessage, bounds: Rect) {
     if diagram.options.selected_message == Some(message.id) {
         let ring = bounds.inflated(4.0);

@@ -21,7 +21,7 @@ const MIN_ROUTE_PX: f64 = 56.0;
 pub(super) struct StyledMessage<'a> {
     pub(super) message: &'a InFlightMessage,
     pub(super) style: MessageStyle,
-    /// Whether it is outside the focus of a beat.
+    /// Whether it is outside a lesson's focus.
     pub(super) is_faint: bool,
 }
 
@@ -56,6 +56,7 @@ impl StyledMessage<'_> {
     }
 }
 
+/// Returns whether a lesson dims the picture, and does not light the type of this message.
 pub(super) fn is_unlit(focus: &Focus, message: &InFlightMessage) -> bool {
     focus.dims() && !focus.lights(message.body.name())
 }
@@ -77,6 +78,7 @@ pub(super) fn route_of(diagram: &Diagram<'_>, message: &InFlightMessage, size: (
     Some(route.within(places::centers(size, diagram.scene.viewport())))
 }
 
+/// Returns the role of a message's marks, which tells the animation who sent it and who receives it.
 pub(super) fn role_of(message: &InFlightMessage) -> MarkRole {
     MarkRole::Message(message.from.code(), message.to.code())
 }

@@ -69,7 +69,8 @@ fn coincide(world: &World, one: &InFlightMessage, other: &InFlightMessage) -> bo
     share_link && (world.is_manual() || are_simultaneous || are_stopped)
 }
 
-/// Places the messages, which are sorted by id, on their routes. One that a partition has overtaken becomes a cross.
+/// Places the messages, which are sorted by id, on their routes. One that was already at or beyond the
+/// border of a partition when that began, and will be dropped, is drawn as a cross instead.
 pub(super) fn place<'a>(
     diagram: &mut Diagram<'_>,
     messages: &'a [StyledMessage<'a>],
@@ -96,6 +97,7 @@ pub(super) fn place<'a>(
     travelers
 }
 
+/// Draws the messages from the bottom up: tails and paths, dots, captions, and tokens.
 pub(super) fn draw_travelers(diagram: &mut Diagram<'_>, variant: &dyn Variant, travelers: &[Traveler<'_>]) {
     let view = diagram.scene.viewport();
     let prominent: Vec<&Traveler<'_>> = travelers.iter().filter(|traveler| traveler.is_prominent()).collect();
@@ -112,21 +114,27 @@ pub(super) fn draw_travelers(diagram: &mut Diagram<'_>, variant: &dyn Variant, t
     let captions: Vec<Caption<'_>> = travelers.iter().filter_map(Traveler::caption).collect();
     captions::draw(diagram, &captions);
     for traveler in travelers {
-        let StyledMessage { message, style, .. } = traveler.styled;
-        let bounds = traveler.bounds(view);
-        let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
-        if let Some(token) = &traveler.token {
-            token.paint(&mut pen, bounds, traveler.styled.look(), role_of(message));
-        }
-        if message.held {
-            let icon = Rect::from_center(bounds.at(0.5, 0.0) - Point::new(0.0, 8.0), 14.0, 14.0);
-            let stroke = Style::stroke(ColorToken::Warn, 1.5);
-            pen.identify(Identity::EXACT).glyph(Icon::Frozen, icon.moved_into(view).center(), 12.0, stroke);
-        }
-        draw_selection(diagram, message, bounds);
-        if diagram.holds_messages_on_tap && !message.waiting && (message.held || !style.is_background) {
-            add_hold_hotspot(diagram, variant, message, bounds);
-        }
+        draw_token_and_controls(diagram, variant, traveler);
+    }
+}
+
+/// Draws a message's token, if it has one, and what shows that it is held or selected or can be tapped.
+fn draw_token_and_controls(diagram: &mut Diagram<'_>, variant: &dyn Variant, traveler: &Traveler<'_>) {
+    let view = diagram.scene.viewport();
+    let StyledMessage { message, style, .. } = traveler.styled;
+    let bounds = traveler.bounds(view);
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
+    if let Some(token) = &traveler.token {
+        token.paint(&mut pen, bounds, traveler.styled.look(), role_of(message));
+    }
+    if message.held {
+        let icon = Rect::from_center(bounds.at(0.5, 0.0) - Point::new(0.0, 8.0), 14.0, 14.0);
+        let stroke = Style::stroke(ColorToken::Warn, 1.5);
+        pen.identify(Identity::EXACT).glyph(Icon::Frozen, icon.moved_into(view).center(), 12.0, stroke);
+    }
+    draw_selection(diagram, message, bounds);
+    if diagram.holds_messages_on_tap && !message.waiting && (message.held || !style.is_background) {
+        add_hold_hotspot(diagram, variant, message, bounds);
     }
 }
 
@@ -141,6 +149,7 @@ fn draw_path(diagram: &mut Diagram<'_>, traveler: &Traveler<'_>, opacity: f32) {
     course.route.draw_tail(&mut pen, fraction.max(0.0), styled.look().tail().faded(opacity));
 }
 
+/// Lets a tap on a message hold it, or release it if it is held.
 fn add_hold_hotspot(
     diagram: &mut Diagram<'_>,
     variant: &dyn Variant,
