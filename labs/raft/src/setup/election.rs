@@ -1,9 +1,14 @@
 //! Runs one server's election, and records how the others voted.
 
+use faultscope_lab::schema::DISABLED_RULES_KEY;
+use faultscope_lab::{Lab, Variant};
 use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::{Note, Raft, VoteDenialReason};
 use faultscope_sim::RunSpec;
 
+use super::case::{Case, Subject};
+use crate::model::initial_logs::server_at;
+use crate::strings::setting;
 use crate::{World, query};
 
 /// Enough time for the initial state to become durable, in microseconds.
@@ -91,4 +96,50 @@ fn is_repaired(world: World<'_>, leader: NodeId, is_in_reach: &dyn Fn(NodeId) ->
     let mut servers =
         world.servers().filter(|node| is_in_reach(node.id)).filter_map(|node| node.machine()?.as_server());
     servers.all(|it| it.log.term_at(index) == own.log.term_at(index))
+}
+
+/// Boots the servers of a valid case, and applies its crashes and its partition.
+pub(super) fn boot(lab: &'static Lab, case: &Case) -> Result<Simulation<Raft>, Rejection> {
+    let spec = RunSpec {
+        seed: case.seed,
+        settings: case.settings.clone(),
+        ..RunSpec::new(lab.id, case.variant.info().id)
+    };
+    let mut simulation = Simulation::boot(lab, &format!("{spec};{}", case.initial.to_settings()))?;
+    for row in (0..case.initial.logs.len()).filter(|row| case.down.contains(row)) {
+        // The pending write is the initial log, which the diagram reads from the disk.
+        simulation.act(Action::Crash { node: server_at(row), keep: 1 })?;
+    }
+    for side in case.sides().into_iter().skip(1) {
+        let from = side.into_iter().map(server_at).collect();
+        simulation.act(Action::Partition { from, to: Vec::new(), one_way: false })?;
+    }
+    Ok(simulation)
+}
+
+/// Returns the variant whose votes are shown. With leases, a server that has just booted refuses every vote. Later it
+/// votes as in basic Raft.
+pub(super) fn voting_variant(lab: &'static Lab, case: &Case) -> &'static dyn Variant {
+    if case.variant.info().id == "lease" { lab.variants[0] } else { case.variant }
+}
+
+/// Returns whether the answers depend on a setting. Who can win depends on the rules, but not on delays or lost messages.
+pub(super) fn decides_elections(key: &str) -> bool {
+    key == DISABLED_RULES_KEY || key == setting::LEADER_NOOP.key
+}
+
+/// Returns the case whose elections give the answers. It lacks the run's delays and lost messages.
+pub(super) fn ideal_case(lab: &'static Lab, case: &Case) -> Case {
+    let mut ideal = Case { variant: voting_variant(lab, case), ..case.clone() };
+    ideal.settings.retain(|(key, _)| decides_elections(key));
+    if let Subject::Repair(rule) = case.subject {
+        // A heartbeat during the repair would be rejected too.
+        let quiet = [
+            (setting::REPAIR.key, rule),
+            (setting::HEARTBEAT_US.key, "600000"),
+            (setting::ELECTION_TIMEOUT_US.key, "2000000-4000000"),
+        ];
+        ideal.settings.extend(quiet.map(|(key, value)| (key.to_owned(), value.to_owned())));
+    }
+    ideal
 }

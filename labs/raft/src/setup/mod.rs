@@ -1,5 +1,6 @@
 //! *Your case*: whether given logs can occur, who can then win an election, and how the winner repairs them.
 
+mod answer;
 mod budget;
 mod case;
 mod commitment;
@@ -9,31 +10,29 @@ mod history;
 pub(crate) mod log_grid;
 mod notation;
 mod picture;
+mod progress;
 mod reachability;
 mod sections;
 mod strings;
 mod times;
+mod verdict;
 
-use std::cmp::Ordering;
-use std::pin::Pin;
 use std::rc::Rc;
-use std::task::{Context, Poll, Waker};
 
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::DISABLED_RULES_KEY;
-use faultscope_lab::{Correctness, Lab, Variant};
+use faultscope_lab::{Correctness, Lab};
 use faultscope_practice::prelude::*;
 use faultscope_practice::setup::{
     Drawing, Edit, Editor, Field, Panel, Setup, SetupResult, name_in, resolve, set_node_names,
 };
-use faultscope_protocol::raft::{Raft, VoteDenialReason};
 use faultscope_sim::RunSpec;
 
 use self::case::{Case, Subject, key};
-use self::election::Election;
-use self::history::Verdict;
-use self::picture::{LogPicture, Tally};
-use crate::model::initial_logs::{InitialLogs, bare_name, common_len, last_term, server_at};
+use self::election::{Election, boot, decides_elections, ideal_case, voting_variant};
+use self::picture::LogPicture;
+use self::progress::Progress;
+use crate::model::initial_logs::{InitialLogs, bare_name, common_len, server_at};
 use crate::strings::setting;
 
 /// The Raft lab's editors.
@@ -124,88 +123,6 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     Ok(Box::new(solve(lab, case, progress)?))
 }
 
-/// The search for a case's verdict.
-enum Progress {
-    Searching(Pin<Box<dyn Future<Output = Verdict>>>),
-    Done(Rc<Verdict>),
-}
-
-impl Progress {
-    /// Runs the first slice, which decides most cases.
-    fn start(lab: &'static Lab, case: &Case) -> Self {
-        let initial = case.contradictions.as_ref().map_or(&case.initial, |found| &found.rest);
-        let mut progress = Self::Searching(Box::pin(Verdict::new(lab, initial.clone())));
-        progress.resume();
-        progress
-    }
-
-    fn resume(&mut self) {
-        if let Self::Searching(search) = self
-            && let Poll::Ready(verdict) = search.as_mut().poll(&mut Context::from_waker(Waker::noop()))
-        {
-            *self = Self::Done(Rc::new(verdict));
-        }
-    }
-
-    /// Returns the term that the servers of `case` must have reached, although it was not typed.
-    fn further_term(&self, case: &Case) -> Option<u64> {
-        if case.contradictions.is_some() { None } else { self.verdict()?.further_term }
-    }
-
-    fn verdict(&self) -> Option<&Rc<Verdict>> {
-        match self {
-            Self::Searching(_) => None,
-            Self::Done(verdict) => Some(verdict),
-        }
-    }
-}
-
-/// Boots the servers of a valid case, and applies its crashes and its partition.
-fn boot(lab: &'static Lab, case: &Case) -> Result<Simulation<Raft>, Rejection> {
-    let spec = RunSpec {
-        seed: case.seed,
-        settings: case.settings.clone(),
-        ..RunSpec::new(lab.id, case.variant.info().id)
-    };
-    let mut simulation = Simulation::boot(lab, &format!("{spec};{}", case.initial.to_settings()))?;
-    for row in (0..case.initial.logs.len()).filter(|row| case.down.contains(row)) {
-        // The pending write is the initial log, which the diagram reads from the disk.
-        simulation.act(Action::Crash { node: server_at(row), keep: 1 })?;
-    }
-    for side in case.sides().into_iter().skip(1) {
-        let from = side.into_iter().map(server_at).collect();
-        simulation.act(Action::Partition { from, to: Vec::new(), one_way: false })?;
-    }
-    Ok(simulation)
-}
-
-/// Returns the variant whose votes are shown. With leases, a server that has just booted refuses every vote. Later it
-/// votes as in basic Raft.
-fn voting_variant(lab: &'static Lab, case: &Case) -> &'static dyn Variant {
-    if case.variant.info().id == "lease" { lab.variants[0] } else { case.variant }
-}
-
-/// Returns whether the answers depend on a setting. Who can win depends on the rules, but not on delays or lost messages.
-fn decides_elections(key: &str) -> bool {
-    key == DISABLED_RULES_KEY || key == setting::LEADER_NOOP.key
-}
-
-/// Returns the case whose elections give the answers. It lacks the run's delays and lost messages.
-fn ideal_case(lab: &'static Lab, case: &Case) -> Case {
-    let mut ideal = Case { variant: voting_variant(lab, case), ..case.clone() };
-    ideal.settings.retain(|(key, _)| decides_elections(key));
-    if let Subject::Repair(rule) = case.subject {
-        // A heartbeat during the repair would be rejected too.
-        let quiet = [
-            (setting::REPAIR.key, rule),
-            (setting::HEARTBEAT_US.key, "600000"),
-            (setting::ELECTION_TIMEOUT_US.key, "2000000-4000000"),
-        ];
-        ideal.settings.extend(quiet.map(|(key, value)| (key.to_owned(), value.to_owned())));
-    }
-    ideal
-}
-
 /// Runs the election of every running server of a valid case.
 fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSetup, Text> {
     if let Some(term) = progress.further_term(&case) {
@@ -283,132 +200,6 @@ impl LogSetup {
         let shared =
             winners.map(|(log, _)| &log[..]).reduce(|shared, log| &shared[..common_len(shared, log)]);
         shared.map_or(0, <[u64]>::len)
-    }
-
-    fn outcome(&self) -> Text {
-        let node = self.name(self.case.candidate);
-        let needed = self.case.majority();
-        let Some(election) = self.chosen() else { return text!(strings::IS_DOWN, node) };
-        let is_voter = |&row: &usize| row != self.case.candidate && election.voters.contains(&server_at(row));
-        let voters: Vec<_> = (0..self.elections.len()).filter(is_voter).map(|row| self.name(row)).collect();
-        match (election.is_won, election.is_retried) {
-            (false, _) => text!(strings::LOSES, node, votes = election.voters.len(), needed),
-            (true, true) if election.voters.len() >= needed => text!(strings::STEPS_DOWN, node, voters),
-            (true, true) => text!(strings::WINS_LATER, node),
-            (true, false) if voters.is_empty() => text!(strings::WINS_ALONE, node),
-            (true, false) => text!(strings::WINS, node, voters),
-        }
-    }
-
-    /// Says which side of the partition has a majority, if there is a partition.
-    fn partition_outcome(&self) -> Option<Text> {
-        let mut sides = self.case.sides();
-        if sides.is_empty() {
-            return None;
-        }
-        for side in &mut sides {
-            side.retain(|row| !self.case.down.contains(row));
-        }
-        Some(match sides.iter().find(|side| side.len() >= self.case.majority()) {
-            Some(side) => text!(strings::MAJORITY_SIDE, servers = self.case.initial.names(side)),
-            None => text!(strings::NO_MAJORITY_SIDE),
-        })
-    }
-
-    fn answer(&self) -> Text {
-        let outcome = self.outcome();
-        let initial = &self.case.initial;
-        if self.history().is_some() {
-            return text!(strings::ONE_HISTORY);
-        }
-        if let Some(rejections) = self.rejections() {
-            let is_by_entry = self.case.subject == Subject::REPAIR_BY_ENTRY;
-            let template = if is_by_entry { strings::REPAIRS_BY_ENTRY } else { strings::REPAIRS_BY_TERM };
-            return text!(template, node = self.name(self.case.candidate), count = rejections.len());
-        }
-        if matches!(self.case.subject, Subject::Repair(_)) {
-            return text!(strings::NO_REPAIR, outcome);
-        }
-        let partition = self.partition_outcome();
-        let outcome = match &partition {
-            Some(partition) => two_sentences(&outcome, partition),
-            None => outcome,
-        };
-        if self.progress.verdict().is_none_or(|it| it.history.is_none()) {
-            return text!(strings::HYPOTHETICAL, outcome);
-        }
-        let own = &initial.logs[self.case.candidate];
-        let servers: Vec<_> = (0..initial.logs.len())
-            .filter(|&row| !own.starts_with(&initial.logs[row]))
-            .map(|row| self.name(row))
-            .collect();
-        match self.chosen() {
-            Some(election) if election.is_won && !servers.is_empty() && partition.is_none() => {
-                text!(strings::REPLACES, outcome, servers)
-            }
-            _ => outcome,
-        }
-    }
-
-    /// Explains how the server in `row` responded to the chosen candidate, if it did.
-    fn reason(&self, row: usize) -> Option<Text> {
-        let Case { initial, candidate, .. } = &self.case;
-        let election = self.chosen()?;
-        let node = initial.fitted_name(*candidate);
-        let new_term = initial.term(*candidate) + 1;
-        if row == *candidate {
-            return Some(text!(strings::CAMPAIGNS, term = new_term));
-        }
-        if !self.case.side_of(*candidate).contains(&row) {
-            return Some(text!(strings::CUT_OFF, node));
-        }
-        if let Some(rejections) = self.rejections()
-            && !self.case.down.contains(&row)
-        {
-            let own = rejections.iter().filter(|(node, _)| *node == server_at(row));
-            let indexes: Vec<_> = own.map(|(_, index)| index.to_string()).collect();
-            let template = if indexes.is_empty() { strings::NO_REJECTIONS } else { strings::REJECTIONS };
-            return Some(text!(template, count = indexes.len(), indexes = indexes.join(", ")));
-        }
-        let compare = |template, own: u64, other: u64| {
-            let sign = match own.cmp(&other) {
-                Ordering::Less => '<',
-                Ordering::Equal => '=',
-                Ordering::Greater => '>',
-            };
-            text!(template, own, sign, other)
-        };
-        let refusal = election.refusals.get(&server_at(row));
-        let own = &initial.logs[row];
-        let other = &initial.logs[*candidate];
-        let why = if refusal == Some(&VoteDenialReason::StaleTerm) {
-            text!(strings::BY_TERM, term = initial.term(row))
-        } else if let (Some(VoteDenialReason::VotedForAnother), Some(vote)) = (refusal, initial.vote(row)) {
-            text!(strings::BY_VOTE, node = initial.fitted_name(vote))
-        } else if last_term(own) == last_term(other) {
-            compare(strings::BY_LENGTH, own.len() as u64, other.len() as u64)
-        } else {
-            compare(strings::BY_LAST_TERM, last_term(own), last_term(other))
-        };
-        if election.voters.contains(&server_at(row)) {
-            Some(text!(strings::GRANTS, node, why))
-        } else if refusal.is_some() {
-            Some(text!(strings::REFUSES, node, why))
-        } else {
-            None
-        }
-    }
-
-    fn tally(&self, row: usize) -> Tally<'_> {
-        let Some(Election { voters, is_won, .. }) = &self.elections[row] else {
-            return Tally { voters: &[], is_won: false, verdict: strings::DOWN };
-        };
-        let verdict = match is_won {
-            true if voters.len() < self.case.majority() => strings::ON_RETRY,
-            true => strings::CAN_WIN,
-            false => strings::CANNOT_WIN,
-        };
-        Tally { voters, is_won: *is_won, verdict }
     }
 }
 

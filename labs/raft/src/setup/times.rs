@@ -1,5 +1,6 @@
 //! *Your case*: who wins an election, given each server's timeout and each link's delay.
 
+mod cluster;
 mod notation;
 mod race;
 mod sweep;
@@ -13,8 +14,9 @@ use faultscope_practice::prelude::*;
 use faultscope_practice::setup::{Drawing, Edit, Editor, Field, Panel, Setup, SetupResult};
 use faultscope_sim::RunSpec;
 
+use self::cluster::{Cluster, Extent};
 use self::notation::{Delays, Servers, format_ms};
-use self::race::{Cluster, Extent, Race};
+use self::race::Race;
 use self::sweep::{Interval, Sweep};
 use super::sections::{self, Section};
 use super::strings;

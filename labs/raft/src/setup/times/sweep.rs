@@ -8,7 +8,8 @@ use std::rc::Rc;
 
 use faultscope_practice::Text;
 
-use super::race::{Cluster, Extent, Race};
+use super::cluster::{Cluster, Extent};
+use super::race::Race;
 
 /// The number of runs in one slice of the work.
 const RUNS_PER_SLICE: usize = 8;
