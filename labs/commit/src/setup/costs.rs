@@ -1,24 +1,24 @@
 //! *Your case*: the times, messages and forced writes of one round, in basic 2PC and with presumed abort.
 
+mod table;
+
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::prelude::engine;
 use faultscope_lab::units::format_scaled;
-use faultscope_practice::Picture;
 use faultscope_practice::prelude::*;
 use faultscope_practice::setup::{
-    Drawing, Edit, Editor, Field, Panel, Setup, SetupResult, is_among, items, name_in, resolve,
-    set_node_names, time_us, times_us,
+    Drawing, Edit, Editor, Field, Panel, Setup, SetupResult, name_in, resolve, set_node_names, time_us,
+    times_us,
 };
 use faultscope_sim::{LinkSelector, RunSpec};
 
 use super::names::{NAMES, names_field, parse_names};
-use super::picture::message_label;
 use super::round::{COORDINATOR, bank_ids};
-use super::strings;
 use super::timed_round::{DELAY_US, NodeCost, TimedRound, Timing, WRITE_US};
-use crate::PARTICIPANTS_MAX;
-use crate::strings::{bank_letter, setting};
+use super::votes::{VOTES, parse_votes, votes_field};
+use super::{VARIANT, draw_figure, is_new, strings};
+use crate::strings::setting;
 
 pub(super) const EDITOR: Editor = Editor {
     id: "costs",
@@ -33,12 +33,10 @@ pub(super) const EDITOR: Editor = Editor {
     open,
 };
 
-const VOTES: &str = "votes";
 const DELAYS: &str = "delays";
 const WRITES: &str = "writes";
 const RETURNS: &str = "returns";
 const WORK: &str = "work";
-const VARIANT: &str = "variant";
 
 /// A variant that the table compares.
 struct Column {
@@ -117,19 +115,6 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     Ok(Box::new(CostSetup { lab, entries, rounds }))
 }
 
-/// Returns whether a link says nothing about a round's participants, votes or messages.
-pub(super) fn is_new(spec: &RunSpec) -> bool {
-    let is_about_round = |action: &Action| {
-        matches!(
-            action,
-            Action::Command { .. } | Action::Latency { .. } | Action::Disk { .. } | Action::Drop(_)
-        )
-    };
-    let keys = [setting::PARTICIPANTS.key, setting::PREPARE_WORK_US.key];
-    spec.settings.iter().all(|(key, _)| !keys.contains(&key.as_str()))
-        && !spec.actions.iter().any(|it| is_about_round(&it.action))
-}
-
 /// Checks a run's time as if it were typed.
 fn checked(us: u64) -> Result<u64, Text> {
     time_us(&format_scaled(us, 3))
@@ -141,28 +126,6 @@ fn condensed(mut times_us: Vec<u64>) -> Result<Vec<u64>, Text> {
         times_us.truncate(1);
     }
     times_us.into_iter().map(checked).collect()
-}
-
-pub(super) fn parse_votes(text: &str) -> Result<Vec<bool>, Text> {
-    let vote = |word: &String| {
-        if is_among(word, strings::YES_WORDS) {
-            Ok(true)
-        } else if is_among(word, strings::NO_WORDS) {
-            Ok(false)
-        } else {
-            Err(text!(strings::NOT_A_VOTE, word))
-        }
-    };
-    let mut words = items(text)?;
-    // As in `yyn`.
-    if let [letters] = &words[..]
-        && letters.chars().all(|ch| "ynYN".contains(ch))
-    {
-        words = letters.chars().map(String::from).collect();
-    }
-    let votes = words.iter().map(vote).collect::<Result<Vec<_>, _>>()?;
-    let fits = (2..=PARTICIPANTS_MAX).contains(&(votes.len() as u64));
-    if fits { Ok(votes) } else { Err(text!(strings::VOTE_COUNT, max = PARTICIPANTS_MAX)) }
 }
 
 impl Entries {
@@ -201,152 +164,6 @@ impl Entries {
 
 fn millis(us: u64) -> Text {
     format!("{} ms", format_scaled(us, 3)).to_text()
-}
-
-/// Writes a number of forced writes under presumed abort. The paper does not force the records of `no_votes`.
-fn with_papers_figure(count: u32, no_votes: usize) -> Text {
-    match no_votes {
-        0 => count.to_text(),
-        _ => text!(strings::WITH_PAPER, count, paper = (count as usize).saturating_sub(no_votes)),
-    }
-}
-
-impl CostSetup {
-    fn answer(&self) -> Text {
-        let [basic, presumed, _] = &self.rounds;
-        let messages = basic.messages.len();
-        let writes = basic.forced_writes();
-        if basic.count("No") == 0 {
-            return text!(strings::COMMIT_COSTS, time = millis(basic.last_decision_us()), messages, writes);
-        }
-        let own = presumed.forced_writes() as usize;
-        let fewer = own.saturating_sub(presumed.count("No"));
-        let answer =
-            text!(strings::ABORT_COSTS, messages, writes, sent = presumed.messages.len(), fewer, own);
-        match (basic.extra_messages, presumed.extra_messages) {
-            (0, 0) => answer,
-            _ => text!(strings::WITH_LATE_VOTES, answer),
-        }
-    }
-
-    fn figure(&self) -> Figure {
-        let headings = vec![Text::default(), COLUMNS[0].heading.to_text(), COLUMNS[1].heading.to_text()];
-        let mut rows = self.time_rows();
-        rows.extend(self.message_rows());
-        rows.extend(self.write_rows());
-        let mut parts = vec![Part::Table(Table { headings, rows })];
-        parts.extend(self.captions().into_iter().map(Part::Caption));
-        Figure(parts)
-    }
-
-    /// Returns the rows that say when each node decides, and when the round ends.
-    fn time_rows(&self) -> Vec<Row> {
-        let [basic, presumed, paper] = &self.rounds;
-        let times = |time_us: &dyn Fn(&TimedRound) -> u64| {
-            let own_us = time_us(presumed);
-            let paper_us = time_us(paper);
-            let compared =
-                text!(strings::WITH_PAPER, count = millis(own_us), paper = format_scaled(paper_us, 3));
-            [millis(time_us(basic)), if own_us == paper_us { millis(own_us) } else { compared }]
-        };
-        let mut rows = vec![total_row(strings::LAST_DECISION, times(&TimedRound::last_decision_us))];
-        let decides = if presumed.count("No") == 0 { strings::COMMITS_AT } else { strings::ABORTS_AT };
-        for (index, node) in basic.nodes.iter().enumerate() {
-            rows.push(plain_row(text!(decides, node = node.name), times(&|it| it.nodes[index].decided_us)));
-        }
-        // Nothing waits for the end record, but some courses count its write.
-        let write_us = self.entries.timing.writes_us.first().copied().unwrap_or(0);
-        for (label, extra_us) in [(strings::LAST_ACK, 0), (strings::END_RECORD, write_us)] {
-            let time =
-                |it: &TimedRound| it.ended_us.map_or_else(|| "–".to_text(), |us| millis(us + extra_us));
-            rows.push(plain_row(label.to_text(), [time(basic), time(presumed)]));
-        }
-        rows
-    }
-
-    fn message_rows(&self) -> Vec<Row> {
-        let [basic, presumed, _] = &self.rounds;
-        let mut rows =
-            vec![total_row(strings::MESSAGES, [basic, presumed].map(|it| it.messages.len().to_text()))];
-        for name in ["Prepare", "Yes", "No", "Commit", "Abort", "Ack"] {
-            if basic.count(name) + presumed.count(name) > 0 {
-                let counts = [basic, presumed].map(|it| it.count(name).to_text());
-                rows.push(plain_row(message_label(name).to_text(), counts));
-            }
-        }
-        rows
-    }
-
-    fn write_rows(&self) -> Vec<Row> {
-        let [basic, presumed, _] = &self.rounds;
-        let writes = |left: u32, right, no_votes| [left.to_text(), with_papers_figure(right, no_votes)];
-        let totals = writes(basic.forced_writes(), presumed.forced_writes(), presumed.count("No"));
-        let mut rows = vec![total_row(strings::FORCED_WRITES, totals)];
-        for ((left, right), number) in basic.nodes.iter().zip(&presumed.nodes).zip(1..) {
-            let no_votes = usize::from(presumed.messages.contains(&("No", NodeId::server(number))));
-            let counts = writes(left.forced_writes, right.forced_writes, no_votes);
-            rows.push(plain_row(text!(strings::WRITES_OF, node = left.name), counts));
-        }
-        rows
-    }
-
-    /// Returns the notes below the table.
-    fn captions(&self) -> Vec<Text> {
-        let [basic, presumed, _] = &self.rounds;
-        let timing = &self.entries.timing;
-        let mut captions = Vec::new();
-        if presumed.count("No") > 0 {
-            captions.push(text!(strings::FORCED_NO));
-        }
-        if basic.extra_messages + presumed.extra_messages > 0 {
-            captions.push(text!(
-                strings::LATE_VOTES,
-                basic = basic.extra_messages,
-                presumed = presumed.extra_messages
-            ));
-        }
-        if timing.work_us > 0 {
-            captions.push(text!(strings::WITH_WORK, time = millis(timing.work_us)));
-        }
-        if !timing.returns_us.is_empty() {
-            captions.push(text!(strings::WITH_RETURNS, times = write_times(&timing.returns_us)));
-        }
-        captions
-    }
-}
-
-/// The cells of a row of the table: a label, and a value for each of [`COLUMNS`].
-type Row = Vec<Vec<Item>>;
-
-fn plain_row(label: Text, [left, right]: [Text; 2]) -> Row {
-    [label, left, right].into_iter().map(|it| vec![Item::plain(it)]).collect()
-}
-
-/// Returns a highlighted row, which sums up those below it.
-fn total_row(label: LocalizedText, [left, right]: [Text; 2]) -> Row {
-    [label.to_text(), left, right].into_iter().map(|it| vec![Item::chip(it, Tint::owner(0))]).collect()
-}
-
-pub(super) fn draw_figure(figure: &Figure, lang: Lang, width: f64) -> Drawing {
-    let description = figure.describe().iter().map(|line| line.localize(lang)).collect();
-    Drawing { scene: Picture::new(figure, lang, width, false).scene, description, targets: Vec::new() }
-}
-
-pub(super) fn write_votes(votes: &[bool]) -> String {
-    votes.iter().map(|&is_yes| if is_yes { "yes" } else { "no" }).collect::<Vec<_>>().join(" ")
-}
-
-/// Returns the field of the `votes`, in a round whose nodes have these typed `names`, if any.
-pub(super) fn votes_field(votes: &[bool], names: &[String]) -> Field {
-    let vote = |(&is_yes, bank): (&bool, NodeId)| {
-        let node = names
-            .get(usize::from(bank.number()) - 1)
-            .cloned()
-            .unwrap_or_else(|| bank_letter(bank).to_string());
-        text!(strings::READ_VOTE, node, vote = if is_yes { "YES" } else { "NO" })
-    };
-    let reading = votes.iter().zip(bank_ids()).map(vote).collect::<Vec<_>>().to_text();
-    Field::line(VOTES, text!(strings::EACH_VOTE), write_votes(votes), strings::VOTES_HELP, reading)
 }
 
 fn write_times(times_us: &[u64]) -> String {

@@ -10,12 +10,12 @@ use faultscope_practice::setup::{
 use faultscope_protocol::commit::{Commit, Decision, Message, Note};
 use faultscope_sim::{RunSpec, StepKind};
 
-use super::costs::{draw_figure, is_new, parse_votes, votes_field};
 use super::names::{NAMES, names_field, parse_names};
 use super::picture::message_label;
 use super::round::{COORDINATOR, bank_ids, message_id};
 use super::timed_round::{DELAY_US, MIN_TIMEOUT_US, TimedRound, Timing, WRITE_US};
-use super::{VARIANT, VOTES, strings};
+use super::votes::{VOTES, parse_votes, votes_field};
+use super::{VARIANT, draw_figure, is_new, strings};
 use crate::strings::setting;
 
 pub(super) const EDITOR: Editor = Editor { id: "losses", title: strings::LOSSES_TITLE, examples: &[], open };

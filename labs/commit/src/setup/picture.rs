@@ -4,6 +4,10 @@
 //! that the crash prevents are dashed. Time runs to the right if that fits, and otherwise downwards. Lengths are in
 //! pixels, either *along* time or *across* the lanes.
 
+mod answers;
+mod messages;
+mod schedule;
+
 use std::ops::Range;
 
 use faultscope_core::NodeId;
@@ -11,14 +15,12 @@ use faultscope_core::collections::VecSet;
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Scene, Style, TextStyle};
 
-use super::round::{COORDINATOR, Crash, Event, EventKind, Round, Sending, Status, banks_with};
+use self::schedule::{Schedule, schedule};
+use super::round::{COORDINATOR, Crash, Event, EventKind, Round, Status};
 use super::strings;
-use crate::strings::list;
 
 /// The least distance between moments, which fits a word and exceeds a touch target.
 const PITCH: f64 = 54.0;
-/// The least distance along which a message travels.
-const FLIGHT: f64 = 14.0;
 const CRASH_RADIUS: f64 = 11.0;
 /// The room for the lanes' names when time runs to the right.
 const NAMES_WIDTH: f64 = 96.0;
@@ -133,48 +135,6 @@ impl<'a> Picture<'a> {
         self.draw_messages(scene);
     }
 
-    /// Draws the locks and the banks' statuses for the selected crash, and both answers for every moment.
-    fn draw_answers(&self, scene: &mut Scene) {
-        for &(bank, status) in &self.crash().meanwhile {
-            self.draw_status(scene, bank, status);
-        }
-        let rows = [0.5, 1.5].map(|row| self.breadth + row * ANSWER_SIZE);
-        for (heading, across) in [strings::BLOCKED_MEANWHILE, strings::AFTER_RESTART].into_iter().zip(rows) {
-            let (font, room) = if self.is_vertical {
-                (SMALL, ANSWER_SIZE)
-            } else {
-                (TextStyle::sans(13.0), NAMES_WIDTH - 12.0)
-            };
-            write(scene, self.heading_at(across), heading.get(self.lang), font, ColorToken::InkSoft, room);
-        }
-        let room = if self.is_vertical { ANSWER_SIZE } else { self.pitch } - 6.0;
-        let font = TextStyle::sans(if room < 68.0 { 11.0 } else { 14.0 }).bold().middle();
-        for (crash, &along) in self.round.crashes.iter().zip(&self.moments) {
-            let cross = self.point(along, self.across(self.round.choices.victim.first()));
-            let guide = Style::stroke(ColorToken::Hair, 1.0).dashed(3.0, 4.0);
-            pen(scene, Layer::Links).line(cross, self.point(along, self.breadth), guide);
-            let blocked = list(
-                banks_with(&crash.meanwhile, Status::Locked).map(|bank| self.round.short_name(bank)),
-                self.lang,
-            );
-            let (label, ink, fill) = match blocked.as_str() {
-                "" => (strings::NOBODY.get(self.lang), ColorToken::InkSoft, ColorToken::Sunk),
-                banks => (banks, ColorToken::Warn, ColorToken::WarnWash),
-            };
-            let (ending, color) = appearance(crash.ending());
-            let alarm = (crash.ending() == Status::Split).then_some(ColorToken::DangerWash);
-            for (across, label, ink, fill) in
-                [(rows[0], label, ink, Some(fill)), (rows[1], ending.get(self.lang), color, alarm)]
-            {
-                let at = self.point(along, across);
-                if let Some(fill) = fill {
-                    pen(scene, Layer::Strips).rect(Rect::from_center(at, room, 34.0), 5.0, Style::fill(fill));
-                }
-                write(scene, at, label, font, ink, room + 4.0);
-            }
-        }
-    }
-
     fn crash(&self) -> &Crash {
         &self.round.crashes[self.selected]
     }
@@ -283,190 +243,6 @@ impl<'a> Picture<'a> {
             pen(scene, Layer::Labels).text(at + Point::new(0.0, 4.0), event.name, SMALL, ink);
         }
     }
-
-    /// Returns the sending of each message, with the ends of its arrow.
-    fn arrows(&self) -> impl Iterator<Item = (&Event, Point, Point)> {
-        self.placed().filter_map(|(send, along)| {
-            let EventKind::Send(id) = send.kind else { return None };
-            let (_, arrival) = self.placed().find(|(event, _)| event.kind == EventKind::Receipt(id))?;
-            let from = self.point(along, self.across(id.from));
-            Some((send, from, self.point(arrival, self.across(id.to)).towards(from, 3.0)))
-        })
-    }
-
-    /// Says what each kind of dashed arrow means, at the first one that has room.
-    fn label_dashed_messages(&self, scene: &mut Scene) {
-        for (sending, label) in [(Sending::Never, strings::NEVER_SENT), (Sending::Later, strings::SENT_LATER)]
-        {
-            let label = label.get(self.lang);
-            let mut arrows = self.arrows().filter(|(send, ..)| self.crash().sending(send) == sending);
-            let place = arrows.find_map(|(_, from, to)| self.place_on_arrow(scene, from, to, label, sending));
-            if let Some(at) = place {
-                let ink = Style::fill(ColorToken::InkSoft).with_halo(ColorToken::Sheet);
-                pen(scene, Layer::Labels).text(at, label, SMALL, ink);
-            }
-        }
-    }
-
-    /// Returns a place for the label of an arrow of the kind `sending`, preferably clear of other kinds of arrow.
-    fn place_on_arrow(
-        &self,
-        scene: &Scene,
-        from: Point,
-        to: Point,
-        label: &str,
-        sending: Sending,
-    ) -> Option<Point> {
-        // Only a label on the arrow itself cannot be mistaken for that of a neighbour.
-        let places =
-            [0.5, 0.7, 0.3, 0.8, 0.2, 0.6, 0.4].map(|part| from.lerp(to, part) + Point::new(0.0, 4.0));
-        let is_on_lane =
-            |at: &Point| self.lanes.iter().any(|&lane| (at.y - 4.0 - self.across(lane)).abs() < 12.0);
-        let places: Vec<_> = places.into_iter().filter(|at| self.is_vertical || !is_on_lane(at)).collect();
-        let beside = self.forwards(if self.is_vertical { 0.0 } else { SMALL.width_of(label) / 2.0 });
-        let is_clear = |at: &Point| !self.crosses_other_arrow(SMALL.bounds_of(*at, label), sending);
-        let clear: Vec<Point> =
-            places.iter().copied().chain(places.iter().map(|&at| at + beside)).filter(is_clear).collect();
-        self.first_free(scene, &clear, 0.0, label)
-            .or_else(|| self.first_free(scene, &places, 1.0, label))
-            .or_else(|| self.free_place(scene, to, from, label))
-    }
-
-    /// Returns whether an arrow that is not of the kind `sending` passes through `bounds`.
-    fn crosses_other_arrow(&self, bounds: Rect, sending: Sending) -> bool {
-        let mut others = self.arrows().filter(|(send, ..)| self.crash().sending(send) != sending);
-        others
-            .any(|(_, from, to)| (0..=64).any(|part| bounds.contains(from.lerp(to, f64::from(part) / 64.0))))
-    }
-
-    fn draw_messages(&self, scene: &mut Scene) {
-        let mut labelled = Vec::new();
-        for (send, from, to) in self.arrows() {
-            let sending = self.crash().sending(send);
-            let is_sent = sending != Sending::Never;
-            let color = match send.name {
-                _ if !is_sent => ColorToken::Rule,
-                "Yes" => ColorToken::Ok,
-                "No" | "Abort" | "Failed" => ColorToken::Danger,
-                "Commit" | "PreCommit" | "DoCommit" => ColorToken::Accent,
-                _ => ColorToken::InkSoft,
-            };
-            let dash = match sending {
-                Sending::OnTime => None,
-                Sending::Later => Some((1.5, 3.0)),
-                Sending::Never => Some((4.0, 4.0)),
-            };
-            let line = Style { dash, ..Style::stroke(color, 1.6) };
-            pen(scene, Layer::Messages).line(from, to.towards(from, 6.0), line).arrowhead(
-                from,
-                to,
-                8.0,
-                7.0,
-                Style::fill(color),
-            );
-            if !labelled.contains(&send.name)
-                && let Some(at) = self.free_place(scene, from, to, &message_label(send.name))
-            {
-                let ink =
-                    Style::fill(if is_sent { color } else { ColorToken::Quiet }).with_halo(ColorToken::Sheet);
-                pen(scene, Layer::Labels).text(at, message_label(send.name), SMALL, ink);
-                labelled.push(send.name);
-            }
-        }
-    }
-
-    /// Returns a place by an arrow where a label covers no other label, record or crash.
-    fn free_place(&self, scene: &Scene, from: Point, to: Point, label: &str) -> Option<Point> {
-        let aside = if self.is_vertical { 11.0 } else { SMALL.width_of(label) / 2.0 + 6.0 };
-        // Requests are labelled before their arrow and replies after it, outside the V that they form.
-        let distance = if self.is_vertical { to.x - from.x } else { to.y - from.y };
-        let offset = self.forwards(-aside.copysign(distance)) + Point::new(0.0, 4.0);
-        let lane_fraction = self.lane_size() / distance.abs();
-        let places = [0.5, 0.3, 0.7, 0.9].map(|lanes| from.lerp(to, lanes * lane_fraction) + offset);
-        self.first_free(scene, &places, -distance.signum(), label)
-    }
-
-    /// Chooses among places for a label, which moves a little in `direction` along time to avoid an obstacle or
-    /// the highlight's outline.
-    fn first_free(&self, scene: &Scene, places: &[Point], direction: f64, label: &str) -> Option<Point> {
-        let band = self.band(self.selected);
-        let shifted = [0.0, 5.0, 10.0, 18.0]
-            .into_iter()
-            .flat_map(|shift| places.iter().map(move |&at| at + self.forwards(shift * direction)));
-        let clear = shifted.clone().filter(|&at| {
-            let bounds = SMALL.bounds_of(at, label);
-            band.contains_rect(bounds) || !band.intersects(bounds)
-        });
-        clear.chain(shifted).find(|&at| {
-            let bounds = SMALL.bounds_of(at, label);
-            let mut obstacles = scene.layer(Layer::Labels).iter().chain(scene.layer(Layer::Nodes));
-            scene.viewport().contains_rect(bounds) && !obstacles.any(|mark| mark.bounds().intersects(bounds))
-        })
-    }
-
-    fn draw_status(&self, scene: &mut Scene, bank: NodeId, status: Status) {
-        let across = self.across(bank);
-        let mut events = self.surviving(bank);
-        if let Some((_, from)) = events.find(|(event, _)| event.is_locked) {
-            let release =
-                events.find(|(event, _)| !event.is_locked).map(|(_, along)| along).or(self.crash_of(bank));
-            // A lock that is released after a timeout outlasts the round, but stops short of the lane's end.
-            let to =
-                release.unwrap_or(self.span.end - if status == Status::Locked { 0.0 } else { PITCH / 2.0 });
-            pen(scene, Layer::Links).line(
-                self.point(from, across),
-                self.point(to, across),
-                Style::stroke(ColorToken::Warn, 5.0).rounded(),
-            );
-        }
-        let (label, color) = appearance(status);
-        let (at, font) = if self.is_vertical {
-            (self.point(self.span.end + 20.0, across), SMALL)
-        } else {
-            (self.point(self.span.end - 3.0, across - 20.0), TextStyle::sans(12.0).bold().end())
-        };
-        write(scene, at, label.get(self.lang), font, color, self.lane_size().max(46.0));
-    }
-}
-
-/// The positions along time of a round's events and crashes, before scaling.
-struct Schedule {
-    events: Vec<f64>,
-    moments: Vec<f64>,
-    length: f64,
-}
-
-/// Places each event and moment as early as causality and their sizes allow.
-fn schedule(round: &Round, is_vertical: bool) -> Schedule {
-    let crashes_at_start = round.crashes.iter().filter(|crash| crash.after.is_none()).count();
-    let mut moments = vec![PITCH / 2.0; crashes_at_start];
-    let mut events: Vec<f64> = Vec::new();
-    let half_size =
-        |event: &Event| if event.kind == EventKind::ForcedWrite { RECORD_SIZE / 2.0 } else { 1.5 };
-    let mut moment = moments.first().copied().unwrap_or(0.0);
-    for (index, event) in round.events.iter().enumerate() {
-        let mut along = PITCH / 2.0 + if event.node == round.choices.victim.first() { moment } else { 0.0 };
-        for (earlier, &at) in round.events.iter().zip(&events) {
-            let are_records = [earlier.kind, event.kind] == [EventKind::ForcedWrite; 2];
-            if earlier.node == event.node && are_records && !is_vertical {
-                along = along.max(at + PITCH);
-            } else if earlier.node == event.node {
-                along = along.max(at + half_size(earlier) + half_size(event));
-            } else if matches!(event.kind, EventKind::Receipt(id) if earlier.kind == EventKind::Send(id)) {
-                along = along.max(at + FLIGHT);
-            } else if are_records && is_vertical {
-                // A record can be wider than its lane.
-                along = along.max(at + RECORD_SIZE + 2.0);
-            }
-        }
-        events.push(along);
-        if round.crashes.iter().any(|crash| crash.after == Some(index)) {
-            moment = (moment + PITCH).max(along + half_size(event) + CRASH_RADIUS + 4.0);
-            moments.push(moment);
-        }
-    }
-    let length = events.iter().copied().fold(moment, f64::max) + PITCH / 2.0;
-    Schedule { events, moments, length }
 }
 
 /// Returns the word and the colour of a status.
