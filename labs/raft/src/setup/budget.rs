@@ -1,16 +1,18 @@
-//! Divides a search into slices, between which the page handles input. Each poll of its future runs one slice.
+//! Divides a search into slices, between which the page handles input.
+//!
+//! The search is `async` only so that it can pause in the middle of its recursion. There is no executor and no I/O: the
+//! setup polls the future by hand, and each poll runs one slice.
 
 use std::cell::Cell;
 use std::future::poll_fn;
-use std::rc::Rc;
 use std::task::Poll;
 
 /// The work of one slice, in elections tried.
 const SLICE_ELECTIONS: usize = 3_000;
 
-/// The work that the current slice has done, in elections tried. Clones share it.
-#[derive(Clone, Default)]
-pub(super) struct Budget(Rc<Cell<usize>>);
+/// The work that the current slice has done, in elections tried.
+#[derive(Default)]
+pub(super) struct Budget(Cell<usize>);
 
 impl Budget {
     /// Counts work, and ends the slice if it is full.

@@ -1,4 +1,6 @@
 //! What the user has entered, and how each edit changes it.
+//!
+//! An edit is the new text of a [field](fields), or a tap on the picture. Servers are known by their 0-based rows.
 
 mod fields;
 
@@ -154,21 +156,35 @@ impl Case {
 
     /// Adapts everything else to the logs, so that editing them never causes an error in another field.
     fn fit_to_logs(&mut self) {
-        let highest = self.initial.highest_term();
-        let InitialLogs { logs, terms, voted_for, .. } = &mut self.initial;
-        voted_for.resize(logs.len(), 0);
-        for vote in voted_for {
-            if *vote > logs.len() as u64 || (terms.is_empty() && highest == 0) {
+        let count = self.initial.logs.len();
+        self.down.retain(|&row| row < count);
+        self.candidate = self.candidate.min(count - 1);
+        self.fit_votes();
+        self.fit_terms();
+    }
+
+    /// Gives each server a vote, which is 0 for none. Clears those for a server that is gone, and those in term 0.
+    fn fit_votes(&mut self) {
+        let count = self.initial.logs.len();
+        let is_term_zero = self.initial.terms.is_empty() && self.initial.highest_term() == 0;
+        self.initial.voted_for.resize(count, 0);
+        for vote in &mut self.initial.voted_for {
+            if *vote > count as u64 || is_term_zero {
                 *vote = 0;
             }
         }
-        self.down.retain(|&row| row < logs.len());
-        self.candidate = self.candidate.min(logs.len() - 1);
+    }
+
+    /// If terms were typed, gives each server one that is at least that of its last entry.
+    fn fit_terms(&mut self) {
+        let highest_in_logs = self.initial.highest_term();
+        let InitialLogs { logs, terms, .. } = &mut self.initial;
         let Some(latest) = terms.iter().copied().max() else { return };
+        // Terms that were all equal stay equal.
         if terms.iter().all(|&term| term == latest) {
             terms.clear();
         }
-        terms.resize(logs.len(), latest.max(highest));
+        terms.resize(logs.len(), latest.max(highest_in_logs));
         for (term, log) in terms.iter_mut().zip(logs) {
             *term = last_term(log).max(*term);
         }
@@ -177,17 +193,24 @@ impl Case {
     /// Gives an entry the next term that keeps the logs valid, or appends one just past the log's end. It wraps around
     /// after a term that no other log has.
     fn cycle_entry(&mut self, row: usize, column: usize) {
-        let Some(log) = self.initial.logs.get(row).filter(|log| column <= log.len()) else { return };
+        let Some(log) = self.initial.logs.get(row) else { return };
+        if column > log.len() {
+            return;
+        }
         let mut trial = self.initial.clone();
         trial.logs[row].truncate(column);
         let min = last_term(&log[..column]).max(1);
         let max = trial.highest_term() + 1;
+        // A new entry starts its cycle at `min`.
         let old = log.get(column).copied().unwrap_or(min - 1);
         for term in (old + 1..=max).chain(min..old) {
+            let mut changed = log[..column].to_vec();
+            changed.push(term);
             // Later entries of the same term change too, so that a full cycle restores them.
-            let rest =
-                log.iter().skip(column + 1).map(|&later| if later == old { term } else { later.max(term) });
-            trial.logs[row] = log[..column].iter().copied().chain([term]).chain(rest).collect();
+            for &later in log.iter().skip(column + 1) {
+                changed.push(if later == old { term } else { later.max(term) });
+            }
+            trial.logs[row] = changed;
             if trial.check_logs().is_ok() {
                 self.initial = trial;
                 return;

@@ -1,5 +1,9 @@
 //! Says which entries of given logs may have been committed, and which can still be overwritten, in basic Raft (Ongaro and
 //! Ousterhout, 2014, §5.4). Servers that are down or cut off count too, because they may return.
+//!
+//! The answer consists of two prefixes. The *committable* one is the most that a leader can have committed. The *safe* one is
+//! what every future leader will have, and can be longer. Being on a majority suffices for neither: with the logs `[1, 2]`,
+//! `[1, 2]` and `[1, 3]`, the third server can still win and overwrite the entry of term 2.
 
 use faultscope_practice::prelude::*;
 
@@ -46,6 +50,7 @@ fn committable_prefix(logs: &[Vec<u64>]) -> &[u64] {
     prefixes.filter(is_committable).max_by_key(|prefix| prefix.len()).unwrap_or_default()
 }
 
+/// Returns whether a majority of `logs` is no more up to date than `own`.
 fn can_win(own: &[u64], logs: &[Vec<u64>]) -> bool {
     let voters = logs.iter().filter(|log| (last_term(log), log.len()) <= (last_term(own), own.len()));
     2 * voters.count() > logs.len()
@@ -57,23 +62,18 @@ fn can_win(own: &[u64], logs: &[Vec<u64>]) -> bool {
 /// vote for a server that lacks the first. New entries are not tried, because they only make logs more up to date.
 fn safe_prefix(logs: &[Vec<u64>], committed_len: usize) -> Option<Vec<u64>> {
     let mut safe = logs.iter().find(|log| can_win(log, logs))?.clone();
-    let mut open: Vec<Logs> = vec![logs.to_vec()];
+    let mut unvisited: Vec<Logs> = vec![logs.to_vec()];
     let mut seen = VecSet::new();
     while safe.len() > committed_len
-        && let Some(state) = open.pop()
+        && let Some(state) = unvisited.pop()
     {
         for leader in state.iter().filter(|log| can_win(log, &state)) {
             safe.truncate(common_len(&safe, leader));
-            for (row, follower) in state.iter().enumerate() {
-                // The fewer entries a follower gets, the more servers it will vote for.
-                let shared = common_len(leader, follower);
-                if shared < leader.len().min(follower.len()) {
-                    let mut next = state.clone();
-                    next[row] = leader[..=shared].to_vec();
-                    sort(&mut next);
-                    if seen.insert(next.clone()) {
-                        open.push(next);
-                    }
+            for row in 0..state.len() {
+                if let Some(next) = after_overwrite(&state, leader, row)
+                    && seen.insert(next.clone())
+                {
+                    unvisited.push(next);
                 }
             }
         }
@@ -82,4 +82,19 @@ fn safe_prefix(logs: &[Vec<u64>], committed_len: usize) -> Option<Vec<u64>> {
         }
     }
     Some(safe)
+}
+
+/// Returns the logs after a leader has replaced the conflicting entries of the follower in `row`, if that has any.
+fn after_overwrite(logs: &[Vec<u64>], leader: &[u64], row: usize) -> Option<Logs> {
+    let shared = common_len(leader, &logs[row]);
+    let has_conflict = shared < leader.len().min(logs[row].len());
+    if !has_conflict {
+        return None;
+    }
+    let mut next = logs.to_vec();
+    // The follower gets a single entry: the fewer it gets, the more servers it will vote for.
+    next[row] = leader[..=shared].to_vec();
+    // It does not matter which server has which log, so sorting merges equivalent states.
+    sort(&mut next);
+    Some(next)
 }

@@ -1,4 +1,7 @@
 //! Finds typed logs that no cluster of any size can have, and with which no server can start.
+//!
+//! Examples are a hole (`1 _ 2`), a decreasing term (`2 1`), and two logs that agree at an index but differ before it
+//! (`1 3` and `2 3`), which breaks Log Matching. Exams ask about such logs, so they get an answer instead of an error.
 
 use faultscope_practice::{Text, text};
 use faultscope_protocol::raft::InitialState;
@@ -56,8 +59,10 @@ impl Contradictions {
     }
 
     pub(super) fn answer(&self) -> Text {
-        let add = |text: Text, it: &Section| text!(strings::FURTHER_REASON, text, reason = it.heading);
-        let reasons = self.sections[1..].iter().fold(self.sections[0].heading.clone(), add);
+        let mut reasons = self.sections[0].heading.clone();
+        for section in &self.sections[1..] {
+            reasons = text!(strings::FURTHER_REASON, text = reasons, reason = section.heading);
+        }
         text!(strings::CONTRADICTORY, reasons)
     }
 }
@@ -90,6 +95,7 @@ fn mismatch(typed: &TypedLogs, row: usize, above: usize) -> Option<Text> {
     if let Some(column) = (0..shared_len).find(has_other_command) {
         return Some(text!(strings::OTHER_COMMAND, node, other, index = column + 1));
     }
+    // After their first difference, the logs may never agree again.
     let column = (shared_len..log.len()).find(|&it| theirs.get(it) == log.get(it))?;
     Some(text!(strings::MISMATCH, node, other, index = column + 1))
 }

@@ -1,5 +1,9 @@
 //! Runs one server's election, and records how the others voted.
+//!
+//! The answers come from the real protocol: servers boot with the given logs, and the candidate's election timer is fired.
+//! If it wins, the run continues until it has repaired the logs of the others.
 
+use faultscope_lab::cursor::CursorPosition;
 use faultscope_lab::schema::DISABLED_RULES_KEY;
 use faultscope_lab::{Lab, Variant};
 use faultscope_practice::prelude::*;
@@ -40,21 +44,10 @@ impl Election {
         simulation.run_for(BOOT_US)?;
         let start = simulation.position();
         let timeout = Action::Fire { node: candidate, index: 0 };
-        let mut voters = VecSet::from([candidate]);
-        let mut refusals = VecMap::new();
-        let mut is_won = false;
         simulation.act(&timeout)?;
-        simulation.observe(ATTEMPT_US, |_, step| {
-            let Some(node) = step.node else { return };
-            for note in step.notes() {
-                match *note {
-                    Note::Voted { .. } | Note::WouldVote { .. } => _ = voters.insert(node),
-                    Note::Refused { refusal, .. } => _ = refusals.insert(node, refusal),
-                    Note::BecameLeader { .. } => is_won = true,
-                    _ => {}
-                }
-            }
-        })?;
+        let Attempt { voters, refusals, mut is_won } = Attempt::observe(&mut simulation, candidate)?;
+
+        // These refusals say nothing about the candidate's log, so it gets a second attempt in a later term.
         let is_too_late = refusals
             .values()
             .any(|reason| matches!(reason, VoteDenialReason::StaleTerm | VoteDenialReason::VotedForAnother));
@@ -63,6 +56,7 @@ impl Election {
             simulation.act(&timeout)?;
             simulation.run_for(ATTEMPT_US)?;
         }
+
         let mut rejections = Vec::new();
         if query::leader(simulation.world()).is_some() {
             is_won = true;
@@ -70,13 +64,7 @@ impl Election {
             if !is_repaired(simulation.world(), candidate, &has_replied) {
                 simulation.run_until(REPAIR_US, |world, _| is_repaired(world, candidate, &has_replied))?;
             }
-            simulation.steps_since(start, |_, step| {
-                for note in step.notes() {
-                    if let (Some(node), &Note::LogMismatch { index }) = (step.node, note) {
-                        rejections.push((node, index));
-                    }
-                }
-            });
+            rejections = rejections_since(&simulation, start);
             // Followers keep their surplus entries until a new entry conflicts with them.
             simulation.act(format!("do.{candidate}.write.x.1"))?;
         }
@@ -87,6 +75,50 @@ impl Election {
     pub(super) fn has_same_result(&self, other: &Self) -> bool {
         self.voters == other.voters && self.refusals == other.refusals && self.is_won == other.is_won
     }
+}
+
+/// The responses to one timeout.
+struct Attempt {
+    voters: VecSet<NodeId>,
+    refusals: VecMap<NodeId, VoteDenialReason>,
+    is_won: bool,
+}
+
+impl Attempt {
+    /// Runs the election of a candidate whose timer has just been fired.
+    fn observe(simulation: &mut Simulation<Raft>, candidate: NodeId) -> Result<Self, Rejection> {
+        let mut attempt = Self { voters: VecSet::from([candidate]), refusals: VecMap::new(), is_won: false };
+        simulation.observe(ATTEMPT_US, |_, step| {
+            let Some(node) = step.node else { return };
+            for note in step.notes() {
+                match *note {
+                    Note::Voted { .. } | Note::WouldVote { .. } => {
+                        attempt.voters.insert(node);
+                    }
+                    Note::Refused { refusal, .. } => {
+                        attempt.refusals.insert(node, refusal);
+                    }
+                    Note::BecameLeader { .. } => attempt.is_won = true,
+                    _ => {}
+                }
+            }
+        })?;
+        Ok(attempt)
+    }
+}
+
+/// Collects [`Election::rejections`].
+fn rejections_since(simulation: &Simulation<Raft>, start: CursorPosition) -> Vec<(NodeId, u64)> {
+    let mut rejections = Vec::new();
+    simulation.steps_since(start, |_, step| {
+        let Some(node) = step.node else { return };
+        for note in step.notes() {
+            if let Note::LogMismatch { index } = *note {
+                rejections.push((node, index));
+            }
+        }
+    });
+    rejections
 }
 
 /// Returns whether every server in reach has the leader's last entry.

@@ -1,4 +1,14 @@
 //! *Your case*: whether given logs can occur, who can then win an election, and how the winner repairs them.
+//!
+//! The user types a log per server, such as `1 1 2`, in which each number is the term of an entry. A server is known by
+//! its *row*, which is its 0-based position in that list. Each edit passes through these modules:
+//!
+//! 1. [`case`] applies it, and [`notation`] parses the logs. [`contradictions`] catches logs that no server can hold.
+//! 2. [`verdict`] searches for a history that leads to the logs. That may take several frames, which [`progress`] tracks.
+//! 3. [`election`] simulates, for each server, what happens if it times out first.
+//! 4. [`answer`] and [`commitment`] word the results, and [`picture`] or [`sections`] draws them.
+//!
+//! [`times`] is a second editor, about timeouts and delays.
 
 mod answer;
 mod budget;
@@ -19,6 +29,7 @@ mod verdict;
 
 use std::rc::Rc;
 
+use faultscope_lab::config_builder::ResolvedSpec;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::DISABLED_RULES_KEY;
 use faultscope_lab::{Correctness, Lab};
@@ -32,6 +43,7 @@ use self::case::{Case, Subject, key};
 use self::election::{Election, boot, decides_elections, ideal_case, voting_variant};
 use self::picture::LogPicture;
 use self::progress::Progress;
+use self::verdict::History;
 use crate::model::initial_logs::{InitialLogs, bare_name, common_len, server_at};
 use crate::strings::setting;
 
@@ -62,19 +74,46 @@ const DEFAULT: &str = "raft:basic;r1;s1;logs=1.1.2.2_1.1.2_1.1.1.1_1.1_1;@3000fi
 
 /// Returns a run in which the servers have their typed names.
 fn with_names(spec: &RunSpec, initial: &InitialLogs) -> RunSpec {
-    let names = (0..initial.logs.len()).map(|row| (server_at(row), initial.name(row)));
+    let names: Vec<(NodeId, String)> = (0..initial.logs.len())
+        .map(|row| (server_at(row), initial.name(row)))
+        .filter(|(id, name)| id.to_string() != *name)
+        .collect();
     let mut spec = spec.clone();
-    set_node_names(&mut spec, &names.filter(|(id, name)| id.to_string() != *name).collect::<Vec<_>>());
+    set_node_names(&mut spec, &names);
     spec
 }
 
-/// Opens a run's logs. The crashes and partitions at time 0 are kept, and the first to be timed out is the candidate.
+/// Opens a run's logs, or the default ones if it has none.
 fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     let resolved = resolve(lab, spec)?;
+    let settings = other_settings(spec, &resolved);
     // Commit indexes affect no vote, so the editor has none.
     let mut initial = InitialLogs { commit_up_to: Vec::new(), ..InitialLogs::read(&resolved.settings) };
+    if initial.logs.is_empty() {
+        let mut default: RunSpec = DEFAULT.parse().ok().or_reject()?;
+        default.settings.extend(settings);
+        return open(lab, &RunSpec { variant: spec.variant.clone(), seed: spec.seed, ..default });
+    }
     initial.labels =
         (0..initial.logs.len()).map(|row| name_in(spec, server_at(row)).unwrap_or_default()).collect();
+    let mut case = Case {
+        variant: resolved.variant,
+        seed: spec.seed,
+        settings,
+        initial,
+        down: Vec::new(),
+        cut_off: Vec::new(),
+        candidate: 0,
+        subject: Subject::Votes,
+        contradictions: None,
+    };
+    read_actions(&mut case, spec);
+    let progress = Progress::start(lab, &case);
+    Ok(Box::new(solve(lab, case, progress)?))
+}
+
+/// Returns the settings of a run that the editor keeps as they are, because the logs do not determine them.
+fn other_settings(spec: &RunSpec, resolved: &ResolvedSpec) -> Vec<(String, String)> {
     let determined = [
         setting::LOGS.key,
         setting::TERMS.key,
@@ -86,41 +125,26 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     ];
     let mut settings = spec.settings.clone();
     settings.retain(|(key, _)| resolved.given_keys.contains(key) && !determined.contains(&key.as_str()));
-    if initial.logs.is_empty() {
-        let mut default: RunSpec = DEFAULT.parse().ok().or_reject()?;
-        default.settings.extend(settings);
-        return open(lab, &RunSpec { variant: spec.variant.clone(), seed: spec.seed, ..default });
-    }
-    let row_of = |node| (0..initial.logs.len()).find(|&row| server_at(row) == node);
-    let mut down = Vec::new();
-    let mut cut_off = Vec::new();
+    settings
+}
+
+/// Takes over a run's crashes and partitions at time 0. The first server whose timer the run fires becomes the candidate.
+fn read_actions(case: &mut Case, spec: &RunSpec) {
+    let server_count = case.initial.logs.len();
+    let find_row = |node| (0..server_count).find(|&row| server_at(row) == node);
     let mut candidate = None;
     for scheduled in &spec.actions {
+        let is_at_start = scheduled.time.at_us == 0;
         match scheduled.action {
-            Action::Crash { node, .. } if scheduled.time.at_us == 0 => down.extend(row_of(node)),
-            Action::Partition { ref from, ref to, one_way: false }
-                if scheduled.time.at_us == 0 && to.is_empty() =>
-            {
-                cut_off.push(from.iter().copied().filter_map(row_of).collect::<Vec<_>>());
+            Action::Crash { node, .. } if is_at_start => case.down.extend(find_row(node)),
+            Action::Partition { ref from, ref to, one_way: false } if is_at_start && to.is_empty() => {
+                case.cut_off.push(from.iter().copied().filter_map(find_row).collect());
             }
-            Action::Fire { node, .. } => candidate = candidate.or(row_of(node)),
+            Action::Fire { node, .. } => candidate = candidate.or(find_row(node)),
             _ => {}
         }
     }
-    let candidate = candidate.unwrap_or(0);
-    let case = Case {
-        variant: resolved.variant,
-        seed: spec.seed,
-        settings,
-        initial,
-        down,
-        cut_off,
-        candidate,
-        subject: Subject::Votes,
-        contradictions: None,
-    };
-    let progress = Progress::start(lab, &case);
-    Ok(Box::new(solve(lab, case, progress)?))
+    case.candidate = candidate.unwrap_or(0);
 }
 
 /// Runs the election of every running server of a valid case.
@@ -128,8 +152,7 @@ fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSet
     if let Some(term) = progress.further_term(&case) {
         case.initial.terms = vec![term; case.initial.logs.len()];
     }
-    let ideal = ideal_case(lab, &case);
-    let ideal = boot(lab, &ideal)?;
+    let ideal = boot(lab, &ideal_case(lab, &case))?;
     let actual = boot(lab, &case)?;
     let spec = actual.replay(actual.position()).spec;
     let mut elections = Vec::new();
@@ -151,6 +174,11 @@ fn solve(lab: &'static Lab, mut case: Case, progress: Progress) -> Result<LogSet
     Ok(LogSetup { lab, case, elections, spec, progress })
 }
 
+/// Returns the 0-based position of a server.
+fn row_of(node: NodeId) -> usize {
+    usize::from(node.number()) - 1
+}
+
 fn two_sentences(first: &Text, second: &Text) -> Text {
     Text { en: format!("{} {}", first.en, second.en), zh: format!("{}{}", first.zh, second.zh) }
 }
@@ -161,6 +189,7 @@ struct LogSetup {
     case: Case,
     /// Each server's election, unless it is down.
     elections: Vec<Option<Election>>,
+    /// The run that holds the case, without any election.
     spec: RunSpec,
     progress: Progress,
 }
@@ -170,8 +199,8 @@ impl LogSetup {
         self.progress.verdict().map_or_else(|| text!(strings::SEARCHING), |it| it.text.clone())
     }
 
-    /// Returns the history and its run, if that is the subject and there is one.
-    fn history(&self) -> Option<&(Vec<sections::Section>, RunSpec)> {
+    /// Returns the history, if that is the subject and there is one.
+    fn history(&self) -> Option<&History> {
         if self.case.subject != Subject::History {
             return None;
         }
@@ -189,17 +218,75 @@ impl LogSetup {
         self.case.initial.name(row)
     }
 
+    /// Returns the election of the chosen candidate, unless that is down.
     fn chosen(&self) -> Option<&Election> {
         self.elections[self.case.candidate].as_ref()
     }
 
+    /// Returns the rows of the servers that can win.
+    fn winners(&self) -> impl Iterator<Item = usize> {
+        (0..self.elections.len()).filter(|&row| self.elections[row].as_ref().is_some_and(|it| it.is_won))
+    }
+
     /// Returns the number of entries that every server that can win has, or 0 if none can.
     fn shared_len(&self) -> usize {
-        let rows = self.case.initial.logs.iter().zip(&self.elections);
-        let winners = rows.filter(|(_, election)| election.as_ref().is_some_and(|election| election.is_won));
-        let shared =
-            winners.map(|(log, _)| &log[..]).reduce(|shared, log| &shared[..common_len(shared, log)]);
-        shared.map_or(0, <[u64]>::len)
+        let logs = self.winners().map(|row| self.case.initial.logs[row].as_slice());
+        let shared = logs.reduce(|shared, log| &shared[..common_len(shared, log)]);
+        shared.unwrap_or_default().len()
+    }
+
+    /// Returns the label and the run of the main button.
+    fn play(&self) -> Option<(Text, RunSpec)> {
+        let (label, spec) = match self.history() {
+            Some(history) => (text!(strings::RUN_HISTORY), &history.spec),
+            None => (text!(strings::RUN, node = self.name(self.case.candidate)), &self.chosen()?.spec),
+        };
+        Some((label, with_names(spec, &self.case.initial)))
+    }
+
+    fn logs_field(&self, reading: Text) -> Field {
+        Field::lines(key::LOGS, text!(strings::LOGS), self.case.logs_text(), strings::LOGS_HELP, reading)
+    }
+
+    fn terms_field(&self) -> Field {
+        let label = text!(strings::TERMS, node = bare_name(&self.name(0)));
+        Field::line(
+            key::TERMS,
+            label,
+            self.case.terms_text(),
+            strings::TERMS_HELP,
+            self.case.describe_terms(),
+        )
+    }
+
+    fn subject_field(&self) -> Field {
+        let options = Subject::ALL.map(|(subject, label)| (subject.id().to_owned(), label.to_text()));
+        Field::menu(key::SHOW, text!(strings::SHOW), self.case.subject.id().to_owned(), options.to_vec())
+    }
+
+    fn partition_field(&self) -> Field {
+        let value = self.case.partition_text();
+        let reading = self.case.describe_partition();
+        Field::line(key::PARTITION, text!(strings::PARTITION), value, strings::PARTITION_HELP, reading)
+    }
+
+    /// Draws each server with its log, the votes that it would get, and its response to the chosen candidate.
+    fn draw_votes(&self, lang: Lang, width: f64) -> Drawing {
+        let mut picture = LogPicture::new(&self.case, lang, width);
+        for row in 0..self.elections.len() {
+            picture.server(row);
+            picture.tally(row, &self.tally(row));
+            if let Some(reason) = self.reason(row) {
+                let is_granted = self.rejections().is_some()
+                    || self.chosen().is_some_and(|election| election.voters.contains(&server_at(row)));
+                picture.reason(row, reason.get(lang), is_granted);
+            }
+        }
+        picture.tally_headings();
+        if let Some(winner) = self.winners().next() {
+            picture.shared_entries(&self.case.initial.fitted_name(winner), self.shared_len());
+        }
+        picture.finish()
     }
 }
 
@@ -209,54 +296,25 @@ impl Setup for LogSetup {
     }
 
     fn panel(&self) -> Panel {
-        let node = self.name(self.case.candidate);
-        let case = &self.case;
-        let terms_label = text!(strings::TERMS, node = bare_name(&self.name(0)));
-        // The case has the last logs that were valid.
-        let read_logs = if case.contradictions.is_some() { Text::default() } else { case.describe_logs() };
-        let play = match self.history() {
-            Some((_, spec)) => Some((text!(strings::RUN_HISTORY), spec)),
-            None => self.chosen().map(|election| (text!(strings::RUN, node), &election.spec)),
-        };
-        let subjects = Subject::ALL.map(|(it, label)| (it.id().to_owned(), label.to_text()));
-        let panel = Panel {
-            answer: two_sentences(&self.verdict_text(), &self.answer()),
-            play: play.map(|(label, spec)| (label, with_names(spec, &self.case.initial))),
-            fields: vec![
-                Field::lines(
-                    key::LOGS,
-                    text!(strings::LOGS),
-                    case.logs_text(),
-                    strings::LOGS_HELP,
-                    read_logs,
-                ),
-                Field::line(
-                    key::TERMS,
-                    terms_label,
-                    case.terms_text(),
-                    strings::TERMS_HELP,
-                    case.describe_terms(),
-                ),
-                Field::menu(key::SHOW, text!(strings::SHOW), case.subject.id().to_owned(), subjects.to_vec()),
-                Field::line(
-                    key::PARTITION,
-                    text!(strings::PARTITION),
-                    case.partition_text(),
-                    strings::PARTITION_HELP,
-                    case.describe_partition(),
-                ),
-            ],
-            hint: text!(if self.history().is_some() { strings::HISTORY_HINT } else { strings::HINT }),
-        };
-        match &self.case.contradictions {
-            Some(found) => Panel {
+        if let Some(found) = &self.case.contradictions {
+            // The reading and the other fields are left out, because they would describe the last valid logs.
+            return Panel {
                 answer: found.answer(),
                 play: None,
+                fields: vec![self.logs_field(Text::default())],
                 hint: text!(strings::CONTRADICTORY_HINT),
-                // The other fields are about the last valid logs.
-                fields: panel.fields[..1].to_vec(),
-            },
-            None => panel,
+            };
+        }
+        Panel {
+            answer: two_sentences(&self.verdict_text(), &self.answer()),
+            play: self.play(),
+            fields: vec![
+                self.logs_field(self.case.describe_logs()),
+                self.terms_field(),
+                self.subject_field(),
+                self.partition_field(),
+            ],
+            hint: text!(if self.history().is_some() { strings::HISTORY_HINT } else { strings::HINT }),
         }
     }
 
@@ -296,24 +354,12 @@ impl Setup for LogSetup {
         if let Some(found) = &self.case.contradictions {
             return sections::draw(&found.sections(&self.verdict_text()), &found.rest, lang, width);
         }
-        if let Some((terms, _)) = self.history().filter(|(terms, _)| !terms.is_empty()) {
-            return sections::draw(terms, &self.case.initial, lang, width);
+        if let Some(history) = self.history()
+            && !history.sections.is_empty()
+        {
+            return sections::draw(&history.sections, &self.case.initial, lang, width);
         }
-        let mut picture = LogPicture::new(&self.case, lang, width);
-        for row in 0..self.elections.len() {
-            picture.server(row);
-            picture.tally(row, &self.tally(row));
-            if let Some(reason) = self.reason(row) {
-                let is_granted = self.rejections().is_some()
-                    || self.chosen().is_some_and(|election| election.voters.contains(&server_at(row)));
-                picture.reason(row, reason.get(lang), is_granted);
-            }
-        }
-        picture.tally_headings();
-        if let Some(winner) = self.elections.iter().position(|it| it.as_ref().is_some_and(|it| it.is_won)) {
-            picture.shared_entries(&self.case.initial.fitted_name(winner), self.shared_len());
-        }
-        picture.finish()
+        self.draw_votes(lang, width)
     }
 
     fn edit(&self, edit: &Edit) -> SetupResult {
@@ -323,6 +369,7 @@ impl Setup for LogSetup {
             case.initial.terms.clear();
         }
         let case = case.edited(edit)?;
+        // These edits change no log, term or vote, so the verdict still holds.
         let progress = match (edit.key, self.progress.verdict()) {
             (key::SHOW | key::CANDIDATE | key::DOWN | key::PARTITION, Some(verdict)) => {
                 Progress::Done(Rc::clone(verdict))
@@ -338,8 +385,12 @@ impl Setup for LogSetup {
 
     fn resume(&mut self) -> Result<(), Text> {
         self.progress.resume();
-        if let Some(verdict) = self.progress.verdict().filter(|it| it.further_term.is_some()).cloned() {
-            *self = solve(self.lab, self.case.clone(), Progress::Done(verdict))?;
+        // A verdict that raises the current terms changes the elections.
+        if let Some(verdict) = self.progress.verdict()
+            && verdict.further_term.is_some()
+        {
+            let progress = Progress::Done(Rc::clone(verdict));
+            *self = solve(self.lab, self.case.clone(), progress)?;
         }
         Ok(())
     }

@@ -1,6 +1,9 @@
 //! Reads logs as exams print them: on each line, an optional name and the entries.
 //!
 //! All entries are terms (`1 1 2` or `112`), or all are tuples (`(1,1)`, `1.1`, `<1,1,add>` or `1:x=3`). Anything else is refused.
+//!
+//! Users paste tables from many sources, and a wrong guess would answer a question that they did not ask. Most of the code
+//! therefore detects text that has two readings, and says how to make it clear.
 
 mod lines;
 mod names;
@@ -28,8 +31,8 @@ pub(super) struct TypedLogs {
 
 impl TypedLogs {
     pub(super) fn parse(text: &str) -> Result<Self, Text> {
-        let text = half_width(text).replace("<-", "←").replace("->", "→").replace(":=", "=");
-        let text = text.replace(['<', '⟨', '〈', '{'], "(").replace(['>', '⟩', '〉', '}'], ")");
+        let text = normalize(text);
+        // A link writes logs as `1.1.2_1.1`.
         let is_link_form = text.trim().chars().all(|ch| ch.is_ascii_digit() || "._".contains(ch));
         let lines = log_lines(&text, is_link_form)?;
         let (mut labels, mut entries): (Vec<_>, Vec<_>) = lines.into_iter().map(split_line).unzip();
@@ -41,17 +44,15 @@ impl TypedLogs {
         let mut holes = Vec::new();
         let logs = if has_tuples(&entries, is_link_form) {
             for line in &entries {
-                tuples.push(
-                    parse_tuples(line).ok_or_else(|| text!(strings::BAD_ENTRIES, line = excerpt(line)))?,
-                );
+                let Some(parsed) = parse_tuples(line) else {
+                    return Err(text!(strings::BAD_ENTRIES, line = excerpt(line)));
+                };
+                tuples.push(parsed);
             }
             terms_of(&tuples).ok_or_else(|| text!(strings::BAD_PAIRS))?
         } else {
             holes.extend((0..entries.len()).filter(|&row| has_hole(&entries[row])));
-            let mut all_words = entries.iter().flat_map(|line| words(line));
-            if let Some(word) = all_words.find(|it| it.starts_with(char::is_alphabetic)) {
-                return Err(text!(strings::NOT_AN_ENTRY, word = excerpt(word)));
-            }
+            check_no_words(&entries)?;
             parse_terms(&entries)?
         };
         if starts_with_numbers(&labels, &logs) && tuples.is_empty() && !is_link_form {
@@ -67,6 +68,21 @@ impl TypedLogs {
     pub(super) fn command(&self, row: usize, column: usize) -> Option<&str> {
         let command = &self.tuples.get(row)?.get(column)?.command;
         if command.is_empty() { None } else { Some(command) }
+    }
+}
+
+/// Turns angle brackets and braces into parentheses. Arrows are replaced first, because they contain the same characters.
+fn normalize(text: &str) -> String {
+    let text = half_width(text).replace("<-", "←").replace("->", "→").replace(":=", "=");
+    text.replace(['<', '⟨', '〈', '{'], "(").replace(['>', '⟩', '〉', '}'], ")")
+}
+
+/// Refuses a word among entries that should be terms.
+fn check_no_words(entries: &[String]) -> Result<(), Text> {
+    let mut all_words = entries.iter().flat_map(|line| words(line));
+    match all_words.find(|word| word.starts_with(char::is_alphabetic)) {
+        Some(word) => Err(text!(strings::NOT_AN_ENTRY, word = excerpt(word))),
+        None => Ok(()),
     }
 }
 
@@ -106,18 +122,10 @@ pub(super) fn starts_with_numbers(labels: &[String], logs: &[Vec<u64>]) -> bool 
 
 /// Parses each server's entries, such as `1 1 2` or `112`.
 fn parse_terms(lines: &[String]) -> Result<Vec<Vec<u64>>, Text> {
-    let parse = |line: &String| {
-        // A lone `12` is two entries, unless another line shows that 12 is a term.
-        let is_term = lines.iter().any(|other| other != line && words(other).any(|word| word == line));
-        if !is_term && line.bytes().all(|byte| matches!(byte, b'1'..=b'9')) {
-            return Ok(line.bytes().map(|digit| u64::from(digit - b'0')).collect());
-        }
-        let dot = if words(line).count() == 1 && !line.ends_with('.') { '.' } else { ' ' };
-        numbers(&line.replace(['_', dot], " ")).map(log_from)
-    };
-    let logs = lines.iter().map(parse).collect::<Result<Vec<Vec<u64>>, Text>>()?;
-    let compact = lines.iter().zip(&logs).find(|(line, log)| log.len() > 1 && log.len() == line.len());
-    let large = logs.iter().flatten().find(|&&term| term > 9);
+    let mut logs = Vec::new();
+    for line in lines {
+        logs.push(parse_line_of_terms(line, lines)?);
+    }
     // A lone `112 113 11` is probably three logs.
     if let [log] = &logs[..]
         && log.len() > 1
@@ -125,8 +133,27 @@ fn parse_terms(lines: &[String]) -> Result<Vec<Vec<u64>>, Text> {
     {
         return Err(text!(strings::SEVERAL_LISTS, line = excerpt(&lines[0])));
     }
-    match compact.zip(large) {
-        Some(((line, _), term)) => Err(text!(strings::MIXED_NOTATION, line = excerpt(line), term)),
-        None => Ok(logs),
+    // If one line has an entry per digit, a term of several digits elsewhere may have been meant in the same way.
+    let by_digit = lines.iter().zip(&logs).find(|(line, log)| log.len() > 1 && log.len() == line.len());
+    if let Some((line, _)) = by_digit
+        && let Some(term) = logs.iter().flatten().find(|&&term| term > 9)
+    {
+        return Err(text!(strings::MIXED_NOTATION, line = excerpt(line), term));
     }
+    Ok(logs)
+}
+
+/// Parses one of `all_lines`, such as `1 1 2`, `112` or `1.1.2`.
+fn parse_line_of_terms(line: &str, all_lines: &[String]) -> Result<Vec<u64>, Text> {
+    // A lone `12` is two entries, unless another line shows that 12 is a term.
+    let is_term = all_lines.iter().any(|other| other != line && words(other).any(|word| word == line));
+    if !is_term && line.bytes().all(|byte| matches!(byte, b'1'..=b'9')) {
+        return Ok(line.bytes().map(|digit| u64::from(digit - b'0')).collect());
+    }
+    let mut spaced = line.replace('_', " ");
+    let can_dots_separate = words(line).count() == 1 && !line.ends_with('.');
+    if can_dots_separate {
+        spaced = spaced.replace('.', " ");
+    }
+    numbers(&spaced).map(log_from)
 }

@@ -1,19 +1,27 @@
-//! Adds a setup's answers and targets to the rows of logs.
+//! Draws a row per server: its name and term, its log, the votes that it would get, and whether it can win.
 //!
-//! Lengths are in pixels. A narrow picture puts each log below its server and votes.
+//! ```text
+//!  server       log           votes            verdict
+//! (n1) term 2   [1][1][2][+]  (n1)(n2)|( )     can win
+//!               asks for votes in term 3
+//! ```
+//!
+//! The vertical line marks a majority. A narrow picture puts each log below its server and votes. The picture also collects
+//! the areas that can be tapped, and a description for screen readers. Lengths are in pixels.
 
 use faultscope_lab::prelude::*;
 use faultscope_practice::setup::{Drawing, Edit, Target};
-use faultscope_practice::text;
 use faultscope_practice::text::Localize;
+use faultscope_practice::{Text, text};
 use faultscope_protocol::raft::InitialState;
 use faultscope_scene::Scene;
 
 use super::case::{Case, key};
 use super::log_grid::{CELL_HEIGHT, LogGrid, MARGIN, MAX_CELL_WIDTH, NOTES_X, SMALL};
-use super::strings;
+use super::{row_of, strings};
 use crate::model::initial_logs::{bare_name, server_at};
 
+/// From this width on, a server always takes one line.
 const MIN_WIDE_WIDTH: f64 = 760.0;
 /// From this width on, as in an embed, a server takes one line if each entry of its log has [`MIN_COLUMN_PITCH`].
 const COLUMN_WIDTH: f64 = 640.0;
@@ -21,6 +29,11 @@ const MIN_COLUMN_PITCH: f64 = 36.0;
 /// The width of a server and its term.
 const SERVER_WIDTH: f64 = 112.0;
 const VERDICT_WIDTH: f64 = 84.0;
+/// The greatest width of all votes in a row.
+const MAX_VOTES_WIDTH: f64 = 240.0;
+const MAX_VOTE_PITCH: f64 = 35.0;
+/// The room below a log for the reason for its server's vote.
+const REASON_HEIGHT: f64 = 24.0;
 const HEADER_HEIGHT: f64 = 44.0;
 const FOOTER_HEIGHT: f64 = 84.0;
 
@@ -37,8 +50,11 @@ pub(super) struct LogPicture<'a> {
     grid: LogGrid,
     description: Vec<String>,
     targets: Vec<Target>,
+    /// Whether a log is beside its server, rather than below it.
     is_wide: bool,
+    /// The left edge of the votes.
     votes_x: f64,
+    /// The distance between the centres of two votes.
     vote_pitch: f64,
 }
 
@@ -51,31 +67,35 @@ impl<'a> LogPicture<'a> {
     pub(super) fn new(case: &'a Case, lang: Lang, width: f64) -> Self {
         let logs = &case.initial.logs;
         let count = logs.len() as f64;
-        let columns = (logs.iter().map(Vec::len).max().unwrap_or(0) + 1).min(InitialState::MAX_ENTRIES);
-        let vote_pitch = ((width - SERVER_WIDTH - VERDICT_WIDTH).min(240.0) / count).min(35.0);
+        // The longest log is followed by the button that appends an entry.
+        let longest = logs.iter().map(Vec::len).max().unwrap_or(0);
+        let columns = (longest + 1).min(InitialState::MAX_ENTRIES);
+
+        // The votes and the verdict are aligned to the right edge.
+        let votes_room = (width - SERVER_WIDTH - VERDICT_WIDTH).min(MAX_VOTES_WIDTH);
+        let vote_pitch = (votes_room / count).min(MAX_VOTE_PITCH);
         let votes_x = width - VERDICT_WIDTH - vote_pitch * count;
-        let is_wide = width >= MIN_WIDE_WIDTH
-            || (width >= COLUMN_WIDTH && votes_x - SERVER_WIDTH >= MIN_COLUMN_PITCH * columns as f64);
-        let (left, right, top) = if is_wide { (SERVER_WIDTH, votes_x, 6.0) } else { (MARGIN, width, 48.0) };
-        let pitch = ((right - MARGIN - left) / columns as f64).min(MAX_CELL_WIDTH);
-        let first_cell = Rect::new(left, HEADER_HEIGHT + top, pitch, CELL_HEIGHT);
-        let row_height = top + CELL_HEIGHT + 24.0;
-        let scene =
-            Scene::new(width, HEADER_HEIGHT + row_height * count + FOOTER_HEIGHT, strings::TITLE.get(lang));
+
+        // A log lies between its server and the votes if it fits there, and otherwise below both.
+        let fits_between = votes_x - SERVER_WIDTH >= MIN_COLUMN_PITCH * columns as f64;
+        let is_wide = width >= MIN_WIDE_WIDTH || (width >= COLUMN_WIDTH && fits_between);
+        let log_left = if is_wide { SERVER_WIDTH } else { MARGIN };
+        let log_right = if is_wide { votes_x } else { width };
+        let log_top = if is_wide { 6.0 } else { 48.0 };
+        let cell_width = ((log_right - MARGIN - log_left) / columns as f64).min(MAX_CELL_WIDTH);
+        let row_height = log_top + CELL_HEIGHT + REASON_HEIGHT;
+
+        let height = HEADER_HEIGHT + row_height * count + FOOTER_HEIGHT;
         let grid = LogGrid {
-            scene,
+            scene: Scene::new(width, height, strings::TITLE.get(lang)),
             lang,
             first_row: Rect::new(2.0, HEADER_HEIGHT, width - 4.0, row_height),
-            first_cell,
+            first_cell: Rect::new(log_left, HEADER_HEIGHT + log_top, cell_width, CELL_HEIGHT),
         };
         let mut picture =
             Self { case, grid, description: Vec::new(), targets: Vec::new(), is_wide, votes_x, vote_pitch };
-        picture.grid.label(
-            Point::new(MARGIN, picture.heading_y()),
-            &strings::LOG_INDEX,
-            SMALL,
-            ColorToken::InkSoft,
-        );
+        let heading_at = Point::new(MARGIN, picture.heading_y());
+        picture.grid.label(heading_at, &strings::LOG_INDEX, SMALL, ColorToken::InkSoft);
         picture.grid.indexes(columns);
         picture
     }
@@ -84,31 +104,48 @@ impl<'a> LogPicture<'a> {
     pub(super) fn server(&mut self, row: usize) {
         let case = self.case;
         let lang = self.grid.lang;
-        let area = self.grid.row(row);
         let node = case.initial.name(row);
+
+        let area = self.grid.row(row);
         if row == case.candidate {
             self.grid.highlight(row);
         } else if !self.is_wide {
             self.grid.pen().line(area.at(0.0, 1.0), area.at(1.0, 1.0), Style::stroke(ColorToken::Hair, 1.0));
         }
         self.server_target(area, fill!(strings::CHOOSE, lang, node), key::CANDIDATE, row);
-        let log = &case.initial.logs[row];
+
         let is_down = case.down.contains(&row);
-        let short = |row| case.initial.short_name(row);
-        let has_room = SMALL.width_of(&node) <= SERVER_WIDTH - NOTES_X;
-        let mut notes = Vec::new();
-        if has_room && short(row) != bare_name(&node) {
-            notes.push(node.to_text());
-        }
-        notes.push(text!(strings::TERM, term = case.initial.term(row)));
-        if let Some(vote) = case.initial.vote(row) {
-            notes.push(text!(strings::VOTED, node = short(vote)));
-        }
-        let circle = self.grid.server(row, &short(row), is_down, &notes);
+        let notes = self.notes(row);
+        let circle = self.grid.server(row, &case.initial.short_name(row), is_down, &notes);
         let action = if is_down { strings::MARK_UP } else { strings::MARK_DOWN };
         self.server_target(circle, fill!(action, lang, node), key::DOWN, row);
+
+        let log = &case.initial.logs[row];
         let notes = notes.iter().map(|note| note.get(lang)).collect::<Vec<_>>().join(", ");
         self.description.push(fill!(strings::SERVER, lang, node, notes, log = format!("{log:?}")));
+        self.editable_log(row, log);
+    }
+
+    /// Returns the lines beside a server: its full name if its circle shortens that, its term, and its vote.
+    fn notes(&self, row: usize) -> Vec<Text> {
+        let initial = &self.case.initial;
+        let name = initial.name(row);
+        let has_room = SMALL.width_of(&name) <= SERVER_WIDTH - NOTES_X;
+        let mut notes = Vec::new();
+        if has_room && initial.short_name(row) != bare_name(&name) {
+            notes.push(name.to_text());
+        }
+        notes.push(text!(strings::TERM, term = initial.term(row)));
+        if let Some(vote) = initial.vote(row) {
+            notes.push(text!(strings::VOTED, node = initial.short_name(vote)));
+        }
+        notes
+    }
+
+    /// Draws a log whose entries can be tapped, and after it the button that appends one.
+    fn editable_log(&mut self, row: usize, log: &[u64]) {
+        let lang = self.grid.lang;
+        let node = self.case.initial.name(row);
         self.grid.log(row, log);
         for column in 0..(log.len() + 1).min(InitialState::MAX_ENTRIES) {
             let cell = self.grid.cell(row, column);
@@ -122,39 +159,45 @@ impl<'a> LogPicture<'a> {
         }
     }
 
-    /// Draws a server's votes against the line that marks a majority.
+    /// Draws a server's votes against the line that marks a majority, and its verdict.
     pub(super) fn tally(&mut self, row: usize, tally: &Tally<'_>) {
+        let initial = &self.case.initial;
+        let lang = self.grid.lang;
         let color = if tally.is_won { ColorToken::Ok } else { ColorToken::InkSoft };
-        let radius = self.vote_pitch * 0.43;
-        for slot in 0..self.case.initial.logs.len() {
+        for slot in 0..initial.logs.len() {
             let center = self.grid.beside_server(row, self.votes_x + self.vote_pitch * (slot as f64 + 0.5));
-            let voter = tally.voters.get(slot);
-            let style = if voter.is_some() { Style::fill(color) } else { empty_slot() };
-            self.grid.pen().circle(center, radius, style);
-            if let Some(voter) = voter {
-                let mut name = self.case.initial.short_name(usize::from(voter.number()) - 1);
-                if radius < 10.0 && name.ends_with(&voter.number().to_string()) {
-                    name.retain(|ch| ch.is_ascii_digit());
-                }
-                self.grid.label(center, &name, SMALL.bold().middle(), ColorToken::Sheet);
-            }
+            self.vote(center, tally.voters.get(slot).copied(), color);
         }
+
+        // In a wide picture, the rows' lines join into one. In a narrow one, that would cross the logs.
         let top = Point::new(self.majority_x(), self.grid.row(row).y + 6.0);
         let length = if self.is_wide { self.grid.first_row.height } else { CELL_HEIGHT };
         self.grid.pen().line(top, top + Point::new(0.0, length), Style::stroke(ColorToken::Ink, 1.25));
+
         let at = self.grid.beside_server(row, self.grid.scene.width - VERDICT_WIDTH + 6.0);
         let plain = TextStyle::sans(13.0);
         self.grid.label(at, &tally.verdict, if tally.is_won { plain.bold() } else { plain }, color);
-        let verdict = tally.verdict.get(self.grid.lang);
-        let name = |voter: &NodeId| self.case.initial.name(usize::from(voter.number()) - 1);
-        let voters = tally.voters.iter().map(name).collect::<Vec<_>>().join(", ");
-        self.description.push(fill!(
-            strings::TALLY,
-            self.grid.lang,
-            node = self.case.initial.name(row),
-            verdict,
-            voters
-        ));
+
+        let names: Vec<String> = tally.voters.iter().map(|&voter| initial.name(row_of(voter))).collect();
+        let node = initial.name(row);
+        let verdict = tally.verdict.get(lang);
+        self.description.push(fill!(strings::TALLY, lang, node, verdict, voters = names.join(", ")));
+    }
+
+    /// Draws a circle with the name of a voter, or an empty one.
+    fn vote(&mut self, center: Point, voter: Option<NodeId>, color: ColorToken) {
+        let radius = self.vote_pitch * 0.43;
+        let Some(voter) = voter else {
+            self.grid.pen().circle(center, radius, empty_slot());
+            return;
+        };
+        self.grid.pen().circle(center, radius, Style::fill(color));
+        let mut name = self.case.initial.short_name(row_of(voter));
+        // A small circle has room for only the `3` of `n3`.
+        if radius < 10.0 && name.ends_with(&voter.number().to_string()) {
+            name.retain(|ch| ch.is_ascii_digit());
+        }
+        self.grid.label(center, &name, SMALL.bold().middle(), ColorToken::Sheet);
     }
 
     /// Labels the tallies and their line.

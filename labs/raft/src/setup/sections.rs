@@ -34,12 +34,12 @@ pub(super) struct Row {
 /// Draws the sections one below the other, with the names of `servers`.
 pub(super) fn draw(sections: &[Section], servers: &InitialLogs, lang: Lang, width: f64) -> Drawing {
     let columns = sections.iter().flat_map(|it| &it.rows).map(|row| row.log.len()).fold(1, usize::max);
-    let pitch = ((width - LOG_X - MARGIN) / columns as f64).min(MAX_CELL_WIDTH);
+    let cell_width = ((width - LOG_X - MARGIN) / columns as f64).min(MAX_CELL_WIDTH);
     let mut grid = LogGrid {
         scene: Scene::new(width, 0.0, strings::BY_TERMS.get(lang)),
         lang,
         first_row: Rect::new(2.0, 0.0, width - 4.0, ROW_HEIGHT),
-        first_cell: Rect::new(LOG_X, 0.0, pitch, CELL_HEIGHT),
+        first_cell: Rect::new(LOG_X, 0.0, cell_width, CELL_HEIGHT),
     };
     let mut description = Vec::new();
     let mut y = MARGIN;
@@ -49,27 +49,29 @@ pub(super) fn draw(sections: &[Section], servers: &InitialLogs, lang: Lang, widt
             grid.label(Point::new(MARGIN, y + LINE_HEIGHT / 2.0), &line, HEADING, ColorToken::Ink);
             y += LINE_HEIGHT;
         }
+        // Each section's rows are numbered from 0, so the grid moves down to its first one.
         grid.first_row.y = y;
         grid.first_cell.y = y + 6.0;
-        for (index, Row { server, notes, log }) in rows.iter().enumerate() {
-            grid.server(index, &servers.short_name(*server), false, notes);
-            grid.log(index, log);
-            let notes = notes.iter().map(|note| note.get(lang)).collect::<Vec<_>>().join(", ");
-            let template = match (notes.is_empty(), log.is_empty()) {
-                (true, _) => strings::SERVER_WITHOUT_NOTES,
-                (false, true) => strings::SERVER_WITHOUT_LOG,
-                (false, false) => strings::SERVER,
-            };
-            description.push(fill!(
-                template,
-                lang,
-                node = servers.name(*server),
-                notes,
-                log = format!("{log:?}")
-            ));
+        for (index, row) in rows.iter().enumerate() {
+            grid.server(index, &servers.short_name(row.server), false, &row.notes);
+            grid.log(index, &row.log);
+            description.push(describe_row(row, servers, lang));
         }
         y += ROW_HEIGHT * rows.len() as f64 + MARGIN;
     }
     grid.scene.height = y;
     Drawing { scene: grid.scene, description, targets: Vec::new() }
+}
+
+/// Describes a row for screen readers.
+fn describe_row(Row { server, notes, log }: &Row, servers: &InitialLogs, lang: Lang) -> String {
+    let notes = notes.iter().map(|note| note.get(lang)).collect::<Vec<_>>().join(", ");
+    let template = if notes.is_empty() {
+        strings::SERVER_WITHOUT_NOTES
+    } else if log.is_empty() {
+        strings::SERVER_WITHOUT_LOG
+    } else {
+        strings::SERVER
+    };
+    fill!(template, lang, node = servers.name(*server), notes, log = format!("{log:?}"))
 }

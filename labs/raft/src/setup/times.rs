@@ -1,4 +1,7 @@
 //! *Your case*: who wins an election, given each server's timeout and each link's delay.
+//!
+//! [`notation`] parses the two fields, and [`cluster`] runs real servers with those times, which gives a [`race`]. One timeout
+//! may be a range, such as `100-300`. [`sweep`] then divides it into intervals by the winner, a few runs per frame.
 
 mod cluster;
 mod notation;
@@ -26,8 +29,11 @@ pub(super) const EDITOR: Editor = Editor { id: "times", title: strings::TIMES_TI
 const TIMEOUTS: &str = "timeouts";
 const DELAYS: &str = "delays";
 /// The settings in which a link holds the text of those two fields.
-const LINK_KEYS: [&str; 2] = ["typed_timeouts", "typed_delays"];
+const LINK_KEYS: [&str; 2] = [TIMEOUTS_SETTING, DELAYS_SETTING];
+const TIMEOUTS_SETTING: &str = "typed_timeouts";
+const DELAYS_SETTING: &str = "typed_delays";
 
+const EXAMPLE_TIMEOUTS: &str = "n1 down\nn2 200\nn3 170\nn4 300\nn5 300";
 /// The delays with which the editor opens, and what remains of them for other servers.
 const EXAMPLE_DELAYS: &str = "30\nn2 n3 40\nn2 n4 10\nn3 n5 10";
 const UNIFORM_DELAY: &str = "30";
@@ -36,18 +42,19 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     if !spec.actions.is_empty() || spec.settings.iter().any(|(key, _)| !LINK_KEYS.contains(&key.as_str())) {
         return Err(text!(strings::NOT_A_TIMES_LINK));
     }
-    let read = |key: &str, default: &str| match spec.settings.iter().find(|(known, _)| known == key) {
-        Some((_, value)) => value
-            .split("+-+")
-            .map(|line| text_setting::parse(line, TextForm::VERBATIM))
-            .collect::<Vec<_>>()
-            .join("\n"),
-        None => default.to_owned(),
-    };
-    let timeouts = read(LINK_KEYS[0], "n1 down\nn2 200\nn3 170\nn4 300\nn5 300");
-    let delays = read(LINK_KEYS[1], EXAMPLE_DELAYS);
+    let timeouts = linked_text(spec, TIMEOUTS_SETTING).unwrap_or_else(|| EXAMPLE_TIMEOUTS.to_owned());
+    let delays = linked_text(spec, DELAYS_SETTING).unwrap_or_else(|| EXAMPLE_DELAYS.to_owned());
     let solution = Solution::new(lab, Servers::parse(&timeouts)?, &delays)?;
     Ok(Box::new(TimeSetup { lab, timeouts, delays, solution, mistake: None }))
+}
+
+/// Returns the text of a field from the setting in which a link holds it.
+fn linked_text(spec: &RunSpec, setting: &str) -> Option<String> {
+    let (_, value) = spec.settings.iter().find(|(key, _)| key == setting)?;
+    // `+-+` is an encoded line break.
+    let lines: Vec<_> =
+        value.split("+-+").map(|line| text_setting::parse(line, TextForm::VERBATIM)).collect();
+    Some(lines.join("\n"))
 }
 
 /// A valid case with its runs.
@@ -67,8 +74,9 @@ impl Solution {
         let range = servers.range();
         let delays = Delays::parse(delays, &servers)?;
         let cluster = Cluster::new(lab, servers, delays)?;
-        let race =
-            cluster.race(range.as_ref().map_or(0, |(_, range_us)| *range_us.start()), Extent::Settled)?;
+        // Without a range, the chosen timeout applies to no server.
+        let chosen_us = range.as_ref().map_or(0, |(_, range_us)| *range_us.start());
+        let race = cluster.race(chosen_us, Extent::Settled)?;
         let (sweep, sections) = match range {
             Some((row, range_us)) => (Some((row, Sweep::new(&cluster, range_us)?)), Vec::new()),
             None => (None, race.sections()),
@@ -84,8 +92,8 @@ impl Solution {
     fn resume(&mut self) -> Result<(), Text> {
         let Some((row, sweep)) = &mut self.sweep else { return Ok(()) };
         sweep.resume(&self.cluster)?;
-        for (index, Interval { timeouts_us, .. }) in sweep.intervals().unwrap_or_default().iter().enumerate()
-        {
+        let Some(intervals) = sweep.intervals() else { return Ok(()) };
+        for (index, Interval { timeouts_us, .. }) in intervals.iter().enumerate() {
             let middle_us = timeouts_us.start().midpoint(*timeouts_us.end());
             let race = self.cluster.race(middle_us, Extent::Settled)?;
             let Section { heading, rows } = race.section(1);
@@ -101,6 +109,7 @@ impl Solution {
         Ok(())
     }
 
+    /// Says who wins or, for a range, who wins in each of its intervals.
     fn answer(&self) -> Text {
         let Some((row, sweep)) = &self.sweep else { return self.race.answer() };
         let initial = &self.cluster.servers.initial;

@@ -1,4 +1,8 @@
-//! Says whether a case can occur.
+//! Says whether the typed logs, terms and votes can occur in basic Raft, and if not, why.
+//!
+//! The case is [searched](super::reachability) for a history that leads to it. If there is one, real servers
+//! [play](super::history) it as a check. If there is none, the user may have left something out, so the search is repeated
+//! with one more term, and then with more servers.
 
 use faultscope_lab::Lab;
 use faultscope_practice::prelude::*;
@@ -6,96 +10,33 @@ use faultscope_protocol::raft::InitialState;
 use faultscope_sim::RunSpec;
 
 use super::budget::Budget;
-use super::history::{play, sections};
+use super::history::play;
 use super::reachability::{MAX_ELECTIONS, MAX_TERM, Reachability, Term, Vote, decide};
-use super::sections::Section;
+use super::sections::{Row, Section};
 use super::strings;
 use crate::model::initial_logs::InitialLogs;
 
 /// Whether a case can occur.
 pub(super) struct Verdict {
     pub(super) text: Text,
-    /// If it can, what happens in each term, and the run that does so.
-    pub(super) history: Option<(Vec<Section>, RunSpec)>,
+    /// How it occurs, if it can.
+    pub(super) history: Option<History>,
     /// The term that the history needs, if no terms were given and no log has it.
     pub(super) further_term: Option<u64>,
+}
+
+/// One way from empty logs to those of a case.
+pub(super) struct History {
+    /// What happens in each term that has a leader.
+    pub(super) sections: Vec<Section>,
+    /// The run in which it happens.
+    pub(super) spec: RunSpec,
 }
 
 impl Verdict {
     /// Judges a valid case, one [slice](Budget) per poll.
     pub(super) async fn new(lab: &'static Lab, initial: InitialLogs) -> Self {
-        let initial = &initial;
-        let budget = &Budget::default();
-        let terms: Vec<_> = (0..initial.logs.len()).map(|row| initial.term(row)).collect();
-        let highest = terms.iter().copied().max().unwrap_or(0);
-        let vote = |voter: usize| Some(Vote { term: terms[voter], voter, candidate: initial.vote(voter)? });
-        let votes: Vec<_> = (0..terms.len()).filter_map(vote).collect();
-        let possible = async |text: Text, history: &[Term]| {
-            let Ok(spec) = play(lab, initial.logs.len(), history, &votes, budget).await else {
-                return Self::without_history(text!(strings::UNPLAYED));
-            };
-            Self { text, history: Some((sections(initial, history), spec)), further_term: None }
-        };
-        if let Some(reason) = contradiction_in_terms(initial, &terms, &votes) {
-            return Self::without_history(reason);
-        }
-        let mut found = decide(&initial.logs, &terms, &[], budget).await;
-        // Adding one vote at a time shows which is at fault.
-        for (index, vote) in votes.iter().enumerate() {
-            if matches!(found, Reachability::Possible(_)) {
-                found = decide(&initial.logs, &terms, &votes[..=index], budget).await;
-                if matches!(found, Reachability::Impossible { .. }) {
-                    let voter = initial.name(vote.voter);
-                    let node = initial.name(vote.candidate);
-                    return Self::without_history(text!(
-                        strings::IMPOSSIBLE_VOTE,
-                        voter,
-                        node,
-                        term = vote.term,
-                        count = terms.len()
-                    ));
-                }
-            }
-        }
-        let (term, log, opponents) = match found {
-            Reachability::Possible(history) => return possible(text!(strings::POSSIBLE), &history).await,
-            Reachability::Undecided => {
-                return Self::without_history(text!(
-                    strings::UNDECIDED,
-                    elections = MAX_ELECTIONS,
-                    terms = MAX_TERM
-                ));
-            }
-            Reachability::TwoLeaders(term) => {
-                return Self::without_history(text!(strings::TWO_LEADERS, term));
-            }
-            Reachability::Impossible { term, base, opponents } => (term, format!("{base:?}"), opponents),
-        };
-        // A question seldom gives the current terms, and a further leader may have copied entries without adding one.
-        let next = highest + 1;
-        let template = match decide(&initial.logs, &vec![next; terms.len()], &[], budget).await {
-            Reachability::Possible(history) if initial.terms.is_empty() && votes.is_empty() => {
-                return Self {
-                    further_term: Some(next),
-                    ..possible(text!(strings::POSSIBLE_LATER, next), &history).await
-                };
-            }
-            Reachability::Possible(_) => strings::IMPOSSIBLE_IN_THESE_TERMS,
-            Reachability::Undecided => strings::IMPOSSIBLE_SO_FAR,
-            Reachability::Impossible { .. } | Reachability::TwoLeaders(_) => strings::IMPOSSIBLE,
-        };
-        let servers = initial.names(&opponents);
-        let reason = text!(
-            if servers.is_empty() { strings::NO_LEADER } else { strings::NO_MAJORITY },
-            term,
-            log,
-            servers
-        );
-        let text = text!(template, reason, highest, next, count = terms.len());
-        match sufficient_size(lab, initial, &terms, &votes, budget).await {
-            Some(size) => Self::without_history(text!(strings::POSSIBLE_WITH_MORE, text, size)),
-            None => Self::without_history(text),
-        }
+        Judge::new(lab, initial).verdict().await
     }
 
     fn without_history(text: Text) -> Self {
@@ -103,45 +44,170 @@ impl Verdict {
     }
 }
 
-/// Returns why the current terms and votes are impossible, if that is clear without a search.
-fn contradiction_in_terms(initial: &InitialLogs, terms: &[u64], votes: &[Vote]) -> Option<Text> {
-    let term = initial.highest_term();
-    if 2 * terms.iter().filter(|&&it| it >= term).count() <= terms.len() {
-        return Some(text!(strings::TERMS_TOO_LOW, term, count = terms.len()));
-    }
-    for &Vote { term, voter, candidate } in votes {
-        let has_other_vote = initial.vote(candidate).is_some_and(|it| it != candidate);
-        if terms[candidate] < term || (terms[candidate] == term && has_other_vote) {
-            return Some(text!(
-                strings::NO_CANDIDATE,
-                voter = initial.name(voter),
-                node = initial.name(candidate),
-                term
-            ));
-        }
-    }
-    None
+/// A case in the form that the search takes.
+struct Judge {
+    lab: &'static Lab,
+    initial: InitialLogs,
+    /// Each server's current term, whether typed or implied.
+    terms: Vec<u64>,
+    /// The typed votes.
+    votes: Vec<Vote>,
+    budget: Budget,
 }
 
-/// Returns the smallest larger cluster of odd size in which the case can occur. A question may show only some servers.
-async fn sufficient_size(
-    lab: &'static Lab,
-    initial: &InitialLogs,
-    terms: &[u64],
-    votes: &[Vote],
-    budget: &Budget,
-) -> Option<usize> {
-    let highest = terms.iter().copied().max().unwrap_or(0);
-    for size in (terms.len() + 1..=InitialState::MAX_SERVERS).filter(|size| size % 2 == 1) {
-        let mut logs = initial.logs.clone();
-        logs.resize(size, Vec::new());
-        let mut terms = terms.to_vec();
-        terms.resize(size, highest);
-        if let Reachability::Possible(history) = decide(&logs, &terms, votes, budget).await
-            && play(lab, size, &history, votes, budget).await.is_ok()
-        {
-            return Some(size);
+impl Judge {
+    fn new(lab: &'static Lab, initial: InitialLogs) -> Self {
+        let terms: Vec<u64> = (0..initial.logs.len()).map(|row| initial.term(row)).collect();
+        let mut votes = Vec::new();
+        for (voter, &term) in terms.iter().enumerate() {
+            if let Some(candidate) = initial.vote(voter) {
+                votes.push(Vote { term, voter, candidate });
+            }
+        }
+        Self { lab, initial, terms, votes, budget: Budget::default() }
+    }
+
+    async fn verdict(&self) -> Verdict {
+        if let Some(reason) = self.contradiction_in_terms() {
+            return Verdict::without_history(reason);
+        }
+        let logs = &self.initial.logs;
+        let mut found = decide(logs, &self.terms, &[], &self.budget).await;
+        // Adding one vote at a time shows which is at fault.
+        for (index, vote) in self.votes.iter().enumerate() {
+            if !matches!(found, Reachability::Possible(_)) {
+                break;
+            }
+            found = decide(logs, &self.terms, &self.votes[..=index], &self.budget).await;
+            if matches!(found, Reachability::Impossible { .. }) {
+                return self.impossible_vote(vote);
+            }
+        }
+        match found {
+            Reachability::Possible(history) => self.possible(text!(strings::POSSIBLE), &history).await,
+            Reachability::Impossible { term, base, opponents } => {
+                let servers = self.initial.names(&opponents);
+                let template = if servers.is_empty() { strings::NO_LEADER } else { strings::NO_MAJORITY };
+                let reason = text!(template, term, log = format!("{base:?}"), servers);
+                self.impossible_as_typed(reason).await
+            }
+            Reachability::TwoLeaders(term) => Verdict::without_history(text!(strings::TWO_LEADERS, term)),
+            Reachability::Undecided => Verdict::without_history(text!(
+                strings::UNDECIDED,
+                elections = MAX_ELECTIONS,
+                terms = MAX_TERM
+            )),
         }
     }
-    None
+
+    fn highest_current_term(&self) -> u64 {
+        self.terms.iter().copied().max().unwrap_or(0)
+    }
+
+    /// Returns why the current terms and votes are impossible, if that is clear without a search.
+    fn contradiction_in_terms(&self) -> Option<Text> {
+        let Self { initial, terms, votes, .. } = self;
+        // The leader that wrote the newest entry had the votes of a majority, which has therefore reached its term.
+        let entry_term = initial.highest_term();
+        let reached_count = terms.iter().filter(|&&current| current >= entry_term).count();
+        if 2 * reached_count <= terms.len() {
+            return Some(text!(strings::TERMS_TOO_LOW, term = entry_term, count = terms.len()));
+        }
+        // A candidate has reached the term in which it gets a vote, and in that term it votes for itself.
+        for &Vote { term, voter, candidate } in votes {
+            let has_other_vote = initial.vote(candidate).is_some_and(|row| row != candidate);
+            if terms[candidate] < term || (terms[candidate] == term && has_other_vote) {
+                let voter = initial.name(voter);
+                return Some(text!(strings::NO_CANDIDATE, voter, node = initial.name(candidate), term));
+            }
+        }
+        None
+    }
+
+    fn impossible_vote(&self, vote: &Vote) -> Verdict {
+        let voter = self.initial.name(vote.voter);
+        let node = self.initial.name(vote.candidate);
+        let count = self.terms.len();
+        Verdict::without_history(text!(strings::IMPOSSIBLE_VOTE, voter, node, term = vote.term, count))
+    }
+
+    /// Returns the verdict `text` with its history, provided that real servers can play that.
+    async fn possible(&self, text: Text, history: &[Term]) -> Verdict {
+        let Ok(spec) = play(self.lab, self.terms.len(), history, &self.votes, &self.budget).await else {
+            return Verdict::without_history(text!(strings::UNPLAYED));
+        };
+        let sections = self.sections(history);
+        Verdict { text, history: Some(History { sections, spec }), further_term: None }
+    }
+
+    /// Judges a case that has no history for this `reason`, but may have one with a further term or more servers.
+    async fn impossible_as_typed(&self, reason: Text) -> Verdict {
+        let count = self.terms.len();
+        let highest = self.highest_current_term();
+        // An exam seldom gives the current terms, and a further leader may have copied entries without adding one.
+        let next = highest + 1;
+        let is_only_logs = self.initial.terms.is_empty() && self.votes.is_empty();
+        let template = match decide(&self.initial.logs, &vec![next; count], &[], &self.budget).await {
+            Reachability::Possible(history) if is_only_logs => {
+                let verdict = self.possible(text!(strings::POSSIBLE_LATER, next), &history).await;
+                return Verdict { further_term: Some(next), ..verdict };
+            }
+            Reachability::Possible(_) => strings::IMPOSSIBLE_IN_THESE_TERMS,
+            Reachability::Undecided => strings::IMPOSSIBLE_SO_FAR,
+            Reachability::Impossible { .. } | Reachability::TwoLeaders(_) => strings::IMPOSSIBLE,
+        };
+        let mut text = text!(template, reason, highest, next, count);
+        if let Some(size) = self.sufficient_size().await {
+            text = text!(strings::POSSIBLE_WITH_MORE, text, size);
+        }
+        Verdict::without_history(text)
+    }
+
+    /// Returns the smallest larger cluster of odd size in which the case can occur, if the added servers have empty logs.
+    /// An exam may show only some of its servers.
+    async fn sufficient_size(&self) -> Option<usize> {
+        for size in (self.terms.len() + 1..=InitialState::MAX_SERVERS).filter(|size| size % 2 == 1) {
+            let mut logs = self.initial.logs.clone();
+            logs.resize(size, Vec::new());
+            let mut terms = self.terms.clone();
+            terms.resize(size, self.highest_current_term());
+            if let Reachability::Possible(history) = decide(&logs, &terms, &self.votes, &self.budget).await
+                && play(self.lab, size, &history, &self.votes, &self.budget).await.is_ok()
+            {
+                return Some(size);
+            }
+        }
+        None
+    }
+
+    /// Describes each term of a history.
+    fn sections(&self, history: &[Term]) -> Vec<Section> {
+        let empty_logs = vec![Vec::new(); self.terms.len()];
+        let mut logs_before = &empty_logs;
+        let mut sections = Vec::new();
+        for term in history {
+            sections.push(self.section(term, logs_before));
+            logs_before = &term.logs;
+        }
+        sections
+    }
+
+    /// Says who is elected in a term, and lists the leader and each follower whose log changes.
+    fn section(&self, term: &Term, logs_before: &[Vec<u64>]) -> Section {
+        let row = |server: usize, role: LocalizedText| Row {
+            server,
+            notes: vec![role.to_text()],
+            log: term.logs[server].clone(),
+        };
+        let mut rows = vec![row(term.leader, strings::LEADS)];
+        for (server, log_before) in logs_before.iter().enumerate() {
+            if server != term.leader && term.logs[server] != *log_before {
+                rows.push(row(server, strings::COPIES));
+            }
+        }
+        let node = self.initial.name(term.leader);
+        let mut voters = vec![node.clone()];
+        voters.extend(self.initial.names(&term.voters));
+        Section { heading: text!(strings::HISTORY_TERM, term = term.number, node, voters), rows }
+    }
 }

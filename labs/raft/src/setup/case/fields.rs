@@ -28,14 +28,17 @@ impl Case {
         for side in half_width(text).split(['|', '/', ';', '{', '}']) {
             let start = seen.len();
             let mut members = phrases(side)?;
+            // Without commas, `n1 n2` is one phrase. Unless a server has that name, it lists several.
             if let [only] = &members[..]
                 && row_of(only).is_none()
             {
                 members = words(only).map(str::to_owned).collect();
             }
             for word in members {
-                let row = row_of(&word).filter(|row| !seen.contains(row));
-                seen.push(row.ok_or_else(|| text!(strings::BAD_SIDE, word = excerpt(&word), names))?);
+                match row_of(&word) {
+                    Some(row) if !seen.contains(&row) => seen.push(row),
+                    _ => return Err(text!(strings::BAD_SIDE, word = excerpt(&word), names)),
+                }
             }
             self.cut_off.push(seen[start..].to_vec());
         }
@@ -50,19 +53,18 @@ impl Case {
         if let Some(contradictions) = &self.contradictions {
             return contradictions.typed.clone();
         }
-        let line = |log: &Vec<u64>| match log[..] {
-            [] => "0".to_owned(),
-            // Without the comma, each digit would be read as an entry.
-            [term] if term > 9 => format!("{term},"),
-            _ => log.iter().map(u64::to_string).collect::<Vec<_>>().join(" "),
-        };
         let InitialLogs { labels, logs, .. } = &self.initial;
+        // Without names, some logs would be read as a heading, or as numbered lines.
         let needs_names = starts_with_indexes(labels, logs) || starts_with_numbers(labels, logs);
-        let labelled = |(row, log)| match self.initial.label(row) {
-            None if !needs_names => line(log),
-            _ => format!("{}: {}", write_name(&self.initial.name(row)), line(log)),
-        };
-        self.initial.logs.iter().enumerate().map(labelled).collect::<Vec<_>>().join("\n")
+        let mut lines = Vec::new();
+        for (row, log) in logs.iter().enumerate() {
+            if needs_names || self.initial.label(row).is_some() {
+                lines.push(format!("{}: {}", write_name(&self.initial.name(row)), write_log(log)));
+            } else {
+                lines.push(write_log(log));
+            }
+        }
+        lines.join("\n")
     }
 
     /// Writes the terms and votes as they are typed, such as `2 3:n2`.
@@ -115,14 +117,10 @@ impl Case {
             // A vote is stored as the candidate's 1-based number, or as 0 if there is none.
             let (term, vote) = match word.split_once(':') {
                 Some((term, name)) if !term.is_empty() => {
-                    let row = names.iter().position(|known| *known == bare_name(name));
-                    // Beside numbered names such as S0 and S1, the number in an id could be either's.
-                    let has_id = |&row: &usize| {
-                        server_at(row).to_string() == name
-                            && !names[row].ends_with(|ch: char| ch.is_ascii_digit())
+                    let Some(row) = find_server(&names, name) else {
+                        return Err(text!(strings::UNKNOWN_NAME, word = excerpt(word), names));
                     };
-                    let row = row.or_else(|| (0..count).find(has_id));
-                    (term, 1 + row.ok_or_else(|| text!(strings::UNKNOWN_NAME, word = excerpt(word), names))?)
+                    (term, row + 1)
                 }
                 _ => (word, 0),
             };
@@ -135,4 +133,24 @@ impl Case {
         initial.check_terms()?;
         initial.check_votes()
     }
+}
+
+/// Writes the terms of a log's entries, such as `1 1 2`.
+fn write_log(log: &[u64]) -> String {
+    match log {
+        [] => "0".to_owned(),
+        // Without the comma, each digit would be read as an entry.
+        [term] if *term > 9 => format!("{term},"),
+        _ => log.iter().map(u64::to_string).collect::<Vec<_>>().join(" "),
+    }
+}
+
+/// Returns the row of the server that has this name, or else this id, such as `n2`.
+fn find_server(bare_names: &[String], name: &str) -> Option<usize> {
+    if let Some(row) = bare_names.iter().position(|known| *known == bare_name(name)) {
+        return Some(row);
+    }
+    // If the servers are named S0 and S1, `n1` could mean either, so a numbered server is not found by its id.
+    let is_numbered = |row: usize| bare_names[row].ends_with(|ch: char| ch.is_ascii_digit());
+    (0..bare_names.len()).find(|&row| server_at(row).to_string() == name && !is_numbered(row))
 }

@@ -62,10 +62,12 @@ fn read_command(all: &[Token<'_>]) -> Option<String> {
         other => other.text(),
     };
     let command: String = all.iter().map(spell).collect();
-    (end_of_item(&command, &[',', ';'])? == command.len()).then_some(command)
+    let is_single_item = end_of_item(&command, &[',', ';'])? == command.len();
+    is_single_item.then_some(command)
 }
 
-/// Returns the position of the first separator outside parentheses, or else the length. Returns `None` if they do not match.
+/// Returns the position of the first separator outside parentheses, or else the length. Returns `None` if the parentheses
+/// are unbalanced.
 fn end_of_item(text: &str, separators: &[char]) -> Option<usize> {
     let mut depth = 0_usize;
     for (position, ch) in text.char_indices() {
@@ -114,18 +116,23 @@ pub(super) fn terms_of(lines: &[Vec<Tuple>]) -> Option<Vec<Vec<u64>>> {
     if !is_clear {
         return None;
     }
-    [TupleForm::Term, TupleForm::IndexAndTerm, TupleForm::TermAndIndex].into_iter().find_map(|form| {
-        let term = |(tuple, index): (&Tuple, u64)| match (form, &tuple.numbers[..]) {
-            (TupleForm::Term, &[term]) => Some(term),
-            (TupleForm::IndexAndTerm, &[written, term]) | (TupleForm::TermAndIndex, &[term, written])
-                if written == index =>
-            {
-                Some(term)
-            }
-            _ => None,
+    let forms = [TupleForm::Term, TupleForm::IndexAndTerm, TupleForm::TermAndIndex];
+    forms.into_iter().find_map(|form| lines.iter().map(|line| terms_in_form(line, form)).collect())
+}
+
+/// Returns the terms of one log, if all of its tuples have this form and the right index.
+fn terms_in_form(line: &[Tuple], form: TupleForm) -> Option<Vec<u64>> {
+    let mut terms = Vec::new();
+    for (tuple, index) in line.iter().zip(1..) {
+        let term = match (form, &tuple.numbers[..]) {
+            (TupleForm::Term, &[term]) => term,
+            (TupleForm::IndexAndTerm, &[written, term]) if written == index => term,
+            (TupleForm::TermAndIndex, &[term, written]) if written == index => term,
+            _ => return None,
         };
-        lines.iter().map(|line| line.iter().zip(1..).map(term).collect::<Option<Vec<u64>>>()).collect()
-    })
+        terms.push(term);
+    }
+    Some(terms)
 }
 
 /// Returns whether a text starts with an entry such as `1:x=3`.

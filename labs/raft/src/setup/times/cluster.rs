@@ -1,14 +1,20 @@
 //! Runs the elections of servers with given timeouts and delays.
+//!
+//! A run has one timeout setting for all servers. It is therefore set so high that no timer expires by itself, and this
+//! module fires each one when its typed time has passed. Delays become link latencies, and cut links become partitions.
+//!
+//! Exams often start with a leader's crash. If exactly one server is down and has delays to the others, it is taken to be
+//! that *old leader*, and each timer starts when its last heartbeat arrives. Otherwise, all timers start at time 0.
 
 use faultscope_lab::Lab;
 use faultscope_practice::prelude::*;
-use faultscope_protocol::raft::{Note, Raft, Role};
+use faultscope_protocol::raft::{Raft, Role};
 use faultscope_sim::StepKind;
 
 use super::notation::{Delay, Delays, Servers, Timeout, format_ms};
-use super::race::{Event, Race, row_of};
+use super::race::{Race, ServerTime};
 use crate::model::initial_logs::server_at;
-use crate::setup::{strings, with_names};
+use crate::setup::strings;
 use crate::{Node, World};
 
 /// The servers' own timeout, in microseconds. It is never reached, because each timer is fired after its typed time.
@@ -53,11 +59,8 @@ impl Cluster {
         let mut links = Vec::new();
         for &from in &running {
             for &to in running.iter().filter(|&&to| to != from) {
-                links.push(Link {
-                    from: server_at(from),
-                    to: server_at(to),
-                    delay: delays.between(from, to, &servers)?,
-                });
+                let delay = delays.between(from, to, &servers)?;
+                links.push(Link { from: server_at(from), to: server_at(to), delay });
             }
         }
         let old_leader = match down[..] {
@@ -70,95 +73,98 @@ impl Cluster {
                 starts_us[row] = delays.between(leader, row, &servers)?.unwrap_or(0);
             }
         }
-
-        // A lone server sends its vote to itself, over a link that cannot be typed.
-        let spec = format!(
-            "raft:basic;r1;s1;servers={count};clients=0;commands=0;disk_us=0-0;latency_us=0-0;election_timeout_us={OWN_TIMEOUT_US}-{}",
-            OWN_TIMEOUT_US + 1
-        );
-        let mut simulation = Simulation::<Raft>::boot(lab, &spec)?;
-        for &Link { from, to, delay } in &links {
-            match delay {
-                Some(us) => simulation.act(format!("latency.{from}-{to}.{us}-{us}"))?,
-                None => {
-                    simulation.act(Action::Partition { from: vec![from], to: vec![to], one_way: true })?;
-                }
-            }
-        }
-        for &row in &down {
-            simulation.act(Action::crash(server_at(row)))?;
-        }
+        let simulation = boot(lab, count, &links, &down)?;
         Ok(Self { servers, delays, links, old_leader, starts_us, simulation })
+    }
+
+    /// Runs the elections. `chosen_us` is the timeout of a server that has a range.
+    pub(super) fn race(&self, chosen_us: u64, extent: Extent) -> Result<Race, Text> {
+        let mut simulation = self.simulation.clone();
+        let start = simulation.position();
+        let ties = self.run_timers(&mut simulation, chosen_us, extent)?;
+        Ok(Race::read(&simulation, start, self.servers.initial.clone(), ties))
     }
 
     /// Says when the timers start, and which typed delays are not used.
     pub(super) fn remarks(&self) -> Vec<Text> {
-        let servers = &self.servers;
-        let name = |row| self.servers.initial.name(row);
-        let running: Vec<usize> = (0..servers.timeouts.len()).filter(|&row| !servers.is_down(row)).collect();
+        let initial = &self.servers.initial;
         let mut remarks = Vec::new();
         if let Some(leader) = self.old_leader {
-            let start = |&row: &usize| {
-                text!(strings::START_OF, node = name(row), time = format_ms(self.starts_us[row]))
-            };
-            let starts: Vec<Text> = running.iter().map(start).collect();
-            remarks.push(text!(strings::STARTS_AT_HEARTBEAT, node = name(leader), starts));
+            let starts: Vec<Text> = self
+                .running()
+                .map(|row| {
+                    text!(strings::START_OF, node = initial.name(row), time = format_ms(self.starts_us[row]))
+                })
+                .collect();
+            remarks.push(text!(strings::STARTS_AT_HEARTBEAT, node = initial.name(leader), starts));
         }
-        // `A B 10` sets both directions. If the heartbeat of A uses one, the other is not reported as unused.
-        let is_used = |&(from, to): &(usize, usize)| {
-            let is_heartbeat =
-                |from, to| Some(from) == self.old_leader && self.delays.named.get(&(from, to)).is_some();
-            let has_typed_twin = self.delays.named.get(&(to, from)) == self.delays.named.get(&(from, to));
-            !servers.is_down(from) && !servers.is_down(to)
-                || is_heartbeat(from, to)
-                || has_typed_twin && is_heartbeat(to, from)
-        };
-        let unused = self.delays.named.keys().filter(|link| !is_used(link));
-        let ends: VecSet<usize> =
-            unused.flat_map(|&(from, to)| [from, to]).filter(|&row| servers.is_down(row)).collect();
-        if !ends.is_empty() {
-            let nodes: Vec<String> = ends.iter().map(|&row| name(row)).collect();
-            remarks.push(text!(
-                if self.old_leader.is_some() { strings::UNUSED_DELAYS_TO } else { strings::UNUSED_DELAYS },
-                nodes
-            ));
+        let nodes = self.down_with_unused_delays();
+        if !nodes.is_empty() {
+            let template =
+                if self.old_leader.is_some() { strings::UNUSED_DELAYS_TO } else { strings::UNUSED_DELAYS };
+            remarks.push(text!(template, nodes));
         }
-        let senders = || running.iter().copied().chain(self.old_leader);
-        let lacks_own =
-            |from| running.iter().any(|&to| to != from && self.delays.named.get(&(from, to)).is_none());
-        if self.delays.other.is_some() && !senders().any(lacks_own) {
+        if self.delays.other.is_some() && !self.has_link_without_own_delay() {
             remarks.push(text!(strings::UNUSED_OTHER_DELAY));
         }
         remarks
     }
 
-    /// Returns when each running election timer fires, in microseconds. `chosen_us` is the timeout of a server that has a range.
-    fn deadlines_us(&self, world: World<'_>, chosen_us: u64) -> Vec<(u64, NodeId)> {
-        let deadline = |(row, node): (usize, Node<'_>)| {
-            let timeout_us = match self.servers.timeouts[row] {
-                Timeout::After(us) => us,
-                Timeout::Within(_) => chosen_us,
-                Timeout::Never | Timeout::Down => return None,
-            };
-            // A leader has only its heartbeat timer, which is due long before.
-            let reset_us = node.timers().next()?.fires_us.checked_sub(OWN_TIMEOUT_US)?;
-            let started_us = if reset_us == 0 { self.starts_us[row] } else { reset_us };
-            Some((started_us + timeout_us, node.id))
+    /// Returns the rows of the servers that are not down.
+    fn running(&self) -> impl Iterator<Item = usize> {
+        (0..self.servers.timeouts.len()).filter(|&row| !self.servers.is_down(row))
+    }
+
+    /// Names the servers that are down, and for which a delay was typed that has no effect.
+    fn down_with_unused_delays(&self) -> Vec<String> {
+        let unused = self.delays.named.keys().filter(|&&(from, to)| !self.is_delay_used(from, to));
+        let rows: VecSet<usize> =
+            unused.flat_map(|&(from, to)| [from, to]).filter(|&row| self.servers.is_down(row)).collect();
+        rows.iter().map(|&row| self.servers.initial.name(row)).collect()
+    }
+
+    /// Returns whether the delay that was typed for one direction counts as used.
+    fn is_delay_used(&self, from: usize, to: usize) -> bool {
+        let both_run = !self.servers.is_down(from) && !self.servers.is_down(to);
+        let carries_heartbeat = self.old_leader == Some(from);
+        // `A B 10` sets both directions. If the heartbeat of A uses one, the other is not reported as unused.
+        let is_symmetric = self.delays.named.get(&(to, from)) == self.delays.named.get(&(from, to));
+        both_run || carries_heartbeat || (is_symmetric && self.old_leader == Some(to))
+    }
+
+    /// Returns whether any link that carries messages needs the delay for all other links.
+    fn has_link_without_own_delay(&self) -> bool {
+        let mut senders = self.running().chain(self.old_leader);
+        senders
+            .any(|from| self.running().any(|to| to != from && self.delays.named.get(&(from, to)).is_none()))
+    }
+
+    /// Returns when a server's election timer is due, if it has one. `chosen_us` is the timeout of a server that has a range.
+    fn deadline(&self, row: usize, node: Node<'_>, chosen_us: u64) -> Option<ServerTime> {
+        let timeout_us = match self.servers.timeouts[row] {
+            Timeout::After(us) => us,
+            Timeout::Within(_) => chosen_us,
+            Timeout::Never | Timeout::Down => return None,
         };
-        world.servers().enumerate().filter_map(deadline).collect()
+        // The timer was last reset `OWN_TIMEOUT_US` before it would expire. For a leader the subtraction fails, because its
+        // only timer is that of the next heartbeat.
+        let reset_us = node.timers().next()?.fires_us.checked_sub(OWN_TIMEOUT_US)?;
+        let started_us = if reset_us == 0 { self.starts_us[row] } else { reset_us };
+        Some(ServerTime { at_us: started_us + timeout_us, node: node.id })
     }
 
     /// Returns whether a leader is followed by every server that it can reach.
     fn is_settled(&self, world: World<'_>) -> bool {
-        let view = |id| world.node(id)?.machine()?.as_server().map(|it| (it.leader_id, it.current_term));
+        let leader_and_term =
+            |id| world.node(id)?.machine()?.as_server().map(|it| (it.leader_id, it.current_term));
         world.servers().any(|node| {
             let mut outgoing = self.links.iter().filter(|it| it.from == node.id && it.delay.is_some());
-            let Some((leader, term)) = view(node.id) else { return false };
-            leader == Some(node.id) && outgoing.all(|link| view(link.to) == Some((leader, term)))
+            let Some((leader, term)) = leader_and_term(node.id) else { return false };
+            leader == Some(node.id) && outgoing.all(|link| leader_and_term(link.to) == Some((leader, term)))
         })
     }
 
-    /// Returns whether term 1 has a leader, or no server that does or can still stand in it.
+    /// Returns whether term 1 is decided: it has a leader, or no server is or can still become a candidate in it.
     fn is_first_term_over(&self, world: World<'_>) -> bool {
         let mut is_open = false;
         for (node, timeout) in world.servers().zip(&self.servers.timeouts) {
@@ -172,72 +178,70 @@ impl Cluster {
         !is_open
     }
 
-    /// Fires each election timer when it is due. Returns each time and server at which a message arrives at that same instant.
+    fn is_over(&self, world: World<'_>, extent: Extent) -> bool {
+        match extent {
+            Extent::FirstTerm => self.is_first_term_over(world),
+            Extent::Settled => self.is_settled(world),
+        }
+    }
+
+    /// Fires each election timer when it is due. Returns the ties: the deadlines at which a message arrives too.
     fn run_timers(
         &self,
         simulation: &mut Simulation<Raft>,
         chosen_us: u64,
         extent: Extent,
-    ) -> Result<Vec<(u64, NodeId)>, Text> {
+    ) -> Result<Vec<ServerTime>, Text> {
         let mut timeouts = 0;
         let mut ties = Vec::new();
-        let is_over = |world: World<'_>| match extent {
-            Extent::FirstTerm => self.is_first_term_over(world),
-            Extent::Settled => self.is_settled(world),
-        };
-        while timeouts < MAX_TIMEOUTS && !is_over(simulation.world()) {
-            let deadlines_us = self.deadlines_us(simulation.world(), chosen_us);
-            let Some(&(due_us, node)) = deadlines_us.iter().min() else { break };
-            // Any step may reset a timer.
-            let has_stepped =
-                simulation.run_until(due_us.saturating_sub(simulation.now_us()), |_, step| {
-                    if let Some(receiver) = step.node
-                        && step.kind == StepKind::Deliver
-                        && deadlines_us.contains(&(step.at_us, receiver))
-                    {
-                        ties.push((step.at_us, receiver));
+        while timeouts < MAX_TIMEOUTS && !self.is_over(simulation.world(), extent) {
+            let servers = simulation.world().servers().enumerate();
+            let deadlines: Vec<ServerTime> =
+                servers.filter_map(|(row, node)| self.deadline(row, node, chosen_us)).collect();
+            let Some(&next) = deadlines.iter().min() else { break };
+            // Any step may reset a timer, so the run stops after one, and the deadlines are computed again.
+            let wait_us = next.at_us.saturating_sub(simulation.now_us());
+            let has_stepped = simulation.run_until(wait_us, |_, step| {
+                if step.kind == StepKind::Deliver
+                    && let Some(node) = step.node
+                {
+                    let arrival = ServerTime { at_us: step.at_us, node };
+                    if deadlines.contains(&arrival) {
+                        ties.push(arrival);
                     }
-                    true
-                })?;
+                }
+                true
+            })?;
             if !has_stepped {
-                simulation.act(Action::Fire { node, index: 0 })?;
+                simulation.act(Action::Fire { node: next.node, index: 0 })?;
                 timeouts += 1;
             }
         }
         Ok(ties)
     }
+}
 
-    /// Runs the elections. `chosen_us` is the timeout of a server that has a range.
-    pub(super) fn race(&self, chosen_us: u64, extent: Extent) -> Result<Race, Text> {
-        let mut simulation = self.simulation.clone();
-        let start = simulation.position();
-        let mut ties = self.run_timers(&mut simulation, chosen_us, extent)?;
-        let mut votes = Vec::<Event>::new();
-        let mut wins = Vec::new();
-        let mut inputs = vec![Vec::new(); self.starts_us.len()];
-        simulation.steps_since(start, |_, step| {
-            let Some(node) = step.node else { return };
-            let at_us = step.at_us;
-            let server = row_of(node);
-            inputs[server].push((step.kind, step.from));
-            let event = |term, candidate| Event { at_us, term, server, candidate: row_of(candidate) };
-            for note in step.notes() {
-                match *note {
-                    Note::BecameCandidate { term } => votes.push(event(term, node)),
-                    Note::Voted { term, candidate } => votes.push(event(term, candidate)),
-                    Note::BecameLeader { term, .. } => wins.push(event(term, node)),
-                    Note::Refused { .. }
-                        if votes.iter().any(|it| (it.at_us, it.server) == (at_us, server)) =>
-                    {
-                        ties.push((at_us, node));
-                    }
-                    _ => {}
-                }
-            }
-        });
-        let initial = self.servers.initial.clone();
-        let end_us = simulation.now_us();
-        let spec = with_names(&simulation.replay(start).spec, &initial);
-        Ok(Race { initial, votes, wins, inputs, tie: ties.into_iter().min(), end_us, spec })
+/// Boots `count` servers, sets up their links, and crashes those in the rows `down`.
+fn boot(
+    lab: &'static Lab,
+    count: usize,
+    links: &[Link],
+    down: &[usize],
+) -> Result<Simulation<Raft>, Rejection> {
+    // The default latency is 0, because a lone server sends its vote to itself, over a link that cannot be typed.
+    let spec = format!(
+        "raft:basic;r1;s1;servers={count};clients=0;commands=0;disk_us=0-0;latency_us=0-0;election_timeout_us={OWN_TIMEOUT_US}-{}",
+        OWN_TIMEOUT_US + 1
+    );
+    let mut simulation = Simulation::boot(lab, &spec)?;
+    for &Link { from, to, delay } in links {
+        match delay {
+            Some(us) => simulation.act(format!("latency.{from}-{to}.{us}-{us}"))?,
+            None => simulation.act(Action::Partition { from: vec![from], to: vec![to], one_way: true })?,
+        }
     }
+    for &row in down {
+        simulation.act(Action::crash(server_at(row)))?;
+    }
+    Ok(simulation)
 }

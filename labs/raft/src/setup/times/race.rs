@@ -1,41 +1,83 @@
 //! The votes and the winners of one run, and the sentences that tell them.
 
+use faultscope_lab::cursor::CursorPosition;
 use faultscope_practice::prelude::*;
+use faultscope_protocol::raft::{Note, Raft};
 use faultscope_sim::{RunSpec, StepKind};
 
 use super::notation::format_ms;
 use crate::model::initial_logs::InitialLogs;
 use crate::setup::sections::{Row, Section};
-use crate::setup::{strings, two_sentences};
+use crate::setup::{row_of, strings, two_sentences, with_names};
 
-pub(super) fn row_of(node: NodeId) -> usize {
-    usize::from(node.number()) - 1
+/// An instant at one server. Earlier ones compare as less.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct ServerTime {
+    pub(super) at_us: u64,
+    pub(super) node: NodeId,
 }
 
-/// A vote or a win. Servers are 0-based rows.
+/// A vote of `server` for `candidate`, or a win, in which both are the winner. Servers are 0-based rows.
 #[derive(Clone, Copy)]
-pub(super) struct Event {
-    pub(super) at_us: u64,
-    pub(super) term: u64,
-    pub(super) server: usize,
-    pub(super) candidate: usize,
+struct Event {
+    at_us: u64,
+    term: u64,
+    server: usize,
+    candidate: usize,
 }
 
 /// The elections of one run.
 #[derive(Clone)]
 pub(super) struct Race {
-    pub(super) initial: InitialLogs,
-    pub(super) votes: Vec<Event>,
-    pub(super) wins: Vec<Event>,
+    /// The servers' names.
+    initial: InitialLogs,
+    /// The votes in order, including those of candidates for themselves.
+    votes: Vec<Event>,
+    wins: Vec<Event>,
     /// The kind and the sender of each server's inputs, in order.
-    pub(super) inputs: Vec<Vec<(StepKind, Option<NodeId>)>>,
-    /// The first time in microseconds at which the order of two simultaneous events mattered to a server.
-    pub(super) tie: Option<(u64, NodeId)>,
-    pub(super) end_us: u64,
+    inputs: Vec<Vec<(StepKind, Option<NodeId>)>>,
+    /// The first time at which the order of two simultaneous events mattered to a server.
+    tie: Option<ServerTime>,
+    end_us: u64,
     pub(super) spec: RunSpec,
 }
 
 impl Race {
+    /// Reads the elections that have run since `start`. `ties` are the times at which a message met a timer that was due.
+    pub(super) fn read(
+        simulation: &Simulation<Raft>,
+        start: CursorPosition,
+        initial: InitialLogs,
+        mut ties: Vec<ServerTime>,
+    ) -> Self {
+        let mut votes: Vec<Event> = Vec::new();
+        let mut wins = Vec::new();
+        let mut inputs = vec![Vec::new(); initial.logs.len()];
+        simulation.steps_since(start, |_, step| {
+            let Some(node) = step.node else { return };
+            let at_us = step.at_us;
+            let server = row_of(node);
+            inputs[server].push((step.kind, step.from));
+            let event = |term, candidate| Event { at_us, term, server, candidate: row_of(candidate) };
+            for note in step.notes() {
+                match *note {
+                    Note::BecameCandidate { term } => votes.push(event(term, node)),
+                    Note::Voted { term, candidate } => votes.push(event(term, candidate)),
+                    Note::BecameLeader { term, .. } => wins.push(event(term, node)),
+                    // A server that votes and refuses at the same instant could have done so the other way round.
+                    Note::Refused { .. }
+                        if votes.iter().any(|it| it.at_us == at_us && it.server == server) =>
+                    {
+                        ties.push(ServerTime { at_us, node });
+                    }
+                    _ => {}
+                }
+            }
+        });
+        let spec = with_names(&simulation.replay(start).spec, &initial);
+        Self { initial, votes, wins, inputs, tie: ties.into_iter().min(), end_us: simulation.now_us(), spec }
+    }
+
     /// Returns the row of the server that wins term 1, if any does.
     pub(super) fn first_winner(&self) -> Option<usize> {
         self.wins.first().filter(|win| win.term == 1).map(|win| win.server)
@@ -52,6 +94,7 @@ impl Race {
         [1].into_iter().chain(won).map(|term| self.section(term)).collect()
     }
 
+    /// Fills a template with an event's candidate, term and time.
     fn tell(&self, template: LocalizedText, event: &Event) -> Text {
         text!(
             template,
@@ -61,6 +104,7 @@ impl Race {
         )
     }
 
+    /// Names the first winner and any later one that ends up leading, and warns of a tie.
     pub(super) fn answer(&self) -> Text {
         let mut text = match self.wins.first() {
             Some(win) => {
@@ -71,30 +115,31 @@ impl Race {
         if let [_, .., last] = &self.wins[..] {
             text = two_sentences(&text, &self.tell(strings::WINS_AT, last));
         }
-        if let Some((at_us, node)) = self.tie {
+        if let Some(ServerTime { at_us, node }) = self.tie {
             text = text!(strings::TIE, text, node = self.initial.name(row_of(node)), time = format_ms(at_us));
         }
         text
     }
 
+    /// Returns a heading with each candidate's number of votes in a term, and a row for each vote.
     pub(super) fn section(&self, term: u64) -> Section {
-        let votes = || self.votes.iter().filter(|it| it.term == term);
-        let tally = |own: &Event| {
-            let count = votes().filter(|it| it.candidate == own.server).count();
-            text!(strings::VOTES_FOR, count, node = self.initial.name(own.server))
-        };
-        let tallies: Vec<_> = votes().filter(|it| it.server == it.candidate).map(tally).collect();
-        let row = |vote: &Event| {
-            let template =
-                if vote.server == vote.candidate { strings::TIMES_OUT_AT } else { strings::VOTES_AT };
-            let mut notes = vec![self.tell(template, vote)];
-            let win = self.wins.iter().find(|it| (it.term, it.server) == (term, vote.server));
-            if let Some(win) = win {
-                notes.push(self.tell(strings::LEADS_AT, win));
-            }
-            Row { server: vote.server, notes, log: Vec::new() }
-        };
+        let votes: Vec<&Event> = self.votes.iter().filter(|vote| vote.term == term).collect();
+        let mut tallies = Vec::new();
+        for own_vote in votes.iter().filter(|vote| vote.server == vote.candidate) {
+            let count = votes.iter().filter(|vote| vote.candidate == own_vote.candidate).count();
+            tallies.push(text!(strings::VOTES_FOR, count, node = self.initial.name(own_vote.candidate)));
+        }
         let heading = text!(strings::TERM_VOTES, term, tallies, needed = self.initial.logs.len() / 2 + 1);
-        Section { heading, rows: votes().map(row).collect() }
+        Section { heading, rows: votes.into_iter().map(|vote| self.row(vote)).collect() }
+    }
+
+    /// Says when a server casts a vote and, if it wins that term, when it becomes leader.
+    fn row(&self, vote: &Event) -> Row {
+        let template = if vote.server == vote.candidate { strings::TIMES_OUT_AT } else { strings::VOTES_AT };
+        let mut notes = vec![self.tell(template, vote)];
+        if let Some(win) = self.wins.iter().find(|win| win.term == vote.term && win.server == vote.server) {
+            notes.push(self.tell(strings::LEADS_AT, win));
+        }
+        Row { server: vote.server, notes, log: Vec::new() }
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! While each server gets its inputs in the same order, every time is a linear function of that timeout. The timeouts with one
 //! order therefore form an interval, and bisection finds every boundary to the microsecond, however narrow the interval.
+//!
+//! For `100-300`, the search runs 100 and 300. If their orders differ, it runs 200, and compares that with 100 first. It thus
+//! moves from low to high, and starts a new [`Interval`] wherever the winner changes.
 
 use std::ops::RangeInclusive;
 use std::rc::Rc;
@@ -59,8 +62,8 @@ impl Sweep {
     pub(super) fn resume(&mut self, cluster: &Cluster) -> Result<(), Text> {
         let mut runs = 0;
         while let Some(next) = self.ahead.pop() {
-            if next.timeout_us - self.reached.timeout_us <= 1 || next.race.has_same_order(&self.reached.race)
-            {
+            let is_adjacent = next.timeout_us - self.reached.timeout_us <= 1;
+            if is_adjacent || next.race.has_same_order(&self.reached.race) {
                 self.extend_to(&next);
                 self.reached = next;
                 continue;
@@ -76,29 +79,37 @@ impl Sweep {
         Ok(())
     }
 
+    /// Extends the intervals to a sample, before which the winner cannot change unnoticed.
     fn extend_to(&mut self, Sample { timeout_us, race }: &Sample) {
         let winner = race.first_winner();
-        // If the winner changes between 139,999 and 140,000 µs, the boundary is the rounder number: events coincide
-        // there, so it is a sum of typed times.
-        let boundary_us =
-            if self.reached.timeout_us.is_multiple_of(10) { self.reached.timeout_us } else { *timeout_us };
-        if let Some(last) = self.intervals.last_mut().filter(|last| last.winner != winner) {
-            let start_us = *last.timeouts_us.start();
-            last.timeouts_us = start_us..=boundary_us;
-            // An interval of one instant is dropped, because its winner depends on how the simulator orders simultaneous events.
-            if start_us == boundary_us {
-                self.intervals.pop();
-            }
-            if self.intervals.last().is_none_or(|last| last.winner != winner) {
-                self.intervals.push(Interval { timeouts_us: boundary_us..=boundary_us, winner });
-            }
+        if self.intervals.last().is_some_and(|last| last.winner != winner) {
+            // If the winner changes between 139,999 and 140,000 µs, the boundary is the rounder number: events coincide
+            // there, so it is a sum of typed times.
+            let reached_us = self.reached.timeout_us;
+            let boundary_us = if reached_us.is_multiple_of(10) { reached_us } else { *timeout_us };
+            self.change_winner(boundary_us, winner);
         }
         if let Some(last) = self.intervals.last_mut() {
             last.timeouts_us = *last.timeouts_us.start()..=*timeout_us;
         }
-        // For the same reason, an interval of one instant is dropped at the high end of the range.
+        // As in `change_winner`, an interval of one instant is dropped at the high end of the range.
         if self.ahead.is_empty() && self.intervals.len() > 1 {
             self.intervals.pop_if(|last| last.timeouts_us.start() == timeout_us);
+        }
+    }
+
+    /// Ends the last interval at `boundary_us`, and continues with one for `winner`.
+    fn change_winner(&mut self, boundary_us: u64, winner: Option<usize>) {
+        let Some(last) = self.intervals.last_mut() else { return };
+        let start_us = *last.timeouts_us.start();
+        last.timeouts_us = start_us..=boundary_us;
+        // An interval of one instant is dropped, because its winner depends on how the simulator orders simultaneous events.
+        if start_us == boundary_us {
+            self.intervals.pop();
+        }
+        // The interval before a dropped one may have the same winner, and then continues.
+        if self.intervals.last().is_none_or(|last| last.winner != winner) {
+            self.intervals.push(Interval { timeouts_us: boundary_us..=boundary_us, winner });
         }
     }
 }

@@ -40,6 +40,16 @@ fn split_delay<'a>(all: &'a [Token<'a>]) -> Result<Option<(&'a [Token<'a>], Dela
     Ok(read_time_us(time)?.map(|us| (link, Some(us))))
 }
 
+/// Reads the name of one end of a link: `A`, `Server A`, or `Server 2`, which is `S2`.
+fn read_end(end: &[Token<'_>]) -> Option<String> {
+    match end {
+        [noun, Token::Number(number)] if noun.is_noun() => Some(format!("S{number}")),
+        [noun, Token::Word(name)] if noun.is_noun() => Some((*name).to_owned()),
+        [Token::Word(name) | Token::Quoted(name) | Token::Number(name)] => Some((*name).to_owned()),
+        _ => None,
+    }
+}
+
 impl Servers {
     /// Reads a link such as `A B`, `A-B` or `A > B`. Returns `None` for any other tokens.
     fn read_link(&self, all: &[Token<'_>]) -> Result<Option<TypedLink>, Text> {
@@ -50,16 +60,11 @@ impl Servers {
                 .find_map(|(at, _)| self.row(&pair[..at]).ok().zip(self.row(&pair[at + 1..]).ok()));
             return Ok(ends.map(|(from, to)| TypedLink { from, to, is_one_way: false }));
         }
-        let name = |all: &[Token<'_>]| match all {
-            [noun, Token::Number(number)] if noun.is_noun() => Some(format!("S{number}")),
-            [noun, Token::Word(name)] if noun.is_noun() => Some((*name).to_owned()),
-            [Token::Word(name) | Token::Quoted(name) | Token::Number(name)] => Some((*name).to_owned()),
-            _ => None,
-        };
         let is_sign = |token: &Token<'_>| matches!(token, Token::Dash | Token::Arrow | Token::TwoWayArrow);
         let ends = match all.iter().position(is_sign) {
-            Some(middle) => name(&all[..middle]).zip(name(&all[middle + 1..])),
-            None => name(&all[..all.len() / 2]).zip(name(&all[all.len() / 2..])),
+            Some(middle) => read_end(&all[..middle]).zip(read_end(&all[middle + 1..])),
+            // Without a sign, as in `Server 1 Server 2`, each end has half of the tokens.
+            None => read_end(&all[..all.len() / 2]).zip(read_end(&all[all.len() / 2..])),
         };
         let Some((from, to)) = ends else { return Ok(None) };
         let from = self.row(&from)?;
@@ -74,35 +79,35 @@ impl Delays {
         let mut delays = Self::default();
         for line in text.lines() {
             check_decimal_commas(line)?;
-            let entries = phrases(line)?;
-            for (index, entry) in entries.iter().enumerate() {
-                let malformed = || unreadable(entry, strings::DELAYS_HELP);
-                let mut all = tokens(entry, &KEYWORDS);
-                all.retain(|token| !matches!(token, Token::Colon | Token::Open | Token::Close));
-                let (link, delay) = split_delay(&all)?.ok_or_else(malformed)?;
-                // After a comma, a lone number could be the delay back.
-                let is_other = if link.is_empty() {
-                    index == 0
-                } else {
-                    link.iter().all(|it| it.is(strings::GROUP_WORDS))
-                };
-                let mut replaced = Vec::new();
-                if is_other {
-                    replaced.push(delays.other.replace(delay));
-                } else {
-                    let TypedLink { from, to, is_one_way } =
-                        servers.read_link(link)?.ok_or_else(malformed)?;
-                    replaced.push(delays.named.insert((from, to), delay));
-                    if !is_one_way {
-                        replaced.push(delays.named.insert((to, from), delay));
-                    }
-                }
-                if replaced.into_iter().flatten().any(|earlier| earlier != delay) {
-                    return Err(text!(strings::SECOND_DELAY, line = excerpt(entry)));
-                }
+            for (index, entry) in phrases(line)?.iter().enumerate() {
+                delays.add_entry(entry, index == 0, servers)?;
             }
         }
         Ok(delays)
+    }
+
+    /// Adds an entry such as `A B 10` or `others 30`. It may repeat an earlier one, but not contradict it.
+    fn add_entry(&mut self, entry: &str, starts_line: bool, servers: &Servers) -> Result<(), Text> {
+        let malformed = || unreadable(entry, strings::DELAYS_HELP);
+        let mut all = tokens(entry, &KEYWORDS);
+        all.retain(|token| !matches!(token, Token::Colon | Token::Open | Token::Close));
+        let (link, delay) = split_delay(&all)?.ok_or_else(malformed)?;
+        let check_replaced = |earlier: Option<Delay>| match earlier {
+            Some(earlier) if earlier != delay => Err(text!(strings::SECOND_DELAY, line = excerpt(entry))),
+            _ => Ok(()),
+        };
+        // A lone number must start its line. In `A B 10, 20`, it could be the delay back.
+        let is_for_other_links =
+            if link.is_empty() { starts_line } else { link.iter().all(|it| it.is(strings::GROUP_WORDS)) };
+        if is_for_other_links {
+            return check_replaced(self.other.replace(delay));
+        }
+        let TypedLink { from, to, is_one_way } = servers.read_link(link)?.ok_or_else(malformed)?;
+        check_replaced(self.named.insert((from, to), delay))?;
+        if !is_one_way {
+            check_replaced(self.named.insert((to, from), delay))?;
+        }
+        Ok(())
     }
 
     /// Returns the delay from one server to another.
@@ -128,10 +133,8 @@ impl Delays {
             let is_symmetric = self.named.get(&(to, from)) == Some(&delay);
             if from < to || !is_symmetric {
                 let arrow = if is_symmetric { '↔' } else { '→' };
-                links.push(describe(
-                    format!("{} {arrow} {}", servers.initial.name(from), servers.initial.name(to)).to_text(),
-                    delay,
-                ));
+                let link = format!("{} {arrow} {}", servers.initial.name(from), servers.initial.name(to));
+                links.push(describe(link.to_text(), delay));
             }
         }
         let rest = if links.is_empty() { strings::EVERY_LINK } else { strings::OTHER_LINKS };

@@ -33,23 +33,12 @@ pub(in crate::setup::times) struct Servers {
     pub(in crate::setup::times) timeouts: Vec<Timeout>,
 }
 
+/// Reads `150`, `down`, `never` or a range. Returns `None` for any other tokens.
 fn read_timeout(value: &[Token<'_>]) -> Result<Option<Timeout>, Text> {
     let is_range_sign =
         |token: &Token<'_>| matches!(token, Token::Dash | Token::Other('~') | Token::Word("to"));
     if let Some(middle) = value.iter().position(is_range_sign) {
-        let mut low = value[..middle].to_vec();
-        let high = &value[middle + 1..];
-        // As in `0.1-0.3 s`.
-        if let ([Token::Number(number)], [Token::Number(last), unit @ ..]) = (&low[..], high)
-            && !number.ends_with(char::is_alphabetic)
-        {
-            let attached = last.trim_start_matches(|ch: char| !ch.is_alphabetic());
-            low.extend(if attached.is_empty() { unit.first().copied() } else { Some(Token::Word(attached)) });
-        }
-        let ends_us = read_time_us(&low)?.zip(read_time_us(high)?);
-        return Ok(ends_us
-            .filter(|(low_us, high_us)| low_us < high_us)
-            .map(|(low_us, high_us)| Timeout::Within(low_us..=high_us)));
+        return read_range(&value[..middle], &value[middle + 1..]);
     }
     Ok(match value {
         [word] if word.is(strings::TIMEOUT_DOWN) => Some(Timeout::Down),
@@ -58,21 +47,47 @@ fn read_timeout(value: &[Token<'_>]) -> Result<Option<Timeout>, Text> {
     })
 }
 
+/// Reads the two ends of a range, which must ascend.
+fn read_range<'a>(low: &[Token<'a>], high: &[Token<'a>]) -> Result<Option<Timeout>, Text> {
+    let mut low = low.to_vec();
+    // In `0.1-0.3 s` and `0.1-0.3s`, the unit applies to both ends.
+    if let [Token::Number(low_number)] = low[..]
+        && !low_number.ends_with(char::is_alphabetic)
+        && let [Token::Number(high_number), after @ ..] = high
+    {
+        let attached_unit = high_number.trim_start_matches(|ch: char| !ch.is_alphabetic());
+        if !attached_unit.is_empty() {
+            low.push(Token::Word(attached_unit));
+        } else if let Some(&unit) = after.first() {
+            low.push(unit);
+        }
+    }
+    Ok(match (read_time_us(&low)?, read_time_us(high)?) {
+        (Some(low_us), Some(high_us)) if low_us < high_us => Some(Timeout::Within(low_us..=high_us)),
+        _ => None,
+    })
+}
+
 /// Reads the name at the start of `all`, and returns it with the tokens that follow. `Server 2` is `S2`.
 fn read_name<'a>(all: &'a [Token<'a>]) -> Option<(String, &'a [Token<'a>])> {
     match all {
+        // `others 300` names no single server.
         [word, ..] if word.is(strings::GROUP_WORDS) => None,
+        // `Server 2 150`
         [noun, Token::Number(number), rest @ ..]
             if noun.is_noun() && number.parse::<u8>().is_ok() && starts_value(rest) =>
         {
             Some((format!("S{number}"), rest))
         }
+        // `Server A 150`
         [noun, word @ Token::Word(name), rest @ ..]
             if noun.is_noun() && !rest.is_empty() && !word.is(strings::TIMEOUT_WORDS) =>
         {
             Some(((*name).to_owned(), rest))
         }
+        // `A 150`
         [Token::Word(name) | Token::Quoted(name), rest @ ..] => Some(((*name).to_owned(), rest)),
+        // `2 150`, but not `2 s`
         [Token::Number(name), rest @ ..] if name.len() == 1 && starts_value(rest) => {
             Some(((*name).to_owned(), rest))
         }
@@ -82,8 +97,12 @@ fn read_name<'a>(all: &'a [Token<'a>]) -> Option<(String, &'a [Token<'a>])> {
 
 /// Returns whether the tokens after a number begin something new, and are not its unit.
 fn starts_value(rest: &[Token<'_>]) -> bool {
-    rest.first()
-        .is_some_and(|next| !matches!(next, Token::Word(word) if time_us(&format!("1{word}")).is_ok()))
+    match rest.first() {
+        // A word is a unit if it makes a time out of a number.
+        Some(Token::Word(word)) => time_us(&format!("1{word}")).is_err(),
+        Some(_) => true,
+        None => false,
+    }
 }
 
 /// Removes the separators before a timeout and the brackets around it. `entry` is the text that the tokens come from.
@@ -95,30 +114,31 @@ fn bare_value<'a>(value: &'a [Token<'a>], entry: &str) -> &'a [Token<'a>] {
         [Token::Arrow, value @ ..] if entry.contains("->") || entry.contains('→') => value,
         value => value,
     };
-    match value {
-        [Token::Open, value @ .., Token::Close]
-            if !value.iter().all(|it| matches!(it, Token::Number(_))) || value.len() == 1 =>
-        {
-            value
-        }
-        value => value,
-    }
+    let [Token::Open, inner @ .., Token::Close] = value else { return value };
+    // Several numbers in brackets are no single timeout.
+    let is_number_list = inner.len() != 1 && inner.iter().all(|token| matches!(token, Token::Number(_)));
+    if is_number_list { value } else { inner }
+}
+
+/// Returns whether a text lists only timeouts, without names. `words` and `entries` are that text, split at any separator and
+/// only at commas and line breaks.
+fn has_no_names(text: &str, words: &[String], entries: &[String]) -> bool {
+    let is_value = |word: &String| {
+        is_among(word, strings::TIMEOUT_DOWN)
+            || is_among(word, strings::TIMEOUT_NEVER)
+            || time_us(word).is_ok()
+    };
+    // `150 300` and `150, 300` are values alone, whereas `1 150, 2 300` has names.
+    let has_ellipsis = text.contains("..") || text.contains('…');
+    words.iter().all(is_value) && (entries.len() == 1 || has_ellipsis || words.len() == entries.len())
 }
 
 impl Servers {
     pub(in crate::setup::times) fn parse(text: &str) -> Result<Self, Text> {
         let text = without_heading(text);
-        let is_value = |word: &String| {
-            is_among(word, strings::TIMEOUT_DOWN)
-                || is_among(word, strings::TIMEOUT_NEVER)
-                || time_us(word).is_ok()
-        };
         let words = timed_items(text)?;
         let entries = phrases(text)?;
-        // A list of values alone needs no commas, whereas `1 150, 2 300` has names.
-        let has_ellipsis = text.contains("..") || text.contains('…');
-        let is_bare = words.iter().all(is_value)
-            && (entries.len() == 1 || has_ellipsis || words.len() == entries.len());
+        let is_bare = has_no_names(text, &words, &entries);
         let mut servers = Self::default();
         let mut unquoted = Vec::new();
         let entries = if is_bare { words } else { entries };
