@@ -1,10 +1,14 @@
 //! *Your case*: the times, messages and forced writes of one round, in basic 2PC and with presumed abort.
+//!
+//! The user types the votes, the delays and the time of a forced write. Both variants are then run with those times, and
+//! [`table`] compares them. "The paper" is that of Mohan, Lindsay and Obermarck (1986). Unlike our protocol, its presumed
+//! abort does not force the record of a NO, so the table also gives its figures where they differ.
 
 mod table;
 
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
-use faultscope_lab::prelude::engine;
+use faultscope_lab::prelude::{Settings, engine};
 use faultscope_lab::units::format_scaled;
 use faultscope_practice::prelude::*;
 use faultscope_practice::setup::{
@@ -65,54 +69,70 @@ struct Entries {
 struct CostSetup {
     lab: &'static Lab,
     entries: Entries,
-    /// One for each of [`COLUMNS`] and one with the paper's times, from the last entries without a mistake.
-    rounds: [TimedRound; 3],
+    /// From the last entries without a mistake.
+    rounds: Rounds,
 }
 
-/// Reads a run's votes and constant times. A time that varies gets the default.
+/// The rounds that the table compares.
+#[derive(Clone)]
+struct Rounds {
+    basic: TimedRound,
+    presumed: TimedRound,
+    /// Presumed abort with the paper's times, in which a NO does not wait for the disk.
+    paper: TimedRound,
+}
+
 fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
-    let settings = resolve(lab, spec)?.settings;
-    let actions = || spec.actions.iter().rev().map(|scheduled| &scheduled.action);
-    // A new case is simpler than the lab's default run.
-    let (count, work_us) = if is_new(spec) {
-        (2, 0)
-    } else {
-        (settings.read(setting::PARTICIPANTS), settings.read(setting::PREPARE_WORK_US))
-    };
-    let banks = || bank_ids().take(usize::from(count));
-    let nodes = || [COORDINATOR].into_iter().chain(banks());
-    let constant =
-        |(low_us, high_us): (u64, u64), default_us| if low_us == high_us { low_us } else { default_us };
-    let delay_us = |from, to| {
-        let own = actions().find_map(|action| match action {
-            Action::Latency { links, latency } if *links == (LinkSelector::One { from, to }) => {
-                Some((latency.range_us.start, latency.range_us.end))
-            }
-            _ => None,
-        });
-        constant(own.unwrap_or(settings.read(engine::LATENCY_US)), DELAY_US)
-    };
-    let write_us = |id: NodeId| {
-        let own = actions().find_map(|action| match *action {
-            Action::Disk { node, low_us, high_us } if node == id => Some((low_us, high_us)),
-            _ => None,
-        });
-        constant(own.unwrap_or(settings.read(engine::DISK_US)), WRITE_US)
-    };
-    let delays_us = condensed(banks().map(|bank| delay_us(COORDINATOR, bank)).collect())?;
-    let returns_us = condensed(banks().map(|bank| delay_us(bank, COORDINATOR)).collect())?;
-    let timing = Timing {
-        votes: banks().map(|bank| actions().all(|it| *it != Action::command(bank, "refuse"))).collect(),
-        returns_us: if returns_us == delays_us { Vec::new() } else { returns_us },
-        delays_us,
-        writes_us: condensed(nodes().map(write_us).collect())?,
-        work_us: checked(work_us)?,
-    };
-    let names = nodes().map(|node| name_in(spec, node)).collect::<Option<Vec<_>>>().unwrap_or_default();
+    let timing = read_timing(spec, &resolve(lab, spec)?.settings)?;
+    let names =
+        timing.nodes().map(|node| name_in(spec, node)).collect::<Option<Vec<_>>>().unwrap_or_default();
     let played = COLUMNS.iter().position(|column| column.variant == spec.variant).unwrap_or(PRESUMED_ABORT);
     let entries = Entries { timing, names, played };
     let rounds = entries.simulate(lab)?;
     Ok(Box::new(CostSetup { lab, entries, rounds }))
+}
+
+/// Reads a run's votes and constant times. A time that varies gets the default.
+fn read_timing(spec: &RunSpec, settings: &Settings) -> Result<Timing, Text> {
+    // A new case is simpler than the lab's default run.
+    let is_new = is_new(spec);
+    let bank_count = if is_new { 2 } else { usize::from(settings.read(setting::PARTICIPANTS)) };
+    let work_us = if is_new { 0 } else { settings.read(setting::PREPARE_WORK_US) };
+
+    let banks = || bank_ids().take(bank_count);
+    let nodes = [COORDINATOR].into_iter().chain(banks());
+    let votes_yes = |bank| spec.actions.iter().all(|it| it.action != Action::command(bank, "refuse"));
+    let delays_us = condensed(banks().map(|bank| delay_us(spec, settings, COORDINATOR, bank)).collect())?;
+    let returns_us = condensed(banks().map(|bank| delay_us(spec, settings, bank, COORDINATOR)).collect())?;
+    Ok(Timing {
+        votes: banks().map(votes_yes).collect(),
+        returns_us: if returns_us == delays_us { Vec::new() } else { returns_us },
+        delays_us,
+        writes_us: condensed(nodes.map(|node| write_us(spec, settings, node)).collect())?,
+        work_us: checked(work_us)?,
+    })
+}
+
+/// Returns the delay of a link, from the last action that sets it or else from the settings.
+fn delay_us(spec: &RunSpec, settings: &Settings, from: NodeId, to: NodeId) -> u64 {
+    let own = spec.actions.iter().rev().find_map(|scheduled| match &scheduled.action {
+        Action::Latency { links, latency } if *links == (LinkSelector::One { from, to }) => {
+            Some((latency.range_us.start, latency.range_us.end))
+        }
+        _ => None,
+    });
+    let (low_us, high_us) = own.unwrap_or(settings.read(engine::LATENCY_US));
+    if low_us == high_us { low_us } else { DELAY_US }
+}
+
+/// Returns the time of a node's forced writes, from the last action that sets it or else from the settings.
+fn write_us(spec: &RunSpec, settings: &Settings, id: NodeId) -> u64 {
+    let own = spec.actions.iter().rev().find_map(|scheduled| match scheduled.action {
+        Action::Disk { node, low_us, high_us } if node == id => Some((low_us, high_us)),
+        _ => None,
+    });
+    let (low_us, high_us) = own.unwrap_or(settings.read(engine::DISK_US));
+    if low_us == high_us { low_us } else { WRITE_US }
 }
 
 /// Checks a run's time as if it were typed.
@@ -147,18 +167,28 @@ impl Entries {
         }
     }
 
-    fn simulate(&self, lab: &'static Lab) -> Result<[TimedRound; 3], Text> {
-        let [basic, presumed] = COLUMNS.map(|column| TimedRound::simulate(lab, column.variant, &self.timing));
-        let paper =
-            TimedRound::simulate(lab, COLUMNS[PRESUMED_ABORT].variant, &self.timing.with_instant_no());
-        let mut rounds = [basic?, presumed?, paper?];
-        for round in &mut rounds {
-            set_node_names(&mut round.spec, &self.timing.nodes().zip(self.names.clone()).collect::<Vec<_>>());
-            for (node, name) in round.nodes.iter_mut().zip(&self.names) {
-                node.name = name.to_text();
-            }
+    fn simulate(&self, lab: &'static Lab) -> Result<Rounds, Rejection> {
+        let [basic, presumed] = COLUMNS.map(|column| column.variant);
+        Ok(Rounds {
+            basic: self.named_round(lab, basic, &self.timing)?,
+            presumed: self.named_round(lab, presumed, &self.timing)?,
+            paper: self.named_round(lab, presumed, &self.timing.with_instant_no())?,
+        })
+    }
+
+    /// Runs a round, and gives its nodes the typed names.
+    fn named_round(
+        &self,
+        lab: &'static Lab,
+        variant: &str,
+        timing: &Timing,
+    ) -> Result<TimedRound, Rejection> {
+        let mut round = TimedRound::simulate(lab, variant, timing)?;
+        set_node_names(&mut round.spec, &timing.nodes().zip(self.names.clone()).collect::<Vec<_>>());
+        for (node, name) in round.nodes.iter_mut().zip(&self.names) {
+            node.name = name.to_text();
         }
-        Ok(rounds)
+        Ok(round)
     }
 }
 
@@ -170,40 +200,46 @@ fn write_times(times_us: &[u64]) -> String {
     times_us.iter().map(|&us| format_scaled(us, 3)).collect::<Vec<_>>().join(", ")
 }
 
+/// Returns a field with one time for all of `owners`, or one for each. `template` words its reading.
+fn times_field(
+    key: &'static str,
+    label: LocalizedText,
+    template: LocalizedText,
+    times_us: &[u64],
+    owners: &[NodeCost],
+) -> Field {
+    let of_node =
+        |(node, &us): (&NodeCost, &u64)| text!(strings::TIME_OF, node = node.name, time = millis(us));
+    let reading = match times_us {
+        [] => Text::default(),
+        [us] => text!(template, times = millis(*us)),
+        _ => text!(template, times = owners.iter().zip(times_us).map(of_node).collect::<Vec<_>>()),
+    };
+    let help = if key == WORK { strings::TIME_HELP } else { strings::TIMES_HELP };
+    Field::line(key, label.to_text(), write_times(times_us), help, reading)
+}
+
 impl Setup for CostSetup {
     fn spec(&self) -> Option<RunSpec> {
-        Some(self.rounds[self.entries.played].spec.clone())
+        let Rounds { basic, presumed, .. } = &self.rounds;
+        let round = if self.entries.played == PRESUMED_ABORT { presumed } else { basic };
+        Some(round.spec.clone())
     }
 
     fn panel(&self) -> Panel {
         let Entries { timing, names, played } = &self.entries;
-        let nodes = &self.rounds[0].nodes;
+        let nodes = &self.rounds.basic.nodes;
         let banks = &nodes[1..];
-        let times = |key,
-                     label: LocalizedText,
-                     template: LocalizedText,
-                     times_us: &[u64],
-                     owners: &[NodeCost]| {
-            let of_node =
-                |(node, &us): (&NodeCost, &u64)| text!(strings::TIME_OF, node = node.name, time = millis(us));
-            let reading = match times_us {
-                [] => Text::default(),
-                [us] => text!(template, times = millis(*us)),
-                _ => text!(template, times = owners.iter().zip(times_us).map(of_node).collect::<Vec<_>>()),
-            };
-            let help = if key == WORK { strings::TIME_HELP } else { strings::TIMES_HELP };
-            Field::line(key, label.to_text(), write_times(times_us), help, reading)
-        };
         let variants = COLUMNS.map(|column| (column.variant.to_owned(), column.heading.to_text())).to_vec();
         Panel {
             answer: self.answer(),
             play: self.spec().map(|spec| (text!(strings::PLAY_ROUND), spec)),
             fields: vec![
                 votes_field(&timing.votes, names),
-                times(DELAYS, strings::DELAYS, strings::READ_DELAYS, &timing.delays_us, banks),
-                times(WRITES, strings::WRITES, strings::READ_WRITES, &timing.writes_us, nodes),
-                times(RETURNS, strings::RETURNS, strings::READ_RETURNS, &timing.returns_us, banks),
-                times(WORK, strings::WORK, strings::READ_WORK, &[timing.work_us], banks),
+                times_field(DELAYS, strings::DELAYS, strings::READ_DELAYS, &timing.delays_us, banks),
+                times_field(WRITES, strings::WRITES, strings::READ_WRITES, &timing.writes_us, nodes),
+                times_field(RETURNS, strings::RETURNS, strings::READ_RETURNS, &timing.returns_us, banks),
+                times_field(WORK, strings::WORK, strings::READ_WORK, &[timing.work_us], banks),
                 names_field(names),
                 Field::menu(VARIANT, text!(strings::PLAYED), COLUMNS[*played].variant.to_owned(), variants),
             ],

@@ -1,4 +1,7 @@
 //! *Your case*: every crash point of one round, with who is blocked and how the round ends.
+//!
+//! The user chooses the protocol, the votes and who crashes. A [`Round`] then holds one run for each moment at which that can
+//! happen, such as "after sending COMMIT only to bank A". Tapping a moment only selects one of those runs.
 
 use std::rc::Rc;
 
@@ -50,13 +53,21 @@ struct CrashSetup {
     selected: usize,
 }
 
+/// Reads the choices and the names from a run. If it is the run of one of the moments, that moment is selected.
 fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
-    let has = |action: Action| spec.actions.iter().any(|scheduled| scheduled.action == action);
-    let crashes = |node| has(Action::Crash { node, keep: 0 });
+    let choices = read_choices(spec);
+    let names = read_names(spec, &choices);
+    build(lab, choices, names, &|_, crash| crash.spec.actions == spec.actions)
+}
+
+fn read_choices(spec: &RunSpec) -> Choices {
+    let has_action = |action: Action| spec.actions.iter().any(|scheduled| scheduled.action == action);
+    let crashes = |node| has_action(Action::Crash { node, keep: 0 });
     // A run without a crash is no setup yet, and two banks make the simpler picture.
-    let has_three = spec.actions.iter().any(|it| matches!(it.action, Action::Crash { .. }))
-        && spec.settings.iter().any(|(key, value)| key == setting::PARTICIPANTS.key && value == "3");
-    let banks = || bank_ids().take(if has_three { 3 } else { 2 });
+    let has_crash = spec.actions.iter().any(|it| matches!(it.action, Action::Crash { .. }));
+    let has_three = spec.settings.iter().any(|(key, value)| key == setting::PARTICIPANTS.key && value == "3");
+    let bank_count = if has_crash && has_three { 3 } else { 2 };
+    let banks = || bank_ids().take(bank_count);
     let victim = if !crashes(COORDINATOR) {
         Victim::One(banks().find(|&bank| crashes(bank)).unwrap_or(COORDINATOR))
     } else if crashes(FIRST_BANK) {
@@ -64,12 +75,22 @@ fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     } else {
         Victim::One(COORDINATOR)
     };
-    let votes = banks().map(|bank| !has(Action::command(bank, "refuse"))).collect();
-    let choices = Choices { variant: spec.variant.clone(), votes, victim };
-    let of_banks =
-        banks().map(|bank| name_in(spec, bank).filter(|it| it.chars().count() <= MAX_BANK_NAME_CHARS));
-    let names = [name_in(spec, COORDINATOR)].into_iter().chain(of_banks).map_while(|name| name).collect();
-    build(lab, choices, names, &|_, crash| crash.spec.actions == spec.actions)
+    let votes = banks().map(|bank| !has_action(Action::command(bank, "refuse"))).collect();
+    Choices { variant: spec.variant.clone(), votes, victim }
+}
+
+/// Returns the names of the coordinator and the banks, up to the first that is missing or too long.
+fn read_names(spec: &RunSpec, choices: &Choices) -> Vec<String> {
+    let mut names = Vec::new();
+    for node in choices.nodes() {
+        match name_in(spec, node) {
+            Some(name) if node == COORDINATOR || name.chars().count() <= MAX_BANK_NAME_CHARS => {
+                names.push(name)
+            }
+            _ => break,
+        }
+    }
+    names
 }
 
 /// Selects the wanted moment, or else the first within the last broadcast, where the variants differ most.
@@ -94,14 +115,50 @@ impl CrashSetup {
     }
 
     fn victims(&self) -> impl Iterator<Item = Victim> {
-        [COORDINATOR].into_iter().chain(self.round.choices.banks()).map(Victim::One).chain([Victim::Both])
+        self.round.choices.nodes().map(Victim::One).chain([Victim::Both])
     }
+
+    fn variant_field(&self) -> Field {
+        let variants = self.lab.variants.iter().map(|variant| variant.info());
+        let options = variants.map(|info| (info.id.to_owned(), info.title.to_text())).collect();
+        Field::menu(VARIANT, text!(strings::VARIANT), self.round.choices.variant.clone(), options)
+    }
+
+    fn votes_field(&self) -> Field {
+        let options = VOTE_IDS.map(|id| vote_option(&self.round, id)).to_vec();
+        Field::menu(VOTES, text!(strings::VOTES), write_votes(&self.round.choices.votes), options)
+    }
+
+    fn victim_field(&self) -> Field {
+        let round = &self.round;
+        let label = |victim| match victim {
+            Victim::One(node) => round.name(node),
+            Victim::Both => {
+                text!(strings::BOTH, node = round.name(COORDINATOR), bank = round.name(FIRST_BANK))
+            }
+        };
+        let options = self.victims().map(|victim| (victim_id(victim), label(victim))).collect();
+        Field::menu(CRASH, text!(strings::CRASH), victim_id(round.choices.victim), options)
+    }
+}
+
+/// Replaces the votes, and with them the number of banks.
+fn set_votes(choices: &mut Choices, text: &str) -> Result<(), Text> {
+    choices.votes = parse_votes(text)?;
+    if choices.votes.len() > MAX_BANKS {
+        return Err(text!(strings::VOTE_COUNT, max = MAX_BANKS));
+    }
+    // The bank that crashed may be gone.
+    if let (Victim::One(node), Some(last)) = (choices.victim, choices.banks().last()) {
+        choices.victim = Victim::One(node.min(last));
+    }
+    Ok(())
 }
 
 impl Setup for CrashSetup {
     fn spec(&self) -> Option<RunSpec> {
         let mut spec = self.crash().spec.clone();
-        let nodes = [COORDINATOR].into_iter().chain(self.round.choices.banks());
+        let nodes = self.round.choices.nodes();
         set_node_names(&mut spec, &nodes.zip(self.round.own_names.clone()).collect::<Vec<_>>());
         Some(spec)
     }
@@ -116,62 +173,41 @@ impl Setup for CrashSetup {
     }
 
     fn panel(&self) -> Panel {
-        let choices = &self.round.choices;
-        let menu =
-            |key, label: LocalizedText, value, options| Field::menu(key, label.to_text(), value, options);
-        let variants = self
-            .lab
-            .variants
-            .iter()
-            .map(|variant| (variant.info().id.to_owned(), variant.info().title.to_text()));
-        let victims = self.victims().map(|victim| match victim {
-            Victim::One(node) => (victim_id(victim), self.round.name(node)),
-            Victim::Both => (
-                victim_id(victim),
-                text!(strings::BOTH, node = self.round.name(COORDINATOR), bank = self.round.name(FIRST_BANK)),
-            ),
-        });
+        let is_three_phase = self.round.choices.variant == "3pc";
         Panel {
             answer: answer(&self.round, self.crash()),
             play: self.spec().map(|spec| (text!(strings::PLAY), spec)),
             fields: vec![
-                menu(VARIANT, strings::VARIANT, choices.variant.clone(), variants.collect()),
-                menu(
-                    VOTES,
-                    strings::VOTES,
-                    write_votes(&choices.votes),
-                    VOTE_IDS.map(|id| vote_option(&self.round, id)).to_vec(),
-                ),
-                menu(CRASH, strings::CRASH, victim_id(choices.victim), victims.collect()),
+                self.variant_field(),
+                self.votes_field(),
+                self.victim_field(),
                 names_field(&self.round.own_names),
             ],
-            hint: text!(if choices.variant == "3pc" { strings::THREE_PHASE_HINT } else { strings::HINT }),
+            hint: text!(if is_three_phase { strings::THREE_PHASE_HINT } else { strings::HINT }),
         }
     }
 
     fn draw(&self, lang: Lang, width: f64) -> Drawing {
         let round = &*self.round;
         let picture = Picture::new(round, self.selected, lang, width);
-        let notes: Vec<_> =
+        let notes: Vec<String> =
             self.crash().recoveries.iter().map(|it| recovery(round, it).localize(lang)).collect();
         let scene = picture.draw_setup(&notes);
-        let targets: Vec<_> = round
-            .crashes
-            .iter()
-            .enumerate()
-            .map(|(index, crash)| Target {
-                bounds: picture.band(index),
-                label: answer(round, crash).localize(lang),
-                edit: Edit { key: MOMENT, text: index.to_string() },
-                server: None,
-            })
-            .collect();
-        let banks = self.crash().meanwhile.iter().map(|&(bank, status)| {
+
+        let mut description = Vec::new();
+        for &(bank, status) in &self.crash().meanwhile {
             let (status, _) = picture::appearance(status);
-            text!(strings::MEANWHILE, node = round.name(bank), status).localize(lang)
-        });
-        let description =
-            banks.chain(notes).chain(targets.iter().map(|target| target.label.clone())).collect();
+            description.push(text!(strings::MEANWHILE, node = round.name(bank), status).localize(lang));
+        }
+        description.extend(notes);
+
+        let mut targets = Vec::new();
+        for (index, crash) in round.crashes.iter().enumerate() {
+            let label = answer(round, crash).localize(lang);
+            description.push(label.clone());
+            let edit = Edit { key: MOMENT, text: index.to_string() };
+            targets.push(Target { bounds: picture.band(index), label, edit, server: None });
+        }
         Drawing { scene, description, targets }
     }
 
@@ -192,16 +228,7 @@ impl Setup for CrashSetup {
             VARIANT if self.lab.variants.iter().any(|variant| variant.info().id == option) => {
                 choices.variant = option.to_owned();
             }
-            VOTES => {
-                choices.votes = parse_votes(option)?;
-                if choices.votes.len() > MAX_BANKS {
-                    return Err(text!(strings::VOTE_COUNT, max = MAX_BANKS));
-                }
-                // The bank that crashed may be gone.
-                if let (Victim::One(node), Some(last)) = (choices.victim, choices.banks().last()) {
-                    choices.victim = Victim::One(node.min(last));
-                }
-            }
+            VOTES => set_votes(&mut choices, option)?,
             CRASH => {
                 choices.victim =
                     self.victims().find(|&victim| victim_id(victim) == option).ok_or_else(unknown)?;
@@ -215,6 +242,7 @@ impl Setup for CrashSetup {
             }
             _ => return Err(unknown()),
         }
+        // The new round has other events, so the selected moment is found again by its wording.
         let current = moment(&self.round, self.crash());
         build(self.lab, choices, names, &|round, crash| moment(round, crash) == current)
     }
@@ -227,9 +255,11 @@ fn victim_id(victim: Victim) -> String {
     }
 }
 
-fn vote_option(round: &Round, id: &str) -> (String, Text) {
-    let label =
-        |(bank, vote)| format!("{} {}", round.short_name(bank), if vote == 'y' { "YES" } else { "NO" });
-    let votes: Vec<bool> = id.chars().map(|vote| vote == 'y').collect();
-    (write_votes(&votes), Text::from_fn(&|lang| list(bank_ids().zip(id.chars()).map(label), lang)))
+/// Returns the id and the label of an option of the votes, given as `letters` such as `yn`.
+fn vote_option(round: &Round, letters: &str) -> (String, Text) {
+    let votes: Vec<bool> = letters.chars().map(|letter| letter == 'y').collect();
+    let label = |(bank, &is_yes): (NodeId, &bool)| {
+        format!("{} {}", round.short_name(bank), if is_yes { "YES" } else { "NO" })
+    };
+    (write_votes(&votes), Text::from_fn(&|lang| list(bank_ids().zip(&votes).map(label), lang)))
 }

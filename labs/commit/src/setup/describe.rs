@@ -19,6 +19,7 @@ fn name(round: &Round, node: NodeId) -> Text {
     }
 }
 
+/// Says when a crash happens, as in "after sending PREPARE to bank A".
 pub(super) fn moment(round: &Round, crash: &Crash) -> Text {
     let Some(event) = crash.after.map(|index| round.events[index]) else { return text!(strings::AT_START) };
     let template = match event.kind {
@@ -31,6 +32,7 @@ pub(super) fn moment(round: &Round, crash: &Crash) -> Text {
     text!(template, name = picture::message_label(event.name), nodes)
 }
 
+/// Says who is blocked while the victim is down, and how the round ends.
 pub(super) fn answer(round: &Round, crash: &Crash) -> Text {
     let names = |banks, status| banks_with(banks, status).map(|bank| round.name(bank)).collect::<Vec<_>>();
     let banks = names(&crash.meanwhile, Status::Locked);
@@ -61,6 +63,7 @@ pub(crate) fn describe_crash(round: &Round, crash: &Crash) -> Text {
     )
 }
 
+/// Says what a node finds in its log when it restarts, and what it sends.
 pub(super) fn recovery(round: &Round, recovery: &Recovery) -> Text {
     let records = match recovery.log.as_slice() {
         [] => text!(strings::NO_RECORD),
@@ -83,24 +86,28 @@ pub(super) fn recovery(round: &Round, recovery: &Recovery) -> Text {
 
 /// Shows a [question's round](Round::for_question). The names of `choices` can be selected.
 pub(crate) fn figure(round: Round, choices: Vec<NodeId>) -> Figure {
-    let crash = &round.crashes[0];
-    let fact = |event: &Event| {
-        let template = match event.kind {
-            EventKind::ForcedWrite => return Item::plain(text!(strings::LOGS, name = event.name)),
-            EventKind::Send(_) => strings::SENDS,
-            EventKind::Receipt(_) => strings::RECEIVES,
-        };
-        let node = event.peer().map(|peer| name(&round, peer)).unwrap_or_default();
-        Item::plain(text!(template, name = picture::message_label(event.name), node))
-    };
-    let row = |node| {
-        let is_down = crash.recoveries.iter().any(|recovery| recovery.node == node);
-        let events = round.events.iter().filter(|event| event.node == node && crash.events.contains(event));
-        vec![vec![Item::plain(round.name(node)).down(is_down)], events.map(fact).collect()]
-    };
-    let rows = [COORDINATOR].into_iter().chain(round.choices.banks()).map(row).collect();
+    let rows = round.choices.nodes().map(|node| fact_row(&round, node)).collect();
     Figure(vec![Part::Lab(LabPicture {
         facts: Table { headings: Vec::new(), rows },
         draw: Arc::new(move |scene, lang| Picture::draw_question(&round, &choices, scene, lang)),
     })])
+}
+
+/// Returns a node's lane of a question's picture as two cells of a table: its name, and what it has done.
+fn fact_row(round: &Round, node: NodeId) -> Vec<Vec<Item>> {
+    let crash = &round.crashes[0];
+    let is_down = crash.recoveries.iter().any(|recovery| recovery.node == node);
+    let events = round.events.iter().filter(|event| event.node == node && crash.events.contains(event));
+    let facts = events.map(|event| Item::plain(describe_event(round, event))).collect();
+    vec![vec![Item::plain(round.name(node)).down(is_down)], facts]
+}
+
+fn describe_event(round: &Round, event: &Event) -> Text {
+    let template = match event.kind {
+        EventKind::ForcedWrite => return text!(strings::LOGS, name = event.name),
+        EventKind::Send(_) => strings::SENDS,
+        EventKind::Receipt(_) => strings::RECEIVES,
+    };
+    let node = event.peer().map(|peer| name(round, peer)).unwrap_or_default();
+    text!(template, name = picture::message_label(event.name), node)
 }

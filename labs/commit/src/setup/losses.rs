@@ -1,7 +1,11 @@
 //! *Your case*: who times out when a message of 2PC is lost, and how the round ends.
+//!
+//! The round is run twice. The run without faults shows which messages there are to lose. The second run drops the chosen
+//! one, and its steps give the answer and the table of who does what.
 
 use faultscope_core::Message as _;
 use faultscope_lab::Lab;
+use faultscope_lab::cursor::CursorPosition;
 use faultscope_lab::i18n::Lang;
 use faultscope_practice::prelude::*;
 use faultscope_practice::setup::{
@@ -16,6 +20,7 @@ use super::round::{COORDINATOR, bank_ids, message_id};
 use super::timed_round::{DELAY_US, MIN_TIMEOUT_US, TimedRound, Timing, WRITE_US};
 use super::votes::{VOTES, parse_votes, votes_field};
 use super::{VARIANT, draw_figure, is_new, strings};
+use crate::Step;
 use crate::strings::setting;
 
 pub(super) const EDITOR: Editor = Editor { id: "losses", title: strings::LOSSES_TITLE, examples: &[], open };
@@ -89,10 +94,15 @@ fn loss_id(Loss { name, bank }: Loss) -> String {
 fn lose(run: &mut Simulation<Commit>, Loss { name, bank }: Loss) -> Result<(), Rejection> {
     let until_us = run.now_us() + MIN_TIMEOUT_US;
     while run.run_until(until_us - run.now_us(), |_, _| true)? {
-        let copies = run.world().messages_in_flight().filter(|it| it.body.name() == name);
-        let copies = copies.filter(|it| bank.is_none_or(|bank| [it.from, it.to].contains(&bank)));
-        let ids: Vec<_> = copies.map(|it| it.message_id()).collect();
-        for id in ids {
+        // The run has taken one step, which may have sent a copy.
+        let mut copies = Vec::new();
+        for message in run.world().messages_in_flight() {
+            let is_on_link = bank.is_none_or(|bank| message.from == bank || message.to == bank);
+            if message.body.name() == name && is_on_link {
+                copies.push(message.message_id());
+            }
+        }
+        for id in copies {
             run.act(Action::Drop(id))?;
         }
     }
@@ -133,67 +143,106 @@ impl LossSetup {
         for (node, name) in round.nodes.iter_mut().zip(&self.names) {
             node.name = name.to_text();
         }
-        let loss = self.loss;
-        let previous = self.options.iter().find(|(option, _)| *option == loss).cloned();
+        let previous_option = self.chosen_option();
         self.options = loss_options(&round);
-        let Some((_, message)) = self.options.iter().find(|(option, _)| *option == loss).cloned() else {
-            self.options.extend(previous);
+        let Some((_, message)) = self.chosen_option() else {
+            self.options.extend(previous_option);
             return Ok(Self { spec: None, ..self });
         };
 
         let mut run = timing.start(self.lab, self.variant)?;
         let start = run.position();
-        lose(&mut run, loss)?;
+        lose(&mut run, self.loss)?;
         let mut spec = run.replay(start).spec;
         set_node_names(&mut spec, &timing.nodes().zip(self.names.clone()).collect::<Vec<_>>());
-        let mut rows = Vec::new();
-        let mut reaction = None;
-        let mut ending = strings::ENDS_ABORTED;
-        run.steps_since(start, |_, step| {
-            let Some(id) = step.node.filter(|it| !it.is_client()) else { return };
-            let node = round.name_of(id);
-            let mut items = Vec::new();
-            if step.kind == StepKind::Timer && step.at_us >= start.now_us + MIN_TIMEOUT_US {
-                let template = match step.sent().next().map(|it| it.body.name()) {
-                    _ if id != COORDINATOR => strings::BANK_ASKS,
-                    Some(_) if step.notes().all(|it| it.decision().is_none()) => strings::RESENDS,
-                    _ => strings::GIVES_UP,
-                };
-                reaction.get_or_insert_with(|| text!(template, node));
-                items.push(Item::chip(strings::TIMES_OUT, Tint::owner(1)));
-            }
-            for (_, decision) in step.notes().filter_map(Note::decision) {
-                let (verb, outcome) = match decision {
-                    Decision::Commit => (strings::COMMITS, strings::ENDS_COMMITTED),
-                    Decision::Abort => (strings::ABORTS, strings::ENDS_ABORTED),
-                };
-                ending = outcome;
-                items.push(Item::chip(verb, Tint::owner(0)));
-            }
-            for sent in
-                step.sent().filter(|it| !it.to.is_client() && !matches!(it.body, Message::Forget { .. }))
-            {
-                let message = text!(
-                    strings::SENT_TO,
-                    name = message_label(sent.body.name()),
-                    node = round.name_of(sent.to)
-                );
-                let is_lost = spec.actions.iter().any(|it| it.action == Action::Drop(message_id(&sent)));
-                if is_lost {
-                    items.push(Item::chip(text!(strings::IS_LOST, message), Tint::owner(1)));
-                } else {
-                    items.push(Item::plain(text!(strings::IS_SENT, message)));
-                }
-            }
-            if !items.is_empty() {
-                let actor = if self.names.is_empty() { run.name(id) } else { node };
-                rows.push(vec![vec![Item::plain(actor)], items]);
-            }
-        });
+
+        let Account { rows, reaction, ending } = self.account(&run, start, &round, &spec);
         let reaction = reaction.unwrap_or_else(|| text!(strings::NO_TIMEOUT));
         let answer = text!(strings::LOSS_ANSWER, message, reaction, ending);
         Ok(Self { spec: Some(spec), answer, steps: Table { headings: Vec::new(), rows }, ..self })
     }
+
+    /// Returns the chosen loss with its label, if the menu has it.
+    fn chosen_option(&self) -> Option<(Loss, Text)> {
+        self.options.iter().find(|(option, _)| *option == self.loss).cloned()
+    }
+
+    /// Describes the steps of a run with a loss. `round` names the nodes, and `spec` has the drops.
+    fn account(
+        &self,
+        run: &Simulation<Commit>,
+        start: CursorPosition,
+        round: &TimedRound,
+        spec: &RunSpec,
+    ) -> Account {
+        let mut account = Account { rows: Vec::new(), reaction: None, ending: strings::ENDS_ABORTED };
+        run.steps_since(start, |_, step| {
+            let Some(id) = step.node.filter(|it| !it.is_client()) else { return };
+            let node = round.name_of(id);
+            let mut items = Vec::new();
+            let is_timeout = step.kind == StepKind::Timer && step.at_us >= start.now_us + MIN_TIMEOUT_US;
+            if is_timeout {
+                account.reaction.get_or_insert_with(|| text!(timeout_template(id, &step), node));
+                items.push(Item::chip(strings::TIMES_OUT, Tint::owner(1)));
+            }
+            for (_, decision) in step.notes().filter_map(Note::decision) {
+                let (verb, ending) = match decision {
+                    Decision::Commit => (strings::COMMITS, strings::ENDS_COMMITTED),
+                    Decision::Abort => (strings::ABORTS, strings::ENDS_ABORTED),
+                };
+                account.ending = ending;
+                items.push(Item::chip(verb, Tint::owner(0)));
+            }
+            items.extend(sent_items(&step, round, spec));
+            if !items.is_empty() {
+                let actor = if self.names.is_empty() { run.name(id) } else { node };
+                account.rows.push(vec![vec![Item::plain(actor)], items]);
+            }
+        });
+        account
+    }
+}
+
+/// What happens in a run with a loss.
+struct Account {
+    /// A row for each step that has something to show. Its two cells say who acts, and what it does.
+    rows: Vec<Vec<Vec<Item>>>,
+    /// Who times out first and what it then does, if anybody does.
+    reaction: Option<Text>,
+    /// The sentence about the last decision.
+    ending: LocalizedText,
+}
+
+/// Chooses the words for what a node does in the step in which it times out.
+fn timeout_template(node: NodeId, step: &Step<'_>) -> LocalizedText {
+    let sends = step.sent().next().is_some();
+    let decides = step.notes().any(|note| note.decision().is_some());
+    if node != COORDINATOR {
+        strings::BANK_ASKS
+    } else if sends && !decides {
+        strings::RESENDS
+    } else {
+        strings::GIVES_UP
+    }
+}
+
+/// Lists a step's messages to other servers, and highlights those that `spec` drops.
+fn sent_items(step: &Step<'_>, round: &TimedRound, spec: &RunSpec) -> Vec<Item> {
+    let mut items = Vec::new();
+    for sent in step.sent() {
+        if sent.to.is_client() || matches!(sent.body, Message::Forget { .. }) {
+            continue;
+        }
+        let message =
+            text!(strings::SENT_TO, name = message_label(sent.body.name()), node = round.name_of(sent.to));
+        let is_lost = spec.actions.iter().any(|it| it.action == Action::Drop(message_id(&sent)));
+        if is_lost {
+            items.push(Item::chip(text!(strings::IS_LOST, message), Tint::owner(1)));
+        } else {
+            items.push(Item::plain(text!(strings::IS_SENT, message)));
+        }
+    }
+    items
 }
 
 impl Setup for LossSetup {
@@ -231,7 +280,10 @@ impl Setup for LossSetup {
             return Some((LOST, text!(strings::NOT_IN_ROUND)));
         }
         let count = self.votes.len() + 1;
-        (![0, count].contains(&self.names.len())).then(|| (NAMES, text!(strings::NAME_COUNT, count)))
+        if !self.names.is_empty() && self.names.len() != count {
+            return Some((NAMES, text!(strings::NAME_COUNT, count)));
+        }
+        None
     }
 
     fn draw(&self, lang: Lang, width: f64) -> Drawing {

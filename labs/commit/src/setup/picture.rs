@@ -3,6 +3,14 @@
 //! The layout is that of the round without faults, so that nothing moves when another moment is selected. Messages
 //! that the crash prevents are dashed. Time runs to the right if that fits, and otherwise downwards. Lengths are in
 //! pixels, either *along* time or *across* the lanes.
+//!
+//! ```text
+//!                     along →
+//! Coordinator        ──x────x────x──    a lane per node, with a cross at each moment of the victim
+//! Bank A             ───────────────    `messages` draws the arrows between the lanes
+//! Blocked meanwhile   nobody  A    A     `answers` draws two answers in each moment's band
+//! After the restart   aborts  …    …
+//! ```
 
 mod answers;
 mod messages;
@@ -24,6 +32,11 @@ const PITCH: f64 = 54.0;
 const CRASH_RADIUS: f64 = 11.0;
 /// The room for the lanes' names when time runs to the right.
 const NAMES_WIDTH: f64 = 96.0;
+/// The room for the lanes' names when time runs downwards.
+const NAMES_HEIGHT: f64 = 44.0;
+/// The height of one lane, and the most that all may take, when time runs to the right.
+const LANE_HEIGHT: f64 = 110.0;
+const MAX_LANES_HEIGHT: f64 = 430.0;
 /// The size across of each of the two answers.
 const ANSWER_SIZE: f64 = 60.0;
 /// The width below which time always runs downwards.
@@ -60,10 +73,13 @@ impl<'a> Picture<'a> {
         let room = width - NAMES_WIDTH - MARGIN;
         let is_vertical = width < NARROW_WIDTH || schedule(round, false).length > room;
         let Schedule { mut events, mut moments, length } = schedule(round, is_vertical);
-        let (start, scale, breadth) = if is_vertical {
-            (44.0, 1.0, width - 2.0 * ANSWER_SIZE - MARGIN)
+        // A horizontal diagram is stretched to fill the width. A vertical one just grows downwards.
+        let start = if is_vertical { NAMES_HEIGHT } else { NAMES_WIDTH };
+        let scale = if is_vertical { 1.0 } else { room / length };
+        let breadth = if is_vertical {
+            width - 2.0 * ANSWER_SIZE - MARGIN
         } else {
-            (NAMES_WIDTH, room / length, (110.0 * lanes.len() as f64).min(430.0))
+            (LANE_HEIGHT * lanes.len() as f64).min(MAX_LANES_HEIGHT)
         };
         for along in events.iter_mut().chain(&mut moments) {
             *along = start + *along * scale;
@@ -84,13 +100,17 @@ impl<'a> Picture<'a> {
         picture.breadth = if picture.is_vertical { scene.width - MARGIN } else { picture.breadth.min(360.0) };
         scene.height = picture.point(picture.span.end + MARGIN, picture.breadth).y;
         picture.draw_round(scene);
-        let areas = choices.iter().map(|&bank| {
-            let area = Rect::from_center(picture.heading_at(picture.across(bank)), 68.0, 40.0);
-            let area = if picture.is_vertical { area } else { Rect { x: 3.0, ..area } };
+        let mut areas = Vec::new();
+        for (index, &bank) in choices.iter().enumerate() {
+            let mut area = Rect::from_center(picture.heading_at(picture.across(bank)), 68.0, 40.0);
+            // Beside a horizontal lane, the name starts at its position instead of being centred on it.
+            if !picture.is_vertical {
+                area.x = 3.0;
+            }
             pen(scene, Layer::Links).rect(area, 6.0, Style::stroke(ColorToken::Control, 1.0));
-            area
-        });
-        areas.enumerate().collect()
+            areas.push((index, area));
+        }
+        areas
     }
 
     /// Returns the area of a moment.
@@ -105,6 +125,7 @@ impl<'a> Picture<'a> {
 
     /// Draws the round with its answers, and `notes` below it.
     pub(super) fn draw_setup(&self, notes: &[String]) -> Scene {
+        // Vertical lanes have each bank's status below their ends.
         let end = self.span.end + if self.is_vertical { 44.0 } else { MARGIN };
         let size = self.point(end, self.breadth + 2.0 * ANSWER_SIZE + MARGIN);
         let mut scene = Scene::new(size.x, size.y, strings::TITLE.get(self.lang));
@@ -139,6 +160,7 @@ impl<'a> Picture<'a> {
         &self.round.crashes[self.selected]
     }
 
+    /// Converts a position to the coordinates of the scene.
     fn point(&self, along: f64, across: f64) -> Point {
         if self.is_vertical {
             Point::new(across, self.top + along)
@@ -152,14 +174,16 @@ impl<'a> Picture<'a> {
         if self.is_vertical { Point::new(0.0, length) } else { Point::new(length, 0.0) }
     }
 
+    /// Returns where the name of a lane or of a row of answers goes.
     fn heading_at(&self, across: f64) -> Point {
-        self.point(if self.is_vertical { 22.0 } else { MARGIN + 3.0 }, across)
+        self.point(if self.is_vertical { NAMES_HEIGHT / 2.0 } else { MARGIN + 3.0 }, across)
     }
 
     fn lane_size(&self) -> f64 {
         (self.breadth - MARGIN) / self.lanes.len() as f64
     }
 
+    /// Returns the position of the middle of a node's lane.
     fn across(&self, node: NodeId) -> f64 {
         MARGIN + (self.lanes.partition_point(|&lane| lane < node) as f64 + 0.5) * self.lane_size()
     }
@@ -169,7 +193,7 @@ impl<'a> Picture<'a> {
         self.round.events.iter().zip(self.events.iter().copied())
     }
 
-    /// Returns those of a node that happen despite the crash.
+    /// Returns a node's events that happen despite the crash.
     fn surviving(&self, node: NodeId) -> impl Iterator<Item = (&Event, f64)> {
         self.placed().filter(move |(event, _)| event.node == node && self.crash().events.contains(event))
     }
@@ -180,40 +204,49 @@ impl<'a> Picture<'a> {
         if node == self.round.choices.victim.first() {
             return Some(moment);
         }
-        let after_events =
-            self.surviving(node).map(|(_, along)| along + CRASH_RADIUS + 4.0).fold(moment, f64::max);
-        self.crash().meanwhile.contains(&(node, Status::Down)).then_some(after_events)
+        if !self.crash().meanwhile.contains(&(node, Status::Down)) {
+            return None;
+        }
+        // The second victim's cross comes after that of the first, and after its own last event.
+        Some(self.surviving(node).map(|(_, along)| along + CRASH_RADIUS + 4.0).fold(moment, f64::max))
     }
 
+    /// Draws a node's name, its line, which is dashed after its crash, and its records.
     fn draw_lane(&self, scene: &mut Scene, node: NodeId) {
+        self.draw_name(scene, node);
         let across = self.across(node);
-        let name = self.round.name(node);
-        let (font, room) = if self.is_vertical {
-            (SMALL.bold(), self.lane_size())
-        } else {
-            (TextStyle::sans(14.0).bold(), NAMES_WIDTH)
-        };
-        let name = match name.get(self.lang) {
-            name if font.width_of(name) <= room || self.round.choices.banks().any(|bank| bank == node) => {
-                name
-            }
-            _ if node == COORDINATOR => strings::SHORT_COORDINATOR.get(self.lang),
-            _ => strings::SHORT_ACCEPTOR.get(self.lang),
-        };
-        write(scene, self.heading_at(across), name, font, ColorToken::Ink, room);
-
-        let crash = self.crash_of(node);
+        let start = self.point(self.span.start, across);
+        let end = self.point(self.span.end, across);
         let line = Style::stroke(ColorToken::Control, 1.5);
-        let [start, stop, end] = [self.span.start, crash.unwrap_or(self.span.end), self.span.end]
-            .map(|along| self.point(along, across));
-        pen(scene, Layer::Links).line(start, stop, line);
-        if crash.is_some() {
-            pen(scene, Layer::Links).line(stop, end, line.dashed(2.0, 4.0));
+        if let Some(along) = self.crash_of(node) {
+            let crash = self.point(along, across);
+            pen(scene, Layer::Links).line(start, crash, line);
+            pen(scene, Layer::Links).line(crash, end, line.dashed(2.0, 4.0));
+            // The first victim already has a cross at every moment.
             if node != self.round.choices.victim.first() {
-                draw_cross(scene, stop, true);
+                draw_cross(scene, crash, true);
             }
+        } else {
+            pen(scene, Layer::Links).line(start, end, line);
         }
         self.draw_records(scene, node);
+    }
+
+    /// Writes a node's name. If it does not fit, a bank's is wrapped, and any other is abbreviated.
+    fn draw_name(&self, scene: &mut Scene, node: NodeId) {
+        let font = if self.is_vertical { SMALL.bold() } else { TextStyle::sans(14.0).bold() };
+        let room = if self.is_vertical { self.lane_size() } else { NAMES_WIDTH };
+        let full_name = self.round.name(node);
+        let full_name = full_name.get(self.lang);
+        let is_bank = self.round.choices.banks().any(|bank| bank == node);
+        let name = if font.width_of(full_name) <= room || is_bank {
+            full_name
+        } else if node == COORDINATOR {
+            strings::SHORT_COORDINATOR.get(self.lang)
+        } else {
+            strings::SHORT_ACCEPTOR.get(self.lang)
+        };
+        write(scene, self.heading_at(self.across(node)), name, font, ColorToken::Ink, room);
     }
 
     /// Draws a node's forced writes. Those that the crash prevents are dashed.
@@ -229,6 +262,7 @@ impl<'a> Picture<'a> {
                 (ColorToken::Quiet, Style::stroke(ColorToken::Rule, 1.0).dashed(3.0, 2.0))
             };
             let outline = outline.with_fill(ColorToken::Sheet);
+            // A vertical lane has the record's name in a box. A horizontal one has a disk, with the name above or below it.
             if self.is_vertical {
                 pen(scene, Layer::Nodes).rect(
                     Rect::from_center(at, SMALL.width_of(event.name) + 4.0, RECORD_SIZE),
@@ -285,7 +319,9 @@ fn draw_cross(scene: &mut Scene, at: Point, is_filled: bool) {
 fn write(scene: &mut Scene, at: Point, text: &str, font: TextStyle, color: ColorToken, width: f64) {
     let lines = font.wrap(text, width);
     for (index, line) in lines.iter().enumerate() {
-        let baseline = (index as f64 - (lines.len() - 1) as f64 / 2.0) * 1.3 + 0.35;
+        // In font sizes, lines are 1.3 apart, and a baseline lies 0.35 below the middle of its line.
+        let lines_from_middle = index as f64 - (lines.len() - 1) as f64 / 2.0;
+        let baseline = lines_from_middle * 1.3 + 0.35;
         pen(scene, Layer::Labels).text(
             at + Point::new(0.0, baseline * f64::from(font.size)),
             line.clone(),

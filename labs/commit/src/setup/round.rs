@@ -1,4 +1,8 @@
 //! One transfer without faults, and a run for each moment at which a node can crash during it.
+//!
+//! The run without faults is reduced to [events](Event): receipts, forced writes and sends. The *victim* can crash after
+//! almost any of its own. For each such *moment*, a copy of the run crashes it there, waits until every timeout has expired,
+//! and restarts it. A [`Crash`] records who was blocked meanwhile, and how the transfer ended.
 
 mod faultless;
 mod recovery;
@@ -37,6 +41,11 @@ pub(crate) struct Choices {
 impl Choices {
     pub(crate) fn banks(&self) -> impl Iterator<Item = NodeId> + use<> {
         bank_ids().take(self.votes.len())
+    }
+
+    /// Returns the coordinator and the banks.
+    pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
+        [COORDINATOR].into_iter().chain(self.banks())
     }
 }
 
@@ -111,6 +120,7 @@ pub(crate) struct Crash {
     pub(crate) after: Option<usize>,
     /// The nodes with which the victim has just exchanged messages of that event's type.
     pub(crate) peers: Vec<NodeId>,
+    /// Whether the crash interrupts a broadcast, so that only `peers` get the message.
     pub(crate) is_between_sends: bool,
     /// The events before the restart.
     pub(crate) events: Vec<Event>,
@@ -136,6 +146,7 @@ pub(crate) enum Sending {
 }
 
 impl Crash {
+    /// Returns what becomes of a `send` of the round without faults.
     pub(crate) fn sending(&self, send: &Event) -> Sending {
         let is_late_copy = |event: &Event| {
             matches!(event.kind, EventKind::Send(_))
@@ -151,6 +162,7 @@ impl Crash {
         }
     }
 
+    /// Sums up the statuses of all banks after recovery.
     pub(crate) fn ending(&self) -> Status {
         let has = |status| banks_with(&self.finally, status).next().is_some();
         if has(Status::Committed) && (has(Status::Aborted) || has(Status::NotBegun)) {
@@ -175,6 +187,7 @@ pub(crate) struct Round {
     pub(crate) events: Vec<Event>,
     /// In order of time, and never empty. A question has exactly one.
     pub(crate) crashes: Vec<Crash>,
+    /// The lab's names for the servers.
     names: VecMap<NodeId, Text>,
     /// The names that the user has given to the first nodes.
     pub(super) own_names: Vec<String>,
@@ -184,6 +197,7 @@ impl Round {
     /// Runs the round with a crash at every moment.
     pub(crate) fn simulate(lab: &'static Lab, choices: Choices) -> Result<Self, Rejection> {
         let faultless = Faultless::simulate(lab, choices)?;
+        // The first crash comes before any event.
         let mut crashes = vec![faultless.crash(faultless.start.clone(), &[])?];
         for moment in faultless.moments() {
             crashes.push(faultless.crash_at(moment)?);
@@ -200,6 +214,7 @@ impl Round {
         // The banks still act on what they were sent, but the coordinator's next step would give the answer away.
         let until_us = last.at_us + if last.node == COORDINATOR { HOP_US } else { WRITE_US };
         let given = || crash.events.iter().filter(|event| event.at_us <= until_us);
+        // An arrow needs both of its ends, so a receipt stays whenever its send does.
         faultless.events.retain(|event| match event.kind {
             EventKind::Receipt(id) => given().any(|send| send.kind == EventKind::Send(id)),
             _ => given().any(|other| other == event),
@@ -207,6 +222,7 @@ impl Round {
         Ok(faultless.into_round(vec![crash]))
     }
 
+    /// Returns the user's name for a node, or else the lab's.
     pub(crate) fn name(&self, node: NodeId) -> Text {
         self.own_name(node)
             .map(Localize::to_text)
@@ -215,7 +231,7 @@ impl Round {
     }
 
     fn own_name(&self, node: NodeId) -> Option<&String> {
-        let index = [COORDINATOR].into_iter().chain(self.choices.banks()).position(|it| it == node)?;
+        let index = self.choices.nodes().position(|it| it == node)?;
         self.own_names.get(index)
     }
 

@@ -1,9 +1,12 @@
 //! One round without faults under given delays, and what it costs.
+//!
+//! A [`Timing`] holds what the user has typed, and sets up a run with exactly those times. A [`TimedRound`] holds what is
+//! measured in that run: when each node decides, its forced writes, and the messages.
 
 use faultscope_core::Message as _;
 use faultscope_lab::Lab;
 use faultscope_practice::prelude::*;
-use faultscope_protocol::commit::{Commit, Message, Note};
+use faultscope_protocol::commit::{Commit, Note};
 use faultscope_sim::RunSpec;
 
 use super::round::{COORDINATOR, TRANSFER, bank_ids};
@@ -38,10 +41,15 @@ impl Timing {
 
     /// Returns the timing in which a NO does not wait for its record, as under presumed abort in the paper.
     pub(super) fn with_instant_no(&self) -> Self {
-        let waits = [true].into_iter().chain(self.votes.iter().copied());
-        let writes_us =
-            waits.zip(self.writes_us.iter().cycle()).map(|(waits, &us)| if waits { us } else { 0 });
-        Self { writes_us: writes_us.collect(), ..self.clone() }
+        let mut writes_us: Vec<u64> =
+            self.writes_us.iter().copied().cycle().take(self.votes.len() + 1).collect();
+        // The first time is the coordinator's.
+        for (write_us, &is_yes) in writes_us.iter_mut().skip(1).zip(&self.votes) {
+            if !is_yes {
+                *write_us = 0;
+            }
+        }
+        Self { writes_us, ..self.clone() }
     }
 
     /// Returns a time that exceeds the round, which has four messages, three writes and the work in sequence.
@@ -50,31 +58,39 @@ impl Timing {
         (10 * times.copied().fold(self.work_us, u64::max)).max(MIN_TIMEOUT_US)
     }
 
-    /// Returns the run just after the client's request.
-    pub(super) fn start(&self, lab: &'static Lab, variant: &str) -> Result<Simulation<Commit>, Rejection> {
+    /// Returns the spec of a run with the default delays, whose timeouts expire only if a message is lost.
+    fn spec(&self, variant: &str) -> String {
         let banks = self.votes.len();
         let work_us = self.work_us;
         let timeout_us = self.timeout_us();
-        // After a loss, each timeout then has its effect before the next is due.
-        let [inquiry_us, retry_us] = [5, 10].map(|delays| timeout_us.max(MIN_TIMEOUT_US + delays * DELAY_US));
-        let spec = format!(
+        // The timeouts are five delays apart, so that after a loss, each has its effect before the next is due.
+        let inquiry_us = timeout_us.max(MIN_TIMEOUT_US + 5 * DELAY_US);
+        let retry_us = timeout_us.max(MIN_TIMEOUT_US + 10 * DELAY_US);
+        format!(
             "commit:{variant};r1;s1;participants={banks};clients=1;transfers=0;accounts=1;prepare_work_us={work_us};\
              latency_us={DELAY_US}-{DELAY_US};disk_us={WRITE_US}-{WRITE_US};\
              vote_timeout_us={timeout_us};retry_us={retry_us};inquiry_us={inquiry_us}"
-        );
-        let mut run = Simulation::boot(lab, &spec)?;
+        )
+    }
+
+    /// Returns the run just after the client's request.
+    pub(super) fn start(&self, lab: &'static Lab, variant: &str) -> Result<Simulation<Commit>, Rejection> {
+        let mut run = Simulation::boot(lab, &self.spec(variant))?;
         // Nodes write to their disks when they boot.
         run.run_for(3 * WRITE_US)?;
-        for (node, us) in self.nodes().zip(self.writes_us.iter().cycle()).filter(|(_, us)| **us != WRITE_US) {
-            run.act(format!("disk.{node}.{us}-{us}"))?;
+        for (index, node) in self.nodes().enumerate() {
+            if let Some(us) = time_unless_default(&self.writes_us, index, WRITE_US) {
+                run.act(format!("disk.{node}.{us}-{us}"))?;
+            }
         }
         let returns_us = if self.returns_us.is_empty() { &self.delays_us } else { &self.returns_us };
         let mut transfer = "do.c1.transfer.10".to_owned();
-        for (index, bank) in bank_ids().take(banks).enumerate() {
-            for (from, to, times) in [(COORDINATOR, bank, &self.delays_us), (bank, COORDINATOR, returns_us)] {
-                if let Some(us) = times.iter().cycle().nth(index).filter(|us| **us != DELAY_US) {
-                    run.act(format!("latency.{from}-{to}.{us}-{us}"))?;
-                }
+        for (index, bank) in bank_ids().take(self.votes.len()).enumerate() {
+            if let Some(us) = time_unless_default(&self.delays_us, index, DELAY_US) {
+                run.act(format!("latency.{COORDINATOR}-{bank}.{us}-{us}"))?;
+            }
+            if let Some(us) = time_unless_default(returns_us, index, DELAY_US) {
+                run.act(format!("latency.{bank}-{COORDINATOR}.{us}-{us}"))?;
             }
             if !self.votes[index] {
                 run.act(Action::command(bank, "refuse"))?;
@@ -84,6 +100,11 @@ impl Timing {
         run.act(transfer)?;
         Ok(run)
     }
+}
+
+/// Returns one node's time from a list that has one for each node, or a single one for all. The default needs no action.
+fn time_unless_default(times_us: &[u64], index: usize, default_us: u64) -> Option<u64> {
+    times_us.iter().copied().cycle().nth(index).filter(|&us| us != default_us)
 }
 
 /// What one node has done.
@@ -126,17 +147,12 @@ impl TimedRound {
                 }
             }
             for message in step.sent().filter(|it| !it.from.is_client() && !it.to.is_client()) {
-                let is_second_phase = matches!(message.body, Message::Abort { .. } | Message::Ack { .. });
-                sent.push((message.body.name(), message.from.max(message.to), is_second_phase));
+                // The coordinator has the lowest id.
+                let bank = message.from.max(message.to);
+                sent.push((message.body.name(), bank));
             }
         })?;
-        let mut messages = Vec::new();
-        for &(name, bank, is_second_phase) in &sent {
-            let is_needless = is_second_phase && sent.contains(&("No", bank, false));
-            if !is_needless && !messages.contains(&(name, bank)) {
-                messages.push((name, bank));
-            }
-        }
+        let messages = counted_messages(&sent);
         let cost = |id| {
             let &(_, decided_us) = decisions.iter().find(|(node, _)| *node == Some(id))?;
             Some(NodeCost {
@@ -164,4 +180,16 @@ impl TimedRound {
     pub(super) fn forced_writes(&self) -> u32 {
         self.nodes.iter().map(|node| node.forced_writes).sum()
     }
+}
+
+/// Returns the messages that a textbook counts: each once, and no ABORT or ACK for a bank that has voted NO.
+fn counted_messages(sent: &[(&'static str, NodeId)]) -> Vec<(&'static str, NodeId)> {
+    let mut messages = Vec::new();
+    for &(name, bank) in sent {
+        let is_needless = matches!(name, "Abort" | "Ack") && sent.contains(&("No", bank));
+        if !is_needless && !messages.contains(&(name, bank)) {
+            messages.push((name, bank));
+        }
+    }
+    messages
 }

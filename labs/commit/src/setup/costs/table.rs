@@ -3,19 +3,20 @@
 use faultscope_lab::units::format_scaled;
 use faultscope_practice::prelude::*;
 
-use super::{COLUMNS, CostSetup, millis, write_times};
+use super::{COLUMNS, CostSetup, Rounds, millis, write_times};
 use crate::setup::picture::message_label;
 use crate::setup::strings;
 use crate::setup::timed_round::TimedRound;
 
 impl CostSetup {
     pub(super) fn answer(&self) -> Text {
-        let [basic, presumed, _] = &self.rounds;
+        let Rounds { basic, presumed, .. } = &self.rounds;
         let messages = basic.messages.len();
         let writes = basic.forced_writes();
         if basic.count("No") == 0 {
             return text!(strings::COMMIT_COSTS, time = millis(basic.last_decision_us()), messages, writes);
         }
+        // The paper saves one forced write for each NO.
         let own = presumed.forced_writes() as usize;
         let fewer = own.saturating_sub(presumed.count("No"));
         let answer =
@@ -38,7 +39,7 @@ impl CostSetup {
 
     /// Returns the rows that say when each node decides, and when the round ends.
     fn time_rows(&self) -> Vec<Row> {
-        let [basic, presumed, paper] = &self.rounds;
+        let Rounds { basic, presumed, paper } = &self.rounds;
         let times = |time_us: &dyn Fn(&TimedRound) -> u64| {
             let own_us = time_us(presumed);
             let paper_us = time_us(paper);
@@ -61,8 +62,9 @@ impl CostSetup {
         rows
     }
 
+    /// Returns the rows that count the messages, in all and by type.
     fn message_rows(&self) -> Vec<Row> {
-        let [basic, presumed, _] = &self.rounds;
+        let Rounds { basic, presumed, .. } = &self.rounds;
         let mut rows =
             vec![total_row(strings::MESSAGES, [basic, presumed].map(|it| it.messages.len().to_text()))];
         for name in ["Prepare", "Yes", "No", "Commit", "Abort", "Ack"] {
@@ -74,22 +76,27 @@ impl CostSetup {
         rows
     }
 
+    /// Returns the rows that count the forced writes, in all and by node.
     fn write_rows(&self) -> Vec<Row> {
-        let [basic, presumed, _] = &self.rounds;
-        let writes = |left: u32, right, no_votes| [left.to_text(), with_papers_figure(right, no_votes)];
-        let totals = writes(basic.forced_writes(), presumed.forced_writes(), presumed.count("No"));
+        let Rounds { basic, presumed, .. } = &self.rounds;
+        let totals = [
+            basic.forced_writes().to_text(),
+            with_papers_figure(presumed.forced_writes(), presumed.count("No")),
+        ];
         let mut rows = vec![total_row(strings::FORCED_WRITES, totals)];
-        for ((left, right), number) in basic.nodes.iter().zip(&presumed.nodes).zip(1..) {
-            let no_votes = usize::from(presumed.messages.contains(&("No", NodeId::server(number))));
-            let counts = writes(left.forced_writes, right.forced_writes, no_votes);
-            rows.push(plain_row(text!(strings::WRITES_OF, node = left.name), counts));
+        for ((in_basic, in_presumed), number) in basic.nodes.iter().zip(&presumed.nodes).zip(1..) {
+            let has_voted_no = presumed.messages.contains(&("No", NodeId::server(number)));
+            let no_votes = if has_voted_no { 1 } else { 0 };
+            let counts =
+                [in_basic.forced_writes.to_text(), with_papers_figure(in_presumed.forced_writes, no_votes)];
+            rows.push(plain_row(text!(strings::WRITES_OF, node = in_basic.name), counts));
         }
         rows
     }
 
     /// Returns the notes below the table.
     fn captions(&self) -> Vec<Text> {
-        let [basic, presumed, _] = &self.rounds;
+        let Rounds { basic, presumed, .. } = &self.rounds;
         let timing = &self.entries.timing;
         let mut captions = Vec::new();
         if presumed.count("No") > 0 {

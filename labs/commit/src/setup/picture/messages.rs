@@ -1,4 +1,8 @@
 //! Draws the messages as arrows, and finds room for their labels.
+//!
+//! Each type of message is labelled once, beside the first of its arrows that has room. To place a label, a few positions
+//! along the arrow are tried in order of preference, and the first at which it covers nothing is taken. A position is that
+//! of the middle of the text's baseline.
 
 use faultscope_scene::{ColorToken, Layer, Point, Rect, Scene, Style};
 
@@ -6,15 +10,77 @@ use super::{Picture, SMALL, message_label, pen};
 use crate::setup::round::{Event, EventKind, Sending};
 use crate::setup::strings;
 
+/// The distance from the middle of a label down to its baseline.
+const BASELINE: f64 = 4.0;
+/// The positions for a label on an arrow, as fractions of its length, best first.
+const ON_ARROW: [f64; 7] = [0.5, 0.7, 0.3, 0.8, 0.2, 0.6, 0.4];
+/// The positions for a label beside an arrow, in lanes from its start, best first.
+const BESIDE_ARROW: [f64; 4] = [0.5, 0.3, 0.7, 0.9];
+/// The distances along time by which a label may move to avoid an obstacle.
+const SHIFTS: [f64; 4] = [0.0, 5.0, 10.0, 18.0];
+
+/// A message in the diagram.
+struct Arrow {
+    name: &'static str,
+    /// What the selected crash does to the message.
+    sending: Sending,
+    from: Point,
+    to: Point,
+}
+
+impl Arrow {
+    fn color(&self) -> ColorToken {
+        if self.sending == Sending::Never {
+            return ColorToken::Rule;
+        }
+        match self.name {
+            "Yes" => ColorToken::Ok,
+            "No" | "Abort" | "Failed" => ColorToken::Danger,
+            "Commit" | "PreCommit" | "DoCommit" => ColorToken::Accent,
+            _ => ColorToken::InkSoft,
+        }
+    }
+
+    fn draw(&self, scene: &mut Scene) {
+        let dash = match self.sending {
+            Sending::OnTime => None,
+            Sending::Later => Some((1.5, 3.0)),
+            Sending::Never => Some((4.0, 4.0)),
+        };
+        let line = Style { dash, ..Style::stroke(self.color(), 1.6) };
+        let mut pen = pen(scene, Layer::Messages);
+        // The line ends inside the head, so that it does not blunt the tip.
+        pen.line(self.from, self.to.towards(self.from, 6.0), line);
+        pen.arrowhead(self.from, self.to, 8.0, 7.0, Style::fill(self.color()));
+    }
+
+    /// Returns whether any of a number of evenly spaced points on the arrow lies within `bounds`.
+    fn passes_through(&self, bounds: Rect) -> bool {
+        const PARTS: u32 = 64;
+        (0..=PARTS).any(|part| bounds.contains(self.from.lerp(self.to, f64::from(part) / f64::from(PARTS))))
+    }
+}
+
 impl Picture<'_> {
-    /// Returns the sending of each message, with the ends of its arrow.
-    fn arrows(&self) -> impl Iterator<Item = (&Event, Point, Point)> {
-        self.placed().filter_map(|(send, along)| {
-            let EventKind::Send(id) = send.kind else { return None };
-            let (_, arrival) = self.placed().find(|(event, _)| event.kind == EventKind::Receipt(id))?;
-            let from = self.point(along, self.across(id.from));
-            Some((send, from, self.point(arrival, self.across(id.to)).towards(from, 3.0)))
-        })
+    /// Draws every message, and labels each type once.
+    pub(super) fn draw_messages(&self, scene: &mut Scene) {
+        let mut labelled = Vec::new();
+        for arrow in self.arrows() {
+            arrow.draw(scene);
+            let label = message_label(arrow.name);
+            if !labelled.contains(&arrow.name)
+                && let Some(at) = self.place_beside(scene, arrow.from, arrow.to, &label)
+            {
+                let color = if arrow.sending == Sending::Never { ColorToken::Quiet } else { arrow.color() };
+                pen(scene, Layer::Labels).text(
+                    at,
+                    label,
+                    SMALL,
+                    Style::fill(color).with_halo(ColorToken::Sheet),
+                );
+                labelled.push(arrow.name);
+            }
+        }
     }
 
     /// Says what each kind of dashed arrow means, at the first one that has room.
@@ -22,108 +88,94 @@ impl Picture<'_> {
         for (sending, label) in [(Sending::Never, strings::NEVER_SENT), (Sending::Later, strings::SENT_LATER)]
         {
             let label = label.get(self.lang);
-            let mut arrows = self.arrows().filter(|(send, ..)| self.crash().sending(send) == sending);
-            let place = arrows.find_map(|(_, from, to)| self.place_on_arrow(scene, from, to, label, sending));
-            if let Some(at) = place {
+            let mut arrows = self.arrows().filter(|arrow| arrow.sending == sending);
+            if let Some(at) = arrows.find_map(|arrow| self.place_on(scene, &arrow, label)) {
                 let ink = Style::fill(ColorToken::InkSoft).with_halo(ColorToken::Sheet);
                 pen(scene, Layer::Labels).text(at, label, SMALL, ink);
             }
         }
     }
 
-    /// Returns a place for the label of an arrow of the kind `sending`, preferably clear of other kinds of arrow.
-    fn place_on_arrow(
-        &self,
-        scene: &Scene,
-        from: Point,
-        to: Point,
-        label: &str,
-        sending: Sending,
-    ) -> Option<Point> {
-        // Only a label on the arrow itself cannot be mistaken for that of a neighbour.
-        let places =
-            [0.5, 0.7, 0.3, 0.8, 0.2, 0.6, 0.4].map(|part| from.lerp(to, part) + Point::new(0.0, 4.0));
-        let is_on_lane =
-            |at: &Point| self.lanes.iter().any(|&lane| (at.y - 4.0 - self.across(lane)).abs() < 12.0);
-        let places: Vec<_> = places.into_iter().filter(|at| self.is_vertical || !is_on_lane(at)).collect();
-        let beside = self.forwards(if self.is_vertical { 0.0 } else { SMALL.width_of(label) / 2.0 });
-        let is_clear = |at: &Point| !self.crosses_other_arrow(SMALL.bounds_of(*at, label), sending);
-        let clear: Vec<Point> =
-            places.iter().copied().chain(places.iter().map(|&at| at + beside)).filter(is_clear).collect();
-        self.first_free(scene, &clear, 0.0, label)
-            .or_else(|| self.first_free(scene, &places, 1.0, label))
-            .or_else(|| self.free_place(scene, to, from, label))
+    fn arrows(&self) -> impl Iterator<Item = Arrow> {
+        self.placed().filter_map(|(event, along)| self.arrow(event, along))
+    }
+
+    /// Returns the arrow that starts with an event, if that is a send and the round has its receipt.
+    fn arrow(&self, send: &Event, along: f64) -> Option<Arrow> {
+        let EventKind::Send(id) = send.kind else { return None };
+        let (_, arrival) = self.placed().find(|(event, _)| event.kind == EventKind::Receipt(id))?;
+        let from = self.point(along, self.across(id.from));
+        let to = self.point(arrival, self.across(id.to)).towards(from, 3.0);
+        Some(Arrow { name: send.name, sending: self.crash().sending(send), from, to })
+    }
+
+    /// Returns a place for the label of a dashed arrow. Only on the arrow itself can it not be mistaken for a neighbour's.
+    fn place_on(&self, scene: &Scene, arrow: &Arrow, label: &str) -> Option<Point> {
+        let on_arrow: Vec<Point> = ON_ARROW
+            .into_iter()
+            .map(|part| arrow.from.lerp(arrow.to, part) + Point::new(0.0, BASELINE))
+            .filter(|&at| !self.is_on_horizontal_lane(at))
+            .collect();
+
+        // Preferably, the label touches no other kind of arrow. To that end, it may start at its arrow instead of being centred.
+        let half_label = self.forwards(if self.is_vertical { 0.0 } else { SMALL.width_of(label) / 2.0 });
+        let mut unambiguous = on_arrow.clone();
+        unambiguous.extend(on_arrow.iter().map(|&at| at + half_label));
+        unambiguous.retain(|&at| !self.touches_other_kind(SMALL.bounds_of(at, label), arrow.sending));
+
+        self.first_free(scene, &unambiguous, 0.0, label)
+            .or_else(|| self.first_free(scene, &on_arrow, 1.0, label))
+            .or_else(|| self.place_beside(scene, arrow.to, arrow.from, label))
+    }
+
+    /// Returns whether a lane would run through a label from end to end.
+    fn is_on_horizontal_lane(&self, at: Point) -> bool {
+        !self.is_vertical && self.lanes.iter().any(|&lane| (at.y - BASELINE - self.across(lane)).abs() < 12.0)
     }
 
     /// Returns whether an arrow that is not of the kind `sending` passes through `bounds`.
-    fn crosses_other_arrow(&self, bounds: Rect, sending: Sending) -> bool {
-        let mut others = self.arrows().filter(|(send, ..)| self.crash().sending(send) != sending);
-        others
-            .any(|(_, from, to)| (0..=64).any(|part| bounds.contains(from.lerp(to, f64::from(part) / 64.0))))
+    fn touches_other_kind(&self, bounds: Rect, sending: Sending) -> bool {
+        self.arrows().any(|arrow| arrow.sending != sending && arrow.passes_through(bounds))
     }
 
-    pub(super) fn draw_messages(&self, scene: &mut Scene) {
-        let mut labelled = Vec::new();
-        for (send, from, to) in self.arrows() {
-            let sending = self.crash().sending(send);
-            let is_sent = sending != Sending::Never;
-            let color = match send.name {
-                _ if !is_sent => ColorToken::Rule,
-                "Yes" => ColorToken::Ok,
-                "No" | "Abort" | "Failed" => ColorToken::Danger,
-                "Commit" | "PreCommit" | "DoCommit" => ColorToken::Accent,
-                _ => ColorToken::InkSoft,
-            };
-            let dash = match sending {
-                Sending::OnTime => None,
-                Sending::Later => Some((1.5, 3.0)),
-                Sending::Never => Some((4.0, 4.0)),
-            };
-            let line = Style { dash, ..Style::stroke(color, 1.6) };
-            pen(scene, Layer::Messages).line(from, to.towards(from, 6.0), line).arrowhead(
-                from,
-                to,
-                8.0,
-                7.0,
-                Style::fill(color),
-            );
-            if !labelled.contains(&send.name)
-                && let Some(at) = self.free_place(scene, from, to, &message_label(send.name))
-            {
-                let ink =
-                    Style::fill(if is_sent { color } else { ColorToken::Quiet }).with_halo(ColorToken::Sheet);
-                pen(scene, Layer::Labels).text(at, message_label(send.name), SMALL, ink);
-                labelled.push(send.name);
-            }
-        }
-    }
-
-    /// Returns a place by an arrow where a label covers no other label, record or crash.
-    fn free_place(&self, scene: &Scene, from: Point, to: Point, label: &str) -> Option<Point> {
-        let aside = if self.is_vertical { 11.0 } else { SMALL.width_of(label) / 2.0 + 6.0 };
+    /// Returns a free place beside an arrow, between the lane of `from` and the next one.
+    fn place_beside(&self, scene: &Scene, from: Point, to: Point, label: &str) -> Option<Point> {
+        // This is positive for the coordinator's requests, and negative for the replies.
+        let distance_across = if self.is_vertical { to.x - from.x } else { to.y - from.y };
         // Requests are labelled before their arrow and replies after it, outside the V that they form.
-        let distance = if self.is_vertical { to.x - from.x } else { to.y - from.y };
-        let offset = self.forwards(-aside.copysign(distance)) + Point::new(0.0, 4.0);
-        let lane_fraction = self.lane_size() / distance.abs();
-        let places = [0.5, 0.3, 0.7, 0.9].map(|lanes| from.lerp(to, lanes * lane_fraction) + offset);
-        self.first_free(scene, &places, -distance.signum(), label)
+        let gap = if self.is_vertical { 11.0 } else { SMALL.width_of(label) / 2.0 + 6.0 };
+        let offset = self.forwards(-gap.copysign(distance_across)) + Point::new(0.0, BASELINE);
+        let fraction_per_lane = self.lane_size() / distance_across.abs();
+        let places = BESIDE_ARROW.map(|lanes| from.lerp(to, lanes * fraction_per_lane) + offset);
+        self.first_free(scene, &places, -distance_across.signum(), label)
     }
 
-    /// Chooses among places for a label, which moves a little in `direction` along time to avoid an obstacle or
-    /// the highlight's outline.
+    /// Returns the first of `places` that is free for a label, if necessary after a shift along time. `direction` is 1 to
+    /// shift forwards, -1 to shift backwards, and 0 not to shift.
     fn first_free(&self, scene: &Scene, places: &[Point], direction: f64, label: &str) -> Option<Point> {
+        let mut candidates = Vec::new();
+        for shift in SHIFTS {
+            candidates.extend(places.iter().map(|&at| at + self.forwards(shift * direction)));
+        }
+        // A label crosses the outline of the selected band only if nothing else is free.
         let band = self.band(self.selected);
-        let shifted = [0.0, 5.0, 10.0, 18.0]
-            .into_iter()
-            .flat_map(|shift| places.iter().map(move |&at| at + self.forwards(shift * direction)));
-        let clear = shifted.clone().filter(|&at| {
+        let mut on_outline = None;
+        for at in candidates {
             let bounds = SMALL.bounds_of(at, label);
-            band.contains_rect(bounds) || !band.intersects(bounds)
-        });
-        clear.chain(shifted).find(|&at| {
-            let bounds = SMALL.bounds_of(at, label);
-            let mut obstacles = scene.layer(Layer::Labels).iter().chain(scene.layer(Layer::Nodes));
-            scene.viewport().contains_rect(bounds) && !obstacles.any(|mark| mark.bounds().intersects(bounds))
-        })
+            if !is_free(scene, bounds) {
+                continue;
+            }
+            if band.contains_rect(bounds) || !band.intersects(bounds) {
+                return Some(at);
+            }
+            on_outline.get_or_insert(at);
+        }
+        on_outline
     }
+}
+
+/// Returns whether an area lies within the scene, and covers no label, record or crash.
+fn is_free(scene: &Scene, bounds: Rect) -> bool {
+    let mut obstacles = scene.layer(Layer::Labels).iter().chain(scene.layer(Layer::Nodes));
+    scene.viewport().contains_rect(bounds) && !obstacles.any(|mark| mark.bounds().intersects(bounds))
 }

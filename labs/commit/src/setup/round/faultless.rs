@@ -7,7 +7,7 @@ use faultscope_practice::prelude::*;
 use faultscope_sim::{MessageId, RunSpec};
 
 use super::recovery::Recovery;
-use super::trace::{statuses, trace};
+use super::trace::{Trace, statuses};
 use super::{Choices, Crash, Event, EventKind, FIRST_BANK, HOP_US, Round, Run, Victim, message_id};
 
 /// Delays are constant, so that an event has the same time in every run that contains it.
@@ -49,7 +49,7 @@ impl Faultless {
         run.act(format!("do.c1.transfer.20{banks}"))?;
         let start = run.clone();
         run.run_for(SETTLE_US)?;
-        let (events, steps) = trace(&run, start.position());
+        let Trace { events, steps } = Trace::since(&run, start.position());
         Ok(Self { choices, events, steps, start })
     }
 
@@ -58,28 +58,24 @@ impl Faultless {
         Round { choices: self.choices, events: self.events, crashes, names, own_names: Vec::new() }
     }
 
+    /// Returns the moments after the victim's events, in order.
     pub(super) fn moments(&self) -> Vec<Moment> {
         let events = &self.events;
-        let own: Vec<_> =
-            (0..events.len()).filter(|&index| events[index].node == self.choices.victim.first()).collect();
-        let is_same_batch = |&one: &usize, &next: &usize| match (events[one].kind, events[next].kind) {
-            (EventKind::Receipt(_), EventKind::Receipt(_)) | (EventKind::Send(_), EventKind::Send(_)) => {
-                events[one].name == events[next].name
-            }
-            _ => false,
-        };
+        let victim = self.choices.victim.first();
+        let own_indexes: Vec<usize> =
+            (0..events.len()).filter(|&index| events[index].node == victim).collect();
         let mut moments = Vec::new();
-        for batch in own.chunk_by(is_same_batch) {
+        for batch in own_indexes.chunk_by(|&one, &next| is_same_batch(&events[one], &events[next])) {
             // A crash can fall between the sends of a broadcast, whereas a batch of receipts is one moment.
-            let first = if matches!(events[batch[0]].kind, EventKind::Send(_)) { 1 } else { batch.len() };
-            for count in first..=batch.len() {
-                let peers: VecSet<_> =
-                    batch[..count].iter().filter_map(|&index| events[index].peer()).collect();
-                let peers = peers.iter().copied().collect();
+            let is_broadcast = matches!(events[batch[0]].kind, EventKind::Send(_));
+            let min_done = if is_broadcast { 1 } else { batch.len() };
+            for done in min_done..=batch.len() {
+                let peers: VecSet<NodeId> =
+                    batch[..done].iter().filter_map(|&index| events[index].peer()).collect();
                 moments.push(Moment {
-                    after: batch[count - 1],
-                    peers,
-                    is_between_sends: count < batch.len(),
+                    after: batch[done - 1],
+                    peers: peers.iter().copied().collect(),
+                    is_between_sends: done < batch.len(),
                 });
             }
         }
@@ -102,15 +98,17 @@ impl Faultless {
             sent = step.sent.iter().map(message_id).collect();
             step.number == step_number
         })?;
+        // If the event is a receipt or a write, all sends of its step come after it.
         let position = sent.iter().position(|&id| event.kind == EventKind::Send(id));
-        Ok((run, sent.split_off(position.map_or(0, |index| index + 1))))
+        let unsent = sent.split_off(position.map_or(0, |index| index + 1));
+        Ok((run, unsent))
     }
 
-    /// Crashes the victim now and restarts it later. Steps are atomic, so `unsent` are dropped instead.
-    pub(super) fn crash(&self, mut run: Run, unsent: &[MessageId]) -> Result<Crash, Rejection> {
+    /// Crashes the victim now, and returns the nodes that are then down.
+    ///
+    /// A step is atomic, so a node cannot crash halfway through a broadcast. Dropping the `unsent` rest has the same effect.
+    fn take_down(&self, run: &mut Run, unsent: &[MessageId]) -> Result<Vec<NodeId>, Rejection> {
         let victim = self.choices.victim;
-        let start = self.start.position();
-        let crashed_at = run.position();
         let mut down = vec![victim.first()];
         run.act(Action::Crash { node: victim.first(), keep: 0 })?;
         for &id in unsent {
@@ -121,30 +119,53 @@ impl Faultless {
             run.act(Action::Crash { node: FIRST_BANK, keep: 0 })?;
             down.push(FIRST_BANK);
         }
+        Ok(down)
+    }
+
+    /// Crashes the victim now, before it sends `unsent`. Lets every timeout expire, restarts it, and lets the round end.
+    pub(super) fn crash(&self, mut run: Run, unsent: &[MessageId]) -> Result<Crash, Rejection> {
+        let crashed_at = run.position();
+        let down = self.take_down(&mut run, unsent)?;
         let outage = settle(&mut run, crashed_at)?;
-        let waiting = run.clone();
+
+        let before_restart = run.clone();
+        let restarted_at = before_restart.position();
         for &node in down.iter().rev() {
             run.act(Action::Restart(node))?;
         }
-        let repair = settle(&mut run, waiting.position())?;
+        let repair = settle(&mut run, restarted_at)?;
 
-        let (mut events, steps) = trace(&run, start);
-        let later = events.split_off(steps.partition_point(|&step| step <= waiting.position().step));
+        let start = self.start.position();
+        let Trace { mut events, steps } = Trace::since(&run, start);
+        let after_restart = events.split_off(steps.partition_point(|&step| step <= restarted_at.step));
         events.retain(|event| !matches!(event.kind, EventKind::Send(id) if unsent.contains(&id)));
-        let recoveries = down.iter().map(|&node| Recovery::observe(waiting.clone(), node, &later));
+        let mut recoveries = Vec::new();
+        for node in down {
+            recoveries.push(Recovery::observe(before_restart.clone(), node, &after_restart)?);
+        }
         let spec = RunSpec { cursor: Some(start.step), ..repair.spec.clone() };
         Ok(Crash {
             after: None,
             peers: Vec::new(),
             is_between_sends: false,
             events,
-            meanwhile: statuses(&waiting),
+            meanwhile: statuses(&before_restart),
             finally: statuses(&run),
-            recoveries: recoveries.collect::<Result<_, _>>()?,
+            recoveries,
             outage: outage.with_setup(spec.clone()),
             repair: repair.with_setup(spec.clone()),
             spec,
         })
+    }
+}
+
+/// Returns whether two events both send, or both receive, the same type of message.
+fn is_same_batch(one: &Event, next: &Event) -> bool {
+    match (one.kind, next.kind) {
+        (EventKind::Receipt(_), EventKind::Receipt(_)) | (EventKind::Send(_), EventKind::Send(_)) => {
+            one.name == next.name
+        }
+        _ => false,
     }
 }
 

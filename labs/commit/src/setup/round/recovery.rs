@@ -48,6 +48,7 @@ impl Recovery {
     }
 }
 
+/// If the first message of `node` answers one that it has received, returns the names of the request and the reply.
 fn first_reply(node: NodeId, events: &[Event]) -> Option<(&'static str, &'static str)> {
     let mut requests = VecMap::new();
     for event in events.iter().filter(|event| event.node == node) {

@@ -9,84 +9,99 @@ use faultscope_protocol::commit::{
 use faultscope_sim::StepKind;
 
 use super::{Event, EventKind, Run, Status, message_id};
-use crate::Node;
+use crate::{Node, Step};
 
-/// Returns the servers' events since `start`, without garbage collection, and the step number of each.
-pub(super) fn trace(run: &Run, start: CursorPosition) -> (Vec<Event>, Vec<u64>) {
-    let mut events = Vec::new();
-    let mut steps = Vec::new();
-    let mut sent = Vec::new();
-    let mut forcing = VecSet::new();
-    run.steps_since(start, |world, step| {
-        let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else { return };
-        let mut push = |kind, name| {
-            events.push(Event {
-                node: node.id,
-                kind,
-                name,
-                is_locked: status(node) == Status::Locked,
-                at_us: step.at_us,
-            });
-            steps.push(step.number);
-        };
-        if let Some(body) = step.delivered()
-            && let Some(&(_, id)) = sent.iter().find(|(number, _)| step.message == Some(*number))
-        {
-            push(EventKind::Receipt(id), body.name());
-        }
-        if step.kind == StepKind::Durable
-            && forcing.contains(&node.id)
-            && let Some(name) = records(node).pop()
-        {
-            push(EventKind::ForcedWrite, name);
-        }
-        for message in step.sent() {
-            if message.to != node.id
-                && !matches!(message.body, Message::Outcome { .. } | Message::Forget { .. })
+/// The servers' events in a part of a run. Replies to the client and garbage collection are left out.
+pub(super) struct Trace {
+    pub(super) events: Vec<Event>,
+    /// The step number of each event.
+    pub(super) steps: Vec<u64>,
+}
+
+impl Trace {
+    pub(super) fn since(run: &Run, start: CursorPosition) -> Self {
+        let mut trace = Self { events: Vec::new(), steps: Vec::new() };
+        // A delivery gives only the number of its message, so this holds the number and the id of each send.
+        let mut sent = Vec::new();
+        // The nodes that are waiting for a forced write.
+        let mut forcing = VecSet::new();
+        run.steps_since(start, |world, step| {
+            let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else {
+                return;
+            };
+            if let Some(body) = step.delivered()
+                && let Some(&(_, id)) = sent.iter().find(|(number, _)| step.message == Some(*number))
             {
-                sent.push((message.id, message_id(&message)));
-                push(EventKind::Send(message_id(&message)), message.body.name());
+                trace.push(node, &step, EventKind::Receipt(id), body.name());
             }
-        }
-        if node.pending_writes().any(|write| write.force) {
-            forcing.insert(node.id);
-        } else {
-            forcing.remove(&node.id);
-        }
-    });
-    (events, steps)
+            if step.kind == StepKind::Durable
+                && forcing.contains(&node.id)
+                && let Some(newest_record) = records(node).pop()
+            {
+                trace.push(node, &step, EventKind::ForcedWrite, newest_record);
+            }
+            for message in step.sent() {
+                let is_left_out = matches!(message.body, Message::Outcome { .. } | Message::Forget { .. });
+                if message.to != node.id && !is_left_out {
+                    let id = message_id(&message);
+                    sent.push((message.id, id));
+                    trace.push(node, &step, EventKind::Send(id), message.body.name());
+                }
+            }
+            if node.pending_writes().any(|write| write.force) {
+                forcing.insert(node.id);
+            } else {
+                forcing.remove(&node.id);
+            }
+        });
+        trace
+    }
+
+    fn push(&mut self, node: Node<'_>, step: &Step<'_>, kind: EventKind, name: &'static str) {
+        let is_locked = status(node) == Status::Locked;
+        self.events.push(Event { node: node.id, kind, name, is_locked, at_us: step.at_us });
+        self.steps.push(step.number);
+    }
 }
 
 /// Names the records on a node's disk, oldest first.
 pub(super) fn records(node: Node<'_>) -> Vec<&'static str> {
-    let decided = |decision| if decision == Some(Decision::Commit) { "commit" } else { "abort" };
     let mut names = match node.durable() {
-        Some(Stable::Coordinator(disk)) => disk
-            .log
-            .iter()
-            .map(|(_, record)| match record {
-                CoordinatorRecord::Start { .. } => "start",
-                CoordinatorRecord::Promised { .. } => "promised",
-                CoordinatorRecord::Accepted { .. } => "accepted",
-                CoordinatorRecord::End { .. } => "end",
-                _ => decided(record.decision()),
-            })
-            .collect::<Vec<_>>(),
-        Some(Stable::Participant(disk)) => disk
-            .log
-            .iter()
-            .map(|(_, record)| match record {
-                ParticipantRecord::Prepared { .. } => "prepared",
-                ParticipantRecord::PreCommitted { .. } => "pre-commit",
-                _ => decided(record.decision()),
-            })
-            .collect::<Vec<_>>(),
+        Some(Stable::Coordinator(disk)) => {
+            disk.log.iter().map(|(_, record)| coordinator_record(record)).collect()
+        }
+        Some(Stable::Participant(disk)) => {
+            disk.log.iter().map(|(_, record)| participant_record(record)).collect()
+        }
         _ => Vec::new(),
     };
     names.dedup();
     names
 }
 
+fn coordinator_record(record: &CoordinatorRecord) -> &'static str {
+    match record {
+        CoordinatorRecord::Start { .. } => "start",
+        CoordinatorRecord::Promised { .. } => "promised",
+        CoordinatorRecord::Accepted { .. } => "accepted",
+        CoordinatorRecord::End { .. } => "end",
+        _ => decision_record(record.decision()),
+    }
+}
+
+fn participant_record(record: &ParticipantRecord) -> &'static str {
+    match record {
+        ParticipantRecord::Prepared { .. } => "prepared",
+        ParticipantRecord::PreCommitted { .. } => "pre-commit",
+        _ => decision_record(record.decision()),
+    }
+}
+
+fn decision_record(decision: Option<Decision>) -> &'static str {
+    if decision == Some(Decision::Commit) { "commit" } else { "abort" }
+}
+
+/// Returns how the transfer stands at each bank.
 pub(super) fn statuses(run: &Run) -> Vec<(NodeId, Status)> {
     run.world()
         .servers()
