@@ -2,6 +2,14 @@
 //!
 //! A [`Setup`] is a valid case with its answers. Every change, typed or tapped, is an [`Edit`] that gives
 //! another setup or an error, so the page can always show the last good one. The page knows no protocol.
+//!
+//! For example, in Raft's editor of logs:
+//!
+//! 1. The page calls [`Editor::open`] with the run spec of a link, and gets a setup.
+//! 2. It shows that setup's [`Panel`], which has the answer and the fields, beside its [`Drawing`].
+//! 3. The user types a log, or taps a [`Target`] of the drawing. The page passes that to [`Setup::edit`], and shows the
+//!    setup that it returns.
+//! 4. While a long search leaves the answer [pending](Setup::is_pending), the page keeps calling [`Setup::resume`].
 
 use faultscope_core::NodeId;
 use faultscope_lab::Lab;

@@ -1,4 +1,7 @@
 //! *Your case*: who wins a bully or ring election, and with how many messages.
+//!
+//! The user lists the ids, who starts and who is down. [`notation`] parses the ids, [`case`] applies each edit, [`outcome`]
+//! runs the election and records its messages, and [`picture`] draws them. This module words the answer.
 
 mod case;
 mod notation;
@@ -14,8 +17,7 @@ use faultscope_practice::setup::{
 };
 use faultscope_sim::RunSpec;
 
-use self::case::write_nodes;
-use self::case::{Case, Member, key};
+use self::case::{Case, Member, key, write_nodes};
 use self::notation::is_name;
 use self::outcome::ElectionResult;
 use crate::model::given_ids;
