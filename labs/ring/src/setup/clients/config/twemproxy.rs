@@ -1,9 +1,10 @@
 //! Reads a pool of twemproxy 0.5 (nutcracker) with `distribution: ketama`, or its server lines alone.
 
+mod yaml;
+
 use faultscope_lab::i18n::unknown_name_message;
 use faultscope_practice::{Text, text};
 use faultscope_protocol::ring::placement::{crc32_short, fnv1a_64};
-use yaml_rust2::parser::{Event, Parser};
 
 use super::Options;
 use crate::setup::clients::key::{KeyRule, Part};
@@ -81,7 +82,7 @@ pub(super) fn read(list: &mut List, text: &str, options: Options<'_>) -> Result<
         }
         return parse_list(list, text);
     }
-    let values = values(text)?;
+    let values = yaml::values(text)?;
     let mut settings = Vec::new();
     for (number, path) in &values {
         let mut words: Vec<&str> = path.iter().map(String::as_str).collect();
@@ -132,61 +133,4 @@ fn set_hash(list: &mut List, name: Option<&str>, tag: Option<&str>) -> Result<()
         list.notes.push(text!(strings::LIST_SHORT_HASH));
     }
     Ok(())
-}
-
-/// A YAML mapping or sequence whose end has not been reached.
-struct OpenCollection {
-    is_mapping: bool,
-    /// The key whose value is being read, if any.
-    key: Option<String>,
-}
-
-/// Returns each scalar value of a YAML text after the keys that lead to it, with its line number.
-fn values(text: &str) -> Result<Vec<(usize, Vec<String>)>, ListError> {
-    let invalid = |line, reason: &str| ListError::at(line, text!(strings::LIST_BAD_YAML, reason));
-    let mut parser = Parser::new_from_str(text);
-    let mut values = Vec::new();
-    let mut open: Vec<OpenCollection> = Vec::new();
-    let mut paths = Vec::new();
-    loop {
-        let (event, marker) = parser.next_token().map_err(|it| invalid(it.marker().line(), it.info()))?;
-        match event {
-            Event::Scalar(scalar, ..) => {
-                let mut path: Vec<String> = open.iter().filter_map(|it| it.key.clone()).collect();
-                path.push(scalar.clone());
-                if let Some(innermost) = open.last_mut()
-                    && innermost.is_mapping
-                    && innermost.key.is_none()
-                {
-                    if paths.contains(&path) {
-                        return Err(ListError::at(
-                            marker.line(),
-                            text!(strings::LIST_DUPLICATE, name = scalar),
-                        ));
-                    }
-                    paths.push(path);
-                    innermost.key = Some(scalar);
-                    continue;
-                }
-                values.push((marker.line(), path));
-            }
-            Event::MappingStart(..) | Event::SequenceStart(..)
-                if open.last().is_some_and(|it| it.key.as_deref() == Some("hash_tag")) =>
-            {
-                return Err(ListError::at(marker.line(), text!(strings::LIST_BAD_TAG)));
-            }
-            Event::MappingStart(..) => open.push(OpenCollection { is_mapping: true, key: None }),
-            Event::SequenceStart(..) => open.push(OpenCollection { is_mapping: false, key: None }),
-            Event::MappingEnd | Event::SequenceEnd => _ = open.pop(),
-            Event::Alias(_) => {
-                return Err(ListError::at(marker.line(), text!(strings::LIST_UNSUPPORTED, what = "*")));
-            }
-            Event::StreamEnd => return Ok(values),
-            _ => {}
-        }
-        // A value has ended, so the next scalar of a mapping is a key again.
-        if let Some(innermost) = open.last_mut() {
-            innermost.key = None;
-        }
-    }
 }
