@@ -1,6 +1,18 @@
-//! The editor of a ring with typed positions and keys.
+//! The editor of a ring with typed positions and keys, as in an exercise.
 //!
-//! It takes larger rings than a run does, and so finds the owners itself. A test compares them with played runs.
+//! For example, with the servers `A: 10, B: 40, C: 75`, the key `22` and the change `D joins at 35`, it answers that
+//! the key moves from B to D. A server's position is called a *token*. A key belongs to the first token at or after it.
+//!
+//! A [`Case`] holds the servers and keys, and [`Positions`] holds one before and one after the change.
+//!
+//! | Task | Modules |
+//! |---|---|
+//! | Read what is typed | `open`, `edit`, `servers`, `keys`, `change`, `notation` |
+//! | Answer questions about Chord | `chord`, `query` |
+//! | Show the result | `answer`, `fields`, `picture` |
+//! | Play it in the simulator | `run` |
+//!
+//! The editor takes larger rings than a run does, and so finds the owners itself. A test compares them with played runs.
 
 mod answer;
 mod case;
@@ -59,6 +71,7 @@ pub(super) const EDITOR: Editor = Editor {
     open,
 };
 
+// The keys of the form's fields.
 const SIZE: &str = "size";
 const SERVERS: &str = "servers";
 const KEYS: &str = "keys";
@@ -67,9 +80,9 @@ const CHANGE: &str = "change";
 const HASH: &str = "hash";
 const CHORD: &str = "chord";
 const FAILED: &str = "failed";
-/// The key of a change to the ring that the picture shows, which keeps the previous change.
+/// The key of the edit that dragging a token makes. Any earlier change first becomes part of the list of servers.
 const NEXT_CHANGE: &str = "next-change";
-/// The start of the settings with which a link holds the fields' text, if a run cannot hold the case.
+/// If a run cannot hold the case, a link holds each field's text instead, in a setting such as `typed_servers`.
 const TYPED_PREFIX: &str = "typed_";
 
 /// The positions of the keys with which the editor opens.
@@ -79,10 +92,11 @@ const MAX_REPLICAS: u32 = 3;
 /// A ring before and after a change.
 pub(crate) struct Positions {
     lab: &'static Lab,
-    /// The run that holds the case, if it has a run's positions and hash, and is small enough.
+    /// The run with exactly this ring. There is none if the ring is too large or signed, or uses another hash.
     pub(crate) spec: Option<RunSpec>,
     replicas: u32,
     change: Option<Change>,
+    /// The user's question about finger tables or a lookup.
     query: Option<Query>,
     /// The servers that have failed, and are still in the others' finger tables. There are none if there is a change.
     failed: Vec<NodeId>,
@@ -111,6 +125,7 @@ impl Positions {
             Some(change) => change.apply(before.clone()),
             None => before.clone(),
         };
+        // A negative position in either case makes both signed, so that they are drawn alike.
         let first = before.needed_first().min(after.needed_first());
         before.first = first;
         after.first = first;

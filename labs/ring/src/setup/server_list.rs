@@ -1,4 +1,8 @@
 //! The editor for a real server list: where a client puts keys, and what a change would move.
+//!
+//! The user chooses a client such as twemproxy, and types its servers, some keys and a change such as `-10.0.1.3:11211`.
+//! That text is a [`Form`]. A valid form gives a [`Solution`], which is drawn as a [`Chart`]. While the form has a
+//! mistake, the last solution stays on the screen.
 
 mod form;
 mod picture;
@@ -6,7 +10,7 @@ mod solution;
 
 use std::rc::Rc;
 
-use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::i18n::Lang;
 use faultscope_practice::setup::{Drawing, Edit, Editor, Field, Panel, Setup, SetupResult};
 use faultscope_practice::text::Localize;
 use faultscope_practice::{Text, text};
@@ -15,7 +19,7 @@ use faultscope_sim::RunSpec;
 use self::form::Form;
 use self::picture::{Chart, percent};
 use self::solution::Solution;
-use super::clients::{CLIENTS, Pool};
+use super::clients::CLIENTS;
 use super::strings;
 
 pub(super) const EDITOR: Editor = Editor {
@@ -29,6 +33,7 @@ pub(super) const EDITOR: Editor = Editor {
     },
 };
 
+// The keys of the form's fields.
 const CLIENT: &str = "client";
 const SERVERS: &str = "servers";
 const POOL: &str = "pool";
@@ -40,11 +45,12 @@ const KEYS: &str = "keys";
 /// The key of a field, and what is wrong with it.
 type Mistake = (&'static str, Text);
 
+/// Joins two sentences. Chinese has no space between them.
 fn join(first: Text, second: Text) -> Text {
     Text { en: first.en + " " + &second.en, zh: first.zh + &second.zh }
 }
 
-/// What the user has typed, with the last valid form.
+/// What the user has typed, with the solution of the last form that was valid.
 struct ServerList {
     form: Form,
     solution: Rc<Solution>,
@@ -54,24 +60,20 @@ struct ServerList {
 impl ServerList {
     /// Returns the fields for the number of partitions before and after the change.
     fn partition_fields(&self) -> [Field; 2] {
-        let field = |key, label: LocalizedText, value: &String, template: LocalizedText, pool: &Pool| {
-            let reading = text!(template, count = pool.list.servers.len());
-            Field::line(key, label.to_text(), value.clone(), strings::LIST_COUNT_HELP, reading)
-        };
         [
-            field(
+            Field::line(
                 PARTITIONS,
-                strings::LIST_PARTITIONS,
-                &self.form.partitions,
-                strings::READ_PARTITIONS,
-                &self.solution.before,
+                text!(strings::LIST_PARTITIONS),
+                self.form.partitions.clone(),
+                strings::LIST_COUNT_HELP,
+                text!(strings::READ_PARTITIONS, count = self.solution.before.list.servers.len()),
             ),
-            field(
+            Field::line(
                 LATER_PARTITIONS,
-                strings::LIST_LATER_PARTITIONS,
-                &self.form.later_partitions,
-                strings::READ_LATER_PARTITIONS,
-                &self.solution.after,
+                text!(strings::LIST_LATER_PARTITIONS),
+                self.form.later_partitions.clone(),
+                strings::LIST_COUNT_HELP,
+                text!(strings::READ_LATER_PARTITIONS, count = self.solution.after.list.servers.len()),
             ),
         ]
     }
@@ -127,7 +129,8 @@ impl Setup for ServerList {
     fn remarks(&self) -> Vec<Text> {
         let Solution { form, before, after, .. } = &*self.solution;
         let mut remarks = before.list.notes.clone();
-        // Real keys can have any of these characters, so they are kept.
+        // A key such as `"user:1"` was probably pasted with its quotes. They are hashed too, because a real key may
+        // have them, and a remark says so.
         let is_mark = |ch: char| "\"'`[(<,".contains(ch) || !ch.is_ascii() && !ch.is_alphanumeric();
         if form.keys.contains(is_mark) {
             remarks.push(text!(strings::LIST_LITERAL_KEYS));
@@ -139,7 +142,11 @@ impl Setup for ServerList {
     }
 
     fn assumptions(&self) -> Option<Text> {
-        Some(self.solution.before.describe_servers().into_iter().fold(text!(strings::LIST_ASSUMPTIONS), join))
+        let general = text!(strings::LIST_ASSUMPTIONS);
+        Some(match self.solution.before.describe_servers() {
+            Some(hashed) => join(general, hashed),
+            None => general,
+        })
     }
 
     fn mistake(&self) -> Option<Mistake> {
@@ -172,11 +179,13 @@ impl Setup for ServerList {
             KEYS => form.keys = text,
             _ => {}
         }
-        form.is_client_chosen |= edit.key == CLIENT;
+        if edit.key == CLIENT {
+            form.is_client_chosen = true;
+        }
         if [CLIENT, SERVERS, POOL].contains(&edit.key) {
             form.follow_list();
         }
-        // A change to the old list must not keep a new one from being pasted.
+        // A change such as `-a:11211` may not fit a newly pasted list. It is dropped, so that the list is accepted.
         if [SERVERS, POOL].contains(&edit.key)
             && form.list().is_ok_and(|list| form.later_list(&list).is_err())
         {

@@ -1,4 +1,8 @@
 //! The part of a key that a configured program hashes.
+//!
+//! Many configs hash less than the whole key. Redis hashes only `42` of `user:{42}:name`, and HAProxy's `balance uri`
+//! only `/cart` of `/cart?id=7`. A [`Part`] selects that text, and a [`KeyRule`] adds the hash function. A key is refused
+//! if the real program would first change it in a way that is not reproduced here.
 
 mod nginx;
 
@@ -50,47 +54,73 @@ impl Part {
 
     /// Returns this part of a key, or `None` if the key lacks it. Fails if the key has the wrong form.
     pub(super) fn of<'a>(&self, key: &'a str) -> Result<Option<&'a str>, Text> {
-        let refuse = |reason| Err(text!(reason, key = excerpt(key)));
-        let path = key.split('?').next().unwrap_or_default();
-        let is_url = !key.starts_with('/') && path.contains("://");
-        let is_uri = is_url || key.starts_with('/') || path != key;
+        self.check(key)?;
+        let path = path_of(key);
         Ok(match self {
-            Self::Value(source) if !can_be_value(key, source) => {
-                return Err(text!(strings::KEY_NOT_VALUE, key = excerpt(key), source));
-            }
-            Self::Uri { .. } | Self::NormalizedPath | Self::Parameter { .. }
-                if is_uri && key.contains('#') =>
-            {
-                return refuse(strings::KEY_HAS_FRAGMENT);
-            }
-            Self::Header if key.contains(',') => return refuse(strings::KEY_HAS_COMMA),
-            Self::Address if key.parse::<Ipv4Addr>().is_err() => return refuse(strings::KEY_NOT_ADDRESS),
-            Self::Token if key.split('-').map(str::len).eq([8, 4, 4, 4, 12]) => {
-                return refuse(strings::KEY_IS_UUID);
-            }
-            // Cassandra's MurmurHash3 departs from the standard one for other bytes.
-            Self::Token if !key.is_ascii() => return refuse(strings::KEY_NOT_ASCII),
-            Self::Uri { .. } if is_url || !key.is_ascii() || key.contains(' ') => {
-                return refuse(strings::KEY_NOT_PATH);
-            }
-            Self::NormalizedPath if !is_normal(path) => return refuse(strings::KEY_NOT_NORMAL),
             Self::NormalizedPath => Some(path),
             Self::Uri { keeps_query, len, depth } => {
                 let uri = if *keeps_query { key } else { path };
                 let end = uri.match_indices('/').nth(*depth).map_or(uri.len(), |(at, _)| at);
                 uri.get(..end.min(*len))
             }
-            Self::Parameter { name, is_nginx } if is_uri => {
+            Self::Parameter { name, is_nginx } if is_uri(key) => {
                 let query = key.get(path.len() + 1..).unwrap_or_default();
                 parameter(query, name, *is_nginx)
             }
-            Self::Tag(open, close) => {
-                let tag = key.split_once(*open).and_then(|(_, rest)| rest.split_once(*close));
-                tag.map(|(tag, _)| tag).filter(|tag| !tag.is_empty()).or(Some(key))
-            }
+            Self::Tag(open, close) => Some(tag(key, *open, *close).unwrap_or(key)),
             _ => Some(key),
         })
     }
+
+    /// Refuses a key that the program could not receive, or would not hash as it is.
+    fn check(&self, key: &str) -> Result<(), Text> {
+        let reason = match self {
+            Self::Value(source) if !can_be_value(key, source) => {
+                return Err(text!(strings::KEY_NOT_VALUE, key = excerpt(key), source));
+            }
+            Self::Uri { .. } | Self::NormalizedPath | Self::Parameter { .. }
+                if is_uri(key) && key.contains('#') =>
+            {
+                strings::KEY_HAS_FRAGMENT
+            }
+            Self::Header if key.contains(',') => strings::KEY_HAS_COMMA,
+            Self::Address if key.parse::<Ipv4Addr>().is_err() => strings::KEY_NOT_ADDRESS,
+            Self::Token if looks_like_uuid(key) => strings::KEY_IS_UUID,
+            // Cassandra's MurmurHash3 departs from the standard one for other bytes.
+            Self::Token if !key.is_ascii() => strings::KEY_NOT_ASCII,
+            Self::Uri { .. } if is_full_url(key) || !key.is_ascii() || key.contains(' ') => {
+                strings::KEY_NOT_PATH
+            }
+            Self::NormalizedPath if !is_normal(path_of(key)) => strings::KEY_NOT_NORMAL,
+            _ => return Ok(()),
+        };
+        Err(text!(reason, key = excerpt(key)))
+    }
+}
+
+/// Returns a key without its query string.
+fn path_of(key: &str) -> &str {
+    key.split('?').next().unwrap_or_default()
+}
+
+/// Returns whether a key starts with a scheme, such as `https://`.
+fn is_full_url(key: &str) -> bool {
+    !key.starts_with('/') && path_of(key).contains("://")
+}
+
+fn is_uri(key: &str) -> bool {
+    is_full_url(key) || key.starts_with('/') || key.contains('?')
+}
+
+fn looks_like_uuid(key: &str) -> bool {
+    key.split('-').map(str::len).eq([8, 4, 4, 4, 12])
+}
+
+/// Returns the text between the first `open` and the next `close`, unless it is empty.
+fn tag(key: &str, open: char, close: char) -> Option<&str> {
+    let (_, rest) = key.split_once(open)?;
+    let (tag, _) = rest.split_once(close)?;
+    if tag.is_empty() { None } else { Some(tag) }
 }
 
 /// Returns the value of the first parameter with this name in a query string.

@@ -1,4 +1,7 @@
 //! Server lists: what every reader produces, the parts that the readers share, and the plain notation.
+//!
+//! A plain list has one `NAME [WEIGHT]` per line or comma, such as `10.0.1.1:11211 2`. Clients hash a server's name, so
+//! one stray character gives other owners. Whatever looks like a slip of copying is therefore refused, and not guessed.
 
 use faultscope_lab::i18n::{excerpt, unknown_name_message};
 use faultscope_practice::tokens::without_heading;
@@ -171,11 +174,15 @@ impl Line<'_> {
 
 /// Returns the lines that have words before any `#`.
 pub(super) fn lines(text: &str) -> Vec<Line<'_>> {
-    let lines =
-        text.trim_start_matches('\u{feff}').lines().map(|line| line.split('#').next().unwrap_or_default());
-    let lines =
-        (1..).zip(lines).map(|(number, line)| Line { number, words: line.split_whitespace().collect() });
-    lines.filter(|line| !line.words.is_empty()).collect()
+    let mut lines = Vec::new();
+    for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
+        let before_comment = line.split('#').next().unwrap_or_default();
+        let words: Vec<&str> = before_comment.split_whitespace().collect();
+        if !words.is_empty() {
+            lines.push(Line { number, words });
+        }
+    }
+    lines
 }
 
 /// Returns the pool with the chosen name, or else the only one.
@@ -214,6 +221,7 @@ pub(crate) fn entries(text: &str) -> impl Iterator<Item = (usize, &str)> {
 
 /// Adds the servers of a plain list.
 pub(super) fn parse_list(list: &mut List, text: &str) -> Result<(), ListError> {
+    // In `cache#1`, the `#` could belong to the name or start a comment.
     let cuts_name =
         |line: &str| line.split_once('#').is_some_and(|(before, _)| before.ends_with(char::is_alphanumeric));
     if let Some(index) = text.lines().position(cuts_name) {
@@ -265,6 +273,7 @@ impl Server {
         }
         let malformed = || text!(strings::LIST_MALFORMED, entry = excerpt(entry));
         let (name, weight) = split_weight(entry).ok_or_else(malformed)?;
+        // `host:11211:2` has a second number, which only twemproxy reads as a weight.
         if name.rsplit_once(':').is_some_and(|(address, _)| matches!(split_port(address), Some((_, Some(_)))))
         {
             return Err(if is_twemproxy {
@@ -275,9 +284,11 @@ impl Server {
         }
         let weight = weight.parse::<u32>().ok().filter(|&weight| weight > 0);
         let weight = weight.ok_or_else(|| text!(strings::LIST_BAD_WEIGHT, name = excerpt(name)))?;
+        // In `host 11211`, the number is more likely a port than a weight.
         if USER_PORTS.contains(&weight) && !entry.contains([':', '=']) {
             return Err(text!(strings::LIST_PORT_OR_WEIGHT, name = excerpt(name), number = weight));
         }
+        // A word such as `servers` is the heading of the list.
         if name.is_ascii() && without_heading(&format!("{name}:")).is_empty() {
             return Err(text!(strings::LIST_HEADING, entry = excerpt(entry)));
         }

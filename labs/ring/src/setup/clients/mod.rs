@@ -1,4 +1,7 @@
 //! Key placement exactly as real clients compute it, for the command-line tool and the server list editor.
+//!
+//! A [`Client`] is a library or proxy, such as pylibmc or nginx. [`read`] turns its config, or a plain list of servers,
+//! into a [`List`]. A [`Pool`] builds the client's ring or table from that list, and says which server gets a key.
 
 mod config;
 mod key;

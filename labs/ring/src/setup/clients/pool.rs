@@ -1,4 +1,7 @@
-//! A client with its servers: owners, shares and movement.
+//! A client with its servers: which server gets a key, each server's share, and how many keys a change moves.
+//!
+//! A lookup hashes the key to a *position*, and finds that position's server by the client's [`Rule`]. Where shares or
+//! movement cannot be computed exactly, they are estimated by looking up evenly spaced positions.
 
 use faultscope_lab::i18n::excerpt;
 use faultscope_practice::{Text, text};
@@ -81,14 +84,23 @@ impl Pool {
             (None, Rule::Slots | Rule::Nearest | Rule::Tokens) => {
                 Some(self.placement.scheme().position(key, 0))
             }
-            (None, Rule::Rendezvous) => {
-                let key = low_bytes(key);
-                return Ok(servers
-                    .iter()
-                    .max_by_key(|&it| (rendezvous_score(&low_bytes(&it.identity), &key), &it.identity)));
-            }
+            (None, Rule::Rendezvous) => return Ok(self.highest_scorer(key)),
         };
-        Ok(position.map_or_else(|| self.only_server(), |at| self.index_at(at)).map(|index| &servers[index]))
+        let index = match position {
+            Some(position) => self.index_at(position),
+            // The key lacks the part that is hashed, so the proxy uses round robin.
+            None => self.only_server(),
+        };
+        Ok(index.map(|index| &servers[index]))
+    }
+
+    /// Returns the server that rendezvous hashing chooses. The greater name wins a tie.
+    fn highest_scorer(&self, key: &str) -> Option<&Server> {
+        let key = low_bytes(key);
+        self.list.servers.iter().max_by_key(|&server| {
+            let score = rendezvous_score(&low_bytes(&server.identity), &key);
+            (score, &server.identity)
+        })
     }
 
     /// Says what is hashed for a valid key, unless that is all of it, by the client's own function.
@@ -116,9 +128,13 @@ impl Pool {
         let count = self.list.servers.len();
         let has_down = self.list.servers.iter().any(|server| server.is_down);
         if !self.has_short_hash() && !has_down {
-            let shares =
-                self.placement.shares_ppb().map(|it| it.into_iter().map(|ppb| ppb as f64 / 1e9).collect());
-            return shares.unwrap_or_else(|| vec![1.0 / count as f64; count]);
+            return match self.placement.shares_ppb() {
+                Some(shares) => {
+                    shares.into_iter().map(|parts_per_billion| parts_per_billion as f64 / 1e9).collect()
+                }
+                // Without a ring, the servers are equally likely.
+                None => vec![1.0 / count as f64; count],
+            };
         }
         let mut shares = vec![0.0; count];
         for index in self.samples().filter_map(|position| self.index_at(position)) {
@@ -133,14 +149,20 @@ impl Pool {
         if matches!(self.list.client.rule, Rule::Rendezvous) {
             // A key stays exactly if the highest scorer of the two lists together is in both.
             let common = new_indices.iter().flatten().count();
-            return 1.0
-                - common as f64 / (self.list.servers.len() + later.list.servers.len() - common) as f64;
+            let total = self.list.servers.len() + later.list.servers.len() - common;
+            return 1.0 - common as f64 / total as f64;
         }
-        let moves =
-            |&at: &u64| self.index_at(at).map(|index| new_indices[index]) != later.index_at(at).map(Some);
-        self.samples().filter(moves).count() as f64 / f64::from(SAMPLES)
+        // A key without a fixed server counts as moving only if it gets one.
+        let stays = |position: u64| match (self.index_at(position), later.index_at(position)) {
+            (Some(old), Some(new)) => new_indices[old] == Some(new),
+            (None, None) => true,
+            _ => false,
+        };
+        let moved = self.samples().filter(|&position| !stays(position)).count();
+        moved as f64 / f64::from(SAMPLES)
     }
 
+    /// Returns whether positions have only 15 bits, so that the samples can be all of them.
     const fn has_short_hash(&self) -> bool {
         self.list.has_short_hash || matches!(self.list.client.rule, Rule::Buckets)
     }
@@ -150,6 +172,7 @@ impl Pool {
         (0..u64::from(SAMPLES)).map(move |number| match self.list.client.rule {
             _ if self.has_short_hash() => number,
             Rule::Slots => number % SLOTS,
+            // These rings have 64-bit positions, and the others 32-bit ones.
             Rule::Nearest | Rule::Tokens => (number * SAMPLE_STEP) << 32,
             _ => number * SAMPLE_STEP,
         })
@@ -162,7 +185,7 @@ impl Pool {
                 let bucket = position % self.bucket_ends.last()?;
                 Some(self.bucket_ends.partition_point(|&end| end <= bucket))
             }
-            // Among these rings, only nginx's can have a server that is down.
+            // The first running server clockwise. Among these rings, only nginx's can have a server that is down.
             Rule::Ring(..) => {
                 let (before, after) = self.placement.points().split_at(self.placement.successor(position));
                 let mut tried = after.iter().chain(before).take(NGINX_TRIES).map(|point| point.node as usize);

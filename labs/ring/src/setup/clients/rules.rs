@@ -1,4 +1,6 @@
-//! The table of clients. Each row reproduces owners that the tests have recorded.
+//! The table of clients, and their hash functions. Each row reproduces owners that the tests have recorded.
+//!
+//! A row says how a client names a server, what it does with weights, and by which [`Rule`] it chooses a key's server.
 
 use std::borrow::Cow;
 

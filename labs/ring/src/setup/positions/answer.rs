@@ -1,8 +1,8 @@
-//! The sentence that answers the user's question.
+//! The sentence that answers the user's question: where a key is, which keys a change moves, or how Chord finds one.
 
 use faultscope_practice::prelude::*;
 
-use super::case::Key;
+use super::case::{Case, Key};
 use super::{Positions, listed_names, notation, strings};
 
 /// The greatest number of keys that the answer names.
@@ -62,10 +62,8 @@ impl Positions {
     /// Says which keys move, in a sentence that starts with `change`.
     fn movement(&self, change: &Text) -> Text {
         let moved = self.moved_keys();
-        let [from, to] = [&self.before, &self.after].map(|case| {
-            let owners: VecSet<_> = moved.iter().map(|key| case.owner(key.position)).collect();
-            owners.into_iter().map(|it| case.name(it)).collect::<Vec<_>>()
-        });
+        let from = owner_names(&self.before, &moved);
+        let to = owner_names(&self.after, &moved);
         let keys: Vec<_> = moved.iter().map(|key| key.name.clone()).collect();
         let template = match moved.len() {
             0 => strings::NO_KEY_MOVES,
@@ -75,19 +73,18 @@ impl Positions {
             _ => strings::COUNTED_KEYS_MOVE,
         };
         let sentence = text!(template, change, keys, from, to, count = moved.len());
-        let is_copied = |key: &Key| {
-            let [old, new] =
-                [&self.before, &self.after].map(|case| case.replicas(key.position, self.replicas));
-            new.iter().any(|it| !old.contains(it))
-        };
-        match self.replicas {
-            1 => sentence,
-            _ => text!(
-                strings::WITH_NEW_REPLICAS,
-                sentence,
-                count = self.after.keys().into_iter().filter(is_copied).count()
-            ),
+        if self.replicas == 1 {
+            return sentence;
         }
+        let count = self.after.keys().iter().filter(|key| self.gains_replica(key)).count();
+        text!(strings::WITH_NEW_REPLICAS, sentence, count)
+    }
+
+    /// Returns whether a key must be copied to a server that did not have it.
+    fn gains_replica(&self, key: &Key) -> bool {
+        let old = self.before.replicas(key.position, self.replicas);
+        let new = self.after.replicas(key.position, self.replicas);
+        new.iter().any(|server| !old.contains(server))
     }
 
     /// Says where the first key is stored, which shows how to read the others from the picture.
@@ -98,4 +95,10 @@ impl Positions {
         let template = if others.is_empty() { strings::KEY_BELONGS } else { strings::KEY_IS_REPLICATED };
         text!(template, key = key.name, owner = self.name(servers[0]), others)
     }
+}
+
+/// Returns the names of the servers that own any of `keys`.
+fn owner_names(case: &Case, keys: &[Key]) -> Vec<String> {
+    let owners: VecSet<_> = keys.iter().map(|key| case.owner(key.position)).collect();
+    owners.into_iter().map(|server| case.name(server)).collect()
 }

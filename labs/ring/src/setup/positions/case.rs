@@ -1,4 +1,7 @@
-//! A typed ring. It may be larger than a run's [`Layout`], and signed.
+//! The servers and keys of a typed ring, and who owns what.
+//!
+//! With servers at 10, 40 and 75 on a ring of 100, the server at 40 owns the positions 11–40, and the one at 10 owns
+//! 76–10. Unlike a run's [`Layout`], a case may have up to 2⁶⁴ positions, and they may be signed, as Cassandra's are.
 
 use faultscope_practice::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme};
@@ -54,6 +57,7 @@ pub(crate) fn widen(positions: &[u32]) -> Vec<Position> {
     positions.iter().map(|&position| position.into()).collect()
 }
 
+/// Returns the 64-bit hash that a run gives to a word.
 fn run_hash(word: &str) -> u64 {
     PlacementScheme::new(Algorithm::Ring).position(word, 0)
 }
@@ -129,6 +133,7 @@ impl Case {
         self.first + self.size - 1
     }
 
+    /// Returns a position modulo the size, from `first` to `last`.
     pub(super) const fn wrap(&self, position: Position) -> Position {
         self.first + self.distance(self.first, position)
     }
@@ -151,17 +156,9 @@ impl Case {
 
     /// Checks that names and positions are valid and distinct.
     pub(super) fn check(&self) -> Result<(), Text> {
-        let first = self.first;
-        let last = self.last();
         let tokens = self.clockwise();
-        if let Some(position) = self.typed_positions().find(|&it| self.wrap(it) != it) {
-            return Err(match tokens.iter().find(|token| token.position == position) {
-                _ if first < 0 => text!(strings::OFF_SIGNED_RING, position, first, last),
-                Some(token) => {
-                    text!(lab_strings::SERVER_OFF_RING, node = self.name(token.server), position, last)
-                }
-                None => text!(lab_strings::KEY_OFF_RING, key = position, last, wrapped = self.wrap(position)),
-            });
+        if let Some(position) = self.typed_positions().find(|&position| self.wrap(position) != position) {
+            return Err(self.off_ring_error(position, &tokens));
         }
         if let Some(&[one, next]) = tokens.windows(2).find(|pair| pair[0].position == pair[1].position) {
             return Err(text!(
@@ -172,13 +169,30 @@ impl Case {
             ));
         }
         let mut seen = VecSet::new();
-        if let Some(key) = self.placed_keys.iter().find(|key| !seen.insert(&key.name)) {
-            return Err(text!(lab_strings::KEY_REPEATED, key = key.name));
+        for key in &self.placed_keys {
+            if !seen.insert(&key.name) {
+                return Err(text!(lab_strings::KEY_REPEATED, key = key.name));
+            }
         }
-        // A hashed name may be any address.
+        // Names and words must be valid in a run too, except that a hashed name may be any address.
         let names = if self.hashes_names { Vec::new() } else { self.names.clone() };
         let words = Layout { names, key_words: self.key_words.clone(), ..Layout::default() };
         layout::check(&words).map_err(|(_, reason)| reason)
+    }
+
+    /// Says that the position of one of `tokens`, or else of a key, is not on the ring.
+    fn off_ring_error(&self, position: Position, tokens: &[Token]) -> Text {
+        let first = self.first;
+        let last = self.last();
+        if first < 0 {
+            return text!(strings::OFF_SIGNED_RING, position, first, last);
+        }
+        match tokens.iter().find(|token| token.position == position) {
+            Some(token) => {
+                text!(lab_strings::SERVER_OFF_RING, node = self.name(token.server), position, last)
+            }
+            None => text!(lab_strings::KEY_OFF_RING, key = position, last, wrapped = self.wrap(position)),
+        }
     }
 
     pub(super) fn name(&self, server: NodeId) -> String {
@@ -202,11 +216,14 @@ impl Case {
         if let Some(hash) = self.hash {
             return hash.position(word, self.size);
         }
+        // The hash is a fraction of 2⁶⁴, and the word is at the same fraction of the ring.
         ((u128::from(run_hash(word)) * self.size as u128) >> u64::BITS) as Position
     }
 
-    /// Returns whether a run with `size` positions stores each word on the same `count` servers. It uses all 64 bits of the
-    /// hash, and so places a word just after a server with the same leading bits.
+    /// Returns whether a run with `size` positions stores each word on the same `count` servers as this case.
+    ///
+    /// They can differ, because a run compares all 64 bits of the hash. A word at 40.3 is at 40 here, and belongs to a
+    /// server at 40. In a run, it comes after that server.
     pub(super) fn run_agrees_on_words(&self, size: u32, count: u32) -> bool {
         let scaled = Self::new(&self.layout(size, true));
         let in_run = |word: &str| scaled.replicas(RingSize(size).position_of(run_hash(word)).into(), count);
@@ -238,6 +255,7 @@ impl Case {
     /// Returns the first token at or after a position.
     pub(super) fn successor(&self, position: Position) -> Token {
         let position = self.wrap(position);
+        // `false` sorts first, so a token before the position is chosen only if none follows it.
         let nearest = self.all_tokens().min_by_key(|token| (token.position < position, token.position));
         nearest.expect("a checked ring should have a token")
     }
@@ -248,12 +266,19 @@ impl Case {
 
     /// Returns the first `count` distinct servers from a position on.
     pub(super) fn replicas(&self, position: Position, count: u32) -> Vec<NodeId> {
-        let walk = std::iter::successors(Some(self.successor(position)), |token| {
-            Some(self.successor(token.position + 1))
-        });
-        let servers = walk.take(self.all_tokens().count()).map(|token| token.server);
-        let mut seen = VecSet::new();
-        servers.filter(|&server| seen.insert(server)).take(count as usize).collect()
+        let mut servers = Vec::new();
+        let mut next_position = position;
+        for _ in 0..self.all_tokens().count() {
+            if servers.len() == count as usize {
+                break;
+            }
+            let token = self.successor(next_position);
+            if !servers.contains(&token.server) {
+                servers.push(token.server);
+            }
+            next_position = token.position + 1;
+        }
+        servers
     }
 
     /// Returns the case without some servers. The others keep their IDs.
@@ -267,11 +292,14 @@ impl Case {
     /// Returns the first and last position of each of a server's arcs.
     pub(super) fn spans(&self, server: NodeId) -> Vec<(Position, Position)> {
         let tokens = self.clockwise();
-        let pairs = tokens.last().into_iter().chain(&tokens).zip(&tokens);
-        pairs
-            .filter(|(_, own)| own.server == server)
-            .map(|(previous, own)| (self.wrap(previous.position + 1), own.position))
-            .collect()
+        let mut spans = Vec::new();
+        for (index, token) in tokens.iter().enumerate() {
+            if token.server == server {
+                let previous = tokens[(index + tokens.len() - 1) % tokens.len()];
+                spans.push((self.wrap(previous.position + 1), token.position));
+            }
+        }
+        spans
     }
 
     /// Returns the rounded percentage of the ring that a server owns.

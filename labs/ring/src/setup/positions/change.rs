@@ -1,4 +1,7 @@
-//! The change of a "what if" question, as typed and as played.
+//! The change of a "what if" question: a server joins, a server leaves, or a token moves.
+//!
+//! A [`Change`] can be applied to a case, written as a phrase such as `join D at 35`, and played as the actions of a run.
+//! This module also finds the server that a typed word names, which other fields need too.
 
 mod parse;
 
@@ -52,37 +55,40 @@ fn find_numbered(case: &Case, number: &str) -> Option<ServerToken> {
     tokens(case).find(|it| is_numbered(&case.name(it.node)))
 }
 
+/// Returns the token at the position that `word` gives.
 fn find_at(case: &Case, word: &str) -> Option<ServerToken> {
     let position = notation::position(word)?;
     tokens(case).find(|it| it.position == position)
 }
 
-/// Returns the token at a position, or the first one of the server with a name or an ID. Refuses a number that is one server's
-/// position and the end of another's name.
+/// Returns the token that a word names. That is the first token of a server, unless the word is a position.
+///
+/// The word is tried as a name (`B`), a position (`40`), the number in a name (`3` for `S3`), the short name of a
+/// host, and an ID (`n2`). A number is refused if it is one server's position and the end of another's name.
 pub(super) fn find(case: &Case, word: &str) -> Result<ServerToken, Text> {
-    if let Some(named) = tokens(case).find(|it| case.name(it.node).eq_ignore_ascii_case(word)) {
+    if let Some(named) = tokens(case).find(|token| case.name(token.node).eq_ignore_ascii_case(word)) {
         return Ok(named);
     }
-    let placed = find_at(case, word);
-    let numbered = find_numbered(case, word);
-    if let (Some(one), Some(other)) = (placed, numbered)
-        && one.node != other.node
-    {
-        return Err(text!(
-            strings::NAME_OR_POSITION,
-            word,
-            one = case.name(one.node),
-            other = case.name(other.node)
-        ));
+    match (find_at(case, word), find_numbered(case, word)) {
+        (Some(placed), Some(numbered)) if placed.node != numbered.node => {
+            return Err(text!(
+                strings::NAME_OR_POSITION,
+                word,
+                one = case.name(placed.node),
+                other = case.name(numbered.node)
+            ));
+        }
+        (Some(token), _) | (None, Some(token)) => return Ok(token),
+        (None, None) => {}
+    }
+    let has_short_name = |node: NodeId| case.name(node).contains('.') && case.short_name(node) == word;
+    if let Some(host) = tokens(case).find(|token| has_short_name(token.node)) {
+        return Ok(host);
     }
     // Among names such as N8, n2 would be the server at position 2.
     let has_id = |node: NodeId| node.to_string() == word && position_in(&case.name(node), 'N').is_none();
-    placed
-        .or(numbered)
-        .or_else(|| {
-            tokens(case).find(|it| case.name(it.node).contains('.') && case.short_name(it.node) == word)
-        })
-        .or_else(|| tokens(case).find(|it| has_id(it.node)))
+    tokens(case)
+        .find(|token| has_id(token.node))
         .ok_or_else(|| text!(strings::NO_SERVER_THERE, word = excerpt(word)))
 }
 
@@ -101,28 +107,35 @@ pub(super) fn without_nouns<'a>(case: &Case, words: impl IntoIterator<Item = &'a
     kept
 }
 
+/// Returns the ID that a joining server gets.
 fn newcomer(case: &Case) -> NodeId {
     NodeId::server(case.tokens.len() as u16 + 1)
 }
 
-/// Names a server that joins in the style of the others.
+/// Names a server that joins in the style of the others: `N35` after `N8`, `S4` after `S3`, or else a free letter.
 fn next_name(case: &Case, positions: &[Position]) -> String {
-    let names: Vec<_> = tokens(case).map(|it| case.name(it.node)).collect();
-    let is_chord = notation::has_chord_names(case);
-    let numbered = names.last().and_then(|last| {
-        let stem = last.trim_end_matches(|ch: char| ch.is_ascii_digit());
-        let number: u32 = last[stem.len()..].parse().ok()?;
-        (number..u32::MAX).map(|number| format!("{stem}{number}")).find(|name| !names.contains(name))
-    });
-    match positions {
-        [position] if is_chord && notation::fits_name(*position) => format!("N{position}"),
-        _ if is_chord => notation::free_letter(&names),
-        _ => numbered.unwrap_or_else(|| notation::free_letter(&names)),
+    let names: Vec<_> = tokens(case).map(|token| case.name(token.node)).collect();
+    if !notation::has_chord_names(case) {
+        return next_numbered_name(&names).unwrap_or_else(|| notation::free_letter(&names));
     }
+    match positions {
+        [position] if notation::fits_name(*position) => format!("N{position}"),
+        _ => notation::free_letter(&names),
+    }
+}
+
+/// Counts on from the last name until one is free. Returns `None` if that name does not end in a number.
+fn next_numbered_name(names: &[String]) -> Option<String> {
+    let last = names.last()?;
+    let stem = last.trim_end_matches(|ch: char| ch.is_ascii_digit());
+    let last_number: u32 = last[stem.len()..].parse().ok()?;
+    (last_number..u32::MAX).map(|number| format!("{stem}{number}")).find(|name| !names.contains(name))
 }
 
 impl Change {
     /// Returns the change that is played by exactly these actions.
+    ///
+    /// The last action, such as `do.n1.add.n5.35`, is rewritten as a phrase, so that it is checked like a typed change.
     pub(super) fn from_actions(actions: &[Action], layout: &Layout) -> Option<Self> {
         let case = &Case::new(layout);
         let name = crate::model::layout::server_name(layout, newcomer(case));
@@ -160,7 +173,8 @@ impl Change {
 
     /// Returns the start of a sentence about the change.
     pub(super) fn clause(&self, before: &Case, after: &Case) -> Text {
-        let [old, node] = [before, after].map(|case| case.name(self.server()));
+        let old = before.name(self.server());
+        let node = after.name(self.server());
         match self {
             Self::Join { to, .. } => text!(strings::IF_JOINS, node, to),
             Self::Leave { .. } => text!(strings::IF_LEAVES, node),

@@ -1,4 +1,10 @@
-//! Finger tables and lookups in a Chord ring, which is stable or has just lost servers (Stoica et al., IEEE/ACM Transactions on Networking, 2003, §IV).
+//! Finger tables and lookups in a Chord ring (Stoica et al., IEEE/ACM Transactions on Networking, 2003, §IV).
+//!
+//! Finger *i* of the server at *n* is the first server at or after *n* + 2^(*i* − 1). Among the servers 8, 14, 21, 32 and
+//! 42 on a ring of 64, the fingers of 8 are 14, 14, 14, 21, 32 and 42. A lookup goes to the farthest finger that is still
+//! before the key, until it reaches the key's predecessor.
+//!
+//! After a change, all tables are up to date. After failures, they still name the failed servers, which a lookup skips.
 
 use faultscope_practice::prelude::*;
 
@@ -8,11 +14,13 @@ use super::strings;
 /// The greatest number of rows in the table of changed fingers. The answer names every server.
 const MAX_CHANGED_ROWS: usize = 32;
 
-/// Checks that a ring has finger tables.
+/// Checks that a ring has finger tables: its size must be a power of two, and each server must have one token.
 pub(super) fn check(case: &Case) -> Result<(), Text> {
     let size = (case.size as u128).next_power_of_two() as Position;
-    match case.tokens.iter().position(|own| own.len() > 1) {
-        _ if size != case.size => Err(text!(strings::CHORD_NEEDS_SIZE, size)),
+    if size != case.size {
+        return Err(text!(strings::CHORD_NEEDS_SIZE, size));
+    }
+    match case.tokens.iter().position(|positions| positions.len() > 1) {
         Some(index) => Err(text!(strings::CHORD_NEEDS_ONE_TOKEN, node = case.names[index])),
         None => Ok(()),
     }
@@ -75,47 +83,76 @@ impl<'a> Rings<'a> {
 
     /// Returns the servers that handle a lookup. The last is the key's running predecessor, unless the first owns the key.
     pub(super) fn route(&self, from: Token, key: Position) -> Vec<Hop> {
-        let case = self.after.case;
         let owner = self.after.successor(key);
+        if from == owner {
+            return vec![Hop { at: from, skipped: Vec::new() }];
+        }
         let mut route = Vec::new();
         let mut at = from;
         while at != owner {
-            let precedes = |finger: &Token| {
-                (1..case.distance(at.position, key)).contains(&case.distance(at.position, finger.position))
-            };
-            let mut candidates: Vec<Token> =
-                self.fingers(at.position).into_iter().rev().filter(precedes).collect();
-            candidates.dedup();
-            let running = candidates.iter().position(|&finger| self.is_running(finger));
-            let next =
-                running.map_or_else(|| self.after.successor(at.position + 1), |index| candidates[index]);
-            candidates.truncate(running.unwrap_or(candidates.len()));
-            if next == owner {
+            let (next, mut skipped) = self.next_hop(at, key);
+            if next == owner && self.is_stale {
                 // The server that owned the key may have failed too.
-                let previous = self.before.successor(key);
-                if self.is_stale && previous != owner {
-                    candidates.push(previous);
+                let previous_owner = self.before.successor(key);
+                if previous_owner != owner {
+                    skipped.push(previous_owner);
                 }
-                route.push(Hop { at, skipped: candidates });
-                return route;
             }
-            route.push(Hop { at, skipped: candidates });
+            route.push(Hop { at, skipped });
             at = next;
         }
-        vec![Hop { at, skipped: Vec::new() }]
+        route
     }
 
-    pub(super) fn entries(&self, Token { position, server }: Token) -> Vec<Entry> {
+    /// Returns the server to which `at` passes a lookup, and the failed fingers that it tries first.
+    ///
+    /// That is its farthest running finger before the key, or else its running successor.
+    fn next_hop(&self, at: Token, key: Position) -> (Token, Vec<Token>) {
+        let case = self.after.case;
+        let distance_to_key = case.distance(at.position, key);
+        let mut skipped = Vec::new();
+        for finger in self.fingers(at.position).into_iter().rev() {
+            let distance = case.distance(at.position, finger.position);
+            let precedes_key = 0 < distance && distance < distance_to_key;
+            if !precedes_key {
+                continue;
+            }
+            if self.is_running(finger) {
+                return (finger, skipped);
+            }
+            // Consecutive fingers often name the same server.
+            if skipped.last() != Some(&finger) {
+                skipped.push(finger);
+            }
+        }
+        (self.after.successor(at.position + 1), skipped)
+    }
+
+    /// Returns a server's finger table, with what has changed in it.
+    pub(super) fn entries(&self, token: Token) -> Vec<Entry> {
         let before = self.before.case;
         let after = self.after.case;
-        let earlier = before.tokens.get(usize::from(server.number() - 1)).and_then(|own| own.first());
-        let old = earlier.map(|&at| self.before.fingers(at)).unwrap_or_default();
-        let entry = |(number, target): (u32, Token)| {
-            let old = old.get(number as usize - 1).map(|token| token.server);
-            let old = old.filter(|&old| before.name(old) != after.name(target.server));
-            Entry { number, target, old, is_failed: !self.is_running(target) }
+        // A server that has just joined had no position, and so no fingers.
+        let old_positions = before.tokens.get(usize::from(token.server.number() - 1));
+        let old_fingers = match old_positions.and_then(|positions| positions.first()) {
+            Some(&position) => self.before.fingers(position),
+            None => Vec::new(),
         };
-        (1..).zip(self.fingers(position)).map(entry).collect()
+        let mut entries = Vec::new();
+        for (index, target) in self.fingers(token.position).into_iter().enumerate() {
+            // Names are compared, because N8 is called N9 after a move, although it keeps its ID.
+            let old = match old_fingers.get(index) {
+                Some(old) if before.name(old.server) != after.name(target.server) => Some(old.server),
+                _ => None,
+            };
+            entries.push(Entry {
+                number: index as u32 + 1,
+                target,
+                old,
+                is_failed: !self.is_running(target),
+            });
+        }
+        entries
     }
 
     /// Returns the names of the servers whose fingers a change affects, and a table of the first of those fingers.
@@ -125,11 +162,11 @@ impl<'a> Rings<'a> {
         let mut names = Vec::new();
         let mut rows = Vec::new();
         for &token in &self.after.tokens {
-            for run in self.entries(token).chunk_by(Entry::is_like).filter(|run| run[0].old.is_some()) {
+            for group in self.entries(token).chunk_by(Entry::is_like).filter(|group| group[0].old.is_some()) {
                 names.push(after.name(token.server));
                 if rows.len() < MAX_CHANGED_ROWS {
                     let server = Item::plain(after.short_name(token.server));
-                    rows.push([server, Item::plain(numbers(run)), run[0].item(before, after)]);
+                    rows.push([server, Item::plain(numbers(group)), group[0].item(before, after)]);
                 }
             }
         }
@@ -150,10 +187,12 @@ pub(super) struct Entry {
 }
 
 impl Entry {
+    /// Returns whether two entries can share a row of a table.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         (self.target, self.old) == (other.target, other.old)
     }
 
+    /// Returns the cell for the entry's server, such as `N14`, or `N14 → N11` if it has changed.
     pub(super) fn item(&self, before: &Case, after: &Case) -> Item {
         let old = self.old.map(|old| format!("{} → ", before.short_name(old))).unwrap_or_default();
         Item::chip(old + &after.short_name(self.target.server), tint(self.target.server))

@@ -1,4 +1,7 @@
-//! Applies an edit of one field.
+//! Applies an edit of one field, and carries the other fields over to the new setup.
+//!
+//! The fields depend on each other, so an edit rebuilds them in order: the servers and keys, the change, the failed
+//! servers, and the Chord query. For example, removing B from the servers also drops the change `leave B`.
 
 use faultscope_practice::prelude::*;
 use faultscope_practice::setup::{DRAGGABLE, Edit, items};
@@ -41,15 +44,7 @@ impl Positions {
         let text = edit.text.trim();
         let case = self.case_after(edit)?;
         let replicas = if key == REPLICAS { self.read_replicas(text)? } else { self.replicas };
-        let unchanged = Self::new(self.lab, case.clone(), replicas, None)?;
-        let with_change =
-            |phrase: &str| Self::new(self.lab, case.clone(), replicas, Some(Change::parse(phrase, &case)?));
-        let setup = match (key, &self.change) {
-            (CHANGE | NEXT_CHANGE, _) if !text.is_empty() => with_change(text)?,
-            (CHANGE, _) | (_, None) => unchanged,
-            // A question about the old ring must not prevent typing a new one.
-            (_, Some(change)) => with_change(&change.phrase(&self.before)).unwrap_or(unchanged),
-        };
+        let setup = self.setup_after(key, text, &case, replicas)?;
         let setup = match key {
             FAILED => setup.with_failed(text)?,
             // The failures are dropped here. The form applies their text again, and marks it if it no longer fits.
@@ -59,6 +54,21 @@ impl Positions {
         };
         let query = self.query_after(key, text, &setup)?;
         Ok(Self { query, ..setup })
+    }
+
+    /// Returns the setup of `case` with the change that applies after setting the field `key` to `text`.
+    fn setup_after(&self, key: &str, text: &str, case: &Case, replicas: u32) -> Result<Self, Text> {
+        let unchanged = Self::new(self.lab, case.clone(), replicas, None)?;
+        let with_change = |phrase: &str| {
+            let change = Change::parse(phrase, case)?;
+            Self::new(self.lab, case.clone(), replicas, Some(change))
+        };
+        match (key, &self.change) {
+            (CHANGE | NEXT_CHANGE, _) if !text.is_empty() => with_change(text),
+            (CHANGE, _) | (_, None) => Ok(unchanged),
+            // An old change that does not fit the new ring is dropped, so that the edit is accepted.
+            (_, Some(change)) => Ok(with_change(&change.phrase(&self.before)).unwrap_or(unchanged)),
+        }
     }
 
     /// Lets the servers that `text` lists fail.
@@ -89,20 +99,27 @@ impl Positions {
         match edit.key {
             KEYS => keys::check_words(&case)?,
             NEXT_CHANGE => {
-                let Case { names, tokens, .. } = self.after.clone();
-                (case.names, case.tokens) =
-                    names.into_iter().zip(tokens).filter(|(_, own)| !own.is_empty()).unzip();
+                // The ring after the previous change becomes the starting point, without any server that has left.
+                case.names.clear();
+                case.tokens.clear();
+                for (name, positions) in self.after.names.iter().zip(&self.after.tokens) {
+                    if !positions.is_empty() {
+                        case.names.push(name.clone());
+                        case.tokens.push(positions.clone());
+                    }
+                }
             }
-            // Keys that the user never typed must not prevent a smaller ring.
+            // On a ring of 64 positions, the example's keys 68 and 90 would be an error that the user did not make.
             SIZE | SERVERS if case.placed_keys.iter().map(|key| key.position).eq(widen(&EXAMPLE_KEYS)) => {
                 let end = case.needed_first() + case.size;
                 case.placed_keys.retain(|key| key.position < end);
             }
             _ => {}
         }
-        // If typed names collide at the old size, the example's servers remain until the size changes. They are scaled
-        // down, so that they do not prevent a smaller ring either.
-        if edit.key == SIZE && case.hash.is_some() && case.tokens == [[10], [40], [75]] && case.size <= 75 {
+        // Hashed names may collide on the example's ring of 100. They are then refused, and the example's servers stay
+        // until the user changes the size. Those are scaled down, so that they are no error on a smaller ring either.
+        let has_example_servers = case.tokens == [[10], [40], [75]];
+        if edit.key == SIZE && case.hash.is_some() && has_example_servers && case.size <= 75 {
             for position in case.tokens.iter_mut().flatten() {
                 *position = *position * case.size / 100;
             }
@@ -131,24 +148,28 @@ impl Positions {
         match key {
             CHORD if text.is_empty() => Ok(None),
             CHORD => edited.read_query(text).map(Some),
+            // A tap on a token asks for the fingers of its server.
             DRAGGABLE => {
                 let position = notation::position(text).ok_or_else(|| notation::not_a_position(text))?;
                 let query = edited.read_query(&edited.name(edited.after.owner(position)))?;
                 // A second tap hides the fingers.
                 Ok(if self.query.as_ref() == Some(&query) { None } else { Some(query) })
             }
-            _ => {
-                let Some(query) = &self.query else { return Ok(None) };
-                let phrase = match edited.change {
-                    // A server that has moved may have a new name.
-                    Some(Change::Move { node, from, to, .. }) if from == query.from.position => {
-                        let moved = Query { from: Token { position: to, server: node }, ..query.clone() };
-                        moved.phrase(&edited.after)
-                    }
-                    _ => query.phrase(&self.after),
-                };
-                Ok(edited.read_query(&phrase).ok())
-            }
+            _ => Ok(self.carried_query(edited)),
         }
+    }
+
+    /// Returns the current query as it applies to `edited`, unless its server or key is gone.
+    fn carried_query(&self, edited: &Self) -> Option<Query> {
+        let query = self.query.as_ref()?;
+        let phrase = match edited.change {
+            // A server that has moved may have a new name.
+            Some(Change::Move { node, from, to, .. }) if from == query.from.position => {
+                let moved = Query { from: Token { position: to, server: node }, ..query.clone() };
+                moved.phrase(&edited.after)
+            }
+            _ => query.phrase(&self.after),
+        };
+        edited.read_query(&phrase).ok()
     }
 }

@@ -1,4 +1,7 @@
-//! The fields of the form.
+//! Builds the fields of the form from a setup.
+//!
+//! A text field has a value, which the editor can parse again, and a *reading*, which tells the user in words how that
+//! value was understood.
 
 use faultscope_practice::prelude::*;
 use faultscope_practice::setup::{Field, listed};
@@ -13,58 +16,81 @@ use crate::strings::setting;
 
 impl Positions {
     pub(super) fn fields(&self) -> Vec<Field> {
-        let case = &self.before;
-        let size = match case.size.ilog2() {
-            bits @ 16.. if case.size == 1 << bits => format!("2^{bits}"),
-            _ => case.size.to_string(),
-        };
-        let counts = (1..=self.max_replicas()).map(|count| (count.to_string(), count.to_text())).collect();
-        let change = self.change.as_ref().map(|change| change.phrase(case)).unwrap_or_default();
-        let query = self.query.as_ref().map(|query| query.phrase(&self.after)).unwrap_or_default();
-        let hashes = HashFunction::ALL
-            .map(|hash| (hash.name.to_owned(), text!(strings::HASH_OPTION, hash = hash.name)));
-        let hashes = [(String::new(), text!(strings::DEFAULT_HASH))].into_iter().chain(hashes).collect();
-        let failed = self.failed_names();
-        let read_change = self.change.as_ref().map(|it| it.describe(case, &self.after)).unwrap_or_default();
-        let read_query = self.query.as_ref().map(|it| it.describe(&self.after)).unwrap_or_default();
-        let read_size = text!(strings::POSITION_RANGE, first = case.first, last = case.last());
-        let read_failed = if failed.is_empty() {
-            Text::default()
-        } else {
-            text!(strings::READ_FAILED, servers = listed_names(&failed))
-        };
-        let servers = servers::write_servers(case);
-        let read_servers = servers::describe_servers(case);
-        let keys = write_keys(case);
-        let hash = case.hash.map_or("", |hash| hash.name).to_owned();
         vec![
-            Field::lines(
-                SERVERS,
-                text!(strings::POSITIONS_FIELD),
-                servers,
-                strings::SERVERS_HELP,
-                read_servers,
-            ),
-            Field::line(KEYS, text!(strings::OWN_KEYS_FIELD), keys, strings::KEYS_HELP, describe_keys(case)),
-            Field::line(SIZE, text!(setting::SIZE.title), size, strings::SIZE_HELP, read_size),
-            Field::line(CHANGE, text!(strings::WHAT_IF_FIELD), change, strings::CHANGE_HELP, read_change),
-            Field::line(CHORD, text!(strings::CHORD_FIELD), query, strings::CHORD_HELP, read_query),
-            Field::line(
-                FAILED,
-                text!(strings::FAILED_FIELD),
-                failed.join(", "),
-                strings::FAILED_HELP,
-                read_failed,
-            ),
-            Field::menu(HASH, text!(strings::HASH_FIELD), hash, hashes),
-            Field::menu(
-                REPLICAS,
-                text!(setting::REPLICATION_FACTOR.title),
-                self.replicas.to_string(),
-                counts,
-            ),
+            servers_field(&self.before),
+            keys_field(&self.before),
+            size_field(&self.before),
+            self.change_field(),
+            self.chord_field(),
+            self.failed_field(),
+            hash_field(&self.before),
+            self.replicas_field(),
         ]
     }
+
+    fn change_field(&self) -> Field {
+        let (value, reading) = match &self.change {
+            Some(change) => (change.phrase(&self.before), change.describe(&self.before, &self.after)),
+            None => (String::new(), Text::default()),
+        };
+        Field::line(CHANGE, text!(strings::WHAT_IF_FIELD), value, strings::CHANGE_HELP, reading)
+    }
+
+    fn chord_field(&self) -> Field {
+        let (value, reading) = match &self.query {
+            Some(query) => (query.phrase(&self.after), query.describe(&self.after)),
+            None => (String::new(), Text::default()),
+        };
+        Field::line(CHORD, text!(strings::CHORD_FIELD), value, strings::CHORD_HELP, reading)
+    }
+
+    fn failed_field(&self) -> Field {
+        let names = self.failed_names();
+        let reading = if names.is_empty() {
+            Text::default()
+        } else {
+            text!(strings::READ_FAILED, servers = listed_names(&names))
+        };
+        Field::line(FAILED, text!(strings::FAILED_FIELD), names.join(", "), strings::FAILED_HELP, reading)
+    }
+
+    fn replicas_field(&self) -> Field {
+        let options = (1..=self.max_replicas()).map(|count| (count.to_string(), count.to_text())).collect();
+        Field::menu(REPLICAS, text!(setting::REPLICATION_FACTOR.title), self.replicas.to_string(), options)
+    }
+}
+
+fn servers_field(case: &Case) -> Field {
+    let value = servers::write_servers(case);
+    let reading = servers::describe_servers(case);
+    Field::lines(SERVERS, text!(strings::POSITIONS_FIELD), value, strings::SERVERS_HELP, reading)
+}
+
+fn keys_field(case: &Case) -> Field {
+    Field::line(
+        KEYS,
+        text!(strings::OWN_KEYS_FIELD),
+        write_keys(case),
+        strings::KEYS_HELP,
+        describe_keys(case),
+    )
+}
+
+fn size_field(case: &Case) -> Field {
+    let bits = case.size.ilog2();
+    let is_large_power_of_two = bits >= 16 && case.size == 1 << bits;
+    let value = if is_large_power_of_two { format!("2^{bits}") } else { case.size.to_string() };
+    let reading = text!(strings::POSITION_RANGE, first = case.first, last = case.last());
+    Field::line(SIZE, text!(setting::SIZE.title), value, strings::SIZE_HELP, reading)
+}
+
+fn hash_field(case: &Case) -> Field {
+    let mut options = vec![(String::new(), text!(strings::DEFAULT_HASH))];
+    for hash in HashFunction::ALL {
+        options.push((hash.name.to_owned(), text!(strings::HASH_OPTION, hash = hash.name)));
+    }
+    let value = case.hash.map_or("", |hash| hash.name).to_owned();
+    Field::menu(HASH, text!(strings::HASH_FIELD), value, options)
 }
 
 /// Writes the keys of `case` as they are typed.

@@ -7,6 +7,8 @@
 //! named     = x=10 y=24  |  x 10  |  x:10  |  K1: 15  |  h(x) = 10  |  x at 10
 //! words     = alice bob  |  user:42  |  10.0.0.1      (hashed exactly as typed)
 //! ```
+//!
+//! Each entry is tried in those three forms, in that order. Text that could mean two different lists is refused.
 
 use faultscope_lab::i18n::excerpt;
 use faultscope_practice::prelude::*;
@@ -49,6 +51,7 @@ fn read_positions(all: &[Token<'_>]) -> Option<Vec<Key>> {
         keys.push(Key { name: (*term).to_owned(), position: position_of(term)? });
         rest = after;
     }
+    // Either none of the keys or all of them must be plain numbers.
     (numbers == 0 || numbers == keys.len()).then_some(keys)
 }
 

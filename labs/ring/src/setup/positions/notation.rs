@@ -30,7 +30,9 @@ fn has_ellipsis(text: &str) -> bool {
     text.contains("..") || text.contains('…')
 }
 
-/// Writes out a list of like items, such as `N0, N2, …, N8`. After a name, the dots could also mean its range.
+/// Expands an ellipsis, so that `N0, N2, …, N6` becomes `N0 N2 N4 N6`.
+///
+/// The items must differ only in their numbers, because `A 10 … 40` could also be the range that A owns.
 pub(super) fn written_out(text: &str) -> Result<String, Text> {
     fn stem(item: &str) -> &str {
         item.trim_end_matches(|ch: char| ch.is_ascii_digit())
@@ -163,9 +165,19 @@ pub(super) fn read_size(text: &str) -> Option<Position> {
     }
     let text =
         text.to_ascii_lowercase().replace("**", "^").replace(|ch: char| ch.is_whitespace() || ch == '°', "");
-    let bits = vocabulary(strings::BIT_UNITS).find_map(|unit| text.strip_suffix(unit));
-    let power = || position(&format!("2^{}", text.strip_prefix("m=").or(bits)?));
-    let range =
-        || ["0-", "0–", "0..", "0to"].iter().find_map(|start| Some(position(text.strip_prefix(start)?)? + 1));
-    position(&text).or_else(power).or_else(range).filter(|size| (2..=MAX_SIZE).contains(size))
+    let size = position(&text).or_else(|| size_from_bits(&text)).or_else(|| size_from_range(&text))?;
+    (2..=MAX_SIZE).contains(&size).then_some(size)
+}
+
+/// Reads `m=6` or `6bits` as 64. The text has no spaces.
+fn size_from_bits(text: &str) -> Option<Position> {
+    let before_unit = vocabulary(strings::BIT_UNITS).find_map(|unit| text.strip_suffix(unit));
+    let bits = text.strip_prefix("m=").or(before_unit)?;
+    position(&format!("2^{bits}"))
+}
+
+/// Reads `0-63` as 64. The text has no spaces.
+fn size_from_range(text: &str) -> Option<Position> {
+    let last = ["0-", "0–", "0..", "0to"].iter().find_map(|start| position(text.strip_prefix(start)?))?;
+    Some(last + 1)
 }

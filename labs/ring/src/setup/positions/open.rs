@@ -1,4 +1,7 @@
 //! Opens the editor from a link.
+//!
+//! A link is either that of a run, with settings such as `positions=10_40_75`, or it holds the text of the fields, as in
+//! `typed_servers=1+8+14`. The second form is for cases that a run cannot hold.
 
 use faultscope_lab::{Lab, text_setting};
 use faultscope_practice::prelude::*;
@@ -23,19 +26,26 @@ pub(super) fn open(lab: &'static Lab, spec: &RunSpec) -> SetupResult {
     let settings = resolve(lab, spec)?.settings;
     let mut layout = layout::read(&settings);
     if layout.is_empty() {
-        let tokens = vec![vec![10], vec![40], vec![75]];
-        let key_positions = EXAMPLE_KEYS.to_vec();
-        let names = ('A'..='C').map(String::from).collect();
-        let layout = Layout { tokens, names, key_positions, ..Layout::default() };
-        return Ok(Box::new(Positions::new(lab, Case::new(&layout), 1, None)?));
+        return Ok(Box::new(Positions::new(lab, example_case(), 1, None)?));
     }
     if layout.tokens.is_empty() {
-        layout.tokens =
-            (0..layout.size.0).step_by(layout.size.0.div_ceil(3) as usize).map(|it| vec![it]).collect();
+        // The link has no servers, so three are spread evenly.
+        let spacing = layout.size.0.div_ceil(3) as usize;
+        layout.tokens = (0..layout.size.0).step_by(spacing).map(|position| vec![position]).collect();
     }
     let actions: Vec<_> = spec.actions.iter().map(|it| it.action.clone()).collect();
     let change = Change::from_actions(&actions, &layout);
     Ok(Box::new(Positions::new(lab, Case::new(&layout), settings.read(setting::REPLICATION_FACTOR), change)?))
+}
+
+/// Returns the ring that the editor shows if the link has none.
+fn example_case() -> Case {
+    Case::new(&Layout {
+        tokens: vec![vec![10], vec![40], vec![75]],
+        names: ('A'..='C').map(String::from).collect(),
+        key_positions: EXAMPLE_KEYS.to_vec(),
+        ..Layout::default()
+    })
 }
 
 /// Opens a link that holds the fields' text.

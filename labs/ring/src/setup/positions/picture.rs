@@ -1,5 +1,14 @@
-//! Draws typed positions as they are after the change: a ring, and each server's ranges, share and keys. Questions
-//! use the same ring, without its answers.
+//! Draws typed positions as they are after the change: a ring, and each server's ranges, share and keys. Practice
+//! questions use the same ring, without its answers.
+//!
+//! The ring and the tables are described as figures, which `faultscope_practice` lays out. An item that can be tapped
+//! carries a number, and the layout returns that number with the item's bounds. The number says what the item is:
+//!
+//! | Number | Item |
+//! |---|---|
+//! | Below [`FIRST_KEY`] | The token with that index, clockwise |
+//! | `FIRST_KEY + i` | The key with index `i` |
+//! | `FIRST_ROW + n` | The row of server `n` in the table |
 
 mod ring;
 mod table;
@@ -22,19 +31,27 @@ use super::{CHANGE, CHORD, NEXT_CHANGE, Positions, strings};
 const MAX_DOTS: usize = 64;
 /// The length of the longest name around the ring, in bytes, which roughly measure its width.
 const MAX_LABEL_LEN: usize = 8;
-/// The index of the first key among the picture's choices. The tokens on the ring precede it.
+/// The number of the first key's item.
 const FIRST_KEY: usize = 10_000;
-/// The index to which a server in the table adds its number.
+/// The number of a server's item in the table, minus the server's own number.
 const FIRST_ROW: usize = 20_000;
 /// The width and height of the target of a token without a label, in pixels.
 const DOT_TARGET_SIZE: f64 = 24.0;
 /// The fraction of the radius within which a dragged server leaves.
 const REMOVAL_RADIUS_FRACTION: f64 = 0.45;
 
+/// Returns the tables beside the ring: the answer to a query, the fingers that change, and the servers.
 fn tables(setup: &Positions) -> Vec<Table> {
-    let asked = setup.query.as_ref().map(|query| query.table(&setup.rings()));
-    let all = [asked, setup.finger_changes().map(|(_, table)| table), Some(table(setup))];
-    all.into_iter().flatten().filter(|table| !table.rows.is_empty()).collect()
+    let mut tables = Vec::new();
+    if let Some(query) = &setup.query {
+        tables.push(query.table(&setup.rings()));
+    }
+    if let Some((_, changes)) = setup.finger_changes() {
+        tables.push(changes);
+    }
+    tables.push(table(setup));
+    tables.retain(|table| !table.rows.is_empty());
+    tables
 }
 
 pub(super) fn draw(setup: &Positions, lang: Lang, width: f64) -> Drawing {
@@ -43,6 +60,7 @@ pub(super) fn draw(setup: &Positions, lang: Lang, width: f64) -> Drawing {
     let keys = setup.after.keys();
     let (Picture { mut scene, mut choices }, center, radius) =
         Picture::ring_with_tables(&ring(setup, None), &tables, lang, width);
+    // A crowded ring has no label for some tokens. They get a dot, so that they can still be tapped and dragged.
     for (index, &Token { position, server }) in tokens.iter().enumerate() {
         if tokens.len() <= MAX_DOTS && choices.iter().all(|(choice, _)| *choice != index) {
             let at = center.polar(radius, f64::from(angle(setup.after.size, position)) / 360.0);
@@ -50,21 +68,38 @@ pub(super) fn draw(setup: &Positions, lang: Lang, width: f64) -> Drawing {
             choices.insert(index, (index, Rect::from_center(at, DOT_TARGET_SIZE, DOT_TARGET_SIZE)));
         }
     }
-    let target = |(index, bounds): (usize, Rect)| {
-        let (node, Tap { label, key, text }) = match index {
-            0..FIRST_KEY => (Some(tokens[index].server), token_tap(setup, tokens[index])),
-            FIRST_KEY..FIRST_ROW => (None, key_tap(setup, &keys[index - FIRST_KEY], tokens[0])),
-            _ => {
-                let node = NodeId::server((index - FIRST_ROW) as u16);
-                (Some(node), row_tap(setup, node))
-            }
-        };
-        let server = node.map(|node| (setup.name(node), node));
-        Target { bounds, label: label.localize(lang), edit: Edit { key, text }, server }
-    };
+    let targets = choices
+        .into_iter()
+        .map(|(number, bounds)| target(setup, &tokens, &keys, number, bounds, lang))
+        .collect();
     let facts = Figure(tables.into_iter().map(Part::Table).collect()).describe();
-    let description = facts.iter().map(|it| it.get(lang).replace('\n', " ")).collect();
-    Drawing { scene, description, targets: choices.into_iter().map(target).collect() }
+    let description = facts.iter().map(|fact| fact.get(lang).replace('\n', " ")).collect();
+    Drawing { scene, description, targets }
+}
+
+/// Returns the target for the item with this `number`.
+fn target(
+    setup: &Positions,
+    tokens: &[Token],
+    keys: &[Key],
+    number: usize,
+    bounds: Rect,
+    lang: Lang,
+) -> Target {
+    let (node, tap) = match number {
+        0..FIRST_KEY => (Some(tokens[number].server), token_tap(setup, tokens[number])),
+        FIRST_KEY..FIRST_ROW => (None, key_tap(setup, &keys[number - FIRST_KEY], tokens[0])),
+        _ => {
+            let node = NodeId::server((number - FIRST_ROW) as u16);
+            (Some(node), row_tap(setup, node))
+        }
+    };
+    Target {
+        bounds,
+        label: tap.label.localize(lang),
+        edit: Edit { key: tap.key, text: tap.text },
+        server: node.map(|node| (setup.name(node), node)),
+    }
 }
 
 /// The label of a target, and the key and text of the edit that a tap on it makes.
@@ -121,6 +156,7 @@ pub(super) fn release(
     let (_, center, radius) = Picture::ring_with_tables(&ring(setup, None), &tables(setup), lang, width);
     let case = &setup.after;
     let node = setup.name(setup.after.owner(from));
+    // The pointer's fraction of a turn, rounded to the nearest position.
     let to = case.wrap((center.turn_to(at) * case.size as f64 + 0.5) as Position);
     let (caption, text) = if at.distance(center) < REMOVAL_RADIUS_FRACTION * radius {
         (text!(strings::DRAG_LEAVES, node).localize(lang), format!("leave \"{node}\""))

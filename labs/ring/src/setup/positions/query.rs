@@ -1,4 +1,6 @@
-//! A question about a Chord ring.
+//! A question about a Chord ring: `N8` asks for that server's fingers, and `N8 54` for its lookup of the key 54.
+//!
+//! The answer has three parts: a sentence, arrows across the ring, and a table.
 
 use faultscope_lab::i18n::excerpt;
 use faultscope_practice::prelude::*;
@@ -16,6 +18,30 @@ const MAX_NAMED_FINGERS: usize = 10;
 /// Returns whether a word of a question belongs to its server or its key, unlike some in `N8 looks up key 54`.
 fn is_operand(word: &str) -> bool {
     !["-", "→"].contains(&word) && !is_among(word, strings::LOOKUP_WORDS)
+}
+
+/// Returns the key with this name, or else one at the position that the word gives, as `54` and `K54` do.
+fn find_key(case: &Case, word: &str) -> Result<Key, Text> {
+    let named = case.keys().into_iter().find(|key| key.name == word);
+    let position = notation::position(word).or_else(|| notation::position_in(word, 'K'));
+    match named.or(position.map(Key::at)) {
+        Some(key) if case.wrap(key.position) == key.position => Ok(key),
+        _ => Err(text!(strings::NO_SUCH_KEY, word = excerpt(word), first = case.first, last = case.last())),
+    }
+}
+
+/// Says which failed servers a lookup skips, if any.
+fn describe_skips(rings: &Rings<'_>, hops: &[Hop]) -> Option<Text> {
+    let mut description: Option<Text> = None;
+    for hop in hops.iter().filter(|hop| !hop.skipped.is_empty()) {
+        let node = rings.after.case.name(hop.at.server);
+        let next = text!(strings::SKIPS_FINGERS, node, servers = rings.names(&hop.skipped));
+        description = Some(match description {
+            Some(skips) => text!(strings::NEXT_SKIP, skips, next),
+            None => next,
+        });
+    }
+    description
 }
 
 /// A question about a server's fingers, or about its lookup of a key.
@@ -40,15 +66,12 @@ impl Query {
             Ok(gone) => text!(strings::IS_GONE, node = before.name(gone.node)),
             Err(_) => unknown,
         })?;
-        let find_key = |word: &str| {
-            let typed = notation::position(word).or_else(|| notation::position_in(word, 'K')).map(Key::at);
-            let key = case.keys().into_iter().find(|key| key.name == word).or(typed);
-            key.filter(|key| case.wrap(key.position) == key.position).ok_or_else(|| {
-                text!(strings::NO_SUCH_KEY, word = excerpt(word), first = case.first, last = case.last())
-            })
-        };
         let from = Token { position: found.position, server: found.node };
-        Ok(Self { from, key: key.map(find_key).transpose()? })
+        let key = match key {
+            Some(word) => Some(find_key(case, word)?),
+            None => None,
+        };
+        Ok(Self { from, key })
     }
 
     /// Returns a phrase that [`Query::parse`] accepts.
@@ -107,17 +130,10 @@ impl Query {
             _ => strings::ROUTE_IS,
         };
         let mut sentence = text!(template, node, key, owner, route = rings.names(&route).join(" → "));
-        let skip = |hop: &Hop| {
-            text!(
-                strings::SKIPS_FINGERS,
-                node = case.name(hop.at.server),
-                servers = rings.names(&hop.skipped)
-            )
-        };
-        let skips = hops.iter().filter(|hop| !hop.skipped.is_empty()).map(skip);
-        if let Some(skips) = skips.reduce(|skips, next| text!(strings::NEXT_SKIP, skips, next)) {
+        if let Some(skips) = describe_skips(rings, &hops) {
             sentence = text!(strings::WITH_SKIPPED, sentence, skips);
         }
+        // A finger exactly at the key is not before it, so Chord does not use it. That surprises people, so it is mentioned.
         let has_finger_at_key = |token: &&Token| {
             rings.fingers(token.position).iter().any(|&it| it.position == *position && rings.is_running(it))
         };
@@ -140,9 +156,9 @@ impl Query {
                 arrows.push((hop.at, to, Item::plain(number).dashed(to == owner)));
             }
         } else {
-            for run in rings.entries(self.from).chunk_by(|one, next| one.target == next.target) {
-                let is_dashed = run.iter().any(|entry| entry.old.is_some() || entry.is_failed);
-                arrows.push((self.from, run[0].target, Item::plain(numbers(run)).dashed(is_dashed)));
+            for group in rings.entries(self.from).chunk_by(|one, next| one.target == next.target) {
+                let is_dashed = group.iter().any(|entry| entry.old.is_some() || entry.is_failed);
+                arrows.push((self.from, group[0].target, Item::plain(numbers(group)).dashed(is_dashed)));
             }
         }
         arrows.retain(|(from, to, _)| from != to);
@@ -175,15 +191,16 @@ impl Query {
         let all = rings.entries(self.from);
         let position = self.from.position;
         let is_merged = all.len() > MAX_LISTED_FINGERS;
-        let row = |run: &[Entry]| {
-            let offset: Position = 1 << (run[0].number - 1);
+        let row = |group: &[Entry]| {
+            let offset: Position = 1 << (group[0].number - 1);
+            // The sum is written out in a short table, with `≡` if it wraps round the ring.
             let start = match after.wrap(position + offset) {
-                start if run.len() > 1 => format!("{start} …"),
+                start if group.len() > 1 => format!("{start} …"),
                 start if is_merged => start.to_string(),
                 start if start == position + offset => format!("{position} + {offset} = {start}"),
                 start => format!("{position} + {offset} ≡ {start}"),
             };
-            [Item::plain(numbers(run)), Item::plain(start), run[0].item(before, after)]
+            [Item::plain(numbers(group)), Item::plain(start), group[0].item(before, after)]
         };
         let rows = all.chunk_by(|one, next| is_merged && one.is_like(next)).map(row).collect();
         table([strings::FINGER_HEADING, strings::START_HEADING, strings::NODE_HEADING], rows)

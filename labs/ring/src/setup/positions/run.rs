@@ -1,4 +1,7 @@
 //! Turns a setup into a run that the simulator can play.
+//!
+//! A run has a small, unsigned ring and a hash of its own. So a large or signed ring is scaled down, and a word that the
+//! run would give to another server is replaced by its position. If that does not help, there is no run.
 
 use faultscope_lab::config_builder::at;
 use faultscope_lab::schema::number_lists;
@@ -19,11 +22,13 @@ const SCALED_SIZES: [u32; 3] = [100, 1_000, RingSize::MAX.0];
 const CHANGE_AT_US: u64 = 10_000;
 
 impl Positions {
+    /// Returns whether a run with `size` positions can hash the words itself, and still finds the same servers.
     pub(super) fn keeps_words(&self, size: u32) -> bool {
         [&self.before, &self.after].iter().all(|case| case.run_agrees_on_words(size, self.replicas))
     }
 
-    /// Returns the run that plays the case, if any, and `hint` after a remark on how it differs or why there is none.
+    /// Returns the run that plays the case, if any. Also returns `hint`, extended by how that run differs from the case,
+    /// or by why there is none.
     pub(super) fn played(&self, hint: Text) -> (Option<RunSpec>, Text) {
         if !self.failed.is_empty() {
             return (None, text!(strings::STALE_IS_NOT_PLAYED, hint));
@@ -59,43 +64,60 @@ fn run_name(case: &Case, server: NodeId, position: Position) -> String {
 
 /// Returns the run that plays a setup on `size` positions, unless that exceeds a run's limits or changes an owner.
 pub(super) fn run_spec(setup: &Positions, size: u32) -> Option<RunSpec> {
-    let &Positions { lab, ref before, ref after, replicas, .. } = setup;
-    let mut layout = before.layout(size, setup.keeps_words(size));
-    let mut change = setup.change.clone();
-    let keys = before.keys().into_iter().map(|key| key.position);
-    let positions: VecSet<_> =
-        before.tokens.iter().chain(&after.tokens).flatten().copied().chain(keys).collect();
-    let scaled: VecSet<_> = positions.iter().map(|&it| before.scaled(it, size)).collect();
-    if scaled.len() < positions.len() || replicas as usize > layout.tokens.len() {
+    let mut layout = setup.before.layout(size, setup.keeps_words(size));
+    if !keeps_positions_apart(setup, size) || setup.replicas as usize > layout.tokens.len() {
         return None;
     }
-    if before.hashes_names {
-        let servers = layout.tokens.iter().zip((1..).map(NodeId::server));
-        layout.names = servers.map(|(own, server)| run_name(after, server, own[0].into())).collect();
+    if setup.before.hashes_names {
+        let servers = (1..).map(NodeId::server).zip(&layout.tokens);
+        layout.names =
+            servers.map(|(server, positions)| run_name(&setup.after, server, positions[0].into())).collect();
     }
-    match &mut change {
-        Some(Change::Join { node, to, .. }) => {
-            *to = to.iter().map(|&it| before.scaled(it, size)).collect();
-            layout.names.push(run_name(after, *node, to[0]));
+    let mut actions = Vec::new();
+    if let Some(mut change) = setup.change.clone() {
+        adapt_change(setup, size, &mut change, &mut layout);
+        actions = change.actions();
+    }
+    layout::check(&layout).ok()?;
+    Some(RunSpec {
+        settings: run_settings(&layout, setup.replicas),
+        actions: actions.into_iter().map(|action| at(CHANGE_AT_US, action)).collect(),
+        ..RunSpec::new(setup.lab.id, "ring")
+    })
+}
+
+/// Returns whether the different positions of tokens and keys are still different on a ring of `size`.
+fn keeps_positions_apart(setup: &Positions, size: u32) -> bool {
+    let Positions { before, after, .. } = setup;
+    let tokens = before.tokens.iter().chain(&after.tokens).flatten().copied();
+    let keys = before.keys().into_iter().map(|key| key.position);
+    let positions: VecSet<_> = tokens.chain(keys).collect();
+    let scaled: VecSet<_> = positions.iter().map(|&position| before.scaled(position, size)).collect();
+    scaled.len() == positions.len()
+}
+
+/// Scales a change to a ring of `size`, and prepares the run's layout for it.
+fn adapt_change(setup: &Positions, size: u32, change: &mut Change, layout: &mut Layout) {
+    match change {
+        Change::Join { node, to, .. } => {
+            for position in to.iter_mut() {
+                *position = setup.before.scaled(*position, size);
+            }
+            layout.names.push(run_name(&setup.after, *node, to[0]));
+            // A command carries only one position.
             if to.len() > 1 {
-                layout.joining_tokens.extend(to.iter().map(|&it| it as u32));
+                layout.joining_tokens.extend(to.iter().map(|&position| position as u32));
             }
         }
-        Some(Change::Move { to, .. }) => *to = before.scaled(*to, size),
+        Change::Move { to, .. } => *to = setup.before.scaled(*to, size),
         // The first server of a run coordinates it and must stay. The order of the list affects no owner.
-        Some(Change::Leave { node }) if *node == COORDINATOR => {
+        Change::Leave { node } if *node == COORDINATOR => {
             layout.tokens.swap(0, 1);
             layout.names.swap(0, 1);
             *node = NodeId::server(2);
         }
-        _ => {}
+        Change::Leave { .. } => {}
     }
-    layout::check(&layout).ok()?;
-    Some(RunSpec {
-        settings: run_settings(&layout, replicas),
-        actions: change.iter().flat_map(Change::actions).map(|it| at(CHANGE_AT_US, it)).collect(),
-        ..RunSpec::new(lab.id, "ring")
-    })
 }
 
 /// Returns the key and value of each setting that a run needs for `layout`.

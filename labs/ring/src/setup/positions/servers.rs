@@ -9,7 +9,9 @@
 //! hashed    = a.example.org:80, beta      (only with a hash function)
 //! ```
 //!
-//! Commas or lines separate the entries, which must all have the same form.
+//! Commas or lines separate the entries, which must all have the same form. Each entry is split into [`Token`]s, which
+//! are words, numbers and signs. A *noun* is a word such as "node" or "server". Text that could mean two different
+//! rings is refused.
 
 use faultscope_lab::i18n::excerpt;
 use faultscope_practice::prelude::*;
@@ -114,9 +116,8 @@ pub(super) fn read_named<'a>(all: &'a [Token<'a>]) -> Result<Option<(Server, &'a
     Ok(after.map(|after| (Server { positions, ..server }, after)))
 }
 
-/// Reads one entry, or returns `None` if it has none of the forms. Only a list of one entry may have several named servers in it.
+/// Reads one entry, or returns `None` if it has none of the forms.
 fn read_entry(all: &[Token<'_>], is_whole_list: bool) -> Result<Option<(Form, Vec<Server>)>, Text> {
-    let unnamed = |position| Server { name: None, is_quoted: false, positions: vec![position] };
     let (positions, rest) = match all {
         // A pasted subscript may have become a number of its own, as in `N 8`.
         [noun, number @ Token::Number(_)] if noun.is_noun() || *noun == Token::Word("N") => {
@@ -125,16 +126,10 @@ fn read_entry(all: &[Token<'_>], is_whole_list: bool) -> Result<Option<(Form, Ve
         _ => read_positions(all)?,
     };
     if rest.is_empty() {
+        let unnamed = |position| Server { name: None, is_quoted: false, positions: vec![position] };
         return Ok(Some((Form::Positions, positions.into_iter().map(unnamed).collect())));
     }
-    let chord_server = |token: &Token<'_>| match token {
-        Token::Word(name) => {
-            Some(Server { name: Some((*name).to_owned()), ..unnamed(position_in(name, 'N')?) })
-        }
-        _ => None,
-    };
-    if let Some(servers) = all.iter().filter(|it| !it.is_noun()).map(chord_server).collect::<Option<Vec<_>>>()
-    {
+    if let Some(servers) = read_chord_entry(all) {
         return Ok(if servers.is_empty() { None } else { Some((Form::Chord, servers)) });
     }
     if !positions.is_empty()
@@ -142,18 +137,46 @@ fn read_entry(all: &[Token<'_>], is_whole_list: bool) -> Result<Option<(Form, Ve
     {
         return Ok(Some((Form::Reversed, vec![Server { positions, ..server }])));
     }
+    Ok(read_named_entry(all, is_whole_list)?.map(|servers| (Form::Named, servers)))
+}
+
+/// Reads names such as `N1 N8`, or returns `None` if there is anything else but nouns.
+fn read_chord_entry(all: &[Token<'_>]) -> Option<Vec<Server>> {
+    let mut servers = Vec::new();
+    for token in all.iter().filter(|token| !token.is_noun()) {
+        let Token::Word(name) = *token else { return None };
+        let position = position_in(name, 'N')?;
+        servers.push(Server { name: Some(name.to_owned()), is_quoted: false, positions: vec![position] });
+    }
+    Some(servers)
+}
+
+/// Reads a name with its positions. Several, as in `A 10 B 40`, are allowed only if the entry is the whole list.
+fn read_named_entry(all: &[Token<'_>], is_whole_list: bool) -> Result<Option<Vec<Server>>, Text> {
     // `node 1 8` could be two servers.
     if is_whole_list && matches!(all, [noun, Token::Number(_), Token::Number(_)] if noun.is_noun()) {
         return Ok(None);
     }
     let mut servers = Vec::new();
     let mut rest = all;
-    while !rest.is_empty() && (servers.is_empty() || is_whole_list) {
+    while !rest.is_empty() {
+        if !servers.is_empty() && !is_whole_list {
+            return Ok(None);
+        }
         let Some((server, after)) = read_named(rest)? else { return Ok(None) };
         servers.push(server);
         rest = after;
     }
-    Ok(rest.is_empty().then_some((Form::Named, servers)))
+    Ok(Some(servers))
+}
+
+/// Removes brackets around a whole list of several lines, such as a pasted JSON array.
+fn without_outer_brackets(text: &str) -> &str {
+    let inner = text.trim().strip_prefix(['[', '{']).and_then(|rest| rest.strip_suffix([']', '}']));
+    match inner {
+        Some(inner) if inner.contains('\n') && !inner.contains([']', '}']) => inner,
+        _ => text,
+    }
 }
 
 /// Reads a list in which every server has positions.
@@ -161,23 +184,23 @@ fn read_list(text: &str) -> Result<Vec<Server>, Text> {
     let is_one_entry = phrases(text)?.len() == 1;
     let mut servers = Vec::<Server>::new();
     let mut list_form = None;
-    // Brackets around the whole list may be on different lines.
-    let enclosed = text.trim().strip_prefix(['[', '{']).and_then(|it| it.strip_suffix([']', '}']));
-    let text = enclosed.filter(|inner| inner.contains('\n') && !inner.contains([']', '}'])).unwrap_or(text);
+    let text = without_outer_brackets(text);
     for (line, content) in (1_usize..).zip(text.lines()) {
         let in_line =
             |reason| if text.contains('\n') { text!(strings::IN_SERVER_LINE, line, reason) } else { reason };
         for (index, phrase) in phrases(content)?.iter().enumerate() {
             let entry = read_entry(&tokens(phrase, &[strings::AT_WORDS]), is_one_entry).map_err(in_line)?;
-            match (entry, servers.last_mut()) {
-                // As in `A: 10, 60`.
-                (Some((Form::Positions, more)), Some(server))
-                    if list_form == Some(Form::Named) && index > 0 =>
-                {
-                    server.positions.extend(more.into_iter().flat_map(|it| it.positions));
-                }
-                (Some((form, more)), _) if *list_form.get_or_insert(form) == form => servers.extend(more),
-                _ => return Err(in_line(unreadable(phrase, strings::SERVERS_FORMS))),
+            let malformed = || in_line(unreadable(phrase, strings::SERVERS_FORMS));
+            let (form, more) = entry.ok_or_else(malformed)?;
+            // In `A: 10, 60`, the second entry is another position of A.
+            let continues_server = form == Form::Positions && list_form == Some(Form::Named) && index > 0;
+            if continues_server && let Some(server) = servers.last_mut() {
+                server.positions.extend(more.into_iter().flat_map(|unnamed| unnamed.positions));
+            } else if list_form.is_none() || list_form == Some(form) {
+                list_form = Some(form);
+                servers.extend(more);
+            } else {
+                return Err(malformed());
             }
         }
     }
@@ -193,7 +216,8 @@ fn check_names(servers: &[Server]) -> Result<(), Text> {
     let names: Vec<&str> =
         servers.iter().filter(|it| !it.is_quoted).filter_map(|it| it.name.as_deref()).collect();
     check_alike(&names)?;
-    // Books call the number of servers N, and the number of bits m.
+    // Books call the number of servers N, and the number of bits m. So in `N = 3, A = 10` and `m = 6, A = 10`, the
+    // first entry is probably no server.
     if names.first() == Some(&"N")
         && let Some(other) = names.iter().find(|name| **name != "N")
     {
@@ -258,21 +282,31 @@ fn merge_virtual_nodes(servers: &mut [Server]) {
 /// Replaces the servers of `case`. A name that is repeated gains positions.
 pub(super) fn read_servers(text: &str, case: &mut Case) -> Result<(), Text> {
     let text = &written_out(without_heading(text))?;
-    let mut servers = match (read_list(text), read_hashed_names(text)) {
-        (Ok(servers), _) => servers,
-        (Err(_), Ok(names)) if case.hash.is_some() => {
+    match read_list(text) {
+        Ok(servers) => set_servers(servers, case),
+        Err(list_error) => {
+            case.names = read_names_instead(text, case.hash.is_some(), list_error)?;
             case.hashes_names = true;
-            case.names = names;
-            return Ok(());
+            Ok(())
         }
-        (Err(_), Ok(names)) if !names.is_empty() && names.iter().all(|name| is_address(name)) => {
-            return Err(text!(strings::IS_AN_ADDRESS, word = excerpt(&names[0])));
+    }
+}
+
+/// Reads a text that is no list with positions as names for a hash function. Otherwise returns the more helpful error.
+fn read_names_instead(text: &str, has_hash: bool, list_error: Text) -> Result<Vec<String>, Text> {
+    match read_hashed_names(text) {
+        Ok(names) if has_hash => Ok(names),
+        Ok(names) if !names.is_empty() && names.iter().all(|name| is_address(name)) => {
+            Err(text!(strings::IS_AN_ADDRESS, word = excerpt(&names[0])))
         }
-        (Err(_), Err(reason)) if case.hash.is_some() && !text.contains(|ch: char| ch.is_ascii_digit()) => {
-            return Err(reason);
-        }
-        (Err(reason), _) => return Err(reason),
-    };
+        // Without digits, the text cannot be meant as positions.
+        Err(name_error) if has_hash && !text.contains(|ch: char| ch.is_ascii_digit()) => Err(name_error),
+        _ => Err(list_error),
+    }
+}
+
+/// Replaces the servers of `case` with typed ones, and names those that have no name.
+fn set_servers(mut servers: Vec<Server>, case: &mut Case) -> Result<(), Text> {
     merge_virtual_nodes(&mut servers);
     Case { tokens: servers.iter().map(|it| it.positions.clone()).collect(), ..Case::default() }
         .check_counts()?;
@@ -294,7 +328,7 @@ pub(super) fn read_servers(text: &str, case: &mut Case) -> Result<(), Text> {
     if case.tokens.is_empty() { Err(text!(strings::NEEDS_A_SERVER)) } else { Ok(()) }
 }
 
-/// Writes a name so that it is read as that of one server among `all`.
+/// Writes a name so that it is read as that of one server among `all`. One that [`check_names`] would refuse is quoted.
 pub(super) fn write_name(name: &str, all: &[String]) -> String {
     let is_letter = |it: &str, is_wanted: fn(char) -> bool| it.len() == 1 && it.starts_with(is_wanted);
     let is_first_n = name == "N" && all.first().is_some_and(|first| first == name);

@@ -1,4 +1,6 @@
-//! What the user has typed.
+//! The text of the editor's fields, and the server lists that it describes before and after the change.
+//!
+//! A change is a list of entries: `d:11211` adds a server, `-b:11211` removes one, and `a:11211 2` sets a weight.
 
 use faultscope_lab::i18n::excerpt;
 use faultscope_practice::{Text, text};
@@ -68,14 +70,14 @@ impl Form {
         }
     }
 
-    /// Brings the client and the pools into line with a new list.
+    /// Updates the menus of clients and pools after the list has changed.
     pub(super) fn follow_list(&mut self) {
         if !self.is_client_chosen {
             self.client = detect(&self.servers).map_or(&CLIENTS[0], Program::client);
         }
-        self.pools =
-            read(self.client, &self.servers, Options::default()).err().map(|it| it.pools).unwrap_or_default();
-        if self.pool.as_ref().is_none_or(|chosen| !self.pools.contains(chosen)) {
+        self.pools = pool_choices(self.client, &self.servers);
+        let has_valid_pool = self.pool.as_ref().is_some_and(|chosen| self.pools.contains(chosen));
+        if !has_valid_pool {
             self.pool = self.pools.first().cloned();
         }
     }
@@ -127,6 +129,15 @@ impl Form {
     }
 }
 
+/// Returns the names of a config's pools if one of them must be chosen, and otherwise none.
+fn pool_choices(client: &'static Client, config: &str) -> Vec<String> {
+    // Unless a pool is named, `read` refuses a config that has several, and its error lists them.
+    match read(client, config, Options::default()) {
+        Ok(_) => Vec::new(),
+        Err(error) => error.pools,
+    }
+}
+
 /// Removes the server that an `entry` such as `-a:11211` names. If the entry gives a weight, that must match too.
 fn remove_server(list: &mut List, server: &Server, entry: &str) -> Result<(), Text> {
     let Some(index) = list.servers.iter().position(|it| it.identity == server.identity) else {
@@ -145,7 +156,8 @@ fn remove_server(list: &mut List, server: &Server, entry: &str) -> Result<(), Te
 pub(super) fn changed_server(list: &List, entry: &str) -> Result<Server, Text> {
     let entry = entry.strip_prefix(['+', '-']).unwrap_or(entry).trim();
     let find = |name: &str| list.servers.iter().find(|server| server.name == name).cloned();
-    // A name from twemproxy's config is no address.
+    // twemproxy's config can give a server a name, as in `10.0.1.1:11211:1 alpha`. `Server::parse` expects an address,
+    // so a new weight such as `alpha 2` is read here.
     if list.client.program() == Some(Program::Twemproxy)
         && let Some((name, weight)) = entry.split_once(' ')
         && let (Some(mut server), Ok(weight @ 1..)) = (find(name), weight.parse::<u32>())
@@ -157,7 +169,8 @@ pub(super) fn changed_server(list: &List, entry: &str) -> Result<Server, Text> {
         return Ok(known);
     }
     let mut server = Server::parse(list.client, entry)?;
-    if !entry.contains(char::is_whitespace) {
+    let has_weight = entry.contains(char::is_whitespace);
+    if !has_weight {
         server.weight = server.weight.max(list.default_weight);
     }
     Ok(server)

@@ -73,8 +73,10 @@ impl Chart<'_> {
             sort_by_key(&mut self.rows, |row| row.keys.is_empty());
         }
         let mut area = Rect::new(MARGIN, HEADER_HEIGHT, width - 2.0 * MARGIN, ROW_HEIGHT);
+        // Each column needs a gap after it, except the last.
         let fitting = ((area.width + COLUMN_GAP) / (MIN_COLUMN_WIDTH + COLUMN_GAP)) as usize;
         let columns = self.rows.len().div_ceil(ROWS_PER_COLUMN).min(fitting).max(1);
+        // The bar of the largest share fills a column.
         let largest = self.rows.iter().flat_map(|row| [row.before, row.after]).flatten().fold(0.0, f64::max);
         for rows in self.rows.chunks(columns) {
             let mut bottom = area.bottom();
@@ -134,15 +136,12 @@ impl Row<'_> {
         let after = self.after.unwrap_or(0.0);
         let outline = Style::stroke(tint.stroke(), 1.0);
         let changed = if after < before { outline.dashed(3.0, 3.0) } else { outline.with_fill(tint.fill()) };
-        for (share, style) in
-            [(before.max(after), changed), (before.min(after), outline.with_fill(tint.stroke()))]
-        {
+        let remaining = outline.with_fill(tint.stroke());
+        // The shorter bar covers the longer one, of which only the gain or loss stays visible.
+        for (share, style) in [(before.max(after), changed), (before.min(after), remaining)] {
             if share > 0.0 {
-                pen.rect(
-                    Rect::new(bounds.x, baseline + 10.5, bounds.width * share / largest, 9.0),
-                    2.0,
-                    style,
-                );
+                let bar = Rect::new(bounds.x, baseline + 10.5, bounds.width * share / largest, 9.0);
+                pen.rect(bar, 2.0, style);
             }
         }
     }
@@ -187,6 +186,7 @@ fn shorten(text: &str, font: TextStyle, width: f64) -> String {
     let keeping = |count: usize| {
         chars[..count].iter().chain(&['…']).chain(&chars[chars.len() - count..]).collect::<String>()
     };
+    // A binary search finds how many characters fit on each side of the ellipsis.
     let counts: Vec<_> = (1..chars.len() / 2).collect();
     keeping(counts.partition_point(|&count| font.width_of(&keeping(count)) <= width))
 }

@@ -1,4 +1,15 @@
 //! Reads HAProxy 2.6's backend with `hash-type consistent`, or its server lines alone.
+//!
+//! ```text
+//! backend cache
+//!     mode http
+//!     balance uri
+//!     hash-type consistent
+//!     server a 10.0.1.1:80 weight 2
+//! ```
+//!
+//! The backend gives the servers and what is hashed. The other sections matter too: it inherits from `defaults`, and a
+//! frontend may change a request before it is hashed.
 
 mod hashing;
 mod keywords;
@@ -13,6 +24,9 @@ use crate::setup::clients::key::{KeyRule, Part};
 use crate::setup::clients::list::{Line, List, ListError, MAX_HAPROXY_WEIGHT, Server, select_pool};
 use crate::setup::strings;
 
+/// Returns whether a line shows that a text is HAProxy's config.
+///
+/// Its `server` lines have a name and an address, whereas nginx's have an address, options and a semicolon.
 pub(super) fn is_own(words: &[&str]) -> bool {
     let is_address =
         |word: &str| !word.contains('=') && !matches!(word, "down" | "backup" | "drain" | "resolve");
@@ -60,6 +74,7 @@ fn read_backend<'a>(list: &mut List, backend: &[&'a Line<'a>]) -> Result<Balanci
 }
 
 pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> Result<(), ListError> {
+    // A condition such as `.if` cannot be evaluated here.
     if let Some(conditional) = lines.iter().find(|line| line.words[0].starts_with('.')) {
         return Err(conditional.unsupported(conditional.words[0]));
     }
@@ -77,7 +92,6 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
     if !has("defaults") {
         list.notes.push(text!(strings::LIST_NO_DEFAULTS));
     }
-    let needs = |what: &str| Err(text!(strings::LIST_NEEDS, what).into());
     let rule = match (balance, hash_type) {
         (Some(balance), Some(hash_type)) => key_rule(balance, hash_type)?,
         // Only server lines were given, so the scheme's own hash applies.
@@ -88,22 +102,45 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
         (Some(balance), None) => {
             // An unsupported method is reported first, since adding `hash-type` would not help.
             key_part(balance)?;
-            return needs("hash-type consistent");
+            return Err(needs("hash-type consistent"));
         }
-        (None, _) => return needs("balance uri|url_param|hdr|source|hash"),
+        (None, _) => return Err(needs("balance uri|url_param|hdr|source|hash")),
     };
+    check_mode(list, mode, &rule)?;
+    check_rewrites(lines, backend, &rule)?;
+    check_listeners(list, lines, &rule)?;
+    list.key = Some(rule);
+    Ok(())
+}
+
+/// Returns the error for a backend that lacks a directive.
+fn needs(what: &str) -> ListError {
+    text!(strings::LIST_NEEDS, what).into()
+}
+
+/// Checks that HAProxy can see what is hashed. In TCP mode, it knows only the client's address.
+fn check_mode(list: &mut List, mode: Option<&str>, rule: &KeyRule) -> Result<(), ListError> {
     match (mode, &rule.part) {
         (Some("http"), _) | (None | Some("tcp"), Part::Address) => {}
         (None, _) => list.notes.push(text!(strings::LIST_NO_MODE)),
-        (Some(_), _) => return needs("mode http"),
+        (Some(_), _) => return Err(needs("mode http")),
     }
+    Ok(())
+}
+
+/// Refuses a directive that changes the hashed value, in the backend or in a section that a request may pass first.
+fn check_rewrites<'a>(
+    lines: &'a [Line<'a>],
+    backend: Vec<&'a Line<'a>>,
+    rule: &KeyRule,
+) -> Result<(), ListError> {
     let frontends =
         sections(lines).filter(|section| matches!(section[0].words[0], "defaults" | "frontend" | "listen"));
-    if let Some(line) = frontends.flatten().chain(backend).find(|line| rewrites_key(line, &rule)) {
-        return Err(line.unsupported(&line.words.join(" ")));
+    for line in frontends.flatten().chain(backend) {
+        if rewrites_key(line, rule) {
+            return Err(line.unsupported(&line.words.join(" ")));
+        }
     }
-    check_listeners(list, lines, &rule)?;
-    list.key = Some(rule);
     Ok(())
 }
 
@@ -111,6 +148,7 @@ pub(super) fn read(list: &mut List, lines: &[Line<'_>], pool: Option<&str>) -> R
 fn check_listeners(list: &mut List, lines: &[Line<'_>], rule: &KeyRule) -> Result<(), ListError> {
     let binds: Vec<&Line<'_>> = lines.iter().filter(|line| line.words[0] == "bind").collect();
     if rule.part == Part::Address {
+        // A listener for both protocols sees an IPv4 client as `::ffff:1.2.3.4`, and hashes those 16 bytes.
         let is_ipv6 = |address: &str| address.matches(':').count() > 1 || address.starts_with("ipv6@");
         let binds_ipv6 = |line: &Line<'_>| line.words.get(1).map_or("", |it| *it).split(',').any(is_ipv6);
         if let Some(line) = binds.iter().find(|line| binds_ipv6(line) && !line.words.contains(&"v6only")) {
@@ -120,7 +158,7 @@ fn check_listeners(list: &mut List, lines: &[Line<'_>], rule: &KeyRule) -> Resul
             list.notes.push(text!(strings::LIST_ONLY_IPV4));
         }
     }
-    // Even a plain listener accepts HTTP/2 from a client that knows of it.
+    // Over HTTP/2, the hashed URI includes the scheme and the host. Even a listener without TLS accepts that protocol.
     if rule.source.starts_with("balance uri") && !rule.source.contains("path-only") {
         list.notes.push(text!(strings::LIST_ONLY_HTTP_1));
     }

@@ -1,4 +1,14 @@
 //! Reads nginx 1.22's `upstream` block with `hash KEY consistent`, or its lines alone.
+//!
+//! ```text
+//! upstream cache {
+//!     hash $request_uri consistent;
+//!     server 10.0.1.1:80 weight=2;
+//!     server 10.0.1.2:80 down;
+//! }
+//! ```
+//!
+//! The rest of the config is only searched for directives, such as `rewrite`, that change the key before it is hashed.
 
 mod syntax;
 
@@ -24,6 +34,7 @@ const HARMLESS: &[&str] = &[
 const STOCK_FILES: &[&str] =
     &["fastcgi.conf", "fastcgi_params", "mime.types", "proxy_params", "scgi_params", "uwsgi_params"];
 
+/// Returns whether a line shows that a text is nginx's config.
 pub(super) fn is_own(words: &[&str]) -> bool {
     match words {
         // In a plain list, a number is the weight of a server with that name.
@@ -52,7 +63,7 @@ pub(super) fn read(list: &mut List, text: &str, pool: Option<&str>) -> Result<()
             ["server", address, ref options @ ..] if address != "{" => {
                 list.push(line.number, read_server(line, address, options)?)?;
             }
-            // Any other word is the next directive, after a missing semicolon.
+            // In `keepalive 8 ip_hash`, a semicolon is missing, and the next directive must not be skipped with this one.
             [name, _, ref rest @ ..] if HARMLESS.contains(&name) && rest.iter().all(is_argument) => {}
             _ => return Err(line.unsupported(&line.words.join(" "))),
         }
@@ -141,6 +152,7 @@ fn rewrites_key(line: &Line<'_>, part: &Part) -> bool {
     }
 }
 
+/// Reads the address and the options of a `server` directive.
 fn read_server(line: &Line<'_>, address: &str, options: &[&str]) -> Result<Server, ListError> {
     // The address is hashed as written, so a template's placeholder would give other owners.
     if address.contains(['$', '<', '%', '\\', '=', ','])

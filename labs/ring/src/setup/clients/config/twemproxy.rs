@@ -1,4 +1,14 @@
 //! Reads a pool of twemproxy 0.5 (nutcracker) with `distribution: ketama`, or its server lines alone.
+//!
+//! ```text
+//! alpha:
+//!   hash: fnv1a_64
+//!   distribution: ketama
+//!   servers:
+//!     - 10.0.1.1:11211:1
+//! ```
+//!
+//! Each value becomes a [`Line`] of three words: the pool, the setting and the value, such as `alpha hash fnv1a_64`.
 
 mod yaml;
 
@@ -66,32 +76,45 @@ fn fnv1a(key: &str, Fnv { offset_basis, prime }: Fnv) -> u32 {
     sign_extended_bytes(key).fold(offset_basis, |hash, byte| (hash ^ byte).wrapping_mul(prime))
 }
 
+/// Returns whether a line shows that a text is twemproxy's config.
 pub(super) fn is_own(words: &[&str]) -> bool {
     words.contains(&"servers:")
         || matches!(words, ["-", entry, ..] if Server::parse_twemproxy(entry).is_some())
 }
 
 pub(super) fn read(list: &mut List, text: &str, options: Options<'_>) -> Result<(), ListError> {
+    // A client such as `twemproxy-md5` also chooses the hash.
     let chosen_hash = options.hash.or(list.client.id.strip_prefix("twemproxy-"));
-    if !lines(text).iter().any(|line| line.words.contains(&"servers:")) {
-        // Server lines alone form one pool without a name, so choosing a pool is an error.
-        select_pool(vec![("", ())], options.pool)?;
-        set_hash(list, chosen_hash, options.tag)?;
-        if options.tag.is_none() {
-            list.notes.push(text!(strings::LIST_ASSUMES, what = "distribution: ketama"));
-        }
-        return parse_list(list, text);
+    let options = Options { hash: chosen_hash, ..options };
+    let is_config = lines(text).iter().any(|line| line.words.contains(&"servers:"));
+    if is_config { read_config(list, text, options) } else { read_server_lines(list, text, options) }
+}
+
+/// Reads servers without their pool, whose hash and tag come from `options`.
+fn read_server_lines(list: &mut List, text: &str, options: Options<'_>) -> Result<(), ListError> {
+    // Server lines alone form one pool without a name, so choosing a pool is an error.
+    select_pool(vec![("", ())], options.pool)?;
+    set_hash(list, options.hash, options.tag)?;
+    if options.tag.is_none() {
+        list.notes.push(text!(strings::LIST_ASSUMES, what = "distribution: ketama"));
     }
+    parse_list(list, text)
+}
+
+/// Returns the pool, the setting and the value.
+fn setting_line(value: &yaml::Value) -> Line<'_> {
+    let mut words: Vec<&str> = value.path.iter().map(String::as_str).collect();
+    // A pool may have been copied without its name.
+    if words.len() < 3 {
+        words.insert(0, "");
+    }
+    Line { number: value.line, words }
+}
+
+/// Reads one pool of a config. It states its own hash and tag, which `options` cannot override.
+fn read_config(list: &mut List, text: &str, options: Options<'_>) -> Result<(), ListError> {
     let values = yaml::values(text)?;
-    let mut settings = Vec::new();
-    for (number, path) in &values {
-        let mut words: Vec<&str> = path.iter().map(String::as_str).collect();
-        // A full path is a pool, a setting and a value, but a pool may have been copied without its name.
-        if words.len() < 3 {
-            words.insert(0, "");
-        }
-        settings.push(Line { number: *number, words });
-    }
+    let settings: Vec<Line<'_>> = values.iter().map(setting_line).collect();
     let pools =
         settings.chunk_by(|one, next| one.words[0] == next.words[0]).map(|pool| (pool[0].words[0], pool));
     let mut hash = None;
@@ -110,12 +133,13 @@ pub(super) fn read(list: &mut List, text: &str, options: Options<'_>) -> Result<
             _ => return Err(line.unsupported(&line.words[1..].join(": "))),
         }
     }
-    if chosen_hash.is_some() && chosen_hash != hash || options.tag.is_some() {
+    if options.hash.is_some() && options.hash != hash || options.tag.is_some() {
         return Err(text!(strings::LIST_OWN_HASH).into());
     }
     Ok(set_hash(list, hash, tag)?)
 }
 
+/// Sets how keys are hashed, from the values of `hash` and `hash_tag`.
 fn set_hash(list: &mut List, name: Option<&str>, tag: Option<&str>) -> Result<(), Text> {
     let known = HASHES.map(|(name, _)| name);
     let name = name.unwrap_or(known[0]);

@@ -1,4 +1,7 @@
-//! The values that nginx's variables can have.
+//! Checks that a typed key can be the value of an expression in nginx's `hash` directive.
+//!
+//! With `hash $host$request_uri`, the key `example.org/cart` is possible, but `/cart` lacks the host. Hashing it anyway
+//! would name a server that no real request reaches by that key.
 
 use std::net::IpAddr;
 
@@ -30,29 +33,54 @@ fn can_be_variable(name: &str, value: &str) -> bool {
     }
 }
 
+/// A variable of an expression, with the literal text that follows it.
+struct Variable<'a> {
+    name: &'a str,
+    literal: &'a str,
+}
+
+impl<'a> Variable<'a> {
+    /// Parses the text from one `$` to the next, such as `host:` or `{host}_1`.
+    fn parse(piece: &'a str) -> Self {
+        if let Some((name, literal)) = piece.strip_prefix('{').and_then(|rest| rest.split_once('}')) {
+            return Self { name, literal };
+        }
+        let end = piece.find(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_').unwrap_or(piece.len());
+        let (name, literal) = piece.split_at(end);
+        Self { name, literal }
+    }
+
+    /// Returns each offset in `text` at which the variable and its literal can end, if they begin at one of `starts`.
+    fn ends(&self, text: &str, starts: &[usize]) -> Vec<usize> {
+        let mut ends = Vec::new();
+        for end in 0..=text.len() {
+            let Some(before_literal) = text.get(..end).and_then(|head| head.strip_suffix(self.literal))
+            else {
+                continue;
+            };
+            let mut values = starts.iter().filter_map(|&start| before_literal.get(start..));
+            if values.any(|value| can_be_variable(self.name, value)) {
+                ends.push(end);
+            }
+        }
+        ends
+    }
+}
+
 /// Returns whether `key` can be the value of nginx's `expression`.
 pub(super) fn can_be_value(key: &str, expression: &str) -> bool {
     // Checked separately, `$is_args` could match nothing while `$args` matches the end of the path.
     let expression = expression.replace("$is_args$args", "$is_args_and_args");
     let mut pieces = expression.split('$');
     let prefix = pieces.next().unwrap_or_default();
-    let variables: Vec<_> = pieces
-        .map(|piece| {
-            let end = piece.find(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_').unwrap_or(piece.len());
-            piece.strip_prefix('{').and_then(|it| it.split_once('}')).unwrap_or_else(|| piece.split_at(end))
-        })
-        .collect();
-    let Some(rest) = key.strip_prefix(prefix).filter(|rest| rest.len() <= MAX_VALUE_BYTES) else {
+    let Some(rest) = key.strip_prefix(prefix) else { return false };
+    if rest.len() > MAX_VALUE_BYTES {
         return false;
-    };
-    // Each offset in `rest` at which the expression read so far can end. A variable may match several lengths.
-    let mut reached = vec![0];
-    for (name, literal) in variables {
-        let can_end_at = |end: usize| {
-            let Some(before) = rest.get(..end).and_then(|it| it.strip_suffix(literal)) else { return false };
-            reached.iter().any(|&start| before.get(start..).is_some_and(|value| can_be_variable(name, value)))
-        };
-        reached = (0..=rest.len()).filter(|&end| can_end_at(end)).collect();
     }
-    reached.contains(&rest.len())
+    // A variable may match several lengths, so this keeps every offset at which the pieces read so far can end.
+    let mut offsets = vec![0];
+    for piece in pieces {
+        offsets = Variable::parse(piece).ends(rest, &offsets);
+    }
+    offsets.contains(&rest.len())
 }

@@ -1,4 +1,9 @@
-//! Parses a typed change.
+//! Parses a typed change, such as `D joins at 35`, `remove node 3` or `move 20 to 30`.
+//!
+//! Exercises word these in many ways, so there is no fixed order. The text must have exactly one known verb, and what
+//! remains after dropping words such as "the" are its operands. Text that could mean two things is refused.
+//!
+//! Here a [`Token`] is a word, number or sign of the text, and a [`ServerToken`] is a position on the ring.
 
 use faultscope_practice::prelude::*;
 use faultscope_practice::setup::{is_among, phrases};
@@ -30,63 +35,56 @@ impl Change {
         if verb.is(strings::JOIN_VERBS) {
             return Self::join(read_newcomer(&operands, case)?.ok_or_else(malformed)?, case);
         }
-        Self::leave_or_move(verb, operands, case, text)
+        let words = operand_words(&operands, case).ok_or_else(malformed)?;
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        if verb.is(strings::LEAVE_VERBS) {
+            let mentions_token = operands.iter().any(|operand| operand.is(strings::TOKEN_WORDS));
+            Self::parse_leave(&words, mentions_token, case, text)
+        } else {
+            Self::parse_move(&words, case, text)
+        }
     }
 
-    /// Reads the operands of a verb for leaving or moving. `text` is the whole change, which an error quotes.
-    fn leave_or_move(
-        verb: Token<'_>,
-        operands: Vec<Token<'_>>,
-        case: &Case,
-        text: &str,
-    ) -> Result<Self, Text> {
-        let malformed = || unreadable(text, strings::CHANGE_HELP);
-        let is_about_token = operands.iter().any(|it| it.is(strings::TOKEN_WORDS));
-        let mut words = Vec::new();
-        for token in operands.into_iter().filter(|it| !is_separator(*it)) {
-            let (Token::Word(word) | Token::Quoted(word) | Token::Number(word)) = token else {
-                return Err(malformed());
-            };
-            words.push(word);
+    /// Reads the server that leaves: `B`, `40` or `B 40`. `text` is the whole change, which an error quotes.
+    fn parse_leave(words: &[&str], mentions_token: bool, case: &Case, text: &str) -> Result<Self, Text> {
+        if case.tokens.len() == 1 {
+            return Err(text!(strings::NEEDS_A_SERVER));
         }
-        let words = without_nouns(case, words);
-        let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        let has_several = |node: NodeId| tokens(case).any(|it| it.node == node && it.index > 0);
-        // A server may be given by both its name and a position.
-        let token_of = |words: &[&str]| match words {
-            // A move is about a token, which only its position identifies.
-            [word] if verb.is(strings::MOVE_VERBS) => {
-                find_at(case, word).map_or_else(|| find(case, word), Ok)
+        let token = match words {
+            [] => return Err(unreadable(text, strings::CHANGE_HELP)),
+            [word] => find(case, word)?,
+            [name, position] => {
+                find_named_at(case, name, position)?.ok_or_else(|| text!(strings::SEVERAL_LEAVE))?
             }
-            [word] => find(case, word),
-            [name, position] if find_at(case, position).map(|it| it.node) == Some(find(case, name)?.node) => {
-                find_at(case, position).ok_or_else(malformed)
-            }
-            [_, _, ..] if verb.is(strings::LEAVE_VERBS) => Err(text!(strings::SEVERAL_LEAVE)),
-            _ => Err(malformed()),
+            _ => return Err(text!(strings::SEVERAL_LEAVE)),
         };
-        match &words[..] {
-            _ if verb.is(strings::LEAVE_VERBS) && case.tokens.len() == 1 => {
-                Err(text!(strings::NEEDS_A_SERVER))
-            }
-            server if verb.is(strings::LEAVE_VERBS) => {
-                let node = token_of(server)?.node;
-                if has_several(node) && (server.len() > 1 || is_about_token) {
-                    return Err(text!(strings::LEAVES_WHOLE, node = case.name(node)));
-                }
-                Ok(Self::Leave { node })
-            }
-            [server @ .., to] => {
-                let ServerToken { node, index: token, position: from } = token_of(server)?;
-                let to = notation::position(to).ok_or_else(|| notation::not_a_position(to))?;
-                if has_several(node) && server.iter().all(|word| notation::position(word) != Some(from)) {
-                    return Err(text!(strings::WHICH_TOKEN, node = case.name(node), from, to));
-                }
-                check_free(case, to)?;
-                Ok(Self::Move { node, token, from, to })
-            }
-            [] => Err(malformed()),
+        // `remove B at 40` seems to ask for one token to go, but a server leaves with all of them.
+        if has_several_tokens(case, token.node) && (words.len() > 1 || mentions_token) {
+            return Err(text!(strings::LEAVES_WHOLE, node = case.name(token.node)));
         }
+        Ok(Self::Leave { node: token.node })
+    }
+
+    /// Reads the token that moves and its new position: `40 50`, `B 50` or `B 40 50`.
+    fn parse_move(words: &[&str], case: &Case, text: &str) -> Result<Self, Text> {
+        let malformed = || unreadable(text, strings::CHANGE_HELP);
+        let [source @ .., to] = words else { return Err(malformed()) };
+        let ServerToken { node, index, position: from } = match source {
+            // A move is about one token, so a number is first tried as a position.
+            [word] => match find_at(case, word) {
+                Some(token) => token,
+                None => find(case, word)?,
+            },
+            [name, position] => find_named_at(case, name, position)?.ok_or_else(malformed)?,
+            _ => return Err(malformed()),
+        };
+        let to = notation::position(to).ok_or_else(|| notation::not_a_position(to))?;
+        let names_position = source.iter().any(|word| notation::position(word) == Some(from));
+        if has_several_tokens(case, node) && !names_position {
+            return Err(text!(strings::WHICH_TOKEN, node = case.name(node), from, to));
+        }
+        check_free(case, to)?;
+        Ok(Self::Move { node, token: index, from, to })
     }
 
     fn join(Server { name, is_quoted, positions }: Server, case: &Case) -> Result<Self, Text> {
@@ -94,7 +92,7 @@ impl Change {
         for &position in &positions {
             check_free(case, position)?;
         }
-        // As in `add key 30`.
+        // `add key 30` must not create a server called "key", unless the other servers have such names too.
         if let Some(word) = name.as_deref()
             && !is_quoted
             && is_ordinary_word(word)
@@ -144,52 +142,92 @@ fn operands_of(phrase: &str) -> Option<Vec<Token<'_>>> {
     if all.windows(2).any(is_count) { None } else { Some(all) }
 }
 
-/// Reads the server that joins, or returns `None` if the tokens are not one.
-fn read_newcomer(all: &[Token<'_>], case: &Case) -> Result<Option<Server>, Text> {
-    let is_number = |token: &Token<'_>| matches!(token, Token::Number(_));
-    // In `node 5 at 35`, the first number is a name.
-    let is_numbered = all.windows(3).any(|it| is_number(&it[0]) && is_separator(it[1]));
-    let mut terms: Vec<Token<'_>> = all.iter().copied().filter(|it| !it.is_noun()).collect();
-    if !is_numbered {
-        terms.retain(|token| !is_separator(*token));
+/// Reads the server that joins, such as `35`, `N35` or `D at 35 80`. Returns `None` if the operands are not one.
+fn read_newcomer(operands: &[Token<'_>], case: &Case) -> Result<Option<Server>, Text> {
+    let terms = newcomer_terms(operands);
+    if terms.is_empty() {
+        return Ok(None);
     }
-    // As in `at 9 add X`.
-    if all.first().is_some_and(|it| is_separator(*it))
-        && matches!(terms[..], [Token::Number(_), .., Token::Word(_)])
-    {
-        terms.rotate_right(1);
+    // Chord's names include the position.
+    if let [Token::Word(name)] = terms[..] {
+        let Some(position) = position_in(name, 'N') else { return Ok(None) };
+        return Ok(Some(Server { name: Some(name.to_owned()), is_quoted: false, positions: vec![position] }));
     }
-    let is_label = all.windows(2).any(|pair| pair[0].is_noun() && is_number(&pair[1]));
-    let unnamed = |positions| Server { name: None, is_quoted: false, positions };
-    match terms[..] {
-        [] => Ok(None),
-        [Token::Word(name)] => {
-            Ok(position_in(name, 'N').map(|at| Server { name: Some(name.to_owned()), ..unnamed(vec![at]) }))
-        }
-        [_, _, ..]
-            if terms.iter().all(is_number)
-                && (notation::has_chord_names(case) || all.iter().any(|it| it.is_noun())) =>
-        {
-            Err(text!(strings::ONE_NEWCOMER))
-        }
-        // Among S1 and S2, `node 3` is a name without a position.
-        [Token::Number(_)]
-            if is_label
-                && !notation::has_chord_names(case)
-                && case.names.iter().any(|it| it.ends_with(char::is_numeric)) =>
-        {
-            Ok(None)
-        }
-        _ if terms.iter().all(is_number) => {
-            let read = |token: &Token<'_>| {
-                notation::position(&token.text()).ok_or_else(|| notation::not_a_position(&token.text()))
-            };
-            Ok(Some(unnamed(terms.iter().map(read).collect::<Result<_, _>>()?)))
-        }
-        _ => Ok(read_named(&terms)?.filter(|(_, rest)| rest.is_empty()).map(|(server, _)| server)),
+    if terms.iter().all(is_number) {
+        return read_unnamed(&terms, operands, case);
+    }
+    match read_named(&terms)? {
+        Some((server, [])) => Ok(Some(server)),
+        _ => Ok(None),
     }
 }
 
+/// Reduces the operands of a join to any name, followed by the positions.
+fn newcomer_terms<'a>(operands: &[Token<'a>]) -> Vec<Token<'a>> {
+    let mut terms: Vec<Token<'a>> = operands.iter().copied().filter(|operand| !operand.is_noun()).collect();
+    // In `node 5 at 35`, only the separator shows that the first number is a name.
+    let has_number_as_name =
+        operands.windows(3).any(|triple| is_number(&triple[0]) && is_separator(triple[1]));
+    if !has_number_as_name {
+        terms.retain(|term| !is_separator(*term));
+    }
+    // In `at 9 add X`, the name comes last.
+    let starts_with_separator = operands.first().is_some_and(|first| is_separator(*first));
+    if starts_with_separator && matches!(terms[..], [Token::Number(_), .., Token::Word(_)]) {
+        terms.rotate_right(1);
+    }
+    terms
+}
+
+/// Reads a joining server of which only `numbers` are given. The other `operands` show what those mean.
+fn read_unnamed(numbers: &[Token<'_>], operands: &[Token<'_>], case: &Case) -> Result<Option<Server>, Text> {
+    let is_chord = notation::has_chord_names(case);
+    // `add nodes 20 30` means two servers, and not one with two tokens.
+    if numbers.len() > 1 && (is_chord || operands.iter().any(|operand| operand.is_noun())) {
+        return Err(text!(strings::ONE_NEWCOMER));
+    }
+    // Among S1 and S2, `node 3` is a name without a position.
+    let follows_noun = operands.windows(2).any(|pair| pair[0].is_noun() && is_number(&pair[1]));
+    let has_numbered_names = case.names.iter().any(|name| name.ends_with(char::is_numeric));
+    if follows_noun && !is_chord && has_numbered_names {
+        return Ok(None);
+    }
+    let mut positions = Vec::new();
+    for number in numbers {
+        let term = number.text();
+        positions.push(notation::position(&term).ok_or_else(|| notation::not_a_position(&term))?);
+    }
+    Ok(Some(Server { name: None, is_quoted: false, positions }))
+}
+
+fn is_number(token: &Token<'_>) -> bool {
+    matches!(token, Token::Number(_))
+}
+
+/// Returns the names and numbers among the operands, or `None` if there is anything else, such as a bracket.
+fn operand_words(operands: &[Token<'_>], case: &Case) -> Option<Vec<String>> {
+    let mut words = Vec::new();
+    for &operand in operands {
+        if is_separator(operand) {
+            continue;
+        }
+        let (Token::Word(word) | Token::Quoted(word) | Token::Number(word)) = operand else { return None };
+        words.push(word);
+    }
+    Some(without_nouns(case, words))
+}
+
+/// Returns the token at `position` if it belongs to the server `name`. Fails if there is no such server.
+fn find_named_at(case: &Case, name: &str, position: &str) -> Result<Option<ServerToken>, Text> {
+    let server = find(case, name)?.node;
+    Ok(find_at(case, position).filter(|token| token.node == server))
+}
+
+fn has_several_tokens(case: &Case, server: NodeId) -> bool {
+    tokens(case).any(|token| token.node == server && token.index > 0)
+}
+
+/// Checks that a position is on the ring, and has no token yet.
 fn check_free(case: &Case, position: Position) -> Result<(), Text> {
     match tokens(case).find(|it| it.position == position) {
         Some(ServerToken { node, .. }) => Err(text!(strings::TARGET_TAKEN, node = case.name(node), position)),

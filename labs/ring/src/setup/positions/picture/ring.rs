@@ -1,6 +1,8 @@
-//! The ring of the picture.
+//! Describes the ring of the picture: labels for tokens and keys, a coloured arc for each token's range, and arrows.
+//!
+//! An angle is in degrees, clockwise from the top. Whatever the change affects is dashed. Only [`MAX_LABELS`] labels fit,
+//! so a crowded ring keeps those that the user has asked about.
 
-use faultscope_lab::i18n::Lang;
 use faultscope_practice::figure::Ring;
 use faultscope_practice::prelude::*;
 
@@ -32,72 +34,139 @@ pub(super) fn short_position(position: Position) -> String {
     if digits.len() > MAX_LABEL_LEN { format!("{}…", &digits[..MAX_LABEL_LEN / 2]) } else { digits }
 }
 
-/// Returns the ring. For a question, it hides who owns what, and the keys or servers named by `choices` can be selected.
+/// Returns the ring. For a practice question, it hides who owns what, and the keys or servers that are the targets of
+/// `choices` can be selected.
 pub(crate) fn ring(setup: &Positions, choices: Option<&[Choice]>) -> Ring {
-    let shows_owners = choices.is_none();
-    let choice = |name: &str, own: Option<usize>| {
-        choices.map_or(own, |choices| choices.iter().position(|choice| choice.label.get(Lang::En) == name))
+    let contents = Contents {
+        setup,
+        choices,
+        keys: setup.after.keys(),
+        moved_keys: setup.moved_keys(),
+        old_tokens: setup.before.clockwise(),
+        tokens: setup.after.clockwise(),
     };
-    let Positions { before, after, query, .. } = setup;
-    let keys = after.keys();
-    let moved = setup.moved_keys();
-    let previous = before.clockwise();
-    let current = after.clockwise();
-    let degrees = |position| angle(after.size, position);
-    let distinct: VecSet<Token> = previous.iter().chain(&current).copied().collect();
-    let all: Vec<Token> = distinct.into_iter().collect();
-    let arcs = |ends: &[Token], is_shown: &dyn Fn(Position) -> bool| {
-        let pairs = ends.iter().zip(ends.iter().cycle().skip(1)).filter(|(_, end)| is_shown(end.position));
-        let arc = |(start, end): (&Token, &Token)| {
-            let mut from = degrees(start.position);
-            let to = degrees(end.position);
-            // An arc cannot be a full circle, so one that nearly is starts a degree later.
-            if from == to && after.distance(end.position, start.position) < after.size / 2 {
+    let all_tokens = contents.old_and_new_tokens();
+    let arrows = setup.query.as_ref().map(|query| query.arrows(&setup.rings())).unwrap_or_default();
+    let labeled = labeled_tokens(&all_tokens, &contents.old_tokens, &contents.tokens, &arrows);
+    let asked_key = setup.query.as_ref().and_then(|query| query.key.as_ref());
+
+    let mut points = Vec::new();
+    for key in shown_keys(&contents.keys, &contents.moved_keys, asked_key, all_tokens.len()) {
+        points.push((contents.angle(key.position), contents.key_label(key)));
+    }
+    for token in &labeled {
+        points.push((contents.angle(token.position), contents.token_label(token)));
+    }
+
+    let has_arc = |end: Position| {
+        let is_visible =
+            contents.tokens.len() <= MAX_DOTS || labeled.iter().any(|token| token.position == end);
+        contents.shows_owners() && is_visible
+    };
+    let changes_owner = |end: Position| setup.before.owner(end) != setup.after.owner(end);
+    Ring {
+        points,
+        arcs: contents.arcs(&contents.tokens, &has_arc),
+        arrows: arrows
+            .iter()
+            .map(|(from, to, label)| {
+                (contents.angle(from.position), contents.angle(to.position), label.clone())
+            })
+            .collect(),
+        solution_arcs: contents.arcs(&all_tokens, &changes_owner),
+        solution: caption(setup, contents.moved_keys.len(), contents.keys.len()),
+    }
+}
+
+/// What a ring can show.
+struct Contents<'a> {
+    setup: &'a Positions,
+    /// The choices of a practice question, or `None` in the editor.
+    choices: Option<&'a [Choice]>,
+    keys: Vec<Key>,
+    moved_keys: Vec<Key>,
+    /// The tokens before the change, clockwise.
+    old_tokens: Vec<Token>,
+    /// The tokens after it.
+    tokens: Vec<Token>,
+}
+
+impl Contents<'_> {
+    fn shows_owners(&self) -> bool {
+        self.choices.is_none()
+    }
+
+    fn angle(&self, position: Position) -> u16 {
+        angle(self.setup.after.size, position)
+    }
+
+    fn old_and_new_tokens(&self) -> Vec<Token> {
+        let distinct: VecSet<Token> = self.old_tokens.iter().chain(&self.tokens).copied().collect();
+        distinct.into_iter().collect()
+    }
+
+    /// Returns the arc from each of `tokens` to the next, in its owner's colour, if `is_shown` accepts its end.
+    fn arcs(&self, tokens: &[Token], is_shown: &dyn Fn(Position) -> bool) -> Vec<(u16, u16, Tint)> {
+        let case = &self.setup.after;
+        let mut arcs = Vec::new();
+        for (index, token) in tokens.iter().enumerate() {
+            let start = token.position;
+            let end = tokens[(index + 1) % tokens.len()].position;
+            if !is_shown(end) {
+                continue;
+            }
+            let mut from = self.angle(start);
+            let to = self.angle(end);
+            // Equal angles would draw nothing, so an arc round almost the whole ring starts a degree later.
+            if from == to && case.distance(end, start) < case.size / 2 {
                 from = (from + 1) % 360;
             }
-            (from, to, tint(after.owner(end.position)))
+            arcs.push((from, to, tint(case.owner(end))));
+        }
+        arcs
+    }
+
+    fn key_label(&self, key: &Key) -> Item {
+        let color =
+            if self.shows_owners() { tint(self.setup.after.owner(key.position)) } else { Tint::Neutral };
+        let number = match self.choices {
+            Some(choices) => choices.iter().position(|choice| is_about_key(choice, key)),
+            // In the editor, a tap on a key looks it up, which needs finger tables.
+            None if self.setup.has_fingers() => {
+                self.keys.iter().position(|other| other == key).map(|index| FIRST_KEY + index)
+            }
+            None => None,
         };
-        pairs.map(arc).collect()
-    };
-    let key_label = |key: &Key| {
-        let label = shorten(&key.name);
-        let item =
-            Item::chip(&label, if shows_owners { tint(after.owner(key.position)) } else { Tint::Neutral });
-        let own = if setup.has_fingers() {
-            keys.iter().position(|it| it == key).map(|index| FIRST_KEY + index)
-        } else {
-            None
-        };
-        (degrees(key.position), item.dashed(shows_owners && moved.contains(key)).selects(choice(&label, own)))
-    };
-    let token_label = |token: &Token| {
-        let index = current.iter().position(|it| it == token);
-        let name = if index.is_some() { after.name(token.server) } else { before.name(token.server) };
+        Item::chip(shorten(&key.name), color)
+            .dashed(self.shows_owners() && self.moved_keys.contains(key))
+            .selects(number)
+    }
+
+    fn token_label(&self, token: &Token) -> Item {
+        let Positions { before, after, .. } = self.setup;
+        let index = self.tokens.iter().position(|other| other == token);
+        let is_gone = index.is_none();
+        let is_new = !self.old_tokens.contains(token);
+        let name = if is_gone { before.name(token.server) } else { after.name(token.server) };
+        // A name such as N8 already gives the position.
         let label = if position_in(&name, 'N') == Some(token.position) {
-            name.clone()
+            name
         } else {
             format!("{}\n{}", shorten(&after.short_name(token.server)), short_position(token.position))
         };
-        let color = if index.is_some() { tint(token.server) } else { Tint::Neutral };
-        let item = Item::node(label, color).selects(choice(&name, index));
-        (degrees(token.position), item.dashed(index.is_none() || !previous.contains(token)))
-    };
-    let arrows = query.as_ref().map(|query| query.arrows(&setup.rings())).unwrap_or_default();
-    let labeled = labeled_tokens(&all, &previous, &current, &arrows);
-    let asked = query.as_ref().and_then(|query| query.key.as_ref());
-    let shown = shown_keys(&keys, &moved, asked, all.len());
-    let shown_ends: Vec<Position> = labeled.iter().map(|token| token.position).collect();
-    let tokens = labeled.into_iter().map(token_label);
-    Ring {
-        points: shown.into_iter().map(key_label).chain(tokens).collect(),
-        arcs: arcs(&current, &|end| shows_owners && (current.len() <= MAX_DOTS || shown_ends.contains(&end))),
-        arrows: arrows
-            .iter()
-            .map(|(from, to, label)| (degrees(from.position), degrees(to.position), label.clone()))
-            .collect(),
-        solution_arcs: arcs(&all, &|end| before.owner(end) != after.owner(end)),
-        solution: caption(setup, moved.len(), keys.len()),
+        let color = if is_gone { Tint::Neutral } else { tint(token.server) };
+        let number = match self.choices {
+            Some(choices) => {
+                choices.iter().position(|choice| choice.target == HitTarget::Node(token.server.code()))
+            }
+            None => index,
+        };
+        Item::node(label, color).selects(number).dashed(is_gone || is_new)
     }
+}
+
+fn is_about_key(choice: &Choice, key: &Key) -> bool {
+    matches!(choice.target, HitTarget::Key(position) if Position::from(position) == key.position)
 }
 
 /// Chooses the tokens that get a label: the ends of arrows, and then all others or else the changed ones, if they fit.

@@ -1,10 +1,13 @@
-//! The table of servers beside the ring.
+//! Describes the table of servers beside the ring.
+//!
+//! A row has a server, its ranges with its share, the keys that it owns and, with replication, those of which it has a
+//! copy. For example: `B | 11–40, 30% | 22 35`. A key is dashed where it has newly arrived.
 
 use faultscope_practice::prelude::*;
 
 use super::{FIRST_KEY, FIRST_ROW, MAX_LABEL_LEN};
 use crate::setup::positions::Positions;
-use crate::setup::positions::case::{Key, Position, tint};
+use crate::setup::positions::case::{Case, Key, Position, tint};
 use crate::setup::positions::change::Change;
 use crate::setup::positions::notation::is_named_by_position;
 use crate::setup::strings;
@@ -19,13 +22,23 @@ const MAX_WORDS_IN_VIEW: usize = 6;
 const OWNED_COLUMN: usize = 2;
 const COPIES_COLUMN: usize = 3;
 
+/// The cells of a row. Each may have several items.
+type Row = Vec<Vec<Item>>;
+
 /// Breaks a long word into lines, since text wraps only at spaces.
 fn break_word(word: &str) -> String {
-    let chars: Vec<_> = word.chars().collect();
-    let parts = chars.split_inclusive(|&ch| "-.".contains(ch) && chars.len() > LINE_CHARS && chars[0] != '-');
+    let chars: Vec<char> = word.chars().collect();
+    // A long host name breaks after its hyphens and dots, but a negative number does not break after its sign.
+    let breaks_at_punctuation = chars.len() > LINE_CHARS && chars[0] != '-';
     // One or two letters do not get a line of their own.
     let line_chars = if chars.len() <= LINE_CHARS + 2 { LINE_CHARS + 2 } else { LINE_CHARS };
-    parts.flat_map(|part| part.chunks(line_chars)).map(String::from_iter).collect::<Vec<_>>().join("\n")
+    let mut lines: Vec<String> = Vec::new();
+    for part in chars.split_inclusive(|&ch| breaks_at_punctuation && matches!(ch, '-' | '.')) {
+        for line in part.chunks(line_chars) {
+            lines.push(line.iter().collect());
+        }
+    }
+    lines.join("\n")
 }
 
 /// Returns the numbers of the servers that have a row in the table.
@@ -41,73 +54,91 @@ fn listed_servers(setup: &Positions, keys: &[Key]) -> Vec<usize> {
 }
 
 pub(super) fn table(setup: &Positions) -> Table {
-    let Positions { before, after, replicas, .. } = setup;
-    let keys = after.keys();
     let mut headings = vec![strings::NODE_HEADING, strings::RANGE_HEADING, strings::OWNED_HEADING];
-    if *replicas > 1 {
+    if setup.replicas > 1 {
         headings.push(strings::COPIES_HEADING);
     }
-    let span = |(first, last): (Position, Position)| {
-        if first == last {
-            first.to_string()
-        } else if after.first < 0 || after.size.ilog10() as usize >= MAX_LABEL_LEN {
-            // A dash would look like a minus sign, and long numbers need a place to wrap.
-            format!("{first} … {last}")
-        } else {
-            format!("{first}–{last}")
-        }
-    };
-    let row = |number: usize| {
-        let server = NodeId::server(number as u16);
-        let share = match [before, after].map(|case| case.share_percent(server)) {
-            [old, new] if old == new => format!("{new}%"),
-            [old, new] => format!("{old}% → {new}%"),
-        };
-        let spans = after.spans(server).into_iter().map(span).collect::<Vec<_>>().join(", ");
-        let choice = (before.tokens.len() > 1).then_some(FIRST_ROW + number);
-        let mut cells = vec![
-            vec![
-                Item::node(break_word(&after.short_name(server)), tint(server))
-                    .dashed(spans.is_empty())
-                    .selects(choice),
-            ],
-            vec![Item::plain(format!("{spans}\n{share}").trim_start())],
-        ];
-        cells.resize(headings.len(), Vec::new());
-        cells
-    };
+    let keys = setup.after.keys();
     let numbers = listed_servers(setup, &keys);
-    let row_of = |server: NodeId| numbers.iter().position(|&it| it == usize::from(server.number()));
-    let mut rows: Vec<_> = numbers.iter().copied().map(row).collect();
+    let mut rows: Vec<Row> =
+        numbers.iter().map(|&number| server_row(setup, number, headings.len())).collect();
     for (index, key) in keys.iter().enumerate() {
-        let name = if is_named_by_position(key) {
-            break_word(&key.name)
-        } else {
-            format!("{} ({})", break_word(&key.name), break_word(&key.position.to_string()))
-        };
-        let [old, new] = [before, after].map(|case| case.replicas(key.position, *replicas));
-        let chip = Item::chip(name, tint(new[0])).selects(setup.has_fingers().then_some(FIRST_KEY + index));
-        for server in &new {
-            let (column, is_new) = if *server == new[0] {
-                (OWNED_COLUMN, old[0] != new[0])
-            } else {
-                (COPIES_COLUMN, !old.contains(server))
-            };
-            if let Some(row) = row_of(*server) {
-                rows[row][column].push(chip.clone().dashed(is_new));
-            }
-        }
+        add_key(setup, index, key, &numbers, &mut rows);
     }
-    let changed = setup.change.as_ref().and_then(|change| row_of(change.server()));
-    if let Some(row) = changed
-        && after.key_words.len() > MAX_WORDS_IN_VIEW
+    // The row of the server that changes goes to the top, where it is seen without scrolling.
+    if let Some(change) = &setup.change
+        && let Some(row) = row_of(&numbers, change.server())
+        && setup.after.key_words.len() > MAX_WORDS_IN_VIEW
     {
         rows[..=row].rotate_right(1);
     }
-    if numbers.len() < after.tokens.len() {
+    let server_count = setup.after.tokens.len();
+    if numbers.len() < server_count {
         let mut cells = vec![Vec::new(); headings.len()];
-        cells[0].push(Item::plain(text!(strings::MORE_ROWS, count = after.tokens.len() - numbers.len())));
+        cells[0].push(Item::plain(text!(strings::MORE_ROWS, count = server_count - numbers.len())));
         rows.push(cells);
     }
     Table { headings: headings.into_iter().map(|heading| text!(heading)).collect(), rows }
+}
+
+/// Returns the index of a server's row, given the `numbers` of the listed servers.
+fn row_of(numbers: &[usize], server: NodeId) -> Option<usize> {
+    numbers.iter().position(|&number| number == usize::from(server.number()))
+}
+
+/// Returns the row of a server, without its keys.
+fn server_row(setup: &Positions, number: usize, column_count: usize) -> Row {
+    let Positions { before, after, .. } = setup;
+    let server = NodeId::server(number as u16);
+    let old_share = before.share_percent(server);
+    let new_share = after.share_percent(server);
+    let share = if old_share == new_share {
+        format!("{new_share}%")
+    } else {
+        format!("{old_share}% → {new_share}%")
+    };
+    let spans: Vec<String> =
+        after.spans(server).into_iter().map(|(first, last)| write_span(after, first, last)).collect();
+    // A tap asks what happens if the server leaves, which the only one cannot do.
+    let item_number = if before.tokens.len() > 1 { Some(FIRST_ROW + number) } else { None };
+    let name = Item::node(break_word(&after.short_name(server)), tint(server))
+        .dashed(spans.is_empty())
+        .selects(item_number);
+    let ranges = Item::plain(format!("{}\n{share}", spans.join(", ")).trim_start());
+    let mut cells = vec![vec![name], vec![ranges]];
+    cells.resize(column_count, Vec::new());
+    cells
+}
+
+fn write_span(case: &Case, first: Position, last: Position) -> String {
+    if first == last {
+        first.to_string()
+    } else if case.first < 0 || case.size.ilog10() as usize >= MAX_LABEL_LEN {
+        // A dash would look like a minus sign, and long numbers need a place to wrap.
+        format!("{first} … {last}")
+    } else {
+        format!("{first}–{last}")
+    }
+}
+
+/// Adds the key with this `index` to the rows of its owner and of the servers that have a copy.
+fn add_key(setup: &Positions, index: usize, key: &Key, numbers: &[usize], rows: &mut [Row]) {
+    let name = if is_named_by_position(key) {
+        break_word(&key.name)
+    } else {
+        format!("{} ({})", break_word(&key.name), break_word(&key.position.to_string()))
+    };
+    let old_servers = setup.before.replicas(key.position, setup.replicas);
+    let servers = setup.after.replicas(key.position, setup.replicas);
+    let owner = servers[0];
+    let item_number = if setup.has_fingers() { Some(FIRST_KEY + index) } else { None };
+    let chip = Item::chip(name, tint(owner)).selects(item_number);
+    for server in servers {
+        let Some(row) = row_of(numbers, server) else { continue };
+        if server == owner {
+            rows[row][OWNED_COLUMN].push(chip.clone().dashed(old_servers[0] != owner));
+        } else {
+            rows[row][COPIES_COLUMN].push(chip.clone().dashed(!old_servers.contains(&server)));
+        }
+    }
 }

@@ -1,5 +1,6 @@
 //! The words of HAProxy's config that the reader knows.
 
+/// The words that start a section.
 pub(super) const SECTIONS: &[&str] = &[
     "backend",
     "cache",

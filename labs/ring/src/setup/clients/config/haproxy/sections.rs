@@ -1,4 +1,7 @@
-//! Splits a config into sections.
+//! Splits a config into sections, and gives each backend the directives that it inherits.
+//!
+//! A section runs from a heading such as `backend cache` to the next heading. A backend inherits from the latest
+//! `defaults` section, or from the one that it names, as in `backend cache from web`.
 
 use faultscope_practice::text;
 

@@ -1,4 +1,7 @@
 //! Splits nginx's config into directives.
+//!
+//! `upstream a { server "b:80"; }` has three: `upstream a {`, `server b:80` and `}`. A token is a word, a quoted string,
+//! a comment, or a single space, semicolon or brace.
 
 use faultscope_practice::text;
 
@@ -23,7 +26,8 @@ pub(super) fn directives(text: &str) -> Result<Vec<Line<'_>>, ListError> {
             _ => line.words.push(token),
         }
         rest = &rest[len..];
-        if (rest.is_empty() || [terminator, '{', '}'].contains(&first)) && !line.words.is_empty() {
+        let ends_directive = rest.is_empty() || [terminator, '{', '}'].contains(&first);
+        if ends_directive && !line.words.is_empty() {
             found.push(Line { number: line.number, words: std::mem::take(&mut line.words) });
         }
         line.number += token.matches('\n').count();
@@ -43,6 +47,7 @@ fn token_len(text: &str, first: char) -> Option<usize> {
             '#' => ch == '\n',
             _ if previous == '\\' => false,
             _ if is_quoted => ch == first,
+            // The brace in `${host}` opens no block.
             _ => ch.is_whitespace() || ch == ';' || ch == '{' && previous != '$',
         };
         if is_end {
