@@ -8,7 +8,9 @@ export function onMessage(node, msg) {
   if (type === 'broadcast') {
     store(node, message);
     for (const peer of node.nodeIds) {
-      if (peer !== node.id) node.send(peer, { type: 'gossip', message });
+      if (peer !== node.id) {
+        node.send(peer, { type: 'gossip', message });
+      }
     }
     node.reply(msg, { type: 'broadcast_ok' });
   } else if (type === 'gossip') {
@@ -23,5 +25,7 @@ export function onTimer(node, name) {}
 
 function store(node, message) {
   const { messages } = node.state;
-  if (!messages.includes(message)) messages.push(message);
+  if (!messages.includes(message)) {
+    messages.push(message);
+  }
 }

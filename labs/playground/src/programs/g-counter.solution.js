@@ -4,7 +4,10 @@
 const GOSSIP_MS = 500;
 
 export function init(node) {
-  node.state.counts = { [node.id]: node.stored ?? 0 };
+  // For each server, the sum of what has been added there.
+  node.state.counts = {};
+  node.state.counts[node.id] = node.stored ?? 0;
+  // The random delay keeps the servers from all gossiping at once.
   node.setTimer('gossip', GOSSIP_MS * node.random());
 }
 
@@ -19,14 +22,19 @@ export function onMessage(node, msg) {
       counts[id] = Math.max(counts[id] ?? 0, count);
     }
   } else if (msg.body.type === 'read') {
-    const value = Object.values(counts).reduce((sum, count) => sum + count);
+    let value = 0;
+    for (const count of Object.values(counts)) {
+      value += count;
+    }
     node.reply(msg, { type: 'read_ok', value });
   }
 }
 
 export function onTimer(node) {
   for (const peer of node.nodeIds) {
-    if (peer !== node.id) node.send(peer, { type: 'merge', counts: node.state.counts });
+    if (peer !== node.id) {
+      node.send(peer, { type: 'merge', counts: node.state.counts });
+    }
   }
   node.setTimer('gossip', GOSSIP_MS);
 }

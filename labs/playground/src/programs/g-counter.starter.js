@@ -8,7 +8,9 @@ export function onMessage(node, msg) {
   if (type === 'add') {
     node.state.value += delta;
     for (const peer of node.nodeIds) {
-      if (peer !== node.id) node.send(peer, { type: 'replicate', delta });
+      if (peer !== node.id) {
+        node.send(peer, { type: 'replicate', delta });
+      }
     }
     node.reply(msg, { type: 'add_ok' });
   } else if (type === 'replicate') {

@@ -4,19 +4,34 @@ export function init(node) {
 }
 
 export function onMessage(node, msg) {
-  const { registers } = node.state;
   if (msg.body.type === 'txn') {
-    const txn = msg.body.txn.map(([f, key, value]) => {
-      if (f === 'r') return [f, key, registers[key] ?? null];
-      registers[key] = value;
-      for (const peer of node.nodeIds) {
-        if (peer !== node.id) node.send(peer, { type: 'replicate', key, value });
-      }
-      return [f, key, value];
-    });
-    node.reply(msg, { type: 'txn_ok', txn });
+    onTransaction(node, msg);
   } else if (msg.body.type === 'replicate') {
-    registers[msg.body.key] = msg.body.value;
+    node.state.registers[msg.body.key] = msg.body.value;
+  }
+}
+
+// A transaction is a list of writes such as ['w', 1, 5] and reads such
+// as ['r', 1, null]. The reply repeats it, with the values that were read.
+function onTransaction(node, msg) {
+  const txn = [];
+  for (const [operation, key, value] of msg.body.txn) {
+    if (operation === 'r') {
+      txn.push([operation, key, node.state.registers[key] ?? null]);
+    } else {
+      write(node, key, value);
+      txn.push([operation, key, value]);
+    }
+  }
+  node.reply(msg, { type: 'txn_ok', txn });
+}
+
+function write(node, key, value) {
+  node.state.registers[key] = value;
+  for (const peer of node.nodeIds) {
+    if (peer !== node.id) {
+      node.send(peer, { type: 'replicate', key, value });
+    }
   }
 }
 

@@ -1,7 +1,8 @@
 // A crash resets the counter, so each id also includes the
 // number of starts. That takes only one disk write per start.
 export function init(node) {
-  node.state = { epoch: (node.stored ?? 0) + 1, count: 0 };
+  const earlierStarts = node.stored ?? 0;
+  node.state = { epoch: earlierStarts + 1, count: 0 };
   node.persist(node.state.epoch);
 }
 

@@ -165,8 +165,14 @@ fn subtle_flaws_are_found() {
         ("echo", "msg.body.type === 'echo'", "node.now() < 4000", Loss, "responsive"),
         ("unique-ids", "${node.state.count}", "${Date.now()}", FaultLevel::None, "unique"),
         ("unique-ids", "${node.id}-", "", FaultLevel::None, "unique"),
-        ("broadcast", "messages.filter((it) => !known.includes(it))", "messages", Loss, "integrity"),
-        ("broadcast", "if (peers.length > 0) node.setTimer('retry', RETRY_MS);", "", Partitions, "delivered"),
+        (
+            "broadcast",
+            "messages.filter((message) => !known.includes(message))",
+            "messages",
+            Loss,
+            "integrity",
+        ),
+        ("broadcast", "peers.length > 0", "false", Partitions, "delivered"),
         ("broadcast", "node.persist(node.state);", "", Crashes, "delivered"),
         (
             "g-counter",

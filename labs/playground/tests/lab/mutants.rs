@@ -172,9 +172,9 @@ fn vote_from_an_earlier_term_arrives() {
 fn retries_must_outlast_a_long_partition() {
     let source = mutant(
         "broadcast",
-        "for (const peer of peers) gossip(node, peer);\n  if",
+        "gossip(node, peers);\n  if",
         "if (peers.length > 0 && node.now() > 15_000) node.state.unacknowledged = {};
-        else for (const peer of peers) gossip(node, peer);\n  if",
+        else gossip(node, peers);\n  if",
     );
     assert_eq!(violated("broadcast", &source, Partitions, 0), Some("delivered"));
 }
@@ -217,7 +217,7 @@ fn pass_names_the_harder_levels_as_not_tried() {
 #[ignore = "slow"]
 fn programs_with_timers_of_seconds_pass() {
     for (id, source) in [
-        ("lin-kv", mutant("lin-kv", "400 + 400 *", "2000 + 2000 *").replace("MS = 150", "MS = 500")),
+        ("lin-kv", mutant("lin-kv", "MS = 400", "MS = 2000").replace("MS = 150", "MS = 500")),
         ("broadcast", mutant("broadcast", "MS = 300", "MS = 4000")),
         ("g-counter", mutant("g-counter", "MS = 500", "MS = 4000")),
     ] {
@@ -233,10 +233,10 @@ const MUTATIONS: &[(&str, &str, &str)] = &[
     ("unique-ids", "node.persist(node.state.epoch);", ""),
     ("unique-ids", "node.state.count += 1;", ""),
     ("broadcast", "node.persist(node.state);", ""),
-    ("broadcast", "    node.setTimer('retry', RETRY_MS);\n  } else", "} else"),
+    ("broadcast", "  node.setTimer('retry', RETRY_MS);\n}", "}"),
     ("broadcast", "  onTimer(node);\n", ""),
     ("broadcast", "peers.length > 0", "peers.length > 1"),
-    ("broadcast", "(it) => !messages.includes(it)", "() => false"),
+    ("broadcast", "(message) => !received.includes(message)", "() => false"),
     ("g-counter", "node.persist(counts[node.id]);", ""),
     ("g-counter", "Math.max", "Math.min"),
     ("g-counter", "Math.max(counts[id] ?? 0, count)", "count"),
@@ -253,12 +253,12 @@ const MUTATIONS: &[(&str, &str, &str)] = &[
     ("lin-kv", "node.persist({ term, votedFor, log })", "node.persist({ votedFor, log })"),
     ("lin-kv", "slice(firstNew));\n    persist(node);", "slice(firstNew));"),
     ("lin-kv", "...operation });\n  persist(node);", "...operation });"),
-    ("lin-kv", "  else if (term < state.term) return;\n", ""),
-    ("lin-kv", "if (body.term < state.term) return respond(false, 0);", ""),
-    ("lin-kv", "order < 0 || ", ""),
-    ("lin-kv", "order < 0", "order > 0"),
-    ("lin-kv", " || (state.votedFor ?? src) !== src", ""),
-    ("lin-kv", "body.lastTerm - state.log.at(-1).term || ", ""),
+    ("lin-kv", "if (term < state.term)", "if (false)"),
+    ("lin-kv", "if (body.term < state.term)", "if (false)"),
+    ("lin-kv", "compareLogs(state, msg.body) < 0", "false"),
+    ("lin-kv", "compareLogs(state, msg.body) < 0", "compareLogs(state, msg.body) > 0"),
+    ("lin-kv", "state.votedFor !== null && state.votedFor !== msg.src", "false"),
+    ("lin-kv", "request.lastTerm !== ownLastTerm", "false"),
     ("lin-kv", "log[body.prevIndex]?.term !== body.prevTerm", "!log[body.prevIndex]"),
     (
         "lin-kv",
@@ -267,7 +267,7 @@ const MUTATIONS: &[(&str, &str, &str)] = &[
     ),
     ("lin-kv", "Math.min(body.commitIndex, index)", "Math.min(body.commitIndex, log.length - 1)"),
     ("lin-kv", "Math.floor(indices.length / 2)", "0"),
-    ("lin-kv", "leader: null, waiting: {} }", "leader: null }"),
+    ("lin-kv", "state.waiting = {};", ""),
 ];
 
 #[test]

@@ -38,10 +38,10 @@ const BUGS: [(&str, &str, FaultLevel, u64, &str); 11] = [
         2,
         "same-entries",
     ),
-    (" || body.lastIndex - lastIndex(state)", "", Partitions, 1, "same-entries"),
+    ("request.lastIndex - lastIndex(state)", "0", Partitions, 1, "same-entries"),
     (
-        "(term < state.term) return;",
-        "(term < state.term && type !== 'RequestVoteReply') return;",
+        "(term < state.term)",
+        "(term < state.term && type !== 'RequestVoteReply')",
         Partitions,
         1,
         "election-safety",
@@ -49,10 +49,16 @@ const BUGS: [(&str, &str, FaultLevel, u64, &str); 11] = [
     // Figure 8 of the paper.
     ("if (entryAt(state, index)?.term === state.term) ", "", Partitions, 9, "same-entries"),
     ("slice(firstNew));\n    persist(node);", "slice(firstNew));", Crashes, 4, "same-entries"),
-    ("state.votedFor = src;\n  persist(node);", "state.votedFor = src;", Crashes, 1, "election-safety"),
+    (
+        "state.votedFor = msg.src;\n  persist(node);",
+        "state.votedFor = msg.src;",
+        Crashes,
+        1,
+        "election-safety",
+    ),
     // A late message truncates the log.
     ("const firstNew = ", "const firstNew = entries.length > 0 ? 0 : ", Partitions, 1, "same-entries"),
-    ("if (index > 0) node.restored(index);", "", Partitions, 0, "in-order"),
+    ("node.restored(index);", "", Partitions, 0, "in-order"),
 ];
 
 fn open(source: &str, settings: &str) -> Session {
@@ -130,12 +136,9 @@ fn an_unfinished_program_passes_its_own_part_but_not_the_next() {
 #[ignore = "slow"]
 fn elections_need_a_majority_and_a_successor() {
     let changed = |old: &str, new: &str| task("raft").starter.replace(old, new);
-    let minority = changed("2 * votes.push(voter) >", "3 * votes.push(voter) >=");
+    let minority = changed("2 * votes.length >", "3 * votes.length >=");
     assert_eq!(first_violation(&minority, "elections", Partitions, DEFAULT_SEEDS), Some("election-safety"));
-    let single_term = changed(
-        "  Object.assign(state, { term: state",
-        "  if (state.term > 0) return;\n  Object.assign(state, { term: state",
-    );
+    let single_term = changed("state.term += 1;", "if (state.term > 0) return; state.term += 1;");
     assert_eq!(
         first_violation(&single_term, "elections", Partitions, DEFAULT_SEEDS),
         Some("majority-serves")

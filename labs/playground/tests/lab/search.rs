@@ -119,11 +119,8 @@ fn bugs_in_snapshots_are_found() {
                     "    restore(node);\n  }",
                     "restore(node); } else node.persist({ ...node.stored, saved: snapshot });",
                 ),
-                (
-                    "if (index > 0) node.restored(index);",
-                    "if (index > 0) node.restored(node.stored.saved?.index ?? index);",
-                ),
-                ("data: { ...data }", "data: { ...(node.stored?.saved?.data ?? data) }"),
+                ("node.restored(index);", "node.restored(node.stored.saved?.index ?? index);"),
+                ("data = { ...data }", "data = { ...(node.stored?.saved?.data ?? data) }"),
             ],
             3,
             "in-order",
@@ -134,7 +131,10 @@ fn bugs_in_snapshots_are_found() {
         (&[("snapshot.index > state.commitIndex", "true")], 3, "same-entries"),
         // An empty log forgets the term of its snapshot.
         (
-            &[("- state.log.at(-1).term", "- (state.log.length > 1 ? state.log.at(-1).term : 0)")],
+            &[(
+                "ownLastTerm = state.log.at(-1).term",
+                "ownLastTerm = state.log.length > 1 ? state.log.at(-1).term : 0",
+            )],
             3,
             "no-errors",
         ),
@@ -181,7 +181,7 @@ fn lost_acknowledged_entries_are_found() {
         (
             &[(
                 "snapshot, lastTerm);",
-                "snapshot, entryAt(state, snapshot.index)?.term === lastTerm ? lastTerm : term);",
+                "snapshot, entryAt(state, snapshot.index)?.term === lastTerm ? lastTerm : request.term);",
             )],
             30,
             "no-errors",
@@ -310,7 +310,7 @@ fn progress_does_not_depend_on_which_server_is_asked() {
     // With pre-vote, a leader can outlast the attempt to depose it, and then reports nothing.
     assert!(check("raft", include_str!("cases/raft.prevote.good.js"), Partitions, 1).violation.is_none());
     // These followers refuse requests instead of forwarding them.
-    let refusing = ["node.applied(", "if (index > 0) node.restored(", "node.report("]
+    let refusing = ["node.applied(", "node.restored(", "node.report("]
         .iter()
         .fold(task("raft").solution.to_owned(), |source, report| replace(&source, report, "//"));
     for seed in [7, 14, 36] {
