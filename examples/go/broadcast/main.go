@@ -9,6 +9,7 @@ import (
 	"examples/node"
 )
 
+// Handlers run concurrently, so the mutex guards the other variables.
 var (
 	mutex     sync.Mutex
 	neighbors []string
@@ -22,6 +23,7 @@ func topology(_ string, request struct{ Topology map[string][]string }) (node.Bo
 	return nil, nil
 }
 
+// broadcast handles a message from a client or a neighbour. Only a new message is forwarded, so none circles for ever.
 func broadcast(src string, request struct{ Message int }) (node.Body, error) {
 	mutex.Lock()
 	defer mutex.Unlock()
@@ -38,9 +40,10 @@ func broadcast(src string, request struct{ Message int }) (node.Body, error) {
 	return nil, nil
 }
 
-func read(string, struct{}) (node.Body, error) {
+func read(_ string, _ struct{}) (node.Body, error) {
 	mutex.Lock()
 	defer mutex.Unlock()
+	// The reply is encoded after the mutex is released, so it needs a copy.
 	return node.Body{"messages": slices.Clone(messages)}, nil
 }
 

@@ -3,9 +3,11 @@ package main
 
 import "examples/node"
 
+func echo(_ string, request struct{ Echo any }) (node.Body, error) {
+	return node.Body{"echo": request.Echo}, nil
+}
+
 func main() {
-	node.Handle("echo", func(_ string, request struct{ Echo any }) (node.Body, error) {
-		return node.Body{"echo": request.Echo}, nil
-	})
+	node.Handle("echo", echo)
 	node.Run()
 }

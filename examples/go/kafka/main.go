@@ -5,6 +5,7 @@ import "examples/node"
 
 const service = "lin-kv"
 
+// offsets has an offset for each key.
 type offsets = map[string]int
 
 type record struct {
@@ -13,11 +14,15 @@ type record struct {
 }
 
 func send(_ string, request record) (node.Body, error) {
-	log, err := node.Update(service, "log/"+request.Key, func(log []any) []any { return append(log, request.Msg) })
+	appendMessage := func(log []any) []any {
+		return append(log, request.Msg)
+	}
+	log, err := node.Update(service, "log/"+request.Key, appendMessage)
 	return node.Body{"offset": len(log) - 1}, err
 }
 
 func poll(_ string, request struct{ Offsets offsets }) (node.Body, error) {
+	// For each key, a list of pairs: an offset and its message.
 	msgs := map[string][][2]any{}
 	for key, start := range request.Offsets {
 		log, err := node.Read[[]any](service, "log/"+key)
@@ -33,7 +38,12 @@ func poll(_ string, request struct{ Offsets offsets }) (node.Body, error) {
 
 func commit(_ string, request struct{ Offsets offsets }) (node.Body, error) {
 	for key, offset := range request.Offsets {
-		if _, err := node.Update(service, "committed/"+key, func(old int) int { return max(old, offset) }); err != nil {
+		// A committed offset never decreases.
+		raise := func(oldOffset int) int {
+			return max(oldOffset, offset)
+		}
+		_, err := node.Update(service, "committed/"+key, raise)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -43,6 +53,7 @@ func commit(_ string, request struct{ Offsets offsets }) (node.Body, error) {
 func listCommitted(_ string, request struct{ Keys []string }) (node.Body, error) {
 	committed := offsets{}
 	for _, key := range request.Keys {
+		// The pointer is nil if nothing has been committed, which differs from offset 0.
 		offset, err := node.Read[*int](service, "committed/"+key)
 		if err != nil {
 			return nil, err

@@ -27,12 +27,14 @@ func makeMistake() {
 	}
 }
 
+func echo(_ string, request struct{ Echo any }) (node.Body, error) {
+	if node.ID == "n0" {
+		makeMistake()
+	}
+	return node.Body{"echo": request.Echo}, nil
+}
+
 func main() {
-	node.Handle("echo", func(_ string, request struct{ Echo any }) (node.Body, error) {
-		if node.ID == "n0" {
-			makeMistake()
-		}
-		return node.Body{"echo": request.Echo}, nil
-	})
+	node.Handle("echo", echo)
 	node.Run()
 }

@@ -20,7 +20,9 @@ func Update[Value any](service, key string, change func(Value) Value) (Value, er
 		}
 		to := change(from)
 		request := Body{"type": "cas", "key": key, "from": from, "to": to, "create_if_not_exists": true}
-		if err := Call(service, request, &struct{}{}); err != PreconditionFailed {
+		var ignoredReply struct{}
+		err = Call(service, request, &ignoredReply)
+		if err != PreconditionFailed {
 			return to, err
 		}
 	}

@@ -28,7 +28,9 @@ const (
 	PreconditionFailed Code = 22
 )
 
-func (code Code) Error() string { return fmt.Sprintf("error %d", int(code)) }
+func (code Code) Error() string {
+	return fmt.Sprintf("error %d", int(code))
+}
 
 var (
 	// ID is this server's id. It is set before any handler runs.
@@ -36,8 +38,11 @@ var (
 	// IDs lists all servers, including this one.
 	IDs []string
 
-	handlers  = map[string]func(message) (Body, error){}
-	pending   sync.Map // The channel on which each call waits, by msg_id.
+	// handlers holds the function for each type of message.
+	handlers = map[string]func(message) (Body, error){}
+	// pending holds the channel on which each call waits for its reply, by msg_id.
+	pending sync.Map
+	// lastMsgID is the msg_id of the latest call.
 	lastMsgID atomic.Int64
 )
 
@@ -69,12 +74,16 @@ func Handle[Request any](kind string, handler func(src string, request Request) 
 
 // Send sends a message once, without asking for a reply.
 func Send(dest string, body Body) {
-	check(json.NewEncoder(os.Stdout).Encode(Body{"src": ID, "dest": dest, "body": body}))
+	output := json.NewEncoder(os.Stdout)
+	err := output.Encode(Body{"src": ID, "dest": dest, "body": body})
+	exitOnError(err)
 }
 
 // Call sends a request once, and decodes the reply into result. It returns Timeout after a second.
 func Call(dest string, body Body, result any) error {
-	id, replies := lastMsgID.Add(1), make(chan message, 1)
+	id := lastMsgID.Add(1)
+	// The channel has room for the reply, so dispatch never blocks, even if this call has just timed out.
+	replies := make(chan message, 1)
 	pending.Store(id, replies)
 	defer pending.Delete(id)
 	Send(dest, merge(body, Body{"msg_id": id}))
@@ -93,7 +102,12 @@ func Call(dest string, body Body, result any) error {
 
 // SendUntilAcknowledged repeats a request every second until it is answered. It may arrive more than once.
 func SendUntilAcknowledged(dest string, body Body) {
-	for Call(dest, body, &struct{}{}) == Timeout {
+	for {
+		var ignoredReply struct{}
+		err := Call(dest, body, &ignoredReply)
+		if err != Timeout {
+			return
+		}
 		log.Printf("no reply from %s; retrying", dest)
 	}
 }
@@ -102,49 +116,62 @@ func SendUntilAcknowledged(dest string, body Body) {
 func Run() {
 	// A late reply to a call from before a restart must not match a new call.
 	lastMsgID.Store(time.Now().UnixMicro() % 1e12)
-	for input := json.NewDecoder(os.Stdin); ; {
+	input := json.NewDecoder(os.Stdin)
+	for {
 		var msg message
 		err := input.Decode(&msg)
 		if err == io.EOF {
 			return
 		}
-		check(err)
-		check(json.Unmarshal(msg.Body, &msg.header))
+		exitOnError(err)
+		err = json.Unmarshal(msg.Body, &msg.header)
+		exitOnError(err)
 		dispatch(msg)
 	}
 }
 
+// dispatch passes a reply to the call that waits for it, and any other message to its handler.
 func dispatch(msg message) {
-	switch handler := handlers[msg.header.Type]; {
+	handler := handlers[msg.header.Type]
+	switch {
 	case msg.header.InReplyTo != nil:
-		if replies, ok := pending.LoadAndDelete(*msg.header.InReplyTo); ok {
+		replies, isWaiting := pending.LoadAndDelete(*msg.header.InReplyTo)
+		if isWaiting {
 			replies.(chan message) <- msg
 		}
 	case msg.header.Type == "init":
-		ID, IDs = msg.header.NodeID, msg.header.NodeIDs
+		ID = msg.header.NodeID
+		IDs = msg.header.NodeIDs
 		msg.reply(nil, nil)
 	case handler == nil:
 		msg.reply(nil, NotSupported)
 	default:
-		go func() { msg.reply(handler(msg)) }()
+		// A handler may wait for a reply, which Run must go on to read.
+		go func() {
+			body, err := handler(msg)
+			msg.reply(body, err)
+		}()
 	}
 }
 
+// reply answers with the body, or with an error if err is not nil. A message without a msg_id gets no answer.
 func (msg message) reply(body Body, err error) {
 	kind := msg.header.Type + "_ok"
 	if err != nil {
 		log.Printf("%s failed: %v", msg.header.Type, err)
-		code, ok := err.(Code)
-		if !ok {
+		code, isCode := err.(Code)
+		if !isCode {
 			code = Crash
 		}
-		kind, body = "error", Body{"code": code}
+		kind = "error"
+		body = Body{"code": code}
 	}
 	if msg.header.MsgID != nil {
 		Send(msg.Src, merge(body, Body{"type": kind, "in_reply_to": msg.header.MsgID}))
 	}
 }
 
+// merge copies the fields of from to into, and returns into.
 func merge(from, into Body) Body {
 	for key, value := range from {
 		into[key] = value
@@ -152,7 +179,7 @@ func merge(from, into Body) Body {
 	return into
 }
 
-func check(err error) {
+func exitOnError(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -9,28 +9,43 @@ import (
 	"examples/node"
 )
 
+// version is the value of a key, with the Lamport time and the server of the transaction that wrote it.
 type version struct {
 	Time   int    `json:"time"`
 	Writer string `json:"writer"`
 	Value  any    `json:"value"`
 }
 
+// isNewer compares two versions by time. Two servers may choose the same time, and then their ids break the tie.
+func isNewer(one, other version) bool {
+	if one.Time == other.Time {
+		return one.Writer > other.Writer
+	}
+	return one.Time > other.Time
+}
+
+// Handlers run concurrently, so the mutex guards the other variables.
 var (
 	mutex sync.Mutex
 	clock int
 	store = map[string]version{}
 )
 
+// transact runs a list of writes such as ["w", 1, 5] and reads such as ["r", 1, null]. The reply repeats the list,
+// with the values that were read.
 func transact(_ string, request struct{ Txn [][3]any }) (node.Body, error) {
 	mutex.Lock()
 	defer mutex.Unlock()
 	clock++
 	writes := map[string]version{}
 	for index, operation := range request.Txn {
-		if key := fmt.Sprint(operation[1]); operation[0] == "r" {
+		kind := operation[0]
+		key := fmt.Sprint(operation[1])
+		value := operation[2]
+		if kind == "r" {
 			request.Txn[index][2] = store[key].Value
 		} else {
-			store[key] = version{clock, node.ID, operation[2]}
+			store[key] = version{Time: clock, Writer: node.ID, Value: value}
 			writes[key] = store[key]
 		}
 	}
@@ -42,12 +57,13 @@ func transact(_ string, request struct{ Txn [][3]any }) (node.Body, error) {
 	return node.Body{"txn": request.Txn}, nil
 }
 
+// replicate applies the writes of another server's transaction, except where this server has a newer version.
 func replicate(_ string, request struct{ Writes map[string]version }) (node.Body, error) {
 	mutex.Lock()
 	defer mutex.Unlock()
 	for key, write := range request.Writes {
 		clock = max(clock, write.Time)
-		if old := store[key]; write.Time > old.Time || write.Time == old.Time && write.Writer > old.Writer {
+		if isNewer(write, store[key]) {
 			store[key] = write
 		}
 	}

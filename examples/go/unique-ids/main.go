@@ -8,11 +8,13 @@ import (
 	"examples/node"
 )
 
+func generate(_ string, _ struct{}) (node.Body, error) {
+	id := make([]byte, 16)
+	_, err := rand.Read(id)
+	return node.Body{"id": hex.EncodeToString(id)}, err
+}
+
 func main() {
-	node.Handle("generate", func(string, struct{}) (node.Body, error) {
-		id := make([]byte, 16)
-		_, err := rand.Read(id)
-		return node.Body{"id": hex.EncodeToString(id)}, err
-	})
+	node.Handle("generate", generate)
 	node.Run()
 }
