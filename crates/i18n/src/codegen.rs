@@ -372,7 +372,7 @@ impl Generator {
             "{}pub(crate) const LAB: faultscope_lab::Lab = faultscope_lab::Lab {{\n\
              id: {:?}, family: faultscope_lab::LabFamily::{family}, title: {title}, description: {description},\n\
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?}, hidden_variants: &[], hidden_settings: &[],\n\
-             main_settings: &[], timeouts: &[{timeouts}],\n\
+             main_settings: &[], timeouts: &[{timeouts}], unnamed_timeouts: &[],\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], field_labels: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
              puzzles: &[\n{puzzles}], scope: {scope}, claims: &[\n{claims}],\n\

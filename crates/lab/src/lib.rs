@@ -143,6 +143,9 @@ pub struct Lab {
     pub timers: &'static [(&'static str, LocalizedText)],
     /// The names of the timers that limit a wait for another node. When one fires, its node "times out".
     pub timeouts: &'static [&'static str],
+    /// The timeouts that an exercise does not name while it waits for them, because their labels do not read as events.
+    /// "Waiting for the election timeout of n1" is a sentence, but "Waiting for the wait for OK of n1" is not.
+    pub unnamed_timeouts: &'static [&'static str],
     /// Pairs of a state field's trace key and its display label, spelled as in the paper.
     pub field_labels: &'static [(&'static str, &'static str)],
     /// The lesson files, starting with the core path.
@@ -501,8 +504,20 @@ pub struct SettingConstraint {
     pub description: LocalizedText,
     /// The properties that may fail if the constraint is violated. The variant still claims all others.
     pub needed_for: &'static [PropertyId],
+    /// Tests whether a run needs the constraint, if only some do. Flushing a log matters only if a node crashes, for example.
+    pub needed_only_if: Option<RunTest>,
     /// Tests whether the given settings satisfy the constraint.
     pub holds: fn(&Settings) -> bool,
+}
+
+/// A test of a run's settings and of its kinds of fault.
+pub type RunTest = fn(&Settings, &[FaultKind]) -> bool;
+
+impl SettingConstraint {
+    /// Returns whether a run with these kinds of fault needs the constraint. If not, violating it excuses nothing.
+    pub fn is_needed(&self, settings: &Settings, faults: &[FaultKind]) -> bool {
+        self.needed_only_if.is_none_or(|test| test(settings, faults))
+    }
 }
 
 /// A constraint on a command that acts as a fault, such as removing more servers than a key has replicas.
@@ -652,9 +667,6 @@ pub trait Variant: Sync {
 
     /// See [`LabAssumptions::setting_constraints`].
     fn setting_constraints(&self) -> &'static [SettingConstraint];
-
-    /// See [`LabAssumptions::is_needed`].
-    fn is_needed(&self, constraint: &SettingConstraint, settings: &Settings, faults: &[FaultKind]) -> bool;
 
     /// See [`LabAssumptions::command_constraints`].
     fn command_constraints(&self) -> &'static [CommandConstraint];

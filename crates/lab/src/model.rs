@@ -1,9 +1,7 @@
 //! The typed traits for what a lab simulates and assumes.
 
 use faultscope_core::Protocol;
-use faultscope_sim::{
-    FaultKind, InterchangeableNodes, Property, PropertyId, TypedFactory, TypedNode, TypedWorld,
-};
+use faultscope_sim::{InterchangeableNodes, Property, PropertyId, TypedFactory, TypedNode, TypedWorld};
 
 use crate::coding_task::CodingTask;
 use crate::i18n::LocalizedText;
@@ -146,12 +144,6 @@ pub trait LabAssumptions: LabModel {
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
         let _ = correctness;
         &[]
-    }
-
-    /// Returns whether a run with these kinds of fault needs `constraint`. If not, violating it excuses nothing.
-    fn is_needed(&self, constraint: &SettingConstraint, settings: &Settings, faults: &[FaultKind]) -> bool {
-        let _ = (constraint, settings, faults);
-        true
     }
 
     /// Returns the constraints that correct variants assume of the commands.

@@ -2,8 +2,8 @@
 
 use faultscope_core::{Command, Message, NodeId, Note, Protocol, Reply, Shape};
 use faultscope_sim::{
-    FaultKind, InFlight, InFlightMessage, InterchangeableNodes, Node, Payload, Property, PropertyId,
-    Recorder, SimState, TypedRecorder, World,
+    InFlight, InFlightMessage, InterchangeableNodes, Node, Payload, Property, PropertyId, Recorder, SimState,
+    TypedRecorder, World,
 };
 use serde_json::{Map, Value};
 
@@ -79,10 +79,6 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
 
     fn setting_constraints(&self) -> &'static [SettingConstraint] {
         self.model.setting_constraints(self.info.correctness)
-    }
-
-    fn is_needed(&self, constraint: &SettingConstraint, settings: &Settings, faults: &[FaultKind]) -> bool {
-        self.model.is_needed(constraint, settings, faults)
     }
 
     fn command_constraints(&self) -> &'static [CommandConstraint] {

@@ -27,6 +27,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_CLIENT_TIMEOUT,
         needed_for: &[property::HEALTHY_ANSWERS],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::CLIENT_TIMEOUT_US)
                 > (u64::from(settings.read(setting::RETRIES)) + 1) * settings.read(setting::SERVER_TIMEOUT_US)
@@ -35,6 +36,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_SERVER_TIMEOUT,
         needed_for: AVAILABILITY,
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::SERVER_TIMEOUT_US)
                 > response_time_us(settings, u64::from(settings.read(setting::CLIENTS)))
@@ -43,6 +45,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_CONNECT_TIMEOUT,
         needed_for: AVAILABILITY,
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::CONNECT_TIMEOUT_US) == 0
                 || settings.read(setting::CONNECT_TIMEOUT_US) > settings.round_trip_us()
@@ -51,11 +54,13 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_CHECK_TIMEOUT,
         needed_for: AVAILABILITY,
+        needed_only_if: None,
         holds: |settings| settings.read(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::LONG_LEASE,
         needed_for: AVAILABILITY,
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::CHECKS) != HealthChecking::Registry
                 || settings.read(setting::LEASE_US) > 3 * settings.round_trip_us()
@@ -64,6 +69,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::CHECKED,
         needed_for: &[property::DEAD_LEFT_OUT, property::UP_STAYS_UP, property::HEALTHY_ANSWERS],
+        needed_only_if: None,
         holds: |settings| {
             !matches!(settings.read(setting::CHECKS), HealthChecking::None | HealthChecking::Passive)
         },
@@ -71,6 +77,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::ROOM_FOR_CLIENTS,
         needed_for: AVAILABILITY,
+        needed_only_if: None,
         holds: |settings| {
             u64::from(settings.read(setting::WORKERS) + settings.read(setting::QUEUE))
                 >= u64::from(settings.read(setting::CLIENTS)) * max_copies(settings)

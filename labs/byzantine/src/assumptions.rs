@@ -19,12 +19,14 @@ pub(super) const SIGNED_ASSUMPTIONS: Assumptions =
 const LONG_ROUNDS: SettingConstraint = SettingConstraint {
     description: strings::LONG_ROUNDS,
     needed_for: CLAIMS,
+    needed_only_if: None,
     holds: |settings| settings.read(setting::ROUND_US) > settings.read(engine::LATENCY_US).1,
 };
 
 const ENOUGH_ROUNDS: SettingConstraint = SettingConstraint {
     description: strings::ENOUGH_ROUNDS,
     needed_for: &[strings::property::AGREEMENT],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::TRAITORS) <= settings.read(setting::DEPTH),
 };
 
@@ -32,6 +34,7 @@ const ENOUGH_ROUNDS: SettingConstraint = SettingConstraint {
 const ENOUGH_GENERALS: SettingConstraint = SettingConstraint {
     description: strings::ENOUGH_GENERALS,
     needed_for: CLAIMS,
+    needed_only_if: None,
     holds: |settings| {
         settings.read(setting::GENERALS)
             > 2 * settings.read(setting::TRAITORS) + settings.read(setting::DEPTH)

@@ -49,16 +49,19 @@ impl LabAssumptions for CacheModel {
             Strategy::Lease => &[SettingConstraint {
                 description: strings::READS_FROM_PRIMARY,
                 needed_for: FRESH_WHEN_ACKNOWLEDGED,
+                needed_only_if: None,
                 holds: |settings| !settings.read(setting::REPLICA),
             }],
             Strategy::Versioned => &[SettingConstraint {
                 description: strings::ENTRY_STAYS,
                 needed_for: FRESH_WHEN_ACKNOWLEDGED,
+                needed_only_if: None,
                 holds: |settings| settings.read(setting::TTL_US) == 0,
             }],
             Strategy::DoubleDelete => &[SettingConstraint {
                 description: strings::LONG_DELAY,
                 needed_for: FRESH,
+                needed_only_if: None,
                 holds: |settings| settings.read(setting::AUTOMATIC) && is_delay_safe(settings),
             }],
             _ => &[],

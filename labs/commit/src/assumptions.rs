@@ -28,6 +28,7 @@ pub(super) const SYNCHRONOUS_ASSUMPTIONS: Assumptions = Assumptions {
 const LONG_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_VOTE_TIMEOUT,
     needed_for: &[property::AC4],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::VOTE_TIMEOUT_US) > voting_time_us(settings),
 };
 /// In Paxos Commit, a vote reaches the coordinator through an acceptor, which logs it. The same timeout starts a
@@ -35,6 +36,7 @@ const LONG_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
 const LONG_PAXOS_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_PAXOS_VOTE_TIMEOUT,
     needed_for: &[property::AC4, property::AC5],
+    needed_only_if: None,
     holds: |settings| {
         settings.read(setting::VOTE_TIMEOUT_US) > voting_time_us(settings) + settings.round_trip_us() / 2
     },
@@ -44,6 +46,7 @@ const LONG_PAXOS_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
 const LONG_DECISION_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_DECISION_TIMEOUT,
     needed_for: &[property::AC4],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::INQUIRY_US) > 2 * settings.round_trip_us(),
 };
 

@@ -16,6 +16,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_HEARTBEAT_TIMEOUT,
         needed_for: &[property::ACCURACY],
+        needed_only_if: None,
         holds: |settings| {
             // Ignoring jitter is the flaw of the variant with a fixed timeout, so it must not be an excuse there.
             let is_adaptive = setting::params(settings).is_enabled(Rule::LearnTimeout);
@@ -28,6 +29,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_PHI_MARGIN,
         needed_for: &[property::ACCURACY],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::METHOD) != DetectionMethod::Phi || phi_covers_interval(settings)
         },
@@ -35,6 +37,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_PING_TIMEOUT,
         needed_for: &[property::ACCURACY],
+        needed_only_if: None,
         holds: |settings| {
             !matches!(settings.read(setting::METHOD), DetectionMethod::Ping | DetectionMethod::Swim)
                 || settings.read(setting::ACK_US) > settings.round_trip_us()
@@ -43,6 +46,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_PING_INTERVAL,
         needed_for: &[property::ACCURACY, property::COMPLETENESS, property::FLAPPING_SEEN],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::METHOD) != DetectionMethod::Ping
                 || settings.read(setting::INTERVAL_US) > settings.read(setting::ACK_US)
@@ -51,6 +55,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_SWIM_INTERVAL,
         needed_for: &[property::ACCURACY, property::COMPLETENESS],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::METHOD) != DetectionMethod::Swim
                 || settings.read(setting::INTERVAL_US)

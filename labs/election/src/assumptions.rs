@@ -46,6 +46,7 @@ pub(super) const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
 const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
     description: strings::FREQUENT_HEARTBEATS,
     needed_for: &[property::LEADER_ELECTED],
+    needed_only_if: None,
     holds: |settings| {
         settings.read(setting::DETECT_US) > settings.read(setting::HEARTBEAT_US) + settings.round_trip_us()
     },
@@ -63,16 +64,19 @@ const BULLY_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_ANSWER_TIMEOUT,
         needed_for: GUARANTEES,
+        needed_only_if: None,
         holds: |settings| settings.read(setting::ANSWER_US) > answer_time_us(settings),
     },
     SettingConstraint {
         description: strings::ANSWER_TIMEOUT_ALLOWS_DRIFT,
         needed_for: GUARANTEES,
+        needed_only_if: Some(|_, faults| faults.contains(&FaultKind::Clock)),
         holds: |settings| settings.read(setting::ANSWER_US) > answer_time_us(settings) * 6 / 5,
     },
     SettingConstraint {
         description: strings::LONG_COORDINATOR_TIMEOUT,
         needed_for: &[property::LEADER_ELECTED],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::COORDINATOR_US) > settings.round_trip_us(),
     },
 ];
@@ -82,6 +86,7 @@ const RING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_RING_TIMEOUT,
         needed_for: &[property::LEADER_ELECTED],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::DETECT_US)
                 > u64::from(settings.read(setting::PARTICIPANTS)) * settings.round_trip_us()
@@ -93,6 +98,7 @@ const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: FREQUENT_PINGS_TEXT,
         needed_for: &[property::LEADER_ELECTED],
+        needed_only_if: None,
         holds: |settings| {
             renews_in_time(
                 settings.read(setting::SESSION_TIMEOUT_US),
@@ -104,6 +110,7 @@ const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_SERVICE_TIMEOUT,
         needed_for: &[property::LEADER_ELECTED],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::SERVICE_ELECTION_US).0
                 > settings.read(setting::SERVICE_HEARTBEAT_US) + settings.round_trip_us()
@@ -112,6 +119,7 @@ const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::RANDOM_SERVICE_TIMEOUT,
         needed_for: &[property::LEADER_ELECTED],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::SERVICE_SERVERS) == 1
                 || settings.read(setting::SERVICE_ELECTION_US).1
@@ -147,10 +155,6 @@ impl LabAssumptions for ElectionModel {
                 + settings.read(engine::LATENCY_US).1.saturating_mul(2 * u64::from(params.participants))
         };
         waits_us.saturating_mul(4).max(MIN_SETTLE_TIME_US)
-    }
-
-    fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {
-        constraint.description != strings::ANSWER_TIMEOUT_ALLOWS_DRIFT || faults.contains(&FaultKind::Clock)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

@@ -22,7 +22,7 @@ pub use self::experiments::EXPERIMENTS;
 use self::model::ElectionModel;
 pub use self::setup::EDITORS;
 pub use self::skills::SKILLS;
-use self::strings::{property, setting, variant};
+use self::strings::{property, setting, timer_name, variant};
 
 type World<'a> = TypedWorld<'a, Election>;
 type Node<'a> = TypedNode<'a, Election>;
@@ -47,6 +47,11 @@ pub static LAB: Lab = Lab {
     opening: "election:bully;r1;s1;start=elect",
     hidden_variants: &["lease-not-extended"],
     hidden_settings: &["service_heartbeat_us", "service_election_us"],
+    unnamed_timeouts: &[
+        timer_name::COLLECT_TIMEOUT,
+        timer_name::ANSWER_TIMEOUT,
+        timer_name::COORDINATOR_TIMEOUT,
+    ],
     ..strings::LAB
 };
 

@@ -15,6 +15,7 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
     description: strings::TIMING,
     needed_for: &[property::IN_SYNC, ANSWERED],
+    needed_only_if: None,
     holds: |settings| {
         settings.read(setting::DETECT_US) > settings.read(setting::BEAT_US) + settings.round_trip_us()
     },

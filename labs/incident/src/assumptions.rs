@@ -20,27 +20,32 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TWO_SHOPS,
         needed_for: &[property::NO_LAST_ONE, property::MASKED],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::REDUNDANCY) > 1,
     },
     SettingConstraint {
         description: strings::TWO_STOCKS,
         needed_for: &[property::NO_LAST_ONE, property::MASKED],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::STOCKS) > 1,
     },
     SettingConstraint {
         description: strings::LONG_CALL_TIMEOUT,
         needed_for: DIAGNOSIS,
+        needed_only_if: None,
         holds: |settings| settings.read(setting::CALL_US) > 2 * settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::LONG_CHECK_TIMEOUT,
         needed_for: DIAGNOSIS,
+        needed_only_if: None,
         holds: |settings| settings.read(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::LONG_CHECK_INTERVAL,
         // Otherwise no check ever completes, and the console waits for a report forever.
         needed_for: &[property::MASKED, property::RIGHT_ONE, property::BACK_TO_N, ANSWERED],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::CHECK_US) > settings.read(setting::CHECK_TIMEOUT_US),
     },
 ];

@@ -22,6 +22,7 @@ impl LabAssumptions for IsolationModel {
         &[SettingConstraint {
             description: strings::WELL_FORMED_SCHEDULE,
             needed_for: &[property::TRANSACTIONS_FINISH],
+            needed_only_if: None,
             holds: |settings| query::schedule_error(settings).is_none(),
         }]
     }

@@ -47,16 +47,19 @@ const FENCED_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::GRANTS_ARE_FLUSHED,
         needed_for: SAFETY,
+        needed_only_if: Some(|_, faults| faults.contains(&FaultKind::Crash)),
         holds: |settings| settings.read(setting::FSYNC) == Fsync::Always,
     },
     SettingConstraint {
         description: strings::READS_CARRY_TOKEN,
         needed_for: &[property::NO_LOST_INCREMENT, property::NO_STALE_WRITE],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::FENCES_READS),
     },
     SettingConstraint {
         description: strings::LONG_LEASE,
         needed_for: LIVENESS,
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::TTL_US) > settings.read(setting::WORK_US) + 3 * settings.round_trip_us()
         },
@@ -66,6 +69,7 @@ const FENCED_CONSTRAINTS: &[SettingConstraint] = &[
 const FREQUENT_PINGS: SettingConstraint = SettingConstraint {
     description: FREQUENT_PINGS_TEXT,
     needed_for: LIVENESS,
+    needed_only_if: None,
     holds: |settings| {
         let timeout_us =
             settings.read(setting::SESSION_TIMEOUT_US).max(settings.read(setting::SESSION_LEAST_US));
@@ -75,6 +79,7 @@ const FREQUENT_PINGS: SettingConstraint = SettingConstraint {
 const FAST_SERVICE: SettingConstraint = SettingConstraint {
     description: strings::FAST_SERVICE,
     needed_for: LIVENESS,
+    needed_only_if: None,
     holds: |settings| {
         let service = coordination::Params::DEFAULT;
         service.election_timeout_us.0 > service.heartbeat_us + settings.round_trip_us()
@@ -87,10 +92,6 @@ impl LabAssumptions for LockModel {
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let turn_us = u64::from(settings.read(setting::CLIENTS)) * settings.read(setting::WORK_US);
         properties::grant_timeout_us(settings).saturating_mul(2).max(4 * turn_us).max(MIN_SETTLE_TIME_US)
-    }
-
-    fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {
-        constraint.description != strings::GRANTS_ARE_FLUSHED || faults.contains(&FaultKind::Crash)
     }
 
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {

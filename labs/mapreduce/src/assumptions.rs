@@ -16,6 +16,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TIMING,
         needed_for: &[property::COPIES, property::FINISHES],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::DEAD_US) > settings.read(setting::HEARTBEAT_US) + settings.round_trip_us()
         },
@@ -23,16 +24,19 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TWO_RACKS,
         needed_for: &[property::RACKS],
+        needed_only_if: None,
         holds: |settings| settings.read(engine::ZONES) > 1,
     },
     SettingConstraint {
         description: strings::TWO_REPLICAS,
         needed_for: &[property::RACKS],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::REPLICAS) > 1,
     },
     SettingConstraint {
         description: strings::UNLIMITED_ATTEMPTS,
         needed_for: &[property::FINISHES],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::MAX_FAILURES) == 0,
     },
 ];

@@ -18,12 +18,14 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 pub(super) const PHASE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
     needed_for: &[property::VALUE_LEARNED, ANSWERED],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::PHASE_TIMEOUT_US) > settings.round_trip_us(),
 };
 /// A disk does one forced write at a time. If ballots time out while they wait for it, their retries keep it busy.
 const DISKS_KEEP_UP: SettingConstraint = SettingConstraint {
     description: strings::DISKS_KEEP_UP,
     needed_for: &[property::VALUE_LEARNED, ANSWERED],
+    needed_only_if: None,
     holds: |settings| {
         let ballots =
             u64::from(settings.read(setting::PROPOSERS)) * u64::from(settings.read(setting::CLIENTS));
@@ -37,6 +39,7 @@ const DISKS_KEEP_UP: SettingConstraint = SettingConstraint {
 const RANDOM_BACKOFF: SettingConstraint = SettingConstraint {
     description: strings::RANDOM_BACKOFF,
     needed_for: &[property::VALUE_LEARNED, ANSWERED],
+    needed_only_if: None,
     holds: |settings| {
         settings.read(setting::PROPOSERS) == 1
             || settings.read(setting::BACKOFF) == Backoff::Random

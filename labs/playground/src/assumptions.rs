@@ -59,6 +59,7 @@ impl LabAssumptions for ChallengeModel {
                 property::REPLICATED,
                 property::MAJORITY_SERVES,
             ],
+            needed_only_if: None,
             holds: |settings| settings.read(setting::TIMEOUT_US) >= 8 * settings.round_trip_us(),
         }]
     }

@@ -32,48 +32,57 @@ pub(super) const ONE_CRASH_AT_A_TIME: Assumptions = Assumptions {
 const ACKS_ALL: SettingConstraint = SettingConstraint {
     description: strings::ALL_HAVE_IT,
     needed_for: DURABILITY,
+    needed_only_if: None,
     holds: |settings| settings.read(setting::ACKS) == Acks::All,
 };
 const MIN_ISR_TWO: SettingConstraint = SettingConstraint {
     description: strings::TWO_HAVE_IT,
     needed_for: DURABILITY,
+    needed_only_if: None,
     holds: |settings| settings.read(setting::MIN_ISR) >= 2,
 };
 const FLUSH_EACH: SettingConstraint = SettingConstraint {
     description: strings::EACH_IS_FLUSHED,
     needed_for: DURABILITY,
+    needed_only_if: None,
     holds: |settings| settings.read(setting::FLUSHES),
 };
 const CLEAN_ELECTION: SettingConstraint = SettingConstraint {
     description: strings::CLEAN,
     needed_for: DURABILITY,
+    needed_only_if: None,
     holds: |settings| !settings.read(setting::UNCLEAN),
 };
 /// Transactions imply idempotence, whatever the `idempotence` setting.
 const IDEMPOTENT: SettingConstraint = SettingConstraint {
     description: strings::NUMBERED,
     needed_for: &[property::IN_ORDER, property::NO_DUPLICATE, property::NO_GAP],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::IDEMPOTENCE) || settings.read(setting::TRANSACTIONS),
 };
 const FROM_EARLIEST: SettingConstraint = SettingConstraint {
     description: strings::FROM_THE_FIRST,
     needed_for: &[property::NONE_SKIPPED],
+    needed_only_if: None,
     holds: |settings| !settings.read(setting::FROM_LATEST),
 };
 const COMMIT_AFTER_PROCESSING: SettingConstraint = SettingConstraint {
     description: strings::PROCESSED_FIRST,
     needed_for: &[property::NONE_SKIPPED],
+    needed_only_if: Some(may_skip_batch),
     holds: |settings| settings.read(setting::OFFSET_COMMIT) != CommitMode::Before,
 };
 const READS_COMMITTED: SettingConstraint = SettingConstraint {
     description: strings::READS_COMMITTED,
     needed_for: &[property::ABORTED_UNREAD],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::READ_COMMITTED) || !settings.read(setting::TRANSACTIONS),
 };
 
 const TIMELY_POLLS: SettingConstraint = SettingConstraint {
     description: strings::TIMELY_POLLS,
     needed_for: &[property::GROUP_ADVANCES, ANSWERED],
+    needed_only_if: None,
     holds: |settings| {
         // The commit waits for one forced write per record, and the disk performs them in turn.
         let record_us = settings.read(setting::WORK_US) + settings.read(engine::DISK_US).1;
@@ -88,6 +97,7 @@ const TIMELY_POLLS: SettingConstraint = SettingConstraint {
 const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
     description: strings::FREQUENT_HEARTBEATS,
     needed_for: &[property::GROUP_ADVANCES, ANSWERED],
+    needed_only_if: None,
     holds: |settings| {
         settings.read(setting::SESSION_US) > settings.read(setting::HEARTBEAT_US) + settings.round_trip_us()
     },
@@ -128,6 +138,14 @@ pub(super) const TRANSACTIONAL_CONSTRAINTS: &[SettingConstraint] = &[
     FREQUENT_HEARTBEATS,
 ];
 
+/// Committing first skips a batch only if the consumer crashes, or if it loses its partitions before it learns that
+/// the commit succeeded. Delays cannot cause that while links keep their order.
+fn may_skip_batch(settings: &Settings, faults: &[FaultKind]) -> bool {
+    use FaultKind::{Clock, Pause, SlowDisk, SlowProcessor};
+    !settings.read(engine::FIFO)
+        || faults.iter().any(|kind| !matches!(kind, Pause | SlowDisk | SlowProcessor | Clock))
+}
+
 impl LabAssumptions for QueueModel {
     /// Allows time for sessions to expire, leaders to be elected and clients to retry.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
@@ -149,15 +167,6 @@ impl LabAssumptions for QueueModel {
             Correctness::Correct => 4 * settings.round_trip_us() + settings.read(setting::FLUSH_US),
             Correctness::Naive { .. } => 0,
         }
-    }
-
-    /// Committing first skips a batch only if the consumer crashes, or if it loses its partitions before it learns that
-    /// the commit succeeded. Delays cannot cause that while links keep their order.
-    fn is_needed(&self, constraint: &SettingConstraint, settings: &Settings, faults: &[FaultKind]) -> bool {
-        use FaultKind::{Clock, Pause, SlowDisk, SlowProcessor};
-        constraint.description != strings::PROCESSED_FIRST
-            || !settings.read(engine::FIFO)
-            || faults.iter().any(|kind| !matches!(kind, Pause | SlowDisk | SlowProcessor | Clock))
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

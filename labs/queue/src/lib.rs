@@ -20,7 +20,7 @@ use self::assumptions::{
 };
 use self::model::QueueModel;
 pub use self::skills::SKILLS;
-use self::strings::{property, setting, variant};
+use self::strings::{property, setting, timer_name, variant};
 
 type World<'a> = TypedWorld<'a, Queue>;
 type Node<'a> = TypedNode<'a, Queue>;
@@ -50,6 +50,7 @@ pub static LAB: Lab = Lab {
         @900000crash.n2;@1600000restart.n2",
     opening: "queue:eligible-leader-replicas;r1;s1;think_us=60000-100000",
     hidden_settings: &["ahead", "refused", "duplicates_us", "idle_us"],
+    unnamed_timeouts: &[timer_name::BROKER_SESSION, timer_name::GROUP_SESSION, work_queue::WORKER_SESSION],
     ..strings::LAB
 };
 

@@ -17,11 +17,13 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 const SUFFICIENT_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
     needed_for: &[property::CONVERGES, ANSWERED],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::TIMEOUT_US) > settings.round_trip_us().saturating_mul(2),
 };
 const OVERLAP: SettingConstraint = SettingConstraint {
     description: strings::QUORUMS_OVERLAP,
     needed_for: &[property::FRESH, property::LINEARIZABLE],
+    needed_only_if: None,
     holds: |settings| {
         settings.read(setting::READ_QUORUM) + settings.read(setting::WRITE_QUORUM)
             > settings.read(setting::REPLICAS)
@@ -30,17 +32,20 @@ const OVERLAP: SettingConstraint = SettingConstraint {
 const COUNTER_VERSIONS: SettingConstraint = SettingConstraint {
     description: strings::NUMBERED,
     needed_for: &[property::FRESH, property::LINEARIZABLE],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::VERSIONS) == Versioning::Number,
 };
 const VECTOR_VERSIONS: SettingConstraint = SettingConstraint {
     description: strings::CLOCKED,
     needed_for: &[property::NO_UPDATE_LOST],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::VERSIONS) == Versioning::Vector,
 };
 /// A replica may be down or cut off for any time, so no grace period is long enough.
 const TOMBSTONES_KEPT: SettingConstraint = SettingConstraint {
     description: strings::TOMBSTONES_KEPT,
     needed_for: &[property::FRESH, property::LINEARIZABLE, property::NO_UPDATE_LOST],
+    needed_only_if: None,
     holds: |settings| settings.read(setting::TOMBSTONE_US) == 0,
 };
 

@@ -22,11 +22,13 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TIMING,
         needed_for: LIVENESS,
+        needed_only_if: None,
         holds: |settings| settings.read(setting::ELECTION_TIMEOUT_US).0 > settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::RANDOM_TIMEOUTS,
         needed_for: LIVENESS,
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::SERVERS) == 1
                 || settings.read(setting::ELECTION_TIMEOUT_US).1
@@ -37,6 +39,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::FREQUENT_HEARTBEATS,
         needed_for: LIVENESS,
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::ELECTION_TIMEOUT_US).0
                 > settings.read(setting::HEARTBEAT_US) + settings.read(engine::LATENCY_US).1

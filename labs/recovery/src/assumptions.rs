@@ -16,11 +16,13 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TIMING,
         needed_for: &[ANSWERED],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::PATIENCE_US) >= settings.round_trip_us().saturating_mul(2),
     },
     SettingConstraint {
         description: strings::LONG_INTERVAL,
         needed_for: &[ANSWERED],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::INTERVAL_US) > settings.read(setting::PATIENCE_US),
     },
 ];

@@ -17,6 +17,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::OVERLAP,
         needed_for: &[property::ACKNOWLEDGED_SURVIVE, property::PRIMARY_READS],
+        needed_only_if: None,
         holds: |settings| {
             let standbys = settings.read(setting::STANDBYS);
             let confirmed = settings.read(setting::WAIT_FOR).min(settings.read(setting::NAMED)).min(standbys);
@@ -26,11 +27,13 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::ON_DISK,
         needed_for: &[property::ACKNOWLEDGED_SURVIVE, property::PRIMARY_READS],
+        needed_only_if: Some(|_, faults| faults.contains(&FaultKind::Crash)),
         holds: |settings| settings.read(setting::CONFIRM) != ConfirmLevel::Written,
     },
     SettingConstraint {
         description: strings::TIMING,
         needed_for: &[property::CAUGHT_UP, ANSWERED],
+        needed_only_if: None,
         holds: |settings| {
             settings.read(setting::DETECT_US) > settings.read(setting::PING_US) + settings.round_trip_us()
         },
@@ -43,6 +46,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
             property::LOG_PREFIX,
             property::CAUGHT_UP,
         ],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::COPYING) == ReplicationMode::Stream,
     },
 ];
@@ -57,10 +61,6 @@ impl LabAssumptions for ReplicationModel {
         (failover_us + settings.read(setting::RESEND_US) * 5)
             .max(backlog * slowdown * settings.read(setting::APPLY_US))
             .max(MIN_SETTLE_TIME_US)
-    }
-
-    fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {
-        constraint.description != strings::ON_DISK || faults.contains(&FaultKind::Crash)
     }
 
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {

@@ -28,17 +28,20 @@ impl LabAssumptions for SagaModel {
             CoordinationStyle::Tcc => &[SettingConstraint {
                 description: strings::LONG_TRY_TIMEOUT,
                 needed_for: &[property::ORDER_ENDS, ANSWERED],
+                needed_only_if: None,
                 holds: |settings| settings.read(setting::TRY_TIMEOUT_US) > settings.round_trip_us(),
             }],
             CoordinationStyle::Outbox => &[
                 SettingConstraint {
                     description: strings::ENOUGH_SEATS,
                     needed_for: &[property::ALL_OR_NOTHING, property::ORDER_ENDS],
+                    needed_only_if: None,
                     holds: |settings| is_enough(settings.read(setting::SEATS), settings),
                 },
                 SettingConstraint {
                     description: strings::ENOUGH_ROOMS,
                     needed_for: &[property::ALL_OR_NOTHING, property::ORDER_ENDS],
+                    needed_only_if: None,
                     holds: |settings| is_enough(settings.read(setting::ROOMS), settings),
                 },
             ],

@@ -106,7 +106,7 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
         applied().filter_map(Action::fault_kind).chain(faults_from_settings(config)).collect();
     for constraint in variant.setting_constraints() {
         let deciding = deciding_settings(session, &|settings| is_satisfied(constraint, settings));
-        let is_needed = variant.is_needed(constraint, session.settings(), &kinds);
+        let is_needed = constraint.is_needed(session.settings(), &kinds);
         let excused = if is_needed { constraint.needed_for } else { &[] };
         all.extend(
             deciding.map(|deciding| AssumptionViolation::Setting(constraint.description, deciding, excused)),

@@ -18,11 +18,13 @@ const CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::FEW_TRAITORS,
         needed_for: CLAIMS,
+        needed_only_if: None,
         holds: |settings| 3 * settings.read(setting::TRAITORS) < settings.read(setting::REPLICAS),
     },
     SettingConstraint {
         description: strings::QUORUMS_INTERSECT,
         needed_for: CLAIMS,
+        needed_only_if: None,
         holds: |settings| {
             let quorum = settings.read(setting::QUORUM);
             quorum == 0 || 2 * quorum > settings.read(setting::REPLICAS) + settings.read(setting::TRAITORS)
@@ -31,6 +33,7 @@ const CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::QUORUM_AVAILABLE,
         needed_for: &[ANSWERED],
+        needed_only_if: None,
         holds: |settings| {
             let params = build_params(settings);
             params.quorum() + params.tolerated() <= usize::from(params.replicas)
@@ -39,6 +42,7 @@ const CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_VIEW_TIMEOUT,
         needed_for: &[ANSWERED],
+        needed_only_if: None,
         holds: |settings| {
             longest_view_timeout_us(settings)
                 > 2 * settings.read(setting::RETRANSMIT_US) + 10 * settings.round_trip_us()

@@ -18,6 +18,7 @@ impl LabAssumptions for CommitWaitModel {
         &[SettingConstraint {
             description: CLOCKS_WITHIN_BOUND,
             needed_for: &[property::EXTERNAL_CONSISTENCY],
+            needed_only_if: None,
             holds: |settings| {
                 settings.read(setting::A_AHEAD_US).max(settings.read(setting::B_BEHIND_US))
                     <= settings.read(setting::UNCERTAINTY_US)

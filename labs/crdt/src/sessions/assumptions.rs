@@ -25,6 +25,7 @@ impl LabAssumptions for SessionsModel {
         &[SettingConstraint {
             description: strings::ATTAINABLE_BOUND,
             needed_for: &[property::REQUESTS_FINISH],
+            needed_only_if: None,
             holds: |settings| {
                 settings.read(setting::GUARANTEE) != Guarantee::Bounded || is_bound_attainable(settings)
             },

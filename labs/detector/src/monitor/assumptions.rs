@@ -18,11 +18,13 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_SCRAPE_TIMEOUT,
         needed_for: &[property::ROOT_CAUSE],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::SCRAPE_TIMEOUT_US) > settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::LONG_CALL_TIMEOUT,
         needed_for: &[property::ROOT_CAUSE],
+        needed_only_if: None,
         holds: |settings| settings.read(setting::CALL_US) > 2 * settings.round_trip_us(),
     },
 ];

@@ -21,6 +21,7 @@ impl LabAssumptions for MultiPaxosModel {
             SettingConstraint {
                 description: FREQUENT_HEARTBEATS,
                 needed_for: &[property::VALUE_LEARNED, ANSWERED],
+                needed_only_if: None,
                 holds: |settings| {
                     settings.read(setting::SUSPECT_US)
                         > settings.read(setting::ALIVE_US) + settings.round_trip_us()

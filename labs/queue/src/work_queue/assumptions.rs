@@ -14,6 +14,7 @@ pub(super) const ASSUMPTIONS: Assumptions =
 pub(super) const TIMELY_CONFIRMS: SettingConstraint = SettingConstraint {
     description: strings::TIMELY_CONFIRMS,
     needed_for: &[ANSWERED],
+    needed_only_if: None,
     holds: |settings| {
         let messages = u64::from(WORKLOAD_COUNT) * u64::from(settings.read(setting::PUBLISHERS));
         settings.read(setting::REQUEST_US) > messages * settings.read(engine::DISK_US).1

@@ -12,6 +12,7 @@ use faultscope_protocol::queue::work_queue::{Rule, WorkQueueNode};
 
 use self::assumptions::{ASSUMPTIONS, TIMELY_CONFIRMS};
 use self::model::WorkQueueModel;
+pub(crate) use self::strings::timer_name::WORKER_SESSION;
 use self::strings::{setting, variant};
 use super::strings::property;
 
@@ -40,6 +41,7 @@ pub(super) static WORK_QUEUE: VariantRow<WorkQueueModel> = variant::WORK_QUEUE
             SettingConstraint {
                 description: strings::NEVER_DROPPED,
                 needed_for: &[property::WORK_DONE],
+                needed_only_if: None,
                 holds: |settings| settings.read(setting::DELIVERY_LIMIT) == 0,
             },
         ],

@@ -70,10 +70,10 @@ pub(super) fn draw(
         draft.scale(draws);
         // Each violation excuses further properties, so the only new one should be that which the trial aims at.
         // One that matters only under certain faults is allowed too, so that it also occurs with the others.
-        let is_kept = |constraint| {
+        let is_kept = |constraint: &SettingConstraint| {
             is_satisfied(constraint, &draft.settings)
                 || !is_satisfied(constraint, base)
-                || !variant.is_needed(constraint, &draft.settings, &[])
+                || !constraint.is_needed(&draft.settings, &[])
         };
         if !constraints.iter().all(is_kept) {
             continue;

@@ -91,6 +91,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     terms: &[],
     timers: &[],
     timeouts: &[],
+    unnamed_timeouts: &[],
     field_labels: &[],
     lessons: &[],
     puzzles: &[],

@@ -168,10 +168,10 @@ fn is_pending_command(scheduled: &ScheduledAction, session: &Session) -> bool {
 
 /// Says what playback is waiting for. Only timeouts are named, since other timers are details of a protocol.
 fn describe_wait(node: NodeId, timer: &'static str, session: &Session, lang: Lang) -> String {
-    let label = |lang| session.lab().timer_label(timer, lang);
-    let is_timeout = label(Lang::En).ends_with("timeout");
-    let text = if is_timeout { strings::WAITING_FOR_TIMEOUT } else { strings::WAITING_FOR_NODE };
-    fill!(text, lang, node = session.node_name(node, lang), timer = label(lang))
+    let lab = session.lab();
+    let is_named = lab.timeouts.contains(&timer) && !lab.unnamed_timeouts.contains(&timer);
+    let text = if is_named { strings::WAITING_FOR_TIMEOUT } else { strings::WAITING_FOR_NODE };
+    fill!(text, lang, node = session.node_name(node, lang), timer = lab.timer_label(timer, lang))
 }
 
 const fn sentence_gap(lang: Lang) -> &'static str {
