@@ -18,6 +18,8 @@ pub struct Control {
     pub label: LocalizedText,
     /// The type of control and the actions or setting that it applies.
     pub kind: ControlKind,
+    /// Whether it does something else than the control with this id in the lab's other variants. See [`Control::stand_in`].
+    pub is_stand_in: bool,
 }
 
 /// The effect of a [`Control`].
@@ -57,7 +59,7 @@ impl Control {
 
     /// Creates a button, which is disabled if there are no actions.
     pub fn button(id: &'static str, label: LocalizedText, actions: impl IntoIterator<Item = Action>) -> Self {
-        Self { id, label, kind: ControlKind::Button(actions.into_iter().collect()) }
+        Self { id, label, kind: ControlKind::Button(actions.into_iter().collect()), is_stand_in: false }
     }
 
     /// Creates a slider for a numeric setting.
@@ -67,12 +69,17 @@ impl Control {
         key: &'static str,
         stops: impl IntoIterator<Item = u64>,
     ) -> Self {
-        Self { id, label, kind: ControlKind::Slider { key, stops: stops.into_iter().collect() } }
+        Self {
+            id,
+            label,
+            kind: ControlKind::Slider { key, stops: stops.into_iter().collect() },
+            is_stand_in: false,
+        }
     }
 
     /// Creates a text field for the setting with this key.
     pub const fn text_field(id: &'static str, label: LocalizedText, key: &'static str) -> Self {
-        Self { id, label, kind: ControlKind::TextField(key) }
+        Self { id, label, kind: ControlKind::TextField(key), is_stand_in: false }
     }
 
     /// Creates a switch from each option's label, its effect, and whether it is selected.
@@ -82,7 +89,12 @@ impl Control {
         options: impl IntoIterator<Item = (LocalizedText, Interaction, bool)>,
     ) -> Self {
         let option = |(label, interaction, is_selected)| SwitchOption { label, interaction, is_selected };
-        Self { id, label, kind: ControlKind::Switch(options.into_iter().map(option).collect()) }
+        Self {
+            id,
+            label,
+            kind: ControlKind::Switch(options.into_iter().map(option).collect()),
+            is_stand_in: false,
+        }
     }
 
     /// Creates a button that sends a command, written as in a link without its node: `transfer.10.n2.n3`. It is
@@ -138,6 +150,13 @@ impl Control {
     /// Creates a *Heal* button that applies these actions, for a lab that also repairs faults of its own.
     pub fn heal_with(actions: impl IntoIterator<Item = Action>) -> Self {
         Self::button(Self::HEAL_ID, Self::HEAL_LABEL, actions)
+    }
+
+    /// Marks a button that takes the place of another in a variant that lacks its target. Without a lock, for example, *Crash a
+    /// client* stands in for *Crash the holder*. A switch of variant does not turn a press of one into a press of the other.
+    #[must_use]
+    pub fn stand_in(self) -> Self {
+        Self { is_stand_in: true, ..self }
     }
 
     /// Returns the key of the setting that a slider, switch or text field changes.

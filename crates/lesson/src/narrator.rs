@@ -420,7 +420,7 @@ impl Story {
         let result = result.map_or(rest, |event| event.position);
         Self {
             acknowledgement,
-            button: forecast.made().and_then(pressed_button),
+            button: forecast.made().and_then(general::pressed_button),
             events,
             second_outcome,
             is_result_transient,
@@ -626,14 +626,6 @@ fn working_copy(session: &Session, drops_future: bool) -> Session {
     }
     copy.name_nodes_by_placeholders();
     copy
-}
-
-/// Returns the id of the lab's button with which the user made a move, if any.
-fn pressed_button(made: &Move) -> Option<&'static str> {
-    match &made.kind {
-        MoveKind::Actions(_, Some(button)) => Some(button.id),
-        _ => None,
-    }
 }
 
 /// Returns whether the forecast's move is a fault for which its button has first made a request.

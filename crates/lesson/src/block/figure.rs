@@ -7,7 +7,7 @@ use faultscope_framework::run::move_log::applied_actions;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, LocalizedString, SYNTAX_DUPLICATE, fill};
+use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, LocalizedString, LocalizedText, SYNTAX_DUPLICATE, fill};
 use faultscope_lab::interaction::Interaction;
 use faultscope_lab::{Variant, VariantInfo};
 use faultscope_sim::{Action, Status, World};
@@ -79,6 +79,15 @@ pub struct ShownControl {
     pub is_waiting: bool,
 }
 
+/// What a button is called if its author gives no label.
+struct ButtonName {
+    /// Its id, which the names of any `nodes` continue: `restart` in `restart-coordinator`.
+    id: &'static str,
+    /// Its label, which has the placeholder `{name}` if there are `nodes`.
+    label: LocalizedText,
+    nodes: Vec<NodeId>,
+}
+
 /// Returns what the lab's *Heal* button would do, which includes the repairs of the lab's own faults.
 fn repairs(session: &Session, world: &World) -> Vec<Action> {
     let own = lab_controls(session, world).into_iter().find(Control::is_heal);
@@ -89,6 +98,22 @@ impl Offer {
     /// Returns whether the lab has itself replaced the offered button by `control`, which repairs it.
     fn is_replaced_by(&self, control: &Control) -> bool {
         matches!(self.kind, OfferKind::Lab) && control.id != self.id
+    }
+
+    /// Names the offer's `control`, or its `repair` if that has any actions.
+    fn name(&self, control: &Control, repair: &[Action]) -> ButtonName {
+        let name = |id, label, nodes: &[NodeId]| ButtonName { id, label, nodes: nodes.to_vec() };
+        match (repair, &self.kind) {
+            ([], OfferKind::Crash(nodes) | OfferKind::Isolate(nodes)) => {
+                name(control.id, control.label, nodes)
+            }
+            ([], _) => name(control.id, control.label, &[]),
+            ([Action::Restart(node)], _) => name("restart", strings::FIGURE_RESTART, &[*node]),
+            ([Action::Restart(_), ..], _) => name("restart-them", strings::FIGURE_RESTART_ALL, &[]),
+            ([Action::Resume(node)], _) => name("resume", strings::FIGURE_RESUME, &[*node]),
+            _ if self.is_replaced_by(control) => name(control.id, control.label, &[]),
+            _ => name(Control::HEAL_ID, Control::HEAL_LABEL, &[]),
+        }
     }
 
     /// Parses an author's own button, such as `press transfer; drop Commit to n4 as Lose it`.
@@ -198,8 +223,8 @@ fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Optio
     })
 }
 
-/// Turns a label or a setting's key, which an author may write for an id, into that id. For example, *Restart the
-/// coordinator* becomes `restart-coordinator`, and `uncertainty_us` becomes `uncertainty`.
+/// Writes an author's words as an id. For example, *Lose the reply* becomes `lose-reply`, and the key `uncertainty_us`
+/// becomes `uncertainty`.
 fn to_id(text: &str) -> String {
     let text = text.to_ascii_lowercase().replace(" a ", " ");
     let words = text.split(|ch: char| !ch.is_alphanumeric());
@@ -318,24 +343,21 @@ impl Figure {
         }
         repair.dedup();
         let is_repair = !repair.is_empty();
-        let (label, nodes) = match (&repair[..], &offer.kind) {
-            ([], OfferKind::Crash(named) | OfferKind::Isolate(named)) => (own.label, named.clone()),
-            ([], _) => (own.label, Vec::new()),
-            ([Action::Restart(node)], _) => (strings::FIGURE_RESTART, vec![*node]),
-            ([Action::Restart(_), ..], _) => (strings::FIGURE_RESTART_ALL, Vec::new()),
-            ([Action::Resume(node)], _) => (strings::FIGURE_RESUME, vec![*node]),
-            _ if offer.is_replaced_by(&own) => (own.label, Vec::new()),
-            _ => (Control::HEAL_LABEL, Vec::new()),
-        };
-        let name = |id: &NodeId| self.script.noun(session, *id, lang).unwrap_or_else(|| id.to_string());
-        let names: Vec<String> = nodes.iter().map(name).collect();
+        let ButtonName { label, nodes, .. } = offer.name(&own, &repair);
         let label = match &offer.label {
             Some(label) if !is_repair => label.clone(),
-            _ if names.is_empty() => session.with_custom_names(label.get(lang), lang),
-            _ => fill!(label, session.wording(lang), name = names.join(LIST_SEPARATOR.get(lang))),
+            _ if nodes.is_empty() => session.with_custom_names(label.get(lang), lang),
+            _ => fill!(label, session.wording(lang), name = self.list_nodes(&nodes, session, lang)),
         };
         let kind = if is_repair { ControlKind::Button(repair) } else { own.kind };
         Some(ShownControl { index, label, kind, is_repair, is_waiting: false })
+    }
+
+    /// Lists nodes by their nouns, or else by their ids, which the session's wording turns into names.
+    fn list_nodes(&self, nodes: &[NodeId], session: &Session, lang: Lang) -> String {
+        let name = |id: &NodeId| self.script.noun(session, *id, lang).unwrap_or_else(|| id.to_string());
+        let names: Vec<String> = nodes.iter().map(name).collect();
+        names.join(LIST_SEPARATOR.get(lang))
     }
 
     /// Returns what the figure leaves out of one of its runs. An idle client appears once it has something to do.
@@ -351,12 +373,23 @@ impl Figure {
             .then(|| strings::FIGURE_NO_SPARE_NAME.get(lang).to_owned())
     }
 
-    /// Returns the id of a button that is shown in English: the lab's, or else one that is derived from its label.
-    pub fn button_id(&self, shown: &ShownControl) -> String {
-        match self.controls.get(shown.index) {
-            Some(Offer { id, kind: OfferKind::Lab | OfferKind::Heal, .. }) if !shown.is_repair => id.clone(),
-            _ => to_id(&shown.label),
+    /// Returns the id by which a `check` presses one of the session's buttons. Only a button that is not the lab's and has
+    /// the author's label is called by that label, since the author has given it no other name.
+    pub fn button_id(&self, shown: &ShownControl, session: &Session) -> String {
+        let Some(offer) = self.controls.get(shown.index) else { return String::new() };
+        let repair: &[Action] = match (&shown.kind, &offer.kind, &offer.label) {
+            (ControlKind::Button(actions), ..) if shown.is_repair => actions,
+            (_, OfferKind::Lab | OfferKind::Heal, _) => return offer.id.clone(),
+            (.., Some(label)) => return to_id(label),
+            _ => &[],
+        };
+        let Some(control) = self.control(offer, session, session.world()) else { return offer.id.clone() };
+        let ButtonName { id, nodes, .. } = offer.name(&control, repair);
+        if nodes.is_empty() {
+            return id.to_owned();
         }
+        let names = session.wording(Lang::En).value(&self.list_nodes(&nodes, session, Lang::En));
+        to_id(&format!("{id} {names}"))
     }
 
     /// Returns the moves that a press of a button makes in a run, in order. There are none if it cannot act there.

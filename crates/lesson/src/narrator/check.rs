@@ -655,14 +655,23 @@ fn with_setting(start: &Session, key: &str, value: String) -> Option<Session> {
     Some(session)
 }
 
+/// Returns a problem for each of a run's control `ids` that an earlier control has too.
+pub(super) fn repeated_id_problems(ids: &[String]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (index, id) in ids.iter().enumerate() {
+        if ids[..index].contains(id) {
+            problems.push(Problem::failed(format!("two controls have the id “{id}”")));
+        }
+    }
+    problems
+}
+
 /// Checks that the ids of a variant's controls differ, and that its `control` entries name only what it has.
 fn control_problems(script: &Script, start: &Session) -> Vec<Problem> {
     let mut problems = Vec::new();
     let mut ids = vec![CRASH_ID.to_owned(), ISOLATE_ID.to_owned()];
     for session in start_variations(script, start) {
-        let own = control_ids(&session);
-        let repeated = own.iter().enumerate().filter(|(index, id)| own[..*index].contains(id));
-        problems.extend(repeated.map(|(_, id)| Problem::failed(format!("two controls have the id “{id}”"))));
+        problems.extend(repeated_id_problems(&control_ids(&session)));
         for control in initial_controls(&session).into_iter().chain(reachable_controls(&session)) {
             ids.push(control.id.to_owned());
         }

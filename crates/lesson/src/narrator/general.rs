@@ -208,6 +208,14 @@ pub(super) fn describe_repair(forecast: &Forecast<'_>, made: &Move) -> Option<Lo
     }))
 }
 
+/// Returns the id of the lab's button with which the user made a move, if any.
+pub(super) const fn pressed_button(made: &Move) -> Option<&'static str> {
+    match &made.kind {
+        MoveKind::Actions(_, Some(button)) => Some(button.id),
+        _ => None,
+    }
+}
+
 pub(super) const fn is_command(scheduled: &ScheduledAction) -> bool {
     matches!(scheduled.action, Action::Command { .. })
 }
@@ -288,7 +296,7 @@ pub(super) fn describe_burst(forecast: &Forecast<'_>) -> Option<LocalizedString>
     if burst.len() < 2 {
         return None;
     }
-    let is_repetition = |one: &&Move, other: &&Move| match (one.label(), other.label()) {
+    let is_repetition = |one: &&Move, other: &&Move| match (pressed_button(one), pressed_button(other)) {
         (None, None) => has_command(one.actions()) && has_command(other.actions()),
         (one, other) => one == other,
     };

@@ -73,7 +73,10 @@ fn corresponding_fault(fault: &Action, old: (&Session, &World), new: (&Session, 
     let pressed = old
         .iter()
         .find(|it| matches!(&it.kind, ControlKind::Button(all) if all == std::slice::from_ref(fault)));
-    match pressed.and_then(|pressed| new.iter().find(|it| it.label == pressed.label)).map(|it| &it.kind) {
+    let counterpart = pressed.and_then(|pressed| {
+        new.iter().find(|it| it.id == pressed.id && it.is_stand_in == pressed.is_stand_in)
+    });
+    match counterpart.map(|it| &it.kind) {
         Some(ControlKind::Button(all)) => {
             all.iter().find(|it| discriminant(*it) == discriminant(fault)).cloned()
         }

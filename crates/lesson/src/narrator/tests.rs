@@ -236,6 +236,15 @@ fn check_rejects_a_challenge_that_needs_no_move_or_is_missed() {
 }
 
 #[test]
+fn check_rejects_two_controls_with_one_id() {
+    let problems = |ids: [&str; 3]| check::repeated_id_problems(&ids.map(str::to_owned));
+    assert_eq!(problems(["write", "read", "heal"]), []);
+    let expected =
+        check::Problem { message: "two controls have the id “write”".to_owned(), is_invalid: false };
+    assert_eq!(problems(["write", "read", "write"]), [expected]);
+}
+
+#[test]
 fn errors_name_the_line() {
     for (from, to, line, part) in [
         ("lab ball\n", "", 1, "“lab” is missing"),

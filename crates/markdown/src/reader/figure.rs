@@ -191,7 +191,8 @@ impl FigurePage {
     /// Returns the ids of the figure's buttons, and their indices among its controls.
     fn buttons(&self) -> (Vec<String>, Vec<usize>) {
         let buttons = self.controls().filter(|control| matches!(control.kind, ControlKind::Button(_)));
-        buttons.map(|button| (self.figure.button_id(button), button.index)).unzip()
+        let session = self.screen.page.session();
+        buttons.map(|button| (self.figure.button_id(button, &session), button.index)).unzip()
     }
 
     /// Returns the options of the figure's switches, with their effects.

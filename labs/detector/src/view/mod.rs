@@ -99,6 +99,7 @@ impl LabView for DetectorModel {
         let stall = match world.params().map(|params| params.method) {
             Some(DetectionMethod::Ping) => {
                 Control::command("freeze-member", strings::HANG_MEMBER, &world, target, command_name::HANG)
+                    .stand_in()
             }
             _ => Control::button("freeze-member", strings::FREEZE_MEMBER, target.map(Action::Pause)),
         };

@@ -204,14 +204,18 @@ impl LabView for LockModel {
             _ => client.holding.is_some(),
         });
         let holder = holder.map(|(id, _)| id);
+        let freeze = |label| Control::button("freeze-holder", label, holder.map(Action::Pause));
+        let crash = |label| Control::crash("crash-holder", label, &world, holder);
         let (freeze, crash) = match variant {
-            Variant::None => (strings::FREEZE_CLIENT, strings::CRASH_CLIENT),
-            _ => (strings::FREEZE_HOLDER, strings::CRASH_HOLDER),
+            Variant::None => {
+                (freeze(strings::FREEZE_CLIENT).stand_in(), crash(strings::CRASH_CLIENT).stand_in())
+            }
+            _ => (freeze(strings::FREEZE_HOLDER), crash(strings::CRASH_HOLDER)),
         };
         vec![
             Control::request("increment", strings::INCREMENT, &world, least_busy, "increment"),
-            Control::button("freeze-holder", freeze, holder.map(Action::Pause)),
-            Control::crash("crash-holder", crash, &world, holder),
+            freeze,
+            crash,
             Control::heal(&world),
         ]
     }
