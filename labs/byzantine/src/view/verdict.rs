@@ -8,6 +8,30 @@ use super::parts;
 use super::situation::{InstanceResult, Situation};
 use crate::strings::{self, setting};
 
+/// What has come of the user's play as a traitor.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Headline {
+    NoTraitor,
+    Play,
+    NoLie,
+    LieFailed,
+    OrdersLost,
+    LieWorked,
+}
+
+impl Headline {
+    const fn text(self) -> LocalizedText {
+        match self {
+            Self::NoTraitor => strings::VIEW_NO_TRAITOR,
+            Self::Play => strings::VIEW_PLAY,
+            Self::NoLie => strings::VIEW_NO_LIE,
+            Self::LieFailed => strings::VIEW_LIE_FAILED,
+            Self::OrdersLost => strings::VIEW_ORDERS_LOST,
+            Self::LieWorked => strings::VIEW_LIE_WORKED,
+        }
+    }
+}
+
 /// Draws a headline, the state of the instance and, given the height, how the traitor wins. Until the user
 /// has played, a lieutenant that cannot win is offered three generals instead.
 pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situation<'_>, attempts: &Attempts) {
@@ -20,17 +44,17 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situati
         && situation.general(COMMANDER).is_some_and(|general| general.chosen_order.is_none());
     let loyal = situation.generals().filter(|&id| !params.is_traitor(id)).count();
     let headline = match outcome {
-        _ if params.traitors.is_empty() => strings::VIEW_NO_TRAITOR,
-        None => strings::VIEW_PLAY,
-        Some(_) if attempts.is_random || is_untouched => strings::VIEW_PLAY,
+        _ if params.traitors.is_empty() => Headline::NoTraitor,
+        None => Headline::Play,
+        Some(_) if attempts.is_random || is_untouched => Headline::Play,
         // A crash erases the record of what a traitor said.
-        Some(_) if params.traitors.iter().any(|&id| situation.instance(id).is_none()) => strings::VIEW_PLAY,
-        Some(_) if !params.traitors.iter().any(|&id| situation.has_lied(id)) => strings::VIEW_NO_LIE,
+        Some(_) if params.traitors.iter().any(|&id| situation.instance(id).is_none()) => Headline::Play,
+        Some(_) if !params.traitors.iter().any(|&id| situation.has_lied(id)) => Headline::NoLie,
         // A crash may have erased the one decision that differed.
-        Some(InstanceResult::Agreed(count)) if count < loyal => strings::VIEW_PLAY,
-        Some(InstanceResult::Agreed(_)) => strings::VIEW_LIE_FAILED,
-        Some(_) if situation.has_lost_orders() => strings::VIEW_ORDERS_LOST,
-        Some(_) => strings::VIEW_LIE_WORKED,
+        Some(InstanceResult::Agreed(count)) if count < loyal => Headline::Play,
+        Some(InstanceResult::Agreed(_)) => Headline::LieFailed,
+        Some(_) if situation.has_lost_orders() => Headline::OrdersLost,
+        Some(_) => Headline::LieWorked,
     };
     let state = match outcome {
         Some(InstanceResult::Agreed(count)) if count < loyal => {
@@ -55,11 +79,11 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situati
     };
     // Three generals with signatures cannot be beaten either, and an exercise or a figure fixes their number.
     let offers_three = params.generals > 3 && diagram.offers_run_controls();
-    let suggests_three = headline == strings::VIEW_LIE_FAILED && offers_three && !params.is_signed;
+    let suggests_three = headline == Headline::LieFailed && offers_three && !params.is_signed;
     let mut widgets = diagram.widgets(None);
     widgets.value(
         rect.take_top((rect.height / 2.2).min(38.0)),
-        headline.get(lang),
+        headline.text().get(lang),
         26.0,
         Anchor::Start,
         ColorToken::Ink,

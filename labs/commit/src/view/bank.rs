@@ -27,7 +27,7 @@ pub(super) fn draw(
     let is_blocked = status == Some(TransactionStatus::Blocked);
 
     let mut style = progress.style(diagram, NodeShape::Bank);
-    let (long, short) = progress.labels();
+    let [long, short] = progress.standing().labels();
     let fits = font::BODY.width_of(long.get(lang)) <= rect.width - 4.0;
     style.status = if fits { long } else { short }.get(lang).to_owned();
     if rect.width < 64.0 {

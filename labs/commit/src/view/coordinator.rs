@@ -17,6 +17,40 @@ pub(super) const TWO_ROWS_HEIGHT: f64 = 42.0;
 /// The least height of a vote whose tick or cross does not cover its letter, in pixels.
 const LETTERED_VOTE_HEIGHT: f64 = 20.0;
 
+/// How a decision is stored, or why it is not.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Storage {
+    NeverLogged,
+    RecordLost,
+    NothingOnDisk,
+    Reversed,
+    VoteMissing,
+    Chosen,
+    OnDisk,
+    NotOnDisk,
+    StaleRequest,
+    Done,
+    PresumedAbort,
+}
+
+impl Storage {
+    const fn label(self) -> LocalizedText {
+        match self {
+            Self::NeverLogged => strings::NEVER_LOGGED,
+            Self::RecordLost => strings::RECORD_LOST,
+            Self::NothingOnDisk => strings::NOTHING_ON_DISK,
+            Self::Reversed => strings::REVERSED,
+            Self::VoteMissing => strings::VOTE_MISSING,
+            Self::Chosen => strings::CHOSEN,
+            Self::OnDisk => strings::ON_DISK,
+            Self::NotOnDisk => strings::NOT_ON_DISK,
+            Self::StaleRequest => strings::STALE_REQUEST,
+            Self::Done => strings::DONE,
+            Self::PresumedAbort => strings::PRESUMED_ABORT,
+        }
+    }
+}
+
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
     rect: Rect,
@@ -88,12 +122,13 @@ pub(super) fn draw(
             let mut widgets = diagram.widgets(node.id);
             let color = if decision.state == ChipState::Absent { ColorToken::Link } else { ColorToken::Ink };
             widgets.arrow(row.at(0.0, 0.5), row.inset(4.0, 0.0).at(1.0, 0.5), color);
-            let Some(text) = storage.map(|text| text.get(lang)) else { return };
+            let Some(storage) = storage else { return };
+            let text = storage.label().get(lang);
             let color =
                 if decision.state == ChipState::Lost { ColorToken::Danger } else { ColorToken::InkSoft };
             diagram.part("storage", |diagram| {
                 let mut widgets = diagram.widgets(node.id);
-                if text == strings::ON_DISK.get(lang) {
+                if storage == Storage::OnDisk {
                     caption = caption.centered(font::BODY.width_of(text) + 18.0, caption.height);
                     widgets.icon(caption.take_left(15.0), Icon::Cylinder, color);
                 }
@@ -153,6 +188,11 @@ fn tally(diagram: &Diagram<'_>, voters: &[NodeId], votes: &VecMap<NodeId, Vote>)
     voters.iter().map(seat).collect()
 }
 
+/// Returns whether the node has heard of a transfer. Until then, it is idle.
+pub(super) fn knows_of(node: Node<'_>, transfer: &Transfer) -> bool {
+    transfer.has_begun || (transfer.is_stale && node.status == Status::Up)
+}
+
 /// Returns the node's decision, or else its votes, as a long and a short line, with their colour.
 pub(super) fn status_line(
     diagram: &Diagram<'_>,
@@ -161,18 +201,18 @@ pub(super) fn status_line(
 ) -> ([String; 2], Tint) {
     let lang = diagram.lang();
     let plain = |texts: [LocalizedText; 2]| (texts.map(|text| text.get(lang).to_owned()), Tint::Neutral);
-    let is_known = |it: &&Transfer| it.has_begun || it.is_stale && node.status == Status::Up;
-    let Some(transfer) = transfer.filter(is_known) else { return plain([strings::IDLE; 2]) };
+    let Some(transfer) = transfer.filter(|it| knows_of(node, it)) else { return plain([strings::IDLE; 2]) };
     let (decision, storage) = decision(node, Some(transfer), lang);
     match storage {
         Some(storage) if decision.state != ChipState::Absent => {
-            let long = fill!(strings::WITH_DETAIL, lang, fact = decision.label, detail = storage.get(lang));
+            let long =
+                fill!(strings::WITH_DETAIL, lang, fact = decision.label, detail = storage.label().get(lang));
             (
                 [long, decision.label],
                 if decision.state == ChipState::Lost { Tint::Danger } else { decision.tint },
             )
         }
-        Some(storage) if storage == strings::RECORD_LOST => plain([storage; 2]),
+        Some(Storage::RecordLost) => plain([strings::RECORD_LOST; 2]),
         _ if node.machine().is_none() && node.role() != ACCEPTOR => plain([strings::NO_DECISION_LOGGED; 2]),
         _ => {
             let voters: Vec<NodeId> = transfer.parts.iter().map(|part| part.participant).collect();
@@ -367,7 +407,7 @@ fn has_stored_votes(node: Node<'_>, transaction: TransactionId) -> bool {
 }
 
 /// Returns the node's decision and a note on how it is stored.
-fn decision(node: Node<'_>, transfer: Option<&Transfer>, lang: Lang) -> (Chip, Option<LocalizedText>) {
+fn decision(node: Node<'_>, transfer: Option<&Transfer>, lang: Lang) -> (Chip, Option<Storage>) {
     let has_decided = transfer.is_some_and(|transfer| transfer.decisions.contains_key(&node.id));
     let label = if has_decided { strings::NO_RECORD } else { strings::NO_DECISION };
     let none = Chip::new(label.get(lang), Tint::Neutral).with_state(ChipState::Absent);
@@ -394,15 +434,15 @@ fn decision(node: Node<'_>, transfer: Option<&Transfer>, lang: Lang) -> (Chip, O
     let Some(decision) = logged.or(in_memory).or(remembered).or(is_declined.then_some(Decision::Abort))
     else {
         if has_no_log {
-            return (none, Some(strings::NEVER_LOGGED));
+            return (none, Some(Storage::NeverLogged));
         }
         let is_lost = announced == Some(Decision::Commit) && variant != Some(Variant::PaxosCommit);
         return (
             none,
             (announced.is_none() || is_lost).then_some(if is_lost {
-                strings::RECORD_LOST
+                Storage::RecordLost
             } else {
-                strings::NOTHING_ON_DISK
+                Storage::NothingOnDisk
             }),
         );
     };
@@ -411,15 +451,15 @@ fn decision(node: Node<'_>, transfer: Option<&Transfer>, lang: Lang) -> (Chip, O
         Decision::Abort => Chip::new("ABORT", Tint::Neutral),
     };
     let (state, storage) = match record {
-        _ if transfer.reversed_by == Some(node.id) => (ChipState::Lost, strings::REVERSED),
-        _ if has_no_log => (ChipState::Stored, strings::NEVER_LOGGED),
-        _ if transfer.lacks_vote() => (ChipState::Lost, strings::VOTE_MISSING),
-        _ if variant == Some(Variant::PaxosCommit) => (ChipState::Emphasized, strings::CHOSEN),
-        Some(entry) if entry.is_durable => (ChipState::Emphasized, strings::ON_DISK),
-        Some(_) => (ChipState::Pending, strings::NOT_ON_DISK),
-        None if is_declined => (ChipState::Stored, strings::STALE_REQUEST),
-        None if transfer.has_ended => (ChipState::Stored, strings::DONE),
-        None => (ChipState::Stored, strings::PRESUMED_ABORT),
+        _ if transfer.reversed_by == Some(node.id) => (ChipState::Lost, Storage::Reversed),
+        _ if has_no_log => (ChipState::Stored, Storage::NeverLogged),
+        _ if transfer.lacks_vote() => (ChipState::Lost, Storage::VoteMissing),
+        _ if variant == Some(Variant::PaxosCommit) => (ChipState::Emphasized, Storage::Chosen),
+        Some(entry) if entry.is_durable => (ChipState::Emphasized, Storage::OnDisk),
+        Some(_) => (ChipState::Pending, Storage::NotOnDisk),
+        None if is_declined => (ChipState::Stored, Storage::StaleRequest),
+        None if transfer.has_ended => (ChipState::Stored, Storage::Done),
+        None => (ChipState::Stored, Storage::PresumedAbort),
     };
     (chip.with_state(state), Some(storage))
 }

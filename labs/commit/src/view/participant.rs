@@ -40,6 +40,65 @@ pub(super) enum Stage {
     Missed,
 }
 
+/// What the picture says about a participant.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Standing {
+    WillVoteNo,
+    WillFail,
+    RecordLost,
+    NeverVoted,
+    InOtherTransfer,
+    InOtherTransaction,
+    Idle,
+    BackupCommitted,
+    Committed,
+    BackupAborted,
+    AbortedWhenAsked,
+    Failed,
+    VotedNo,
+    Aborted,
+    AbortedAfterYes,
+    Backup,
+    Prepared,
+    VotedYes,
+    PreCommitted,
+    Blocked,
+    NotPrepared,
+    Working,
+    Writing,
+}
+
+impl Standing {
+    /// Returns a long and a short label.
+    pub(super) const fn labels(self) -> [LocalizedText; 2] {
+        match self {
+            Self::WillVoteNo => [strings::WILL_VOTE_NO; 2],
+            Self::WillFail => [strings::WILL_FAIL; 2],
+            Self::RecordLost => [strings::RECORD_LOST; 2],
+            Self::NeverVoted => [strings::NEVER_VOTED; 2],
+            Self::InOtherTransfer => [strings::OTHER_TRANSFER, strings::BUSY],
+            Self::InOtherTransaction => [strings::OTHER_TRANSACTION, strings::BUSY],
+            Self::Idle => [strings::IDLE; 2],
+            Self::BackupCommitted => [strings::BACKUP_COMMITTED, strings::BACKUP_COMMIT],
+            Self::Committed => [strings::COMMITTED; 2],
+            Self::BackupAborted => [strings::BACKUP_ABORTED, strings::BACKUP_ABORT],
+            Self::AbortedWhenAsked => [strings::ABORTED_WHEN_ASKED, strings::ABORTED],
+            Self::Failed => [strings::FAILED; 2],
+            Self::VotedNo => [strings::VOTED_NO_ABORTED, strings::VOTED_NO],
+            Self::Aborted => [strings::ABORTED; 2],
+            Self::AbortedAfterYes => [strings::ABORTED_AFTER_YES, strings::ABORTED],
+            Self::Backup => [strings::BACKUP_COORDINATOR, strings::BACKUP],
+            Self::Prepared => [strings::PREPARED; 2],
+            Self::VotedYes => [strings::PREPARED_VOTED_YES, strings::PREPARED],
+            Self::PreCommitted => [strings::PRE_COMMITTED; 2],
+            Self::Blocked => [strings::VOTED_YES_BLOCKED, strings::BLOCKED],
+            Self::NotPrepared => [strings::NOT_PREPARED; 2],
+            Self::Working => [strings::WORKING; 2],
+            Self::Writing => [strings::WRITING_TO_DISK, strings::WRITING],
+        }
+    }
+}
+
 impl<'a> Progress<'a> {
     /// Returns the progress in a transfer in which the node takes part. It does not say whether the node is blocked.
     pub(super) fn in_transfer(node: Node<'a>, transfer: &'a Transfer) -> Self {
@@ -116,13 +175,14 @@ impl<'a> Progress<'a> {
 
     /// Returns the node's style, with the outline and colours of its status.
     pub(super) fn style(self, diagram: &Diagram<'_>, shape: NodeShape) -> NodeStyle {
-        let (Self { node, transfer, status }, (label, _)) = (self, self.labels());
+        let Self { node, transfer, status } = self;
+        let will_refuse = matches!(self.standing(), Standing::WillVoteNo | Standing::WillFail);
         let is_backup = node.machine().is_some() && transfer.is_some_and(|it| it.backups.contains(&node.id));
         let outline = if is_backup { Outline::Thick } else { Outline::Plain };
         let (tint, status_tint) = match status {
             _ if self.is_wrong() => (Tint::Danger, Tint::Danger),
             Some(TransactionStatus::Blocked) => (Tint::Warn, Tint::Warn),
-            _ if label == strings::WILL_VOTE_NO || label == strings::WILL_FAIL => (Tint::Neutral, Tint::Warn),
+            _ if will_refuse => (Tint::Neutral, Tint::Warn),
             Some(TransactionStatus::Committed) => (Tint::Neutral, Tint::Ok),
             Some(TransactionStatus::PreCommitted) => (Tint::Epoch(1), Tint::Neutral),
             _ => (Tint::Neutral, Tint::Neutral),
@@ -130,47 +190,44 @@ impl<'a> Progress<'a> {
         NodeStyle { status_tint, tint, outline, ..diagram.node_style(node.id, shape) }
     }
 
-    /// Returns a long and a short label for the status.
-    pub(super) fn labels(self) -> (LocalizedText, LocalizedText) {
+    /// Returns what the picture says about the participant.
+    pub(super) fn standing(self) -> Standing {
         let Self { node, transfer, status } = self;
         let bank = node.machine().and_then(Commit::as_participant);
         let will_refuse = bank.is_some_and(|bank| bank.refuse_next);
         let is_backup = transfer.is_some_and(|transfer| transfer.backups.contains(&node.id));
         let voted_no = transfer.is_some_and(|transfer| transfer.no_votes.contains(&node.id));
         let was_asked = transfer.is_some_and(|transfer| transfer.aborted_when_asked.contains(&node.id));
-        let same = |text| (text, text);
         match status {
             None | Some(TransactionStatus::Committed | TransactionStatus::Aborted) if will_refuse => {
-                same(if query::is_one_phase(node) { strings::WILL_FAIL } else { strings::WILL_VOTE_NO })
+                if query::is_one_phase(node) {
+                    Standing::WillFail
+                } else {
+                    Standing::WillVoteNo
+                }
             }
-            None if transfer.is_some_and(|it| it.forgotten_by.contains(&node.id)) => {
-                same(strings::RECORD_LOST)
-            }
-            None if transfer.is_some_and(Transfer::lacks_vote) => same(strings::NEVER_VOTED),
+            None if transfer.is_some_and(|it| it.forgotten_by.contains(&node.id)) => Standing::RecordLost,
+            None if transfer.is_some_and(Transfer::lacks_vote) => Standing::NeverVoted,
             None if bank.is_some_and(|bank| !bank.locks.is_empty()) => {
                 let has_money = self.node.params().is_none_or(|params| params.has_money);
-                (if has_money { strings::OTHER_TRANSFER } else { strings::OTHER_TRANSACTION }, strings::BUSY)
+                if has_money { Standing::InOtherTransfer } else { Standing::InOtherTransaction }
             }
-            None => same(strings::IDLE),
-            Some(TransactionStatus::Committed) if is_backup => {
-                (strings::BACKUP_COMMITTED, strings::BACKUP_COMMIT)
-            }
-            Some(TransactionStatus::Committed) => same(strings::COMMITTED),
-            Some(TransactionStatus::Aborted) if is_backup => (strings::BACKUP_ABORTED, strings::BACKUP_ABORT),
-            Some(TransactionStatus::Aborted) if was_asked => (strings::ABORTED_WHEN_ASKED, strings::ABORTED),
-            Some(TransactionStatus::Aborted) if voted_no && query::is_one_phase(node) => {
-                same(strings::FAILED)
-            }
-            Some(TransactionStatus::Aborted) if voted_no => (strings::VOTED_NO_ABORTED, strings::VOTED_NO),
-            Some(TransactionStatus::Aborted) => same(strings::ABORTED),
-            Some(TransactionStatus::AbortedUnilaterally) => (strings::ABORTED_AFTER_YES, strings::ABORTED),
-            Some(_) if is_backup => (strings::BACKUP_COORDINATOR, strings::BACKUP),
-            Some(TransactionStatus::Prepared) => (strings::PREPARED_VOTED_YES, strings::PREPARED),
-            Some(TransactionStatus::PreCommitted) => same(strings::PRE_COMMITTED),
-            Some(TransactionStatus::Blocked) => (strings::VOTED_YES_BLOCKED, strings::BLOCKED),
-            Some(TransactionStatus::Working) if query::is_one_phase(node) => same(strings::NOT_PREPARED),
-            Some(TransactionStatus::Working) => same(strings::WORKING),
-            Some(_) => (strings::WRITING_TO_DISK, strings::WRITING),
+            None => Standing::Idle,
+            Some(TransactionStatus::Committed) if is_backup => Standing::BackupCommitted,
+            Some(TransactionStatus::Committed) => Standing::Committed,
+            Some(TransactionStatus::Aborted) if is_backup => Standing::BackupAborted,
+            Some(TransactionStatus::Aborted) if was_asked => Standing::AbortedWhenAsked,
+            Some(TransactionStatus::Aborted) if voted_no && query::is_one_phase(node) => Standing::Failed,
+            Some(TransactionStatus::Aborted) if voted_no => Standing::VotedNo,
+            Some(TransactionStatus::Aborted) => Standing::Aborted,
+            Some(TransactionStatus::AbortedUnilaterally) => Standing::AbortedAfterYes,
+            Some(_) if is_backup => Standing::Backup,
+            Some(TransactionStatus::Prepared) => Standing::VotedYes,
+            Some(TransactionStatus::PreCommitted) => Standing::PreCommitted,
+            Some(TransactionStatus::Blocked) => Standing::Blocked,
+            Some(TransactionStatus::Working) if query::is_one_phase(node) => Standing::NotPrepared,
+            Some(TransactionStatus::Working) => Standing::Working,
+            Some(_) => Standing::Writing,
         }
     }
 }

@@ -5,7 +5,7 @@ use faultscope_lab::prelude::*;
 use faultscope_protocol::commit::{ACCEPTOR, PARTICIPANT};
 
 use super::history::{Transfer, TransferHistory};
-use super::participant::Progress;
+use super::participant::{Progress, Standing};
 use super::{coordinator, gestures};
 use crate::query::{EntryKind, TransactionStatus};
 use crate::{Node, World, strings};
@@ -78,7 +78,7 @@ fn draw_coordinator(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, f
     diagram.node(node.id, rect, &style);
     rect.take_top(NAME_HEIGHT - 3.0);
     let ([long, short], tint) = coordinator::status_line(diagram, node, focus);
-    let is_idle = long == diagram.localize(strings::IDLE);
+    let is_idle = focus.is_none_or(|transfer| !coordinator::knows_of(node, transfer));
     let texts: &[&str] = if is_idle && node.status != Status::Up { &[] } else { &[&long, &short] };
     let plate = rect.centered(font::TITLE.width_of(&long) + 16.0, Chip::HEIGHT);
     let is_stamped = node.status == Status::Up
@@ -96,15 +96,15 @@ fn draw_service(diagram: &mut Diagram<'_>, mut rect: Rect, progress: Progress<'_
     let mut style = progress.style(diagram, NodeShape::Card);
     let (state, tint) = state(progress);
     let is_locked = progress.lock_count() > 0;
-    let labels: [LocalizedText; 2] = match progress.labels() {
-        (long, _) if long == strings::PREPARED_VOTED_YES && is_locked => {
+    let labels: [LocalizedText; 2] = match progress.standing() {
+        Standing::VotedYes if is_locked => {
             style.tint = Tint::Warn;
             style.status_tint = Tint::Warn;
             [strings::VOTED_YES_LOCKED, strings::LOCKED]
         }
         // The line must add to the chip.
-        (long, _) if long == state => [if is_locked { strings::LOCKED } else { strings::NO_LOCKS }; 2],
-        labels => labels.into(),
+        standing if standing == state => [if is_locked { strings::LOCKED } else { strings::NO_LOCKS }; 2],
+        standing => standing.labels(),
     };
     diagram.node(node.id, rect, &style);
     if diagram.accepts_gestures() {
@@ -119,8 +119,9 @@ fn draw_service(diagram: &mut Diagram<'_>, mut rect: Rect, progress: Progress<'_
         let texts: &[&str] = if node.machine().is_some() { &labels } else { &[] };
         draw_status(diagram, inside.take_bottom(inside.height / 2.0), node, texts, style.status_tint);
     }
-    let mut chip = Chip::new(state.get(lang).to_ascii_uppercase(), tint)
-        .with_datum((node.id, state.get(Lang::En)))
+    let [name, _] = state.labels();
+    let mut chip = Chip::new(name.get(lang).to_ascii_uppercase(), tint)
+        .with_datum((node.id, name.get(Lang::En)))
         .pending_if(progress.record().is_some_and(|entry| !entry.is_durable));
     if progress.is_wrong() {
         chip.state = ChipState::Lost;
@@ -132,19 +133,20 @@ fn draw_service(diagram: &mut Diagram<'_>, mut rect: Rect, progress: Progress<'_
     diagram.part("logs", |diagram| diagram.widgets(node.id).chip(slot, &chip));
 }
 
-/// Returns the name and colour of a service's state: that of its latest record, unless that has been discarded.
-fn state(progress: Progress<'_>) -> (LocalizedText, Tint) {
+/// Returns a service's state and its colour: that of its latest record, unless that has been discarded.
+fn state(progress: Progress<'_>) -> (Standing, Tint) {
+    let is_busy = matches!(progress.standing(), Standing::InOtherTransfer | Standing::InOtherTransaction);
     match (progress.record().map(|entry| entry.kind), progress.status) {
         (Some(EntryKind::Committed), _) | (None, Some(TransactionStatus::Committed)) => {
-            (strings::COMMITTED, Tint::Ok)
+            (Standing::Committed, Tint::Ok)
         }
         (kind, _) if kind == Some(EntryKind::Aborted) || progress.is_aborted() => {
-            (strings::ABORTED, Tint::Neutral)
+            (Standing::Aborted, Tint::Neutral)
         }
-        (Some(EntryKind::PreCommitted), _) => (strings::PRE_COMMITTED, Tint::Epoch(1)),
-        (Some(_), _) => (strings::PREPARED, Tint::Neutral),
-        (None, None) if progress.labels().1 != strings::BUSY => (strings::IDLE, Tint::Neutral),
-        (None, _) => (strings::WORKING, Tint::Neutral),
+        (Some(EntryKind::PreCommitted), _) => (Standing::PreCommitted, Tint::Epoch(1)),
+        (Some(_), _) => (Standing::Prepared, Tint::Neutral),
+        (None, None) if !is_busy => (Standing::Idle, Tint::Neutral),
+        (None, _) => (Standing::Working, Tint::Neutral),
     }
 }
 

@@ -115,8 +115,11 @@ fn draw_host(
     let is_fault = state.1 == Tint::Danger;
     let mut lines: Vec<(String, Tint)> = back_off.into_iter().chain([state]).collect();
     lines.retain(|(text, _)| !text.is_empty() && node.status == Status::Up);
-    if let Some(diagnosis) = diagnosis(world, diagram, node, is_compact) {
-        lines.insert(if is_fault { lines.len() } else { 0 }, diagnosis);
+    let mut starts_with_root_cause = false;
+    if let Some(Diagnosis { text, tint, is_root_cause }) = diagnosis(world, diagram, node, is_compact) {
+        let index = if is_fault { lines.len() } else { 0 };
+        lines.insert(index, (text, tint));
+        starts_with_root_cause = is_root_cause && index == 0;
     }
     // A routine state must not displace the id.
     let is_shown = |(_, tint): &&(String, Tint)| *tint != Tint::Neutral || rect.width >= 132.0;
@@ -126,7 +129,7 @@ fn draw_host(
         // The sentences name the root cause by its id, so a narrow box omits the role instead. A crashed host shows
         // the shorter "down", which may leave room for both.
         let fits_role = node.status == Status::Down && font::TITLE.width_of(&style.name) + 82.0 <= rect.width;
-        if rect.width < 150.0 && !fits_role && line.0 == strings::ROOT_CAUSE.get(lang) {
+        if rect.width < 150.0 && !fits_role && starts_with_root_cause {
             style.name.clear();
         }
     }
@@ -179,35 +182,41 @@ fn draw_host(
     }
 }
 
+/// A line in a host's box that is not about its actual state.
+struct Diagnosis {
+    text: String,
+    tint: Tint,
+    /// Whether the monitor rightly blames the host for the incident.
+    is_root_cause: bool,
+}
+
 /// Describes what the monitor has concluded about a host, or how it violates an invariant.
-fn diagnosis(
-    world: World<'_>,
-    diagram: &Diagram<'_>,
-    node: Node<'_>,
-    is_compact: bool,
-) -> Option<(String, Tint)> {
+fn diagnosis(world: World<'_>, diagram: &Diagram<'_>, node: Node<'_>, is_compact: bool) -> Option<Diagnosis> {
     let (lang, id) = (diagram.lang(), node.id.to_string());
     let names_host = |key| diagram.evidence(key) == Some(&id);
     let is_outage =
         [Service::Shop, Service::Stock].iter().any(|&it| query::responsive_replicas(world, it) == 0);
     if is_outage && node.status == Status::Down && names_host(evidence::no_last_one::HOST) {
-        return Some((strings::ONLY_REPLICA.get(lang).to_owned(), Tint::Danger));
+        let text = strings::ONLY_REPLICA.get(lang).to_owned();
+        return Some(Diagnosis { text, tint: Tint::Danger, is_root_cause: false });
     }
     let monitor = query::monitor(world)?;
     if monitor.incident.is_open() && monitor.incident.host == Some(node.id) {
         let is_repaired = monitor.incident.recovered_us.is_some()
             && query::host(node).is_some_and(|host| !host.hangs && host.fault.is_none())
             && monitor.hosts.get(&node.id).is_some_and(|status| status.missed == 0);
-        let verdict = match names_host(evidence::right_one::HOST) {
+        let is_wrongly_blamed = names_host(evidence::right_one::HOST);
+        let verdict = match is_wrongly_blamed {
             true if is_compact => strings::BLAMED,
             true => strings::WRONGLY_BLAMED,
             false if is_repaired => return None,
             false => strings::ROOT_CAUSE,
         };
-        return Some((verdict.get(lang).to_owned(), Tint::Danger));
+        let text = verdict.get(lang).to_owned();
+        return Some(Diagnosis { text, tint: Tint::Danger, is_root_cause: !is_wrongly_blamed });
     }
     let missed =
         monitor.hosts.get(&node.id).filter(|status| status.missed > 0 && status.replica.is_some())?.missed;
     let text = if is_compact { strings::MISSED } else { strings::MISSED_CHECKS };
-    Some((fill!(text, lang, count = missed), Tint::Warn))
+    Some(Diagnosis { text: fill!(text, lang, count = missed), tint: Tint::Warn, is_root_cause: false })
 }

@@ -14,18 +14,71 @@ use crate::{Node, World, query};
 /// How long an order must stall before the service that awaits a lost event is marked, in microseconds.
 const STALL_US: u64 = 100_000;
 
-/// The long and short labels of ledger entries that are drawn without an amount.
-const PLAIN_LABELS: [(LocalizedText, [LocalizedText; 2]); 9] = [
-    (strings::COMPENSATED, [strings::COMPENSATED, strings::UNDONE]),
-    (strings::DUPLICATE, [strings::APPLIED_TWICE, strings::TWICE]),
-    (strings::NOT_COMPENSATED, [strings::NOT_COMPENSATED, strings::LEFT_OVER]),
-    (strings::NEVER_RELEASED, [strings::NEVER_RELEASED, strings::LEFT_OVER]),
-    (strings::NOTHING_TO_UNDO, [strings::NOTHING_TO_UNDO, strings::IGNORED]),
-    (strings::REPEAT_IGNORED, [strings::REPEAT_IGNORED, strings::IGNORED]),
-    (strings::EVENT_MISSING, [strings::EVENT_LOST, strings::LOST]),
-    (strings::IN_OUTBOX, [strings::EVENT_IN_OUTBOX, strings::EVENT]),
-    (strings::WAS_READ, [strings::READ, strings::READ]),
-];
+/// The kind of an entry in a service's ledger.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Entry {
+    NothingToUndo,
+    Duplicate,
+    TooLate,
+    Done,
+    Compensated,
+    Charged,
+    Refunded,
+    Booked,
+    Cancelled,
+    RepeatIgnored,
+    Reserved,
+    Released,
+    Rejected,
+    NotCompensated,
+    DirtyRead,
+    WasRead,
+    InOutbox,
+    EventMissing,
+    NeverReleased,
+}
+
+impl Entry {
+    const fn label(self) -> LocalizedText {
+        match self {
+            Self::NothingToUndo => strings::NOTHING_TO_UNDO,
+            Self::Duplicate => strings::DUPLICATE,
+            Self::TooLate => strings::TOO_LATE,
+            Self::Done => strings::DONE,
+            Self::Compensated => strings::COMPENSATED,
+            Self::Charged => strings::CHARGED,
+            Self::Refunded => strings::REFUNDED,
+            Self::Booked => strings::BOOKED,
+            Self::Cancelled => strings::CANCELLED,
+            Self::RepeatIgnored => strings::REPEAT_IGNORED,
+            Self::Reserved => strings::RESERVED,
+            Self::Released => strings::RELEASED,
+            Self::Rejected => strings::REJECTED,
+            Self::NotCompensated => strings::NOT_COMPENSATED,
+            Self::DirtyRead => strings::DIRTY_READ,
+            Self::WasRead => strings::WAS_READ,
+            Self::InOutbox => strings::IN_OUTBOX,
+            Self::EventMissing => strings::EVENT_MISSING,
+            Self::NeverReleased => strings::NEVER_RELEASED,
+        }
+    }
+
+    /// Returns the long and short labels for a ledger that is drawn without amounts.
+    const fn plain_labels(self) -> [LocalizedText; 2] {
+        match self {
+            Self::Compensated => [strings::COMPENSATED, strings::UNDONE],
+            Self::Duplicate => [strings::APPLIED_TWICE, strings::TWICE],
+            Self::NotCompensated => [strings::NOT_COMPENSATED, strings::LEFT_OVER],
+            Self::NeverReleased => [strings::NEVER_RELEASED, strings::LEFT_OVER],
+            Self::NothingToUndo => [strings::NOTHING_TO_UNDO, strings::IGNORED],
+            Self::RepeatIgnored => [strings::REPEAT_IGNORED, strings::IGNORED],
+            Self::EventMissing => [strings::EVENT_LOST, strings::LOST],
+            Self::InOutbox => [strings::EVENT_IN_OUTBOX, strings::EVENT],
+            Self::WasRead => [strings::READ; 2],
+            _ => [self.label(); 2],
+        }
+    }
+}
 
 fn service(node: Node<'_>) -> Option<&Service> {
     if let Saga::Service(service) = query::current_state(node)? { Some(service) } else { None }
@@ -132,25 +185,23 @@ fn draw_plain_ledger(
     diagram: &mut Diagram<'_>,
     id: NodeId,
     mut inside: Rect,
-    lines: &[(LocalizedText, Chip)],
+    lines: &[(Entry, Chip)],
     style: CoordinationStyle,
 ) {
     let lang = diagram.lang();
     // Without an orchestrator, no other box shows the names.
     let [name, undo_name] =
         if query::is_event_driven(style) { step_names::of(diagram.settings(), id) } else { [None; 2] };
-    let outline = [(strings::DONE, Chip::new("", FORWARD).with_state(ChipState::Absent))];
+    let outline = [(Entry::Done, Chip::new("", FORWARD).with_state(ChipState::Absent))];
     let lines = if lines.is_empty() && name.is_some() { &outline[..] } else { lines };
     let pitch = (inside.height / lines.len().max(1) as f64).clamp(20.0, 32.0);
     let hidden = lines.len().saturating_sub((inside.height / pitch + 0.01) as usize);
-    for (label, chip) in lines.iter().skip(hidden) {
-        let wording = PLAIN_LABELS.iter().find(|(entry, _)| entry == label);
-        let labels = wording.map_or([*label; 2], |&(_, labels)| labels).map(|text| text.get(lang));
+    for (entry, chip) in lines.iter().skip(hidden) {
+        let labels = entry.plain_labels().map(|text| text.get(lang));
         let blank = Chip { label: String::new(), ..chip.clone() };
         let rect = inside.take_top(pitch).inset(0.0, 2.0);
-        match (name, undo_name) {
-            (Some(name), _) if *label == strings::DONE => draw_named_step(diagram, id, rect, name, blank),
-            (_, Some(name)) if *label == strings::COMPENSATED => {
+        match (entry, name, undo_name) {
+            (Entry::Done, Some(name), _) | (Entry::Compensated, _, Some(name)) => {
                 draw_named_step(diagram, id, rect, name, blank);
             }
             _ => draw_step(&mut diagram.widgets(id), rect, labels, blank),
@@ -159,22 +210,18 @@ fn draw_plain_ledger(
 }
 
 /// Draws as many of the latest entries of a ledger as fit `inside`.
-fn draw_ledger(
-    widgets: &mut WidgetPainter<'_>,
-    mut inside: Rect,
-    lines: &[(LocalizedText, Chip)],
-    lang: Lang,
-) {
+fn draw_ledger(widgets: &mut WidgetPainter<'_>, mut inside: Rect, lines: &[(Entry, Chip)], lang: Lang) {
     // A narrow box puts each label above its amount if it has the height.
     let share = inside.height / lines.len().max(2) as f64;
     // A violation's label must fit, even if that hides earlier entries.
-    let is_cramped = lines.last().is_some_and(|(label, chip)| {
-        chip.state == ChipState::Lost && font::BODY.width_of(label.get(lang)) + chip.width() > inside.width
+    let is_cramped = lines.last().is_some_and(|(entry, chip)| {
+        chip.state == ChipState::Lost
+            && font::BODY.width_of(entry.label().get(lang)) + chip.width() > inside.width
     });
     let is_stacked = (inside.width < 120.0 && share >= 29.0) || (is_cramped && inside.height >= 29.0);
     let pitch = if is_stacked { share.clamp(29.0, 38.0) } else { share.clamp(15.0, 27.0) };
     let hidden = lines.len().saturating_sub((inside.height / pitch + 0.01) as usize);
-    for (label, chip) in lines.iter().skip(hidden) {
+    for (entry, chip) in lines.iter().skip(hidden) {
         let mut row =
             inside.take_top(pitch).inset(0.0, (pitch - 14.0).min(if is_stacked { 1.0 } else { 4.0 }) / 2.0);
         let color = if chip.state == ChipState::Lost { ColorToken::Danger } else { ColorToken::InkSoft };
@@ -186,7 +233,7 @@ fn draw_ledger(
         widgets.chip(slot, chip);
         widgets.first_fitting(
             row,
-            &[label.get(lang)],
+            &[entry.label().get(lang)],
             if row.width < 70.0 { font::CAPTION } else { font::BODY },
             color,
         );
@@ -201,7 +248,7 @@ fn lines(
     focus: Option<&OrderRecord>,
     now_us: u64,
     lang: Lang,
-) -> Vec<(LocalizedText, Chip)> {
+) -> Vec<(Entry, Chip)> {
     let mut lines = Vec::new();
     let is_travel = query::is_travel(Some(params));
     let reservation = |order| Chip::new(dollars(params.amount(order, node.id).abs()), FORWARD);
@@ -210,42 +257,42 @@ fn lines(
         let (step_state, is_open) = (service.state(order), query::is_open(world, order));
         let is_compensated_early = record.compensated_early == Some(node.id);
         if is_compensated_early {
-            lines.push((strings::NOTHING_TO_UNDO, Chip::new(dollars(0), BACKWARD)));
+            lines.push((Entry::NothingToUndo, Chip::new(dollars(0), BACKWARD)));
         }
         for (amount, is_duplicate) in query::ledger(service, order) {
             let tint = if amount == params.amount(order, node.id) { FORWARD } else { BACKWARD };
             let chip = Chip::new(signed_dollars(amount), tint);
             lines.push(match (service.is_seller, amount < 0) {
-                _ if is_duplicate => (strings::DUPLICATE, chip.with_state(ChipState::Lost)),
+                _ if is_duplicate => (Entry::Duplicate, chip.with_state(ChipState::Lost)),
                 _ if is_compensated_early && tint == FORWARD => {
-                    (strings::TOO_LATE, chip.with_state(ChipState::Lost))
+                    (Entry::TooLate, chip.with_state(ChipState::Lost))
                 }
-                _ if !is_travel && tint == FORWARD => (strings::DONE, chip),
-                _ if !is_travel => (strings::COMPENSATED, chip),
-                (false, true) => (strings::CHARGED, chip),
-                (false, false) => (strings::REFUNDED, chip),
-                (true, false) => (strings::BOOKED, chip),
-                (true, true) => (strings::CANCELLED, chip),
+                _ if !is_travel && tint == FORWARD => (Entry::Done, chip),
+                _ if !is_travel => (Entry::Compensated, chip),
+                (false, true) => (Entry::Charged, chip),
+                (false, false) => (Entry::Refunded, chip),
+                (true, false) => (Entry::Booked, chip),
+                (true, true) => (Entry::Cancelled, chip),
             });
         }
         // A later entry matters more, and a low box has room for only two.
         if lines.len() == 1 && record.repeated.contains(&node.id) && step_state == Some(State::Done) {
-            lines.push((strings::REPEAT_IGNORED, Chip::new(dollars(0), Tint::Neutral)));
+            lines.push((Entry::RepeatIgnored, Chip::new(dollars(0), Tint::Neutral)));
         }
         match step_state {
             Some(State::Held) if is_open => {
-                lines.push((strings::RESERVED, reservation(order).with_state(ChipState::Pending)));
+                lines.push((Entry::Reserved, reservation(order).with_state(ChipState::Pending)));
             }
             Some(State::Undone)
                 if params.style == CoordinationStyle::Tcc && record.applied.contains(&node.id) =>
             {
-                lines.push((strings::RELEASED, reservation(order).with_state(ChipState::Absent)));
+                lines.push((Entry::Released, reservation(order).with_state(ChipState::Absent)));
             }
             Some(State::Undone) if !is_travel && record.rejected.contains(&node.id) => {
-                lines.push((strings::REJECTED, Chip::new("", FORWARD).with_state(ChipState::Lost)));
+                lines.push((Entry::Rejected, Chip::new("", FORWARD).with_state(ChipState::Lost)));
             }
             Some(State::Done) if !is_travel && !is_open && is_rolling_back(world, record) => {
-                lines.push((strings::NOT_COMPENSATED, Chip::new("", BACKWARD).with_state(ChipState::Lost)));
+                lines.push((Entry::NotCompensated, Chip::new("", BACKWARD).with_state(ChipState::Lost)));
             }
             _ => {}
         }
@@ -253,26 +300,25 @@ fn lines(
             let chip = Chip::new(dollars(balance), Tint::Neutral);
             let is_dirty = step_state == Some(State::Undone);
             lines.push(if is_dirty {
-                (strings::DIRTY_READ, chip.with_state(ChipState::Lost))
+                (Entry::DirtyRead, chip.with_state(ChipState::Lost))
             } else {
-                (strings::WAS_READ, chip)
+                (Entry::WasRead, chip)
             });
         }
         let event = |tint| Chip::new(strings::EVENT.get(lang), tint);
         if let Some(pending) = service.outbox.get(&order) {
             let tint = if pending.is_done { FORWARD } else { BACKWARD };
-            lines.push((strings::IN_OUTBOX, event(tint).with_state(ChipState::Pending)));
+            lines.push((Entry::InOutbox, event(tint).with_state(ChipState::Pending)));
         }
         let has_stalled = is_open && now_us > record.progress_us + STALL_US;
         if has_stalled && awaits_lost_event(world, node, params, record) {
-            lines.push((strings::EVENT_MISSING, event(FORWARD).with_state(ChipState::Lost)));
+            lines.push((Entry::EventMissing, event(FORWARD).with_state(ChipState::Lost)));
         }
     }
     for &order in service.holds.iter().filter(|&&order| !query::is_open(world, order)) {
         // A traveller's retry can reopen a forgotten order.
-        let label =
-            if query::is_forgotten(world, order) { strings::RESERVED } else { strings::NEVER_RELEASED };
-        lines.push((label, reservation(order).with_state(ChipState::Lost)));
+        let entry = if query::is_forgotten(world, order) { Entry::Reserved } else { Entry::NeverReleased };
+        lines.push((entry, reservation(order).with_state(ChipState::Lost)));
     }
     lines
 }
