@@ -1,4 +1,7 @@
 //! Decides which marks can share a canvas path, and formats fonts.
+//!
+//! Each call to the canvas is slow, so the painter draws consecutive marks of one style as a single path. Dots go further: each
+//! is drawn as a very short, thick line, so that a whole batch takes one stroke.
 
 use faultscope_scene::{Mark, Shape, Style, TextStyle, Weight, format_length};
 

@@ -1,6 +1,11 @@
 //! Finds the parts of a canvas that differ from the previous picture, so that only those are painted again.
 //!
 //! Most of a frame's script time would otherwise go into calls that paint the same texts and boxes in the same places.
+//!
+//! The canvas is divided into 32 × 32 tiles, so that a set of tiles is one `u32` per row. [`Damage::update`] compares the new
+//! list of marks with the old one, like a diff of two texts. Each mark that was added or removed *damages* the tiles that it
+//! touches; a message that has moved counts as both. The painter then clears the damaged tiles, and paints only the marks that
+//! [touch](Damage::touches) one of them.
 
 use std::f64::consts::TAU;
 
@@ -11,7 +16,7 @@ const TILES: usize = u32::BITS as usize;
 /// The number of marks above which comparing them costs more than it saves.
 const MAX_MARKS: usize = 1_200;
 /// The number of old marks among which an unchanged one is sought.
-const MAX_SKIPPED: usize = 32;
+const MAX_LOOKAHEAD: usize = 32;
 /// The distance beyond its bounds up to which a mark may colour pixels, with its halo and antialiasing, in scene units.
 const MARGIN: f64 = 4.0;
 
@@ -24,14 +29,28 @@ struct Tiles {
     columns: u32,
 }
 
+/// A mark of a picture, and the tiles that it touches.
+struct PaintedMark {
+    mark: Mark,
+    tiles: Tiles,
+}
+
+/// The size of a canvas in scene units, and its resolution.
+#[derive(Clone, Copy, Default, PartialEq)]
+struct Canvas {
+    width: f64,
+    height: f64,
+    /// The number of device pixels per scene unit.
+    scale: f64,
+}
+
 /// The picture on a canvas, and the tiles in which it differs from the one before.
 #[derive(Default)]
 pub struct Damage {
-    /// The marks in paint order, with the tiles that each touches. It is empty if they are unknown.
-    marks: Vec<(Mark, Tiles)>,
-    /// The width and height in scene units, and the number of device pixels in one.
-    canvas: (f64, f64, f64),
-    /// One bit for each changed tile of each row.
+    /// The marks in paint order. It is empty if they are unknown.
+    marks: Vec<PaintedMark>,
+    canvas: Canvas,
+    /// One bit for each damaged tile of each row. The lowest bit is the leftmost tile.
     rows: [u32; TILES],
 }
 
@@ -44,44 +63,61 @@ impl Damage {
     /// Takes the next picture, which has `scale` device pixels per scene unit. Returns the disjoint rectangles to
     /// paint again, in scene units and along the edges of device pixels, or `None` if that is the whole canvas.
     pub fn update(&mut self, scene: &Scene, scale: f64) -> Option<Vec<Rect>> {
-        let old = std::mem::take(&mut self.marks);
-        let canvas = (scene.width, scene.height, scale);
+        let old_marks = std::mem::take(&mut self.marks);
         self.rows = [0; TILES];
-        if scene.len() > MAX_MARKS || std::mem::replace(&mut self.canvas, canvas) != canvas {
+        if scene.len() > MAX_MARKS {
             return None;
         }
-        let is_known = !old.is_empty();
-        let mut old = old.into_iter();
-        self.marks.reserve(scene.len());
-        // The unchanged marks keep their order, so a tile that no other mark touches looks as it did.
-        for mark in scene.marks() {
-            let is_same = |(other, _): &(Mark, Tiles)| other.shape == mark.shape && other.style == mark.style;
-            if let Some(skipped) = old.as_slice().iter().take(MAX_SKIPPED).position(is_same) {
-                old.by_ref().take(skipped).for_each(|(_, tiles)| self.add(tiles));
-                self.marks.extend(old.next());
-            } else {
-                let tiles = self.tiles_of(mark);
-                match old.as_slice().first().and_then(|(before, _)| moved_ends(before, mark)) {
-                    Some(ends) => {
-                        old.next();
-                        ends.into_iter().flatten().for_each(|end| self.add(self.tiles_around(end)));
-                    }
-                    None => self.add(tiles),
-                }
-                self.marks.push((mark.clone(), tiles));
-            }
+        let canvas = Canvas { width: scene.width, height: scene.height, scale };
+        if canvas != self.canvas {
+            self.canvas = canvas;
+            return None;
         }
-        old.for_each(|(_, tiles)| self.add(tiles));
-        is_known.then(|| self.rectangles())
+        let is_old_picture_known = !old_marks.is_empty();
+        self.compare(old_marks, scene);
+        is_old_picture_known.then(|| self.rectangles())
+    }
+
+    /// Records the marks of `scene`, and damages the tiles in which they differ from `old_marks`.
+    ///
+    /// Marks are matched only in their paint order, so a tile that is not damaged has the same marks on top of each other.
+    fn compare(&mut self, old_marks: Vec<PaintedMark>, scene: &Scene) {
+        let mut unmatched = old_marks.into_iter();
+        self.marks.reserve(scene.len());
+        for mark in scene.marks() {
+            let is_same = |old: &PaintedMark| old.mark.shape == mark.shape && old.mark.style == mark.style;
+            if let Some(removed_count) = unmatched.as_slice().iter().take(MAX_LOOKAHEAD).position(is_same) {
+                // The mark is unchanged, and the old marks before it are gone.
+                for removed in unmatched.by_ref().take(removed_count) {
+                    self.add(removed.tiles);
+                }
+                self.marks.extend(unmatched.next());
+                continue;
+            }
+            let tiles = self.tiles_of(mark);
+            if let Some(ends) = unmatched.as_slice().first().and_then(|old| moved_ends(&old.mark, mark)) {
+                // The mark replaces the next old one, which is the same arc with another length.
+                unmatched.next();
+                for bounds in ends.into_iter().flatten() {
+                    self.add(self.tiles_around(bounds));
+                }
+            } else {
+                self.add(tiles);
+            }
+            self.marks.push(PaintedMark { mark: mark.clone(), tiles });
+        }
+        for removed in unmatched {
+            self.add(removed.tiles);
+        }
     }
 
     /// Returns whether the mark with this index in the latest picture has to be painted.
     pub fn touches(&self, index: usize) -> bool {
-        self.marks.get(index).is_none_or(|(_, tiles)| {
-            self.rows[tiles.first_row..=tiles.last_row].iter().any(|row| row & tiles.columns != 0)
-        })
+        let Some(PaintedMark { tiles, .. }) = self.marks.get(index) else { return true };
+        self.rows[tiles.first_row..=tiles.last_row].iter().any(|row| row & tiles.columns != 0)
     }
 
+    /// Marks tiles as damaged.
     fn add(&mut self, tiles: Tiles) {
         for row in &mut self.rows[tiles.first_row..=tiles.last_row] {
             *row |= tiles.columns;
@@ -90,7 +126,7 @@ impl Damage {
 
     /// Returns the width and height of a tile in scene units, which are whole numbers of device pixels.
     fn tile_size(&self) -> (f64, f64) {
-        let (width, height, scale) = self.canvas;
+        let Canvas { width, height, scale } = self.canvas;
         let side = |length: f64| (length * scale / TILES as f64).ceil() / scale;
         (side(width), side(height))
     }
@@ -102,33 +138,37 @@ impl Damage {
     }
 
     fn tiles_around(&self, bounds: Rect) -> Tiles {
-        let (bounds, (width, height)) = (bounds.inflated(MARGIN), self.tile_size());
-        let index = |at: f64, side: f64| ((at / side) as usize).min(TILES - 1);
-        let first_row = index(bounds.y, height);
-        let up_to_right = u32::MAX >> (TILES - 1 - index(bounds.right(), width));
-        Tiles {
-            first_row,
-            last_row: index(bounds.bottom(), height).max(first_row),
-            columns: up_to_right & (u32::MAX << index(bounds.x, width)),
-        }
+        let bounds = bounds.inflated(MARGIN);
+        let (tile_width, tile_height) = self.tile_size();
+        let index = |position: f64, tile_side: f64| ((position / tile_side) as usize).min(TILES - 1);
+        let first_row = index(bounds.y, tile_height);
+        let last_row = index(bounds.bottom(), tile_height).max(first_row);
+        let from_first_column = u32::MAX << index(bounds.x, tile_width);
+        let up_to_last_column = u32::MAX >> (TILES - 1 - index(bounds.right(), tile_width));
+        Tiles { first_row, last_row, columns: from_first_column & up_to_last_column }
     }
 
-    /// Covers the changed tiles with few rectangles.
+    /// Covers the damaged tiles with few rectangles.
+    ///
+    /// Each starts as the leftmost run of uncovered tiles in the topmost row that has any, and grows downwards for as long as
+    /// the next row has the same tiles uncovered.
     fn rectangles(&self) -> Vec<Rect> {
-        let ((width, height), mut rows, mut rectangles) = (self.tile_size(), self.rows, Vec::new());
+        let (tile_width, tile_height) = self.tile_size();
+        let mut uncovered = self.rows;
+        let mut rectangles = Vec::new();
         for top in 0..TILES {
-            while rows[top] != 0 {
-                let left = rows[top].trailing_zeros();
-                let count = (rows[top] >> left).trailing_ones();
-                let columns = (u32::MAX >> (u32::BITS - count)) << left;
-                let mut depth = 0.0;
-                for row in rows[top..].iter_mut().take_while(|row| **row & columns == columns) {
+            while uncovered[top] != 0 {
+                let left = uncovered[top].trailing_zeros();
+                let column_count = (uncovered[top] >> left).trailing_ones();
+                let columns = (u32::MAX >> (u32::BITS - column_count)) << left;
+                let mut height = 0.0;
+                for row in uncovered[top..].iter_mut().take_while(|row| **row & columns == columns) {
                     *row &= !columns;
-                    depth += height;
+                    height += tile_height;
                 }
-                let x = f64::from(left) * width;
-                let y = top as f64 * height;
-                rectangles.push(Rect::new(x, y, f64::from(count) * width, depth));
+                let x = f64::from(left) * tile_width;
+                let y = top as f64 * tile_height;
+                rectangles.push(Rect::new(x, y, f64::from(column_count) * tile_width, height));
             }
         }
         rectangles
@@ -151,9 +191,14 @@ fn moved_ends(before: &Mark, after: &Mark) -> Option<[Option<Rect>; 2]> {
         return None;
     }
     let stretch = |from: f64, to: f64| {
-        // No point of the stretch is further from its middle than half its length.
-        let side = (to - from).abs() * TAU * radius + 2.0 * f64::from(after.style.width);
-        (from != to).then(|| Rect::from_center(center + unit_vector(from.midpoint(to)) * radius, side, side))
+        if from == to {
+            return None;
+        }
+        // Angles are in turns. No point of the stretch is further from its middle than half its length.
+        let length = (to - from).abs() * TAU * radius;
+        let side = length + 2.0 * f64::from(after.style.width);
+        let middle = center + unit_vector(from.midpoint(to)) * radius;
+        Some(Rect::from_center(middle, side, side))
     };
     Some([stretch(old_start, start), stretch(old_start + old_sweep, start + sweep)])
 }

@@ -1,4 +1,7 @@
 //! Positions and hit targets in a painted diagram.
+//!
+//! Every mark of a scene has a [`HitTarget`], which names the node, message or partition that it depicts. These functions
+//! find the target at a pointer's position, and the position of a target.
 
 use faultscope_core::NodeId;
 use faultscope_lab::interaction::{HotspotKind, PlacedHotspot};
@@ -13,7 +16,9 @@ use crate::intent::Selection;
 pub(super) const MIN_TOUCH_TARGET_PX: f64 = 44.0;
 const TOUCH_HIT_RADIUS_PX: f64 = MIN_TOUCH_TARGET_PX / 2.0;
 const MOUSE_HIT_RADIUS_PX: f64 = 8.0;
-/// The greatest width or height, whichever is less, of a node that can be dragged.
+/// The distance within which a message or partition takes a press from a hotspot.
+const COVERING_RADIUS_PX: f64 = 4.0;
+/// A node that is both wider and higher than this cannot be dragged.
 const MAX_HANDLE_PX: f64 = 130.0;
 
 /// Returns what a pointer at a scene position points at.
@@ -25,30 +30,45 @@ pub fn target_at(scene: &Scene, at: Point, is_touch: bool) -> HitTarget {
         return scene.hit_test(at, MOUSE_HIT_RADIUS_PX).unwrap_or_default();
     }
     let hit = scene.hit_test(at, TOUCH_HIT_RADIUS_PX).unwrap_or_default();
-    let is_small = |body: Rect| body.width.max(body.height) < 2.0 * TOUCH_HIT_RADIUS_PX;
-    let owner = owning_subject(hit);
-    let is_card = matches!(hit, HitTarget::Message(_))
-        && scene.layer(Layer::Labels).iter().any(|it| {
-            it.hit_target == hit && it.identity.name != 0 && matches!(it.identity.role, MarkRole::Message(..))
-        });
-    if is_card {
+    if is_message_card(scene, hit) {
         // A card is large enough for a finger, and a tap beside it must not deliver it.
         return target_at(scene, at, false);
     }
-    if matches!(owner, HitTarget::Node(_))
-        && scene.body_of(owner).is_some_and(|body| !is_small(body) && body.contains(at))
-    {
+    let owner = owning_subject(hit);
+    let is_inside_large_node = matches!(owner, HitTarget::Node(_))
+        && scene.body_of(owner).is_some_and(|body| !is_smaller_than_finger(body) && body.contains(at));
+    if is_inside_large_node {
         return hit;
     }
-    let mut nearest = (hit, TOUCH_HIT_RADIUS_PX);
-    for (node, center) in node_centers(scene) {
-        let node = HitTarget::Node(node.code());
+    nearest_small_node(scene, at).unwrap_or(hit)
+}
+
+/// Returns whether the target is a message that is drawn as a card, as in a puzzle, rather than as a dot.
+fn is_message_card(scene: &Scene, target: HitTarget) -> bool {
+    matches!(target, HitTarget::Message(_))
+        && scene.layer(Layer::Labels).iter().any(|mark| {
+            let is_named = mark.identity.name != 0;
+            mark.hit_target == target && is_named && matches!(mark.identity.role, MarkRole::Message(..))
+        })
+}
+
+fn is_smaller_than_finger(body: Rect) -> bool {
+    body.width.max(body.height) < MIN_TOUCH_TARGET_PX
+}
+
+/// Returns the nearest small node whose centre a finger covers.
+fn nearest_small_node(scene: &Scene, at: Point) -> Option<HitTarget> {
+    let mut nearest = None;
+    let mut nearest_distance = TOUCH_HIT_RADIUS_PX;
+    for (id, center) in node_centers(scene) {
+        let node = HitTarget::Node(id.code());
         let distance = center.distance(at);
-        if distance < nearest.1 && scene.body_of(node).is_some_and(is_small) {
-            nearest = (node, distance);
+        if distance < nearest_distance && scene.body_of(node).is_some_and(is_smaller_than_finger) {
+            nearest = Some(node);
+            nearest_distance = distance;
         }
     }
-    nearest.0
+    nearest
 }
 
 /// Maps a part of a node to the node itself.
@@ -77,7 +97,7 @@ pub fn subject_of(selection: Selection) -> Option<HitTarget> {
     }
 }
 
-/// Returns the centre of every node in the scene.
+/// Returns the centre of every node in the scene, which is that of its first mark.
 pub fn node_centers(scene: &Scene) -> Vec<(NodeId, Point)> {
     let mut positions: Vec<(NodeId, Point)> = Vec::new();
     for mark in scene.layer(Layer::Nodes) {
@@ -96,8 +116,8 @@ pub fn center_of(scene: &Scene, subject: HitTarget) -> Option<Point> {
     scene.body_of(subject).map(Rect::center)
 }
 
-/// Returns the node that a drag from `at` pulls, and its centre. A node that is a large panel is no handle, so that a swipe
-/// can start on it.
+/// Returns the node that a drag from `at` pulls, and its centre. A node that is drawn as a large panel cannot be
+/// dragged, so that a swipe can start on it.
 pub(super) fn dragged_node(scene: &Scene, at: Point, is_touch: bool) -> Option<(NodeId, Point)> {
     let subject = owning_subject(target_at(scene, at, is_touch));
     let Selection::Node(node) = selection_of(subject)? else { return None };
@@ -105,7 +125,7 @@ pub(super) fn dragged_node(scene: &Scene, at: Point, is_touch: bool) -> Option<(
     body.inflated(MOUSE_HIT_RADIUS_PX).contains(at).then(|| (node, body.center()))
 }
 
-/// Draws a node's drag from its centre: a dashed tie and an outline, with `label` once a release would isolate it.
+/// Draws a node's drag from its centre: a dashed line and a circle, with `label` once a release would isolate it.
 pub(super) fn draw_node_drag(scene: &mut Scene, from: Point, to: Point, label: Option<String>) {
     let color = if label.is_some() { ColorToken::Danger } else { ColorToken::InkSoft };
     let mut pen = scene.pen(Layer::Selection, HitTarget::None);
@@ -119,23 +139,27 @@ pub(super) fn draw_node_drag(scene: &mut Scene, from: Point, to: Point, label: O
 /// Says what a tap or a release at `at` would do.
 pub(super) fn draw_tooltip(scene: &mut Scene, at: Point, label: &str) {
     let font = TextStyle::sans(13.0).middle();
-    // The label stands clear of a finger.
-    let center = at + Point::new(0.0, if at.y < 50.0 { 38.0 } else { -38.0 });
+    // The label is above the finger, which would hide it, or below if there is no room.
+    let is_near_top = at.y < 50.0;
+    let center = at + Point::new(0.0, if is_near_top { 38.0 } else { -38.0 });
     let place = Rect::from_center(center, font.width_of(label) + 10.0, 24.0).moved_into(scene.viewport());
     let mut pen = scene.pen(Layer::Selection, HitTarget::None);
     pen.identify(Identity::EXACT).rect(place, 5.0, Style::fill(ColorToken::Ink));
     pen.text(place.center() + Point::new(0.0, 4.5), label.to_owned(), font, Style::fill(ColorToken::Sheet));
 }
 
-/// Outlines a hotspot that is hovered or has the focus. A gesture is also named, near `at`.
+/// Outlines a hotspot that is hovered or has the focus. Unless it is drawn as a control, a tooltip near `at` names it.
 pub(super) fn draw_hotspot(scene: &mut Scene, placed: &PlacedHotspot, at: Point) {
     let bounds = placed.bounds;
     let stroke = |width: f64| Style::stroke(ColorToken::Accent, width as f32);
     let mut pen = scene.pen(Layer::Selection, HitTarget::None);
     pen.identify(Identity::EXACT);
-    if let HotspotKind::Band(inner) = placed.kind {
-        let radius = bounds.width / 2.0;
-        pen.circle(bounds.center(), radius * inner.midpoint(1.0), stroke(radius * (1.0 - inner)).faded(0.18));
+    if let HotspotKind::Band(inner_fraction) = placed.kind {
+        // One thick stroke along the middle of the band fills it.
+        let outer_radius = bounds.width / 2.0;
+        let middle_radius = outer_radius * inner_fraction.midpoint(1.0);
+        let thickness = outer_radius * (1.0 - inner_fraction);
+        pen.circle(bounds.center(), middle_radius, stroke(thickness).faded(0.18));
     } else {
         pen.rect(bounds.inflated(1.0), 6.0, stroke(2.0).faded(0.6));
     }
@@ -144,20 +168,27 @@ pub(super) fn draw_hotspot(scene: &mut Scene, placed: &PlacedHotspot, at: Point)
     }
 }
 
-/// Returns whether a pointer near a hotspot is rather on a message, a partition, or a node that does not contain the hotspot.
+/// Returns whether a pointer near a hotspot is on something else: a message, a partition, or a node that does not contain the
+/// hotspot.
 pub(super) fn is_covered(scene: &Scene, placed: &PlacedHotspot, at: Point, is_touch: bool) -> bool {
-    let is_on_node = |(id, center): (NodeId, Point)| {
-        let Some(body) = scene.body_of(HitTarget::Node(id.code())) else { return false };
-        let min_radius = if is_touch && placed.owner != Some(id) { TOUCH_HIT_RADIUS_PX } else { 0.0 };
-        let is_inside = if body.width == body.height {
+    if let Some(HitTarget::Message(_) | HitTarget::Partition(_)) = scene.hit_test(at, COVERING_RADIUS_PX) {
+        return true;
+    }
+    for (id, center) in node_centers(scene) {
+        let Some(body) = scene.body_of(HitTarget::Node(id.code())) else { continue };
+        let is_round = body.width == body.height;
+        let is_on_node = if is_round {
+            // A small node is enlarged for a finger, but not at the expense of its own hotspots.
+            let min_radius = if is_touch && placed.owner != Some(id) { TOUCH_HIT_RADIUS_PX } else { 0.0 };
             center.distance(at) < min_radius.max(body.width / 2.0)
         } else {
             body.contains(at)
         };
-        is_inside && !body.inflated(1.0).contains_rect(placed.bounds)
-    };
-    matches!(scene.hit_test(at, 4.0), Some(HitTarget::Message(_) | HitTarget::Partition(_)))
-        || node_centers(scene).into_iter().any(is_on_node)
+        if is_on_node && !body.inflated(1.0).contains_rect(placed.bounds) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Draws the partition line being dragged, labelled with the nodes that it would isolate.
@@ -169,7 +200,7 @@ pub(super) fn draw_partition_line(
     display_id: &dyn Fn(NodeId) -> String,
 ) {
     let style = Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0);
-    let bar = from.direction(to).perpendicular() * 6.0;
+    let end_bar = from.direction(to).perpendicular() * 6.0;
     let cut_off = match actions::partition_along(from, to, nodes) {
         Some(faultscope_sim::Action::Partition { from, .. }) => {
             from.into_iter().map(display_id).collect::<Vec<_>>().join(" ")
@@ -179,7 +210,7 @@ pub(super) fn draw_partition_line(
     let mut pen = scene.pen(Layer::Selection, HitTarget::None);
     pen.identify(Identity::EXACT).line(from, to, style);
     for end in [from, to] {
-        pen.line(end + bar, end - bar, Style::stroke(ColorToken::Danger, 2.0));
+        pen.line(end + end_bar, end - end_bar, Style::stroke(ColorToken::Danger, 2.0));
     }
     if !cut_off.is_empty() {
         let at = Point::new(to.x, to.y - 24.0);

@@ -1,4 +1,7 @@
 //! The state machine that tells taps from drags and partition lines.
+//!
+//! Every gesture begins as a [`Press`], which already knows what it would drag. If the pointer is released within a few pixels,
+//! it was a tap. Otherwise [`Gesture::on_move`] turns it into the drag that its [`DragKind`] names.
 
 use faultscope_core::NodeId;
 use faultscope_lab::interaction::PlacedHotspot;
@@ -14,6 +17,7 @@ const HOLD_MS: f64 = 350.0;
 /// What a press does if it becomes a drag.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum DragKind {
+    /// It is abandoned.
     None,
     /// It remains a tap on a message, whose menu says what can be done with it.
     Message,
@@ -21,8 +25,8 @@ pub(super) enum DragKind {
     Line,
     /// It draws one if it starts sideways or after a hold, so that a vertical swipe still scrolls the page.
     Swipe,
-    /// It pulls this node away from its centre, which is also given.
-    Node(NodeId, Point),
+    /// It pulls a node away from its centre.
+    Node { node: NodeId, center: Point },
     /// It drags the pressed hotspot.
     Hotspot,
 }
@@ -38,14 +42,32 @@ pub(super) struct Press {
     pub(super) drag: DragKind,
 }
 
+impl Press {
+    /// Returns the distance from the press at which a pointer that is now `at` stops being a tap.
+    fn drag_threshold_px(&self, at: Point) -> f64 {
+        let is_on_hotspot = self.hotspot.as_ref().is_some_and(|placed| placed.reach(at, 0.0).is_some());
+        if !is_on_hotspot {
+            DRAG_THRESHOLD_PX
+        } else if self.drag == DragKind::None {
+            // A button stays pressed for as long as the pointer is on it.
+            f64::INFINITY
+        } else {
+            INNER_DRAG_THRESHOLD_PX
+        }
+    }
+}
+
 /// The state of the gesture in progress.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) enum Gesture {
     #[default]
     Idle,
     Press(Press),
-    /// Dragging this node, whose centre is also given.
-    Node(NodeId, Point),
+    /// Pulling a node away from its centre.
+    Node {
+        node: NodeId,
+        center: Point,
+    },
     /// Drawing a partition line from this point.
     Line(Point),
     /// Dragging a hotspot, with this selection.
@@ -59,31 +81,30 @@ pub(super) enum Gesture {
 impl Gesture {
     /// Handles a pointer move at a time in milliseconds. Returns whether that has ended a press.
     pub(super) fn on_move(&mut self, at: Point, now_ms: f64) -> bool {
-        let Self::Press(Press { from, at_ms, ref hotspot, drag, .. }) = *self else { return false };
-        let threshold_px = match hotspot.as_ref().and_then(|it| it.reach(at, 0.0)) {
-            None => DRAG_THRESHOLD_PX,
-            Some(_) if drag == DragKind::None => f64::INFINITY,
-            Some(_) => INNER_DRAG_THRESHOLD_PX,
-        };
-        if from.distance(at) < threshold_px {
+        let Self::Press(press) = &*self else { return false };
+        let from = press.from;
+        if from.distance(at) < press.drag_threshold_px(at) {
             return false;
         }
         let is_sideways = (at.x - from.x).abs() > (at.y - from.y).abs();
-        *self = match drag {
+        let was_held = now_ms - press.at_ms >= HOLD_MS;
+        *self = match press.drag {
+            DragKind::None => Self::Abandoned,
             DragKind::Message => return false,
             DragKind::Line => Self::Line(from),
-            DragKind::Swipe if is_sideways || now_ms - at_ms >= HOLD_MS => Self::Line(from),
-            DragKind::Node(node, center) => Self::Node(node, center),
-            DragKind::Hotspot => Self::Hotspot(
-                hotspot.as_ref().and_then(|it| it.hotspot.drag_selection.clone()).unwrap_or_default(),
-            ),
+            DragKind::Swipe if is_sideways || was_held => Self::Line(from),
             DragKind::Swipe => Self::Scroll,
-            DragKind::None => Self::Abandoned,
+            DragKind::Node { node, center } => Self::Node { node, center },
+            DragKind::Hotspot => {
+                let selection =
+                    press.hotspot.as_ref().and_then(|placed| placed.hotspot.drag_selection.clone());
+                Self::Hotspot(selection.unwrap_or_default())
+            }
         };
         true
     }
 
     pub(super) const fn is_dragging(&self) -> bool {
-        matches!(self, Self::Line(_) | Self::Node(..) | Self::Hotspot(_))
+        matches!(self, Self::Line(_) | Self::Node { .. } | Self::Hotspot(_))
     }
 }

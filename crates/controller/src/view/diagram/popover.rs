@@ -1,4 +1,8 @@
 //! Chooses the position of the selection's popover.
+//!
+//! The popover is the menu of a selected node or message, its *subject*. It opens on one of the subject's four sides, and is
+//! then pushed back inside the diagram if necessary, which may move it over the subject. In these functions, `at` is the
+//! subject's centre, `clearance` is the result of [`clearance_around`], and `size` is the popover's width and height.
 
 use faultscope_scene::{HitTarget, Layer, Point, Rect, Scene};
 
@@ -10,6 +14,12 @@ const MESSAGE_GAP_PX: f64 = 26.0;
 
 /// The minimum distance from the diagram's edges.
 const EDGE_MARGIN_PX: f64 = 8.0;
+
+/// The cost of covering a square pixel of the subject's own marks. One of any other mark costs 1.
+const SUBJECT_OVERLAP_COST: f64 = 4.0;
+
+/// The cost of each pixel by which the popover is too close to its subject. It outweighs any usual overlap.
+const SHORTFALL_COST: f64 = 10_000.0;
 
 /// The popover's side relative to the selected item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,16 +92,18 @@ pub fn best_side(
             .marks()
             .filter(|mark| mark.layer >= Layer::Nodes && mark.style.is_visible())
             .map(|mark| {
-                // Covering the subject's own labels costs more.
-                let weight = if mark.hit_target == subject { 4.0 } else { 1.0 };
+                let weight = if mark.hit_target == subject { SUBJECT_OVERLAP_COST } else { 1.0 };
                 weight * overlap_area(card, mark.bounds())
             })
             .sum();
         let shortfall = (clearance.x.min(clearance.y) - distance(card, at)).max(0.0);
-        covered + shortfall * 10_000.0
+        covered + shortfall * SHORTFALL_COST
     };
     let costs = SIDES.map(|side| (cost(side), side));
-    costs.into_iter().min_by(|a, b| a.0.total_cmp(&b.0)).map_or(PopoverSide::Right, |(_, side)| side)
+    costs
+        .into_iter()
+        .min_by(|(one, _), (other, _)| one.total_cmp(other))
+        .map_or(PopoverSide::Right, |(_, side)| side)
 }
 
 fn overlap_area(a: Rect, b: Rect) -> f64 {

@@ -1,4 +1,19 @@
 //! The diagram as an input device: it keeps the latest frame, and turns pointer events on it into the controller's inputs.
+//!
+//! The pointer can be on two kinds of thing. A *subject* is a node, message or partition, which is found by hit-testing the
+//! scene. A *hotspot* is an area that the lab's view has declared with an effect of its own, such as a button. Hotspots take
+//! precedence.
+//!
+//! | Gesture | Result |
+//! |---|---|
+//! | Tap a hotspot | The hotspot's effect |
+//! | Tap a subject | Selects a node or message, or heals a partition |
+//! | Drag a node away | Isolates it, unless the lab declares another effect for the drop |
+//! | Drag a hotspot onto another | The effect of the second |
+//! | Draw a line | Partitions the network along it |
+//!
+//! For each frame, the page calls [`Surface::render`] and [`Surface::draw_feedback`]. It passes pointer events to the `on_*`
+//! methods, and acts on the [`SurfaceEvent`] that they return.
 
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{Frame, outline, render_with_hotspots};
@@ -38,7 +53,7 @@ pub struct Pointer {
 pub enum SurfaceEvent {
     /// Render the diagram again, before the next event.
     Repaint,
-    /// Do that, and describe the subject that the mouse has reached.
+    /// Render it again, and describe the subject that the mouse has reached.
     Hover(HitTarget),
     /// Send this to the controller.
     Input(Input),
@@ -47,7 +62,7 @@ pub enum SurfaceEvent {
 /// The latest frame of a diagram, and what the pointer is doing with it.
 #[derive(Debug, Default)]
 pub struct Surface {
-    /// The true frame, which may differ from the picture while marks are moving.
+    /// The frame that is hit-tested. The painted picture may lag behind it while marks move to their new places.
     pub scene: Scene,
     /// The hotspots of that frame.
     pub hotspots: Vec<PlacedHotspot>,
@@ -60,6 +75,7 @@ pub struct Surface {
     gesture: Gesture,
     /// The pointer, from its first movement over the diagram until it is released or leaves.
     pointer: Option<Pointer>,
+    /// The subject that the pointer was on when it last moved without being pressed.
     hovered: HitTarget,
 }
 
@@ -75,7 +91,8 @@ pub enum FocusedItem {
 /// Returns the intent of tapping a hotspot.
 pub fn activate(hotspot: &Hotspot) -> Intent {
     match hotspot.interaction.clone() {
-        // Taps stand in for a drag, so they also keep playback from moving what they select.
+        // Tapping a draggable hotspot and then a target is the alternative to dragging. Like a drag, the first tap pauses
+        // playback, so that the selected item stays where it is.
         Interaction::Select(selection) if hotspot.drag_selection.is_some() => {
             Intent::PauseAndSelect(selection)
         }
@@ -85,101 +102,135 @@ pub fn activate(hotspot: &Hotspot) -> Intent {
 
 impl Surface {
     /// Renders a frame, with `options` completed by what the pointer is doing.
-    pub fn render(&mut self, frame: Frame<'_>, options: RenderOptions) {
-        let hovered = self.hovered_hotspot().map(|placed| placed.bounds.center());
-        let focused_card = match self.focused {
-            Some(FocusedItem::Subject(HitTarget::Message(id))) if frame.board.is_some() => Some(id),
+    pub fn render(&mut self, frame: Frame<'_>, mut options: RenderOptions) {
+        // Step by step, messages are cards on a board. The card with the keyboard focus looks selected.
+        if options.selected_message.is_none()
+            && frame.board.is_some()
+            && let Some(FocusedItem::Subject(HitTarget::Message(id))) = self.focused
+        {
+            options.selected_message = Some(id);
+        }
+        options.hovered = self.hovered_hotspot().map(|placed| placed.bounds.center());
+        options.hovered_message = match self.hovered {
+            HitTarget::Message(id) => Some(id),
             _ => None,
         };
-        let options = RenderOptions {
-            selected_message: options.selected_message.or(focused_card),
-            hovered,
-            hovered_message: if let HitTarget::Message(id) = self.hovered { Some(id) } else { None },
-            pointer: self.pointer.map(|it| it.at).filter(|_| hovered.is_some() || self.is_dragging()),
-            dragged: if let Gesture::Node(node, _) = self.gesture { Some(node) } else { None },
-            accepts_gestures: self.accepts_drags,
-            ..options
+        let view_needs_pointer = options.hovered.is_some() || self.is_dragging();
+        options.pointer = if view_needs_pointer { self.pointer.map(|pointer| pointer.at) } else { None };
+        options.dragged = match self.gesture {
+            Gesture::Node { node, .. } => Some(node),
+            _ => None,
         };
+        options.accepts_gestures = self.accepts_drags;
         (self.scene, self.hotspots) = render_with_hotspots(std::mem::take(&mut self.scene), frame, &options);
     }
 
     /// Adds the drag in progress to the frame, or else marks what is hovered or has the focus.
     pub fn draw_feedback(&mut self, session: &Session, lang: Lang) {
-        let name = |id| session.node_name(id, lang);
-        let to = self.pointer.unwrap_or_default().at;
+        let at = self.pointer.unwrap_or_default().at;
         match self.gesture {
             Gesture::Line(from) => {
                 let nodes = node_centers(&self.scene);
-                geometry::draw_partition_line(&mut self.scene, from, to, &nodes, &name);
+                let name = |id| session.node_name(id, lang);
+                geometry::draw_partition_line(&mut self.scene, from, at, &nodes, &name);
             }
-            Gesture::Node(..) if self.drop_hotspot().is_some() => {}
-            Gesture::Node(node, from) => {
-                let label = || fill!(strings::DRAG_ISOLATES, session.wording(lang), node);
-                let label = self.is_isolating(node, from, to).then(label);
-                geometry::draw_node_drag(&mut self.scene, from, to, label);
+            // The lab has its own effect for this drop, and its view shows that.
+            Gesture::Node { .. } if self.drop_hotspot().is_some() => {}
+            Gesture::Node { node, center } => {
+                let is_isolating = self.is_isolating(node, center, at);
+                let label = is_isolating.then(|| fill!(strings::DRAG_ISOLATES, session.wording(lang), node));
+                geometry::draw_node_drag(&mut self.scene, center, at, label);
             }
-            _ => match (self.hovered_hotspot().cloned(), self.focused) {
-                (Some(placed), _) => geometry::draw_hotspot(&mut self.scene, &placed, to),
-                (None, Some(FocusedItem::Hotspot(index))) => {
-                    let focused = self.listed_hotspots().nth(index).cloned();
-                    if let Some(placed) = focused {
-                        geometry::draw_hotspot(&mut self.scene, &placed, placed.bounds.at(0.5, 0.0));
-                    }
+            _ => self.draw_hover_or_focus(at, lang),
+        }
+    }
+
+    /// Marks the first of these that exists: the hovered hotspot, the focused item, and the hovered subject.
+    fn draw_hover_or_focus(&mut self, pointer_at: Point, lang: Lang) {
+        if let Some(placed) = self.hovered_hotspot().cloned() {
+            geometry::draw_hotspot(&mut self.scene, &placed, pointer_at);
+        } else if let Some(item) = self.focused {
+            self.draw_focus(item);
+        } else if self.accepts_drags {
+            match self.hovered {
+                HitTarget::Partition(_) => {
+                    geometry::draw_tooltip(&mut self.scene, pointer_at, strings::HEAL.get(lang));
                 }
-                (None, Some(FocusedItem::Subject(subject))) => outline(&mut self.scene, subject),
-                (None, None) if self.accepts_drags => match self.hovered {
-                    HitTarget::Partition(_) => {
-                        geometry::draw_tooltip(&mut self.scene, to, strings::HEAL.get(lang));
-                    }
-                    HitTarget::Node(_) => outline(&mut self.scene, self.hovered),
-                    _ => {}
-                },
-                (None, None) => {}
-            },
+                HitTarget::Node(_) => outline(&mut self.scene, self.hovered),
+                _ => {}
+            }
+        }
+    }
+
+    fn draw_focus(&mut self, item: FocusedItem) {
+        match item {
+            FocusedItem::Subject(subject) => outline(&mut self.scene, subject),
+            FocusedItem::Hotspot(index) => {
+                let Some(placed) = self.listed_hotspots().nth(index).cloned() else { return };
+                let top_center = placed.bounds.at(0.5, 0.0);
+                geometry::draw_hotspot(&mut self.scene, &placed, top_center);
+            }
         }
     }
 
     /// Returns the hotspots that have a button in the text view. The others are in their nodes' menus.
     pub fn listed_hotspots(&self) -> impl Iterator<Item = &PlacedHotspot> {
-        self.hotspots.iter().filter(|it| !matches!(it.kind, HotspotKind::Drop | HotspotKind::MenuItem))
+        self.hotspots
+            .iter()
+            .filter(|placed| !matches!(placed.kind, HotspotKind::Drop | HotspotKind::MenuItem))
     }
 
     /// Returns the lab's sentence on what releasing the dragged node would do, if it has one.
     pub fn drop_preview(&self) -> Option<&str> {
-        Some(&self.drop_hotspot().filter(|_| self.is_dragging())?.hotspot.label)
+        if !self.is_dragging() {
+            return None;
+        }
+        Some(&self.drop_hotspot()?.hotspot.label)
     }
 
     /// Returns whether a drag from a node's centre isolates it. One that ends on another node is more likely meant as a message.
     fn is_isolating(&self, node: NodeId, from: Point, to: Point) -> bool {
-        let is_near =
+        let is_other_node_at_end =
             |&(other, center): &(NodeId, Point)| other != node && center.distance(to) < MIN_TOUCH_TARGET_PX;
-        from.distance(to) >= ISOLATING_DRAG_PX && !node_centers(&self.scene).iter().any(is_near)
+        from.distance(to) >= ISOLATING_DRAG_PX && !node_centers(&self.scene).iter().any(is_other_node_at_end)
     }
 
-    fn is_near_message(&self, at: Point) -> bool {
-        let mut marks = self.scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_)));
-        marks.any(|mark| mark.bounds().center().distance(at) < NEAR_MESSAGE_PX)
-    }
-
+    /// Returns the effect that the lab has declared for releasing the dragged node, if any.
     fn drop_hotspot(&self) -> Option<&PlacedHotspot> {
         self.hotspots.iter().find(|placed| placed.kind == HotspotKind::Drop)
     }
 
+    /// Returns the hotspot under the pointer, unless the gesture in progress could not end on one.
     fn hovered_hotspot(&self) -> Option<&PlacedHotspot> {
-        let is_pointing = matches!(self.gesture, Gesture::Idle | Gesture::Press(_) | Gesture::Hotspot(_));
-        self.hotspot_at(self.pointer.filter(|_| is_pointing)?)
+        match self.gesture {
+            Gesture::Idle | Gesture::Press(_) | Gesture::Hotspot(_) => self.hotspot_at(self.pointer?),
+            _ => None,
+        }
     }
 
     /// Returns the topmost hotspot under the pointer or, for a finger that misses them all, the nearest within its reach.
-    pub fn hotspot_at(&self, Pointer { at, is_touch, .. }: Pointer) -> Option<&PlacedHotspot> {
-        let min_size_px = if is_touch { MIN_TOUCH_TARGET_PX } else { 0.0 };
-        let reached = self.hotspots.iter().rev().filter_map(|it| Some((it, it.reach(at, min_size_px)?)));
-        let is_band = |placed: &PlacedHotspot| matches!(placed.kind, HotspotKind::Band(_));
-        let is_uncovered = |&(placed, distance): &(&PlacedHotspot, f64)| {
-            (distance == 0.0 && !is_band(placed)) || !geometry::is_covered(&self.scene, placed, at, is_touch)
-        };
-        let nearest = reached.filter(is_uncovered).min_by(|one, other| one.1.total_cmp(&other.1));
-        nearest.map(|(placed, _)| placed).filter(|_| self.tool.is_none())
+    /// Hotspots do not respond while a tool is selected.
+    pub fn hotspot_at(&self, pointer: Pointer) -> Option<&PlacedHotspot> {
+        if self.tool.is_some() {
+            return None;
+        }
+        let min_size_px = if pointer.is_touch { MIN_TOUCH_TARGET_PX } else { 0.0 };
+        let mut nearest = None;
+        let mut nearest_distance = f64::INFINITY;
+        // Later hotspots lie above earlier ones.
+        for placed in self.hotspots.iter().rev() {
+            let Some(distance) = placed.reach(pointer.at, min_size_px) else { continue };
+            // A direct hit takes precedence over subjects, but a near miss does not. Bands lie below the subjects.
+            let yields_to_subjects = distance != 0.0 || matches!(placed.kind, HotspotKind::Band(_));
+            if yields_to_subjects && geometry::is_covered(&self.scene, placed, pointer.at, pointer.is_touch) {
+                continue;
+            }
+            if distance < nearest_distance {
+                nearest = Some(placed);
+                nearest_distance = distance;
+            }
+        }
+        nearest
     }
 
     /// Returns the node, message or partition under the pointer.
@@ -194,102 +245,145 @@ impl Surface {
 
     /// Returns whether the press in progress would drag in any direction, so that the page must not scroll.
     pub const fn holds_press(&self) -> bool {
-        matches!(
-            self.gesture,
-            Gesture::Press(Press {
-                drag: DragKind::Line | DragKind::Message | DragKind::Node(..) | DragKind::Hotspot,
-                ..
-            })
-        )
+        let Gesture::Press(press) = &self.gesture else { return false };
+        matches!(press.drag, DragKind::Line | DragKind::Message | DragKind::Node { .. } | DragKind::Hotspot)
     }
 
     /// Starts a gesture.
     pub fn on_press(&mut self, pointer: Pointer) -> Option<SurfaceEvent> {
-        let mut hotspot = self.hotspot_at(pointer).cloned();
-        // What can only be tapped must not keep a drag from the hotspot beneath it.
-        if let Some(placed) =
-            hotspot.as_mut().filter(|it| it.hotspot.drag_selection.is_none() && it.owner.is_none())
-        {
-            let mut beneath = self.hotspots.iter().rev().filter(|it| it.reach(pointer.at, 0.0).is_some());
-            placed.hotspot.drag_selection = beneath.find_map(|it| it.hotspot.drag_selection.clone());
-        }
-        let drag = match (&hotspot, geometry::dragged_node(&self.scene, pointer.at, pointer.is_touch)) {
-            _ if self.tool == Some(Tool::Cut) => DragKind::Line,
-            (Some(placed), _) if placed.hotspot.drag_selection.is_some() => DragKind::Hotspot,
-            (Some(placed), _) if placed.kind == HotspotKind::Control => DragKind::None,
-            _ if self.tool.is_some() || !self.accepts_drags => DragKind::None,
-            (_, Some((node, center))) => DragKind::Node(node, center),
-            _ if matches!(self.subject_at(pointer), HitTarget::Message(_)) => DragKind::Message,
-            _ if pointer.is_touch => DragKind::Swipe,
-            _ => DragKind::Line,
-        };
-        let event = hotspot.is_some().then_some(SurfaceEvent::Repaint);
+        let hotspot = self.pressed_hotspot(pointer);
+        let is_on_hotspot = hotspot.is_some();
         let subject = self.subject_at(pointer);
+        let drag = self.drag_kind(pointer, hotspot.as_ref(), subject);
         self.gesture =
             Gesture::Press(Press { from: pointer.at, at_ms: pointer.now_ms, subject, hotspot, drag });
         self.pointer = Some(pointer);
-        event
+        is_on_hotspot.then_some(SurfaceEvent::Repaint)
+    }
+
+    /// Returns a copy of the hotspot under a press.
+    ///
+    /// A hotspot that can only be tapped may lie on one that can be dragged. Unless it belongs to a node, the copy then takes
+    /// over the drag of the lower one, so that both gestures work there.
+    fn pressed_hotspot(&self, pointer: Pointer) -> Option<PlacedHotspot> {
+        let mut pressed = self.hotspot_at(pointer)?.clone();
+        if pressed.hotspot.drag_selection.is_none() && pressed.owner.is_none() {
+            let mut beneath =
+                self.hotspots.iter().rev().filter(|placed| placed.reach(pointer.at, 0.0).is_some());
+            pressed.hotspot.drag_selection = beneath.find_map(|placed| placed.hotspot.drag_selection.clone());
+        }
+        Some(pressed)
+    }
+
+    /// Decides what a press on `hotspot` and `subject` does if the pointer then moves.
+    fn drag_kind(&self, pointer: Pointer, hotspot: Option<&PlacedHotspot>, subject: HitTarget) -> DragKind {
+        if self.tool == Some(Tool::Cut) {
+            return DragKind::Line;
+        }
+        if let Some(placed) = hotspot {
+            if placed.hotspot.drag_selection.is_some() {
+                return DragKind::Hotspot;
+            }
+            if placed.kind == HotspotKind::Control {
+                return DragKind::None;
+            }
+        }
+        if self.tool.is_some() || !self.accepts_drags {
+            return DragKind::None;
+        }
+        if let Some((node, center)) = geometry::dragged_node(&self.scene, pointer.at, pointer.is_touch) {
+            return DragKind::Node { node, center };
+        }
+        match subject {
+            HitTarget::Message(_) => DragKind::Message,
+            _ if pointer.is_touch => DragKind::Swipe,
+            _ => DragKind::Line,
+        }
     }
 
     /// Handles a movement, with or without a press.
     pub fn on_move(&mut self, pointer: Pointer) -> Option<SurfaceEvent> {
         let was_on_hotspot = self.hovered_hotspot().is_some();
         self.pointer = Some(pointer);
-        if self.gesture.on_move(pointer.at, pointer.now_ms)
-            && let Gesture::Hotspot(selection) = &self.gesture
-        {
+        let has_ended_press = self.gesture.on_move(pointer.at, pointer.now_ms);
+        if has_ended_press && let Gesture::Hotspot(selection) = &self.gesture {
+            // With this selection, the lab's view declares the drop targets.
             return Some(SurfaceEvent::Input(Input::Intent(Intent::PauseAndSelect(selection.clone()))));
         }
-        let is_on_hotspot = self.hovered_hotspot().is_some();
+        let involves_hotspot = was_on_hotspot || self.hovered_hotspot().is_some();
         if self.gesture == Gesture::Idle {
             let subject = self.subject_at(pointer);
-            if std::mem::replace(&mut self.hovered, subject) != subject {
+            if subject != self.hovered {
+                self.hovered = subject;
                 return Some(SurfaceEvent::Hover(subject));
             }
-            if !was_on_hotspot && !is_on_hotspot && self.is_near_message(pointer.at) {
+            if !involves_hotspot && self.is_near_message(pointer.at) {
                 return Some(SurfaceEvent::Input(Input::NearMessage));
             }
         }
-        (self.is_dragging() || was_on_hotspot || is_on_hotspot).then_some(SurfaceEvent::Repaint)
+        (self.is_dragging() || involves_hotspot).then_some(SurfaceEvent::Repaint)
+    }
+
+    fn is_near_message(&self, at: Point) -> bool {
+        let mut marks = self.scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_)));
+        marks.any(|mark| mark.bounds().center().distance(at) < NEAR_MESSAGE_PX)
     }
 
     /// Ends the gesture.
     pub fn on_release(&mut self, pointer: Pointer) -> SurfaceEvent {
-        let to = pointer.at;
-        let activation = |placed: &PlacedHotspot| Input::Intent(activate(&placed.hotspot));
         self.pointer = None;
         self.hovered = HitTarget::None;
-        SurfaceEvent::Input(match std::mem::take(&mut self.gesture) {
+        let input = match std::mem::take(&mut self.gesture) {
             Gesture::Press(press) => self.tap(press, pointer.now_ms),
-            Gesture::Line(from) if from.distance(to) >= MIN_LINE_LENGTH_PX => {
-                Input::Cut(actions::partition_along(from, to, &node_centers(&self.scene)))
+            Gesture::Line(from) if from.distance(pointer.at) >= MIN_LINE_LENGTH_PX => {
+                Input::Cut(actions::partition_along(from, pointer.at, &node_centers(&self.scene)))
             }
-            Gesture::Node(node, from) => self
-                .drop_hotspot()
-                .map_or(Input::DragNode { node, is_far: self.is_isolating(node, from, to) }, activation),
-            Gesture::Hotspot(_) => {
-                let is_move = |it: &&PlacedHotspot| it.hotspot.interaction != Interaction::Select(Vec::new());
-                self.hotspot_at(pointer).filter(is_move).map_or(Input::Intent(Intent::CancelDrag), activation)
-            }
+            Gesture::Node { node, center } => match self.drop_hotspot() {
+                Some(placed) => Input::Intent(activate(&placed.hotspot)),
+                None => Input::DragNode { node, is_far: self.is_isolating(node, center, pointer.at) },
+            },
+            Gesture::Hotspot(_) => Input::Intent(self.end_hotspot_drag(pointer)),
             Gesture::Scroll => Input::VerticalSwipe,
             Gesture::Idle | Gesture::Line(_) | Gesture::Abandoned => return SurfaceEvent::Repaint,
-        })
+        };
+        SurfaceEvent::Input(input)
     }
 
-    fn tap(&self, Press { at_ms, subject, hotspot, .. }: Press, now_ms: f64) -> Input {
-        let opens_menu = matches!(subject, HitTarget::Node(_)) && now_ms - at_ms >= LONG_PRESS_MS;
-        match (hotspot.filter(|it| it.kind == HotspotKind::Control || !opens_menu), subject) {
-            (Some(pressed), _) => {
-                // The view has learnt where a band was pressed only since then.
-                let is_same_band = |it: &&PlacedHotspot| {
-                    matches!((it.kind, pressed.kind), (HotspotKind::Band(_), HotspotKind::Band(_)))
-                        && it.owner == pressed.owner
-                };
-                Input::Intent(activate(&self.hotspots.iter().find(is_same_band).unwrap_or(&pressed).hotspot))
-            }
-            (None, HitTarget::Partition(id)) => Input::TapPartition(id),
-            (None, _) => Input::Tap(selection_of(subject).unwrap_or_default()),
+    /// Activates the hotspot on which a drag ends. One that only clears the selection is no drop target.
+    fn end_hotspot_drag(&self, pointer: Pointer) -> Intent {
+        let clear_selection = Interaction::Select(Vec::new());
+        match self.hotspot_at(pointer) {
+            Some(target) if target.hotspot.interaction != clear_selection => activate(&target.hotspot),
+            _ => Intent::CancelDrag,
         }
+    }
+
+    /// Returns the input for a press that was released without a drag.
+    fn tap(&self, press: Press, now_ms: f64) -> Input {
+        // A long press on a node opens its menu even through a hotspot, unless that is drawn as a control.
+        let opens_menu = matches!(press.subject, HitTarget::Node(_)) && now_ms - press.at_ms >= LONG_PRESS_MS;
+        if let Some(pressed) = &press.hotspot
+            && (pressed.kind == HotspotKind::Control || !opens_menu)
+        {
+            let tapped = self.current_band(pressed).unwrap_or(pressed);
+            return Input::Intent(activate(&tapped.hotspot));
+        }
+        match press.subject {
+            HitTarget::Partition(id) => Input::TapPartition(id),
+            subject => Input::Tap(selection_of(subject).unwrap_or_default()),
+        }
+    }
+
+    /// Returns the latest frame's version of a pressed band, or `None` if another kind of hotspot was pressed.
+    ///
+    /// A band's effect can depend on the pointer's position. A finger does not hover, so the view learns that position only
+    /// in the frame after the press.
+    fn current_band(&self, pressed: &PlacedHotspot) -> Option<&PlacedHotspot> {
+        let is_band = |placed: &PlacedHotspot| matches!(placed.kind, HotspotKind::Band(_));
+        if !is_band(pressed) {
+            return None;
+        }
+        self.hotspots.iter().find(|placed| is_band(placed) && placed.owner == pressed.owner)
     }
 
     /// Abandons the gesture, because the browser scrolls or the pointer has left.
