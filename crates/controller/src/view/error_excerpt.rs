@@ -21,11 +21,15 @@ pub fn error_span(error: &OpenError, text: &str) -> Option<(usize, usize)> {
         OpenError::Link(LinkError::InvalidChar(at)) => return Some((*at, 1)),
         OpenError::Link(_) | OpenError::CursorTooFar(_) | OpenError::MissingBinary(_) => return None,
     };
-    let (before, _) = text.split_once(token).filter(|_| !token.is_empty())?;
+    if token.is_empty() {
+        return None;
+    }
+    let (before, _) = text.split_once(token)?;
     Some((before.chars().count(), token.chars().count()))
 }
 
-/// Returns the truncated text before, inside and after a span.
+/// Returns the truncated text before, inside and after a span, which is an offset and a length in characters.
+/// Without a span, the text is shown from its start.
 pub fn excerpt(text: &str, span: Option<(usize, usize)>) -> [String; 3] {
     let chars: Vec<char> = text.chars().collect();
     let len = chars.len();

@@ -45,13 +45,13 @@ pub fn lines(
     let steps = lesson.map_or(0, LessonProgress::previous_cursor) + 1..=session.step();
     let violations = session.describe_violations(steps, lang);
     if !has_evidence {
-        let summary =
-            violations.iter().min_by_key(|it| it.step).zip(session.summarize_violations(&violations, lang));
-        return Vec::from_iter(summary.map(|(first, text)| ViolationLine {
-            property: first.property,
-            step: first.step,
-            text,
-        }));
+        let earliest = violations.iter().min_by_key(|violation| violation.step);
+        return match (earliest, session.summarize_violations(&violations, lang)) {
+            (Some(first), Some(text)) => {
+                vec![ViolationLine { property: first.property, step: first.step, text }]
+            }
+            _ => Vec::new(),
+        };
     }
     let line = |DescribedViolation { property, step, at_us, description }| {
         let text =

@@ -12,13 +12,18 @@ pub fn resolve_recipient(
     selection: Selection,
 ) -> Option<NodeId> {
     let is_eligible = |candidate: NodeId| recipients.iter().any(|(id, _)| *id == candidate);
-    let selected = match selection {
-        Selection::Node(id) => Some(id),
-        _ => None,
-    };
-    let running =
-        recipients.iter().find(|(_, status)| *status == Status::Up).or(recipients.first()).map(|(id, _)| *id);
-    chosen.filter(|&id| is_eligible(id)).or(selected.filter(|&id| is_eligible(id))).or(running)
+    if let Some(id) = chosen
+        && is_eligible(id)
+    {
+        return Some(id);
+    }
+    if let Selection::Node(id) = selection
+        && is_eligible(id)
+    {
+        return Some(id);
+    }
+    let running = recipients.iter().find(|(_, status)| *status == Status::Up);
+    running.or(recipients.first()).map(|(id, _)| *id)
 }
 
 #[cfg(test)]

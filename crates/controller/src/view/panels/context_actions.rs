@@ -1,4 +1,8 @@
 //! The actions available for a selected node or message.
+//!
+//! A node's menu lists the lab's own actions on it, such as sending a command, and then the faults and repairs that every lab
+//! has. Those marked as *advanced* appear only in the full list. During an exercise, a menu has only the moves that the
+//! exercise allows.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
@@ -7,9 +11,10 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::diagram::MAX_SIZE;
-use faultscope_lab::i18n::Lang;
+use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::interaction::{HotspotKind, Interaction};
 use faultscope_lab::units::format_time;
+use faultscope_lesson::exercise::Exercise;
 use faultscope_sim::{Action, ArmedTimer, InFlightMessage, InboxOrder, Node, Status};
 use serde_json::Value;
 
@@ -82,7 +87,7 @@ pub struct NodeMenu {
 }
 
 impl NodeMenu {
-    /// Creates the menu at the cursor. In an exercise, it has only the moves that that allows.
+    /// Creates the menu at the cursor. In an exercise, it has only the moves that the exercise allows.
     pub fn new(session: &Session, id: NodeId, rules: Option<&ExerciseRules>, lang: Lang) -> Self {
         match rules {
             Some(_) => Self { lab_actions: Vec::new(), actions: node_actions(session, id, rules, lang) },
@@ -95,6 +100,7 @@ impl NodeMenu {
         let lab_actions = lab_actions(session, id, lang);
         let node = session.world().node(id);
         let mut actions = node.map_or_else(Vec::new, |node| all_node_actions(session, node, lang));
+        // If the lab has its own entry for a general action, such as a crash, only that entry stays.
         for (_, intent) in &lab_actions {
             if let Intent::Interact { interaction: Interaction::Act(own), .. } = intent {
                 actions.retain(|item| own != std::slice::from_ref(&item.action));
@@ -104,30 +110,42 @@ impl NodeMenu {
     }
 }
 
-/// Returns a node's menu items and the hotspots that act on it or, without any, the lab's buttons that send it a command.
+/// Returns the label and the intent of each of the lab's own actions on a node.
 fn lab_actions(session: &Session, id: NodeId, lang: Lang) -> Vec<(String, Intent)> {
-    let ((width, height), now_us) = (MAX_SIZE, session.now_us());
+    let actions = hotspot_actions(session, id, lang);
+    if actions.is_empty() { command_buttons(session, id, lang) } else { actions }
+}
+
+/// Returns the menu items that the lab's view declares for a node, and then the node's hotspots that act on the run.
+fn hotspot_actions(session: &Session, id: NodeId, lang: Lang) -> Vec<(String, Intent)> {
+    // A view declares hotspots while it draws, and may omit some in a small diagram.
+    let (width, height) = MAX_SIZE;
+    let now_us = session.now_us();
     let options =
         RenderOptions { width, height, lang, now_us, accepts_gestures: true, ..RenderOptions::default() };
     let mut own = hotspots(session, &options);
-    own.retain(|it| {
-        it.owner == Some(id)
-            && (it.kind == HotspotKind::MenuItem || matches!(it.hotspot.interaction, Interaction::Act(_)))
+    own.retain(|placed| {
+        let acts = matches!(placed.hotspot.interaction, Interaction::Act(_));
+        placed.owner == Some(id) && (placed.kind == HotspotKind::MenuItem || acts)
     });
-    sort_by_key(&mut own, |it| it.kind != HotspotKind::MenuItem);
-    if !own.is_empty() {
-        return own
-            .iter()
-            .take(MAX_LAB_ACTIONS)
-            .map(|it| (it.hotspot.label.clone(), activate(&it.hotspot)))
-            .collect();
+    sort_by_key(&mut own, |placed| placed.kind != HotspotKind::MenuItem);
+    own.truncate(MAX_LAB_ACTIONS);
+    own.iter().map(|placed| (placed.hotspot.label.clone(), activate(&placed.hotspot))).collect()
+}
+
+/// Returns the lab's buttons that begin by sending a command to a node.
+fn command_buttons(session: &Session, id: NodeId, lang: Lang) -> Vec<(String, Intent)> {
+    let controls = session.variant().controls(session.world(), session.settings());
+    let mut buttons = Vec::new();
+    for (index, control) in controls.iter().enumerate() {
+        if let ControlKind::Button(actions) = &control.kind
+            && let Some(Action::Command { node, .. }) = actions.first()
+            && *node == id
+        {
+            buttons.push((session.with_custom_names(control.label.get(lang), lang), Intent::Press(index)));
+        }
     }
-    let is_command = |action: &Action| matches!(action, Action::Command { node, .. } if *node == id);
-    let controls = session.variant().controls(session.world(), session.settings()).into_iter().enumerate();
-    controls
-        .filter(|(_, it)| matches!(&it.kind, ControlKind::Button(actions) if actions.first().is_some_and(is_command)))
-        .map(|(index, control)| (session.with_custom_names(control.label.get(lang), lang), Intent::Press(index)))
-        .collect()
+    buttons
 }
 
 /// Returns the actions available for a node at the cursor. In an exercise, these are the moves that it allows.
@@ -140,20 +158,30 @@ pub fn node_actions(
     let Some(node) = session.world().node(id) else { return Vec::new() };
     let mut actions = all_node_actions(session, node, lang);
     if let Some(ExerciseRules(exercise)) = rules {
-        for group in exercise.groups() {
-            for button in group.buttons.iter().filter(|button| button.node == Some(id)) {
-                let label = if button.name(session, lang) == session.node_name(id, lang) {
-                    exercise.label(group, lang)
-                } else {
-                    exercise.title(group, button, session, lang)
-                };
-                if actions.iter().all(|item| item.action != button.action) {
-                    actions.push(ContextAction::new(Icon::Play, label, button.action.clone()));
-                }
+        for offered in exercise_buttons(exercise, session, id, lang) {
+            if actions.iter().all(|item| item.action != offered.action) {
+                actions.push(offered);
             }
         }
     }
     restrict(actions, session, rules)
+}
+
+/// Returns an action for each of the exercise's buttons that concerns a node.
+fn exercise_buttons(exercise: &Exercise, session: &Session, id: NodeId, lang: Lang) -> Vec<ContextAction> {
+    let mut actions = Vec::new();
+    for group in exercise.groups() {
+        for button in group.buttons.iter().filter(|button| button.node == Some(id)) {
+            // The node's own menu need not repeat its name.
+            let label = if button.name(session, lang) == session.node_name(id, lang) {
+                exercise.label(group, lang)
+            } else {
+                exercise.title(group, button, session, lang)
+            };
+            actions.push(ContextAction::new(Icon::Play, label, button.action.clone()));
+        }
+    }
+    actions
 }
 
 fn all_node_actions(session: &Session, node: &Node, lang: Lang) -> Vec<ContextAction> {
@@ -183,48 +211,42 @@ fn restrict(
 
 /// Returns the applicable crash, restart, pause and resume actions.
 fn lifecycle_actions(node: &Node, lang: Lang) -> Vec<ContextAction> {
-    let id = node.id;
-    let crash = |keep: usize| Action::Crash { node: id, keep: u32::try_from(keep).unwrap_or(u32::MAX) };
+    let mut actions = Vec::new();
     match node.status {
-        Status::Absent => Vec::new(),
+        Status::Absent => {}
         Status::Down => {
-            vec![
-                ContextAction::new(Icon::Restart, strings::RESTART.get(lang), Action::Restart(id))
-                    .with_shortcut("C"),
-            ]
+            let restart =
+                ContextAction::new(Icon::Restart, strings::RESTART.get(lang), Action::Restart(node.id));
+            actions.push(restart.with_shortcut("C"));
         }
-        Status::Up | Status::Paused => {
-            let mut actions = vec![
-                ContextAction::new(Icon::Crash, strings::CRASH.get(lang), crash(0))
-                    .with_shortcut("C")
-                    .fault(),
-            ];
-            let pending_writes = node.pending_writes().len();
-            if pending_writes > 0 {
-                actions.push(
-                    ContextAction::new(
-                        Icon::Crash,
-                        strings::CRASH_KEEPING_WRITES.get(lang),
-                        crash(pending_writes),
-                    )
-                    .fault()
-                    .advanced(),
-                );
-            }
-            actions.push(match node.status {
-                Status::Paused => {
-                    ContextAction::new(Icon::Thaw, strings::RESUME_NODE.get(lang), Action::Resume(id))
-                        .with_shortcut("P")
-                }
-                _ => ContextAction::new(Icon::Freeze, strings::PAUSE_NODE.get(lang), Action::Pause(id))
-                    .with_shortcut("P"),
-            });
-            if node.status == Status::Paused {
-                actions.extend(resume_order_actions(node, lang));
-            }
-            actions
+        Status::Up => {
+            actions.extend(crash_actions(node, lang));
+            let pause =
+                ContextAction::new(Icon::Freeze, strings::PAUSE_NODE.get(lang), Action::Pause(node.id));
+            actions.push(pause.with_shortcut("P"));
+        }
+        Status::Paused => {
+            actions.extend(crash_actions(node, lang));
+            let resume =
+                ContextAction::new(Icon::Thaw, strings::RESUME_NODE.get(lang), Action::Resume(node.id));
+            actions.push(resume.with_shortcut("P"));
+            actions.extend(resume_order_actions(node, lang));
         }
     }
+    actions
+}
+
+/// Returns the crash that loses the node's pending writes and, if it has any, the crash that keeps them.
+fn crash_actions(node: &Node, lang: Lang) -> Vec<ContextAction> {
+    let crash = |label: LocalizedText, keep: u32| {
+        ContextAction::new(Icon::Crash, label.get(lang), Action::Crash { node: node.id, keep }).fault()
+    };
+    let mut actions = vec![crash(strings::CRASH, 0).with_shortcut("C")];
+    let pending_writes = u32::try_from(node.pending_writes().len()).unwrap_or(u32::MAX);
+    if pending_writes > 0 {
+        actions.push(crash(strings::CRASH_KEEPING_WRITES, pending_writes).advanced());
+    }
+    actions
 }
 
 /// Returns actions that choose which queued inputs a paused node handles first on resuming.
@@ -278,7 +300,9 @@ fn timer_actions(session: &Session, node: &Node, lang: Lang) -> Vec<ContextActio
         ContextAction::new(Icon::FireTimer, text, action).advanced()
     };
     let mut actions: Vec<ContextAction> = timers.into_iter().map(item).collect();
-    actions.iter_mut().take(1).for_each(|earliest| earliest.is_advanced = false);
+    if let Some(earliest) = actions.first_mut() {
+        earliest.is_advanced = false;
+    }
     actions
 }
 

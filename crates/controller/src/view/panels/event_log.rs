@@ -1,4 +1,11 @@
 //! The lines of the event log that match a filter and are in view.
+//!
+//! The log has one line per step of the run, which may be millions, so the page renders only the [`visible_range`] of lines. A
+//! filter makes line numbers differ from step numbers: if only steps 3, 7 and 20 match, line 1 shows step 7. [`FilterCache`]
+//! keeps that list, and converts in both directions.
+//!
+//! Filtering by node or category only reads the run's index, so it covers the whole run. Hiding *background* steps, such as
+//! heartbeats, requires replaying them, so the log then covers only the steps near the cursor.
 
 use std::sync::Arc;
 
@@ -35,6 +42,7 @@ impl Default for Viewport {
 /// A cache of the steps that match a filter, extended as the run grows.
 #[derive(Default)]
 pub struct FilterCache {
+    /// The configuration and the actions, which together identify the run.
     config: Option<Arc<SimConfig>>,
     actions: Vec<ScheduledAction>,
     filter: Filter,
@@ -42,10 +50,10 @@ pub struct FilterCache {
     /// The number of steps before those that have been examined.
     skipped: u64,
     /// The last step that has been examined.
-    len: u64,
-    /// The line of the cursor's step, if only the cursor keeps it from being hidden.
+    last_examined: u64,
+    /// The line of the cursor's step, if that is a background step and is listed only because the cursor is on it.
     cursor_line: Option<usize>,
-    /// The matching steps, or `None` if all match.
+    /// The matching steps in ascending order, or `None` if all match.
     steps: Option<Vec<u64>>,
 }
 
@@ -54,46 +62,77 @@ impl FilterCache {
     ///
     /// With `hides_background`, lists only the foreground steps around the cursor, and the cursor's own.
     pub fn update(&mut self, session: &Session, filter: &Filter, hides_background: bool) {
-        let run = session.run();
-        let cursor = session.step();
         let radius = if hides_background { REPLAY_RADIUS_STEPS } else { u64::MAX };
-        let skipped = cursor.saturating_sub(radius);
-        let last = cursor.saturating_add(radius).min(run.len());
-        let is_same = self.config.as_ref().is_some_and(|config| Arc::ptr_eq(config, run.config()))
+        if !self.is_for(session, filter, hides_background) || !self.can_extend_around_cursor(session, radius)
+        {
+            let skipped = session.step().saturating_sub(radius);
+            *self = Self::empty(session, filter, hides_background, skipped);
+        }
+        let last = session.step().saturating_add(radius).min(session.run().len());
+        self.remove_cursor_line();
+        self.examine_up_to(session, last);
+        if hides_background {
+            self.insert_cursor_line(session);
+        }
+    }
+
+    /// Creates a cache that has examined nothing, and will begin after the first `skipped` steps.
+    fn empty(session: &Session, filter: &Filter, hides_background: bool, skipped: u64) -> Self {
+        let is_filtered = hides_background || filter.node.is_some() || filter.category.is_some();
+        Self {
+            config: Some(session.run().config().clone()),
+            actions: session.run().actions().to_vec(),
+            filter: filter.clone(),
+            hides_background,
+            skipped,
+            last_examined: skipped,
+            cursor_line: None,
+            steps: is_filtered.then(Vec::new),
+        }
+    }
+
+    /// Returns whether the cache was built for this run and this filter.
+    fn is_for(&self, session: &Session, filter: &Filter, hides_background: bool) -> bool {
+        let run = session.run();
+        self.config.as_ref().is_some_and(|config| Arc::ptr_eq(config, run.config()))
             && self.filter == *filter
             && self.hides_background == hides_background
-            && self.skipped <= cursor.saturating_sub(radius / 2)
-            && (skipped..=run.len()).contains(&self.len)
-            && self.actions == run.actions();
-        if !is_same {
-            *self = Self {
-                config: Some(run.config().clone()),
-                actions: run.actions().to_vec(),
-                filter: filter.clone(),
-                hides_background,
-                skipped,
-                len: skipped,
-                cursor_line: None,
-                steps: (hides_background || filter.node.is_some() || filter.category.is_some())
-                    .then(Vec::new),
-            };
+            && self.actions == run.actions()
+    }
+
+    /// Returns whether appending steps is enough to cover those within `radius` of the cursor.
+    fn can_extend_around_cursor(&self, session: &Session, radius: u64) -> bool {
+        let cursor = session.step();
+        // Half the radius suffices, or else every step back would rebuild the cache.
+        let starts_early_enough = self.skipped <= cursor.saturating_sub(radius / 2);
+        // After a long jump forwards, it is faster to start again than to fill the gap.
+        let ends_late_enough = self.last_examined >= cursor.saturating_sub(radius);
+        let is_within_run = self.last_examined <= session.run().len();
+        starts_early_enough && ends_late_enough && is_within_run
+    }
+
+    /// Appends the matching steps up to `last` that have not been examined yet.
+    fn examine_up_to(&mut self, session: &Session, last: u64) {
+        let first = self.last_examined + 1;
+        if first > last {
+            return;
         }
-        let first = self.len + 1;
-        self.len = self.len.max(last);
+        self.last_examined = last;
         let Some(steps) = &mut self.steps else { return };
-        let matches =
-            |step: &u64| run.index().get(*step as usize - 1).is_some_and(|entry| filter.may_match(entry));
-        if !hides_background {
-            return steps.extend((first..=last).filter(matches));
+        let is_match = |step: &u64| matches_filter(session, &self.filter, *step);
+        if self.hides_background {
+            steps.extend(session.foreground_steps(first, last).into_iter().filter(is_match));
+        } else {
+            steps.extend((first..=last).filter(is_match));
         }
-        if let Some(line) = self.cursor_line.take() {
-            steps.remove(line);
-        }
-        if first <= last {
-            steps.extend(session.foreground_steps(first, last).into_iter().filter(matches));
-        }
-        if cursor > 0
-            && matches(&cursor)
+    }
+
+    /// Lists the cursor's step even if it is a background step, so that the log always shows where the cursor is.
+    fn insert_cursor_line(&mut self, session: &Session) {
+        let cursor = session.step();
+        if let Some(steps) = &mut self.steps
+            && cursor > 0
+            && matches_filter(session, &self.filter, cursor)
             && let Err(line) = steps.binary_search(&cursor)
         {
             steps.insert(line, cursor);
@@ -101,9 +140,18 @@ impl FilterCache {
         }
     }
 
+    /// Undoes [`Self::insert_cursor_line`].
+    fn remove_cursor_line(&mut self) {
+        if let Some(steps) = &mut self.steps
+            && let Some(line) = self.cursor_line.take()
+        {
+            steps.remove(line);
+        }
+    }
+
     /// Returns the number of matching steps.
     pub fn line_count(&self) -> u64 {
-        self.steps.as_ref().map_or(self.len, |steps| steps.len() as u64)
+        self.steps.as_ref().map_or(self.last_examined, |steps| steps.len() as u64)
     }
 
     /// Returns the steps of the zero-based lines `first..last`.
@@ -123,11 +171,17 @@ impl FilterCache {
     }
 }
 
-/// Returns the half-open range of lines to render, including overscan.
+/// Returns whether a step, counted from 1, passes the filter as far as the run's index can tell.
+fn matches_filter(session: &Session, filter: &Filter, step: u64) -> bool {
+    session.run().index().get(step as usize - 1).is_some_and(|entry| filter.may_match(entry))
+}
+
+/// Returns the half-open range of lines to render, including overscan, in a list of `length` lines.
 pub fn visible_range(viewport: Viewport, length: u64) -> (u64, u64) {
-    let first =
-        ((viewport.top / viewport.row_height).max(0.0) as u64).saturating_sub(OVERSCAN_LINES).min(length);
-    let count = (viewport.height / viewport.row_height).ceil().max(1.0) as u64 + 2 * OVERSCAN_LINES;
+    let first_in_view = (viewport.top / viewport.row_height).max(0.0) as u64;
+    let count_in_view = (viewport.height / viewport.row_height).ceil().max(1.0) as u64;
+    let first = first_in_view.saturating_sub(OVERSCAN_LINES).min(length);
+    let count = count_in_view + 2 * OVERSCAN_LINES;
     (first, (first + count).min(length))
 }
 
@@ -162,11 +216,11 @@ mod tests {
 
     #[test]
     fn step_maps_to_its_line_or_previous_match() {
-        let cache = FilterCache { len: 99, steps: Some(vec![3, 7, 20]), ..FilterCache::default() };
+        let cache = FilterCache { last_examined: 99, steps: Some(vec![3, 7, 20]), ..FilterCache::default() };
         assert_eq!([1, 3, 8, 20, 99].map(|step| cache.line_index(step)), [0, 0, 1, 2, 2]);
         assert_eq!(cache.steps(1, 3), [7, 20]);
         assert_eq!(cache.steps(1, 9), [] as [u64; 0]);
-        assert_eq!(FilterCache { len: 9, ..FilterCache::default() }.steps(2, 4), [3, 4]);
+        assert_eq!(FilterCache { last_examined: 9, ..FilterCache::default() }.steps(2, 4), [3, 4]);
     }
 
     #[test]

@@ -9,6 +9,12 @@ use faultscope_sim::{Action, FaultKind, Latency, LatencyDistribution, LinkSelect
 
 use crate::strings;
 
+/// The numbers of decimal places by which [`parse_scaled`] converts a form's unit to the simulator's.
+const MILLIS_TO_MICROS: u32 = 3;
+const SECONDS_TO_MICROS: u32 = 6;
+const PERCENT_TO_PPM: u32 = 4;
+const PER_SECOND_TO_PER_THOUSAND_S: u32 = 3;
+
 /// The target of a fault: a node, or all nodes of a zone (zero-based).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultTarget {
@@ -125,15 +131,12 @@ impl NodeFault {
 
     /// Builds the action, or returns `None` if the input is invalid.
     pub fn action(self, target: FaultTarget, inputs: &[String; 2]) -> Option<Action> {
-        let node = match target {
-            FaultTarget::Node(node) => node,
-            FaultTarget::Zone(_) => NodeId::server(1),
-        };
-        let action = self.for_node(node, inputs)?;
         match target {
-            FaultTarget::Node(_) => Some(action),
+            FaultTarget::Node(node) => self.for_node(node, inputs),
             FaultTarget::Zone(zone) => {
-                NodeAction::from_action(&action).map(|node_action| Action::Zone { zone, node_action })
+                // Any node will do, because `NodeAction` drops it.
+                let action = self.for_node(NodeId::server(1), inputs)?;
+                Some(Action::Zone { zone, node_action: NodeAction::from_action(&action)? })
             }
         }
     }
@@ -153,11 +156,14 @@ impl NodeFault {
                 let (low_us, high_us) = parse_range_us(inputs)?;
                 Action::Processor { node, low_us, high_us }
             }
-            Self::ClockOffset => Action::Clock { node, offset_us: parse_signed(&inputs[0], 3)?, rate_ppm: 0 },
-            Self::ClockDrift => {
-                Action::Clock { node, offset_us: 0, rate_ppm: parse_signed(&inputs[0], 4)?.try_into().ok()? }
+            Self::ClockOffset => {
+                Action::Clock { node, offset_us: parse_signed(&inputs[0], MILLIS_TO_MICROS)?, rate_ppm: 0 }
             }
-            Self::ClockJump => Action::StepClock { node, by_us: parse_signed(&inputs[0], 3)? },
+            Self::ClockDrift => {
+                let rate_ppm = parse_signed(&inputs[0], PERCENT_TO_PPM)?.try_into().ok()?;
+                Action::Clock { node, offset_us: 0, rate_ppm }
+            }
+            Self::ClockJump => Action::StepClock { node, by_us: parse_signed(&inputs[0], MILLIS_TO_MICROS)? },
         })
     }
 }
@@ -196,7 +202,7 @@ impl LinkFault {
 
     /// Builds the action, or returns `None` if the input is invalid.
     pub fn action(self, links: LinkSelector, inputs: &[String; 2]) -> Option<Action> {
-        let ppm = || parse_scaled(&inputs[0], 4).and_then(|ppm| u32::try_from(ppm).ok());
+        let ppm = || parse_scaled(&inputs[0], PERCENT_TO_PPM).and_then(|ppm| u32::try_from(ppm).ok());
         Some(match self {
             Self::Latency(distribution) => {
                 let (low_us, high_us) = parse_range_us(inputs)?;
@@ -252,8 +258,8 @@ impl PartitionSide {
 pub fn partition(sides: &[(NodeId, PartitionSide)], one_way: bool) -> Option<Action> {
     let members =
         |group: PartitionSide| sides.iter().filter(move |(_, side)| *side == group).map(|(node, _)| *node);
-    let (from, mut to): (Vec<NodeId>, Vec<NodeId>) =
-        (members(PartitionSide::A).collect(), members(PartitionSide::B).collect());
+    let from: Vec<NodeId> = members(PartitionSide::A).collect();
+    let mut to: Vec<NodeId> = members(PartitionSide::B).collect();
     if from.is_empty() || to.is_empty() {
         return None;
     }
@@ -269,21 +275,19 @@ pub fn parse_random_faults(
     heals: bool,
     ignores_assumptions: bool,
 ) -> Option<RandomFaults> {
-    let per_thousand_s = parse_scaled(&inputs[1], 3)?.try_into().ok().filter(|rate| *rate > 0)?;
-    let budget = parse_scaled(&inputs[2], 0)?
-        .try_into()
-        .ok()
-        .filter(|count| (1..=MAX_RANDOM_FAULTS).contains(count))?;
-    let duration_us =
-        parse_scaled(&inputs[3], 6).filter(|length_us| (1..=MAX_FAULT_WINDOW_US).contains(length_us))?;
-    Some(RandomFaults {
-        seed: parse_scaled(&inputs[0], 0)?,
-        per_thousand_s,
-        budget,
-        duration_us,
+    let [seed, rate, budget, duration] = inputs;
+    let faults = RandomFaults {
+        seed: parse_scaled(seed, 0)?,
+        per_thousand_s: parse_scaled(rate, PER_SECOND_TO_PER_THOUSAND_S)?.try_into().ok()?,
+        budget: parse_scaled(budget, 0)?.try_into().ok()?,
+        duration_us: parse_scaled(duration, SECONDS_TO_MICROS)?,
         heals,
         ignores_assumptions,
-    })
+    };
+    let is_within_bounds = faults.per_thousand_s > 0
+        && (1..=MAX_RANDOM_FAULTS).contains(&faults.budget)
+        && (1..=MAX_FAULT_WINDOW_US).contains(&faults.duration_us);
+    is_within_bounds.then_some(faults)
 }
 
 /// Returns the action's fault kind if it is outside the current variant's fault model.
@@ -294,8 +298,8 @@ pub fn fault_outside_model(session: &Session, action: &Action) -> Option<FaultKi
 
 /// Parses an ordered pair of millisecond values into microseconds.
 fn parse_range_us(inputs: &[String; 2]) -> Option<(u64, u64)> {
-    let low = parse_scaled(&inputs[0], 3)?;
-    let high = parse_scaled(&inputs[1], 3)?;
+    let low = parse_scaled(&inputs[0], MILLIS_TO_MICROS)?;
+    let high = parse_scaled(&inputs[1], MILLIS_TO_MICROS)?;
     (low <= high).then_some((low, high))
 }
 

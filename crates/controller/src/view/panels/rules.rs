@@ -7,8 +7,10 @@ use crate::puzzle::STEPS_PARAM;
 
 /// Returns the value of the setting of disabled rules after one rule has been disabled or enabled.
 pub fn toggled_rules(session: &Session, rule: &'static str, is_disabled: bool) -> String {
-    let others = session.settings().disabled_rules().filter(|id| *id != rule);
-    let disabled: Vec<&str> = others.chain(is_disabled.then_some(rule)).collect();
+    let mut disabled: Vec<&str> = session.settings().disabled_rules().filter(|id| *id != rule).collect();
+    if is_disabled {
+        disabled.push(rule);
+    }
     if disabled.is_empty() { "none".to_owned() } else { disabled.join("+") }
 }
 

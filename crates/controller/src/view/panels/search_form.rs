@@ -42,10 +42,10 @@ pub fn default_inputs(scenario: Option<&SearchScenario>) -> BoundInputs {
 pub fn widened(inputs: &BoundInputs) -> BoundInputs {
     std::array::from_fn(|index| {
         let (.., widen) = BOUNDS[index];
-        inputs[index]
-            .trim()
-            .parse()
-            .map_or_else(|_| inputs[index].clone(), |number| widen(number).to_string())
+        match inputs[index].trim().parse() {
+            Ok(number) => widen(number).to_string(),
+            Err(_) => inputs[index].clone(),
+        }
     })
 }
 

@@ -11,19 +11,21 @@ use crate::strings;
 const MAIN_SETTING_COUNT: usize = 6;
 
 /// Returns the settings that the form shows at once, and those that it folds.
+///
+/// The former are the lab's main settings, followed by the first others of its schema.
 pub fn main_and_folded(session: &Session) -> (Vec<&Setting>, Vec<&Setting>) {
     let has_field = |setting: &&Setting| !matches!(setting.kind, SettingKind::Code | SettingKind::Lists);
-    let mut settings: Vec<&Setting> = session.menu_settings().filter(has_field).collect();
+    let mut folded: Vec<&Setting> = session.menu_settings().filter(has_field).collect();
     let mut main = Vec::new();
     let others = session.schema().iter().map(|setting| setting.key).filter(|key| *key != DISABLED_RULES_KEY);
     for key in session.lab().main_settings.iter().copied().chain(others) {
         if main.len() < MAIN_SETTING_COUNT
-            && let Some(index) = settings.iter().position(|setting| setting.key == key)
+            && let Some(index) = folded.iter().position(|setting| setting.key == key)
         {
-            main.push(settings.remove(index));
+            main.push(folded.remove(index));
         }
     }
-    (main, settings)
+    (main, folded)
 }
 
 /// Unparsed input from a control.

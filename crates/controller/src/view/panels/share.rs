@@ -17,8 +17,9 @@ pub type Attributes = Vec<(&'static str, String)>;
 
 /// Returns the time of the user's first move in microseconds or, if the run only has those of its link, of its first action.
 fn first_move_us(session: &Session) -> Option<u64> {
-    let before = session.undo_points().last().map_or(0, |(count, _)| count);
-    session.run().actions().get(before).map(|first| first.time.at_us)
+    // The actions that remain after undoing everything are those of the link.
+    let actions_in_link = session.undo_points().last().map_or(0, |(action_count, _)| action_count);
+    session.run().actions().get(actions_in_link).map(|first| first.time.at_us)
 }
 
 /// Returns the span that exports cover by default: from just before the first move, if one has been played, to the cursor.
@@ -38,7 +39,9 @@ pub fn clip(session: &Session) -> (String, Attributes) {
     let time = |at_us: u64| format!("{}ms", format_scaled(at_us, 3));
     let start_us = first_move_us(session).unwrap_or(0).saturating_sub(LEAD_IN_US);
     let mut options = Attributes::new();
-    options.extend((start_us > 0).then(|| ("start", time(start_us))));
+    if start_us > 0 {
+        options.push(("start", time(start_us)));
+    }
     // A clip that ends at its last action would not show the effect.
     if session.now_us() > spec.actions.last().map_or(0, |last| last.time.at_us) {
         options.push(("end", time(session.now_us())));

@@ -11,13 +11,15 @@ pub fn format_percent(permille: u64) -> String {
 }
 
 /// Counts the latencies in logarithmically spaced bins from `low_us` to `high_us`.
+///
+/// Each of the `buckets` has a lowest latency, a highest latency and a count. It goes into the bin of its middle.
 pub fn bin_latencies(buckets: &[(u64, u64, u32)], low_us: u64, high_us: u64) -> Vec<u32> {
     let log = |us: u64| (us.max(1) as f64).ln();
     let first = log(low_us);
     let span = (log(high_us) - log(low_us)).max(0.001);
     let mut bins = vec![0; HISTOGRAM_BINS];
     for &(low, high, count) in buckets {
-        let middle = log(low / 2 + high / 2 + (low & high & 1));
+        let middle = log(low.midpoint(high));
         let index = ((middle - first) / span * HISTOGRAM_BINS as f64).clamp(0.0, HISTOGRAM_BINS as f64 - 1.0);
         bins[index as usize] += count;
     }

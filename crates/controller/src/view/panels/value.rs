@@ -13,19 +13,20 @@ const MAX_SUMMARY_CHARS: usize = 28;
 
 /// Summarises a value. Long or nested collections are reduced to their length.
 pub fn summarize(value: &Value, lang: Lang) -> String {
-    let text = match value {
-        Value::Array(items) if items.iter().all(is_scalar) => {
-            items.iter().map(|item| format_scalar(item, lang)).collect::<Vec<_>>().join(", ")
-        }
-        Value::Array(items) => format_count(items.len(), lang),
-        Value::Object(map) => format_count(map.len(), lang),
-        other => return format_scalar(other, lang),
-    };
     match value {
-        Value::Array(items) if items.is_empty() => strings::EMPTY.get(lang).to_owned(),
-        Value::Array(items) if text.chars().count() > MAX_SUMMARY_CHARS => format_count(items.len(), lang),
-        _ => text,
+        Value::Array(items) => format_inline(items, lang).unwrap_or_else(|| format_count(items.len(), lang)),
+        Value::Object(map) => format_count(map.len(), lang),
+        scalar => format_scalar(scalar, lang),
     }
+}
+
+/// Lists an array's items, as in `1, 2, 3`. Returns `None` if it is empty, nested or too long.
+fn format_inline(items: &[Value], lang: Lang) -> Option<String> {
+    if items.is_empty() || !items.iter().all(is_scalar) {
+        return None;
+    }
+    let text = items.iter().map(|item| format_scalar(item, lang)).collect::<Vec<_>>().join(", ");
+    (text.chars().count() <= MAX_SUMMARY_CHARS).then_some(text)
 }
 
 /// Formats the length of a collection.
@@ -67,43 +68,46 @@ pub enum ItemDiff {
 }
 
 /// Diffs two arrays, treating their common prefix and suffix as unchanged.
+///
+/// From `[1, 2, 3, 9]` to `[1, 4, 9]`, the result is 1, removed 2, removed 3, added 4, and 9.
 pub fn diff_items<'a>(items: &'a [Value], old: Option<&'a Vec<Value>>) -> Vec<(ItemDiff, &'a Value)> {
     let Some(old) = old else { return items.iter().map(|item| (ItemDiff::Unchanged, item)).collect() };
-    let prefix = items.iter().zip(old).take_while(|(current, previous)| current == previous).count();
-    let new_rest = &items[prefix..];
-    let old_rest = &old[prefix..];
-    let suffix_len = new_rest
-        .iter()
-        .rev()
-        .zip(old_rest.iter().rev())
-        .take_while(|(current, previous)| current == previous)
-        .count();
-    let (added, kept) = new_rest.split_at(new_rest.len() - suffix_len);
+    let prefix_len = items.iter().zip(old).take_while(|(current, previous)| current == previous).count();
+    let (prefix, new_rest) = items.split_at(prefix_len);
+    let old_rest = &old[prefix_len..];
+    let pairs_from_end = new_rest.iter().rev().zip(old_rest.iter().rev());
+    let suffix_len = pairs_from_end.take_while(|(current, previous)| current == previous).count();
+    let (added, suffix) = new_rest.split_at(new_rest.len() - suffix_len);
     let removed = &old_rest[..old_rest.len() - suffix_len];
-    let tag = |change: ItemDiff| move |item: &'a Value| (change, item);
-    let prefix = items[..prefix].iter().map(tag(ItemDiff::Unchanged));
-    let changed = removed.iter().map(tag(ItemDiff::Removed)).chain(added.iter().map(tag(ItemDiff::Added)));
-    prefix.chain(changed).chain(kept.iter().map(tag(ItemDiff::Unchanged))).collect()
+
+    let mut diff = Vec::new();
+    for (change, part) in [
+        (ItemDiff::Unchanged, prefix),
+        (ItemDiff::Removed, removed),
+        (ItemDiff::Added, added),
+        (ItemDiff::Unchanged, suffix),
+    ] {
+        diff.extend(part.iter().map(|item| (change, item)));
+    }
+    diff
 }
 
 /// Returns the shared keys if the values can form a table: two or more objects with the same few scalar
 /// fields.
 pub fn table_columns<'a>(mut rows: impl Iterator<Item = &'a Value>) -> Option<Vec<&'a str>> {
-    let Value::Object(first) = rows.next()? else { return None };
-    let columns: Vec<&str> = first.keys().map(String::as_str).collect();
+    let first = rows.next()?;
+    // A single row is more compact as a line.
+    let second = rows.next()?;
+    let columns: Vec<&str> = first.as_object()?.keys().map(String::as_str).collect();
+    if columns.is_empty() || columns.len() > MAX_COLUMNS {
+        return None;
+    }
     let has_columns = |row: &Value| {
         let Value::Object(row) = row else { return false };
         row.len() == columns.len() && columns.iter().all(|key| row.get(*key).is_some_and(is_scalar))
     };
-    let is_few = (1..=MAX_COLUMNS).contains(&columns.len());
-    // A single row is more compact as a line.
-    let mut count = 1;
-    let is_uniform = has_columns(&Value::Object(first.clone()))
-        && rows.all(|row| {
-            count += 1;
-            has_columns(row)
-        });
-    (is_few && is_uniform && count > 1).then_some(columns)
+    let is_uniform = has_columns(first) && has_columns(second) && rows.all(has_columns);
+    is_uniform.then_some(columns)
 }
 
 #[cfg(test)]

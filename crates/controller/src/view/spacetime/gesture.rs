@@ -5,11 +5,17 @@ use faultscope_scene::Point;
 /// The distance after which a press becomes a drag.
 const DRAG_THRESHOLD_PX: f64 = 4.0;
 
+/// The least distance between two fingers that a pinch assumes, so that its factor stays finite.
+const MIN_SPREAD_PX: f64 = 8.0;
+
 /// The active pointers and whether they have moved.
 #[derive(Default)]
 pub struct GestureTracker {
+    /// The id and the latest position of each pressed pointer.
     pressed: Vec<(i32, Point)>,
+    /// The position of the latest press.
     start: Point,
+    /// Whether the gesture can no longer be a tap, because it has panned or has had a second pointer.
     has_moved: bool,
 }
 
@@ -57,7 +63,7 @@ impl GestureTracker {
             }
             [(_, first), (_, second)] => {
                 let other = if index == 0 { second } else { first };
-                let spread = |to: Point| other.distance(to).max(8.0);
+                let spread = |to: Point| other.distance(to).max(MIN_SPREAD_PX);
                 Gesture::Pinch(f64::midpoint(first.x, second.x), spread(previous) / spread(at))
             }
             _ => Gesture::Nothing,

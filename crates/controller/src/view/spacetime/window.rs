@@ -1,4 +1,6 @@
 //! Panning, zooming and cursor following for the space-time diagram's time window.
+//!
+//! The window is the span of virtual time that is in view. `end_us` is the time up to which the run has been simulated.
 
 use faultscope_framework::render::spacetime::TimeWindow;
 
@@ -13,20 +15,25 @@ pub fn panned(window: TimeWindow, by_us: i64, end_us: u64) -> TimeWindow {
     let length_us = window.length_us();
     let max_start_us = end_us.saturating_sub(length_us / 4);
     let from_us = window.from_us.saturating_add_signed(by_us).min(max_start_us);
-    TimeWindow { from_us, until_us: 0 }.with_length(length_us)
+    starting_at(from_us, length_us)
 }
 
 /// Scales a window's duration, keeping `around_us` at the same screen position.
 pub fn zoomed(window: TimeWindow, around_us: u64, factor: f64, end_us: u64) -> TimeWindow {
+    // Zoomed out fully, the window shows the run and 5 % more.
     let max_length_us = end_us.saturating_add(end_us / 20).max(MIN_WINDOW_US);
-    let length_us = (window.length_us() as f64 * factor).round() as u64;
-    let length_us = length_us.clamp(MIN_WINDOW_US.min(max_length_us), max_length_us);
+    let scaled_us = (window.length_us() as f64 * factor).round() as u64;
+    let length_us = scaled_us.clamp(MIN_WINDOW_US, max_length_us);
+    // The same fraction of the window lies before `around_us` as before the zoom.
     let fraction = (around_us as f64 - window.from_us as f64) / window.length_us() as f64;
+    let from_us = (around_us as f64 - fraction * length_us as f64).round().max(0.0) as u64;
     // A window longer than the run starts at zero.
     let max_start_us = max_length_us.saturating_sub(length_us);
-    let from_us =
-        ((around_us as f64 - fraction * length_us as f64).round().max(0.0) as u64).min(max_start_us);
-    panned(TimeWindow { from_us, until_us: 0 }.with_length(length_us), 0, end_us)
+    panned(starting_at(from_us.min(max_start_us), length_us), 0, end_us)
+}
+
+fn starting_at(from_us: u64, length_us: u64) -> TimeWindow {
+    TimeWindow { from_us, until_us: 0 }.with_length(length_us)
 }
 
 /// Scrolls a window if needed to contain `at_us`, leaving space ahead during playback.
@@ -38,7 +45,7 @@ pub fn scrolled_to(window: TimeWindow, at_us: u64, is_playing: bool) -> TimeWind
     }
     let fraction = if is_playing { PLAYBACK_ANCHOR } else { SEEK_ANCHOR };
     let from_us = at_us.saturating_sub((length_us as f64 * fraction) as u64);
-    TimeWindow { from_us, until_us: 0 }.with_length(length_us)
+    starting_at(from_us, length_us)
 }
 
 /// Extends a window by half its length on each side, to prefetch data for panning.

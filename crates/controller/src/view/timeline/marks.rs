@@ -1,4 +1,8 @@
 //! Computes the timeline's content: epochs, branches, actions, decisions, violations and message density.
+//!
+//! The timeline is the bar below the diagram on which the user seeks. It is coloured by *epoch*, such as Raft's term, and has a
+//! *mark* for each notable event. Columns show how many messages each moment has, and lines show where the run's other branches
+//! fork. Every function here takes the [`Scale`] that converts times to x positions.
 
 use faultscope_core::collections::sort_by;
 use faultscope_framework::render::spacetime::sampled;
@@ -15,6 +19,14 @@ use crate::strings;
 const MIN_MARK_SPACING_PX: f64 = 14.0;
 const MAX_BRANCH_LINES: usize = 3;
 const MARK_HALF_WIDTH_PX: f64 = 8.0;
+/// The estimated width of a character in an epoch's label.
+const LABEL_CHAR_WIDTH_PX: f64 = 6.5;
+/// The space that an epoch's label keeps after its text.
+const LABEL_PADDING_PX: f64 = 4.0;
+/// The space between the start of an epoch and its label.
+const LABEL_INDENT_PX: f64 = 6.0;
+/// The space between a mark and a label that follows it.
+const LABEL_GAP_PX: f64 = 2.0;
 /// The width of a density column.
 pub const COLUMN_WIDTH_PX: f64 = 4.0;
 
@@ -87,7 +99,7 @@ pub fn epoch_spans(session: &Session, scale: &Scale) -> Vec<EpochSpan> {
 
 /// Returns the x position of an epoch's label in the first wide enough gap between marks, if any.
 pub fn label_x(epoch: &EpochSpan, marks: &[TimelineMark]) -> Option<f64> {
-    let width = 6.5 * epoch.label.chars().count() as f64 + 4.0;
+    let width = LABEL_CHAR_WIDTH_PX * epoch.label.chars().count() as f64 + LABEL_PADDING_PX;
     let mut occupied: Vec<f64> = marks
         .iter()
         .filter(|mark| mark.kind != MarkKind::Note)
@@ -95,12 +107,12 @@ pub fn label_x(epoch: &EpochSpan, marks: &[TimelineMark]) -> Option<f64> {
         .filter(|x| *x > epoch.from - MARK_HALF_WIDTH_PX && *x < epoch.to + MARK_HALF_WIDTH_PX)
         .collect();
     sort_by(&mut occupied, f64::total_cmp);
-    let mut start = epoch.from + 6.0;
+    let mut start = epoch.from + LABEL_INDENT_PX;
     for x in occupied {
         if start + width <= x - MARK_HALF_WIDTH_PX {
             break;
         }
-        start = start.max(x + MARK_HALF_WIDTH_PX + 2.0);
+        start = start.max(x + MARK_HALF_WIDTH_PX + LABEL_GAP_PX);
     }
     (start + width <= epoch.to).then_some(start)
 }
@@ -196,65 +208,68 @@ fn action_kind(action: &Action) -> MarkKind {
 
 /// Returns as many decision and note marks as fit.
 fn note_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
-    let mut notes: Vec<TimelineMark> = Vec::new();
     let spacing_us = (MIN_MARK_SPACING_PX / scale.width * scale.span_us as f64) as u64;
-    // The earliest times at which another decision and another note fit.
-    let mut free_us = (0, 0);
+    // The earliest times at which another mark of each kind fits.
+    let mut next_decision_us: u64 = 0;
+    let mut next_note_us: u64 = 0;
+    let mut marks = Vec::new();
     let index = session.run().index();
     let mut position = 0;
     while let Some(entry) = index.get(position) {
-        let both_free_us = free_us.0.min(free_us.1);
-        position = match entry.at_us < both_free_us {
-            true => index.partition_point(|entry| entry.at_us < both_free_us),
-            false => position + 1,
-        };
-        let (free, kind, text) = if entry.has_decision() {
-            (&mut free_us.0, MarkKind::Decision, strings::MARK_DECISION)
+        let next_mark_us = next_decision_us.min(next_note_us);
+        if entry.at_us < next_mark_us {
+            // A run can have millions of steps, so skip all those at which neither kind fits.
+            position = index.partition_point(|entry| entry.at_us < next_mark_us);
+            continue;
+        }
+        position += 1;
+        let (next_us, kind, text) = if entry.has_decision() {
+            (&mut next_decision_us, MarkKind::Decision, strings::MARK_DECISION)
         } else if entry.has_note() {
-            (&mut free_us.1, MarkKind::Note, strings::MARK_NOTE)
+            (&mut next_note_us, MarkKind::Note, strings::MARK_NOTE)
         } else {
             continue;
         };
-        if entry.at_us >= *free {
-            *free = entry.at_us + spacing_us + 1;
+        if entry.at_us >= *next_us {
+            *next_us = entry.at_us + spacing_us + 1;
             let label = fill!(text, lang, time = format_time(entry.at_us));
-            notes.push(TimelineMark { x: scale.x(entry.at_us), at_us: entry.at_us, kind, label });
+            marks.push(TimelineMark { x: scale.x(entry.at_us), at_us: entry.at_us, kind, label });
         }
     }
-    notes
+    marks
 }
 
 fn violation_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
-    let invariants = session.properties().iter().filter(|property| property.kind == PropertyKind::Always);
-    invariants
-        .filter(|_| !session.hides_verdicts())
-        .filter_map(|property| match property.status {
-            MonitorStatus::Triggered { at_us, .. } => {
-                let description = session.describe_violation(property, lang)?;
-                let at = format_time(at_us);
-                let label = fill!(strings::MARK_VIOLATION, lang, time = at, what = description);
-                Some(TimelineMark { x: scale.x(at_us), at_us, kind: MarkKind::Violation, label })
-            }
-            _ => None,
-        })
-        .collect()
+    if session.hides_verdicts() {
+        return Vec::new();
+    }
+    let mut marks = Vec::new();
+    for property in session.properties() {
+        if property.kind == PropertyKind::Always
+            && let MonitorStatus::Triggered { at_us, .. } = property.status
+            && let Some(description) = session.describe_violation(property, lang)
+        {
+            let label = fill!(strings::MARK_VIOLATION, lang, time = format_time(at_us), what = description);
+            marks.push(TimelineMark { x: scale.x(at_us), at_us, kind: MarkKind::Violation, label });
+        }
+    }
+    marks
 }
 
 /// Returns each column's message count relative to the maximum, from 0 to 1. Columns with more than
 /// `SAMPLES_PER_COLUMN` steps are sampled.
 pub fn density(session: &Session, scale: &Scale) -> Vec<f64> {
-    let mut rest = session.run().index();
-    let columns: Vec<f64> = (1..=(scale.width / COLUMN_WIDTH_PX).ceil() as usize)
-        .map(|column| {
-            let right = scale.left + COLUMN_WIDTH_PX * column as f64;
-            let count = rest.partition_point(|entry| scale.x(entry.at_us) < right);
-            let entries = rest.range(0..count);
-            rest = rest.skip(count);
-            estimate_messages(entries)
-        })
-        .collect();
-    let max_count = columns.iter().copied().fold(0.0, f64::max).max(1.0);
-    columns.into_iter().map(|count| count / max_count).collect()
+    let column_count = (scale.width / COLUMN_WIDTH_PX).ceil() as usize;
+    let mut message_counts = Vec::with_capacity(column_count);
+    let mut later_steps = session.run().index();
+    for column in 1..=column_count {
+        let right = scale.left + COLUMN_WIDTH_PX * column as f64;
+        let step_count = later_steps.partition_point(|entry| scale.x(entry.at_us) < right);
+        message_counts.push(estimate_messages(later_steps.range(0..step_count)));
+        later_steps = later_steps.skip(step_count);
+    }
+    let max_count = message_counts.iter().copied().fold(0.0, f64::max).max(1.0);
+    message_counts.into_iter().map(|count| count / max_count).collect()
 }
 
 /// The approximate number of steps examined per column.
@@ -267,7 +282,9 @@ fn estimate_messages(steps: StepEntries<'_>) -> f64 {
     let mut seen = 0;
     for entry in sampled(steps, stride) {
         seen += 1;
-        found += usize::from(matches!(entry.kind, StepKind::Deliver | StepKind::Lost));
+        if matches!(entry.kind, StepKind::Deliver | StepKind::Lost) {
+            found += 1;
+        }
     }
     extrapolate(found, seen, steps.len())
 }

@@ -63,6 +63,8 @@ fn round_span(end_us: u64) -> u64 {
 }
 
 /// Rounds up to the nearest m × 10^k / 10, where m is one of `mantissas` (ascending, from 10 to 99).
+///
+/// With `[10, 20, 50]`, the round numbers are 1, 2, 5, 10, 20, 50, 100 and so on, so 230 becomes 500.
 fn round_up(number: u64, mantissas: &[u64]) -> u64 {
     let mut power = 1_u64;
     loop {
