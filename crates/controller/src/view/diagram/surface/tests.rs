@@ -4,6 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_scene::{ColorToken, Layer, Rect, Style};
 use faultscope_sim::Action;
 
+use super::events::LONG_PRESS_MS;
 use super::*;
 use crate::intent::Selection;
 
