@@ -1,4 +1,8 @@
 //! The state of the *Practice* view: the current question, the student's answer, its replay, and the streaks.
+//!
+//! A *skill* generates a question from a seed. A link such as `#practice:ring/join/7` names the lab, the skill and the seed, and
+//! is parsed into a [`Request`]. Once the lab has loaded, that becomes a [`Round`]. The student fills in a [`Draft`], and
+//! checking it updates their [`Streaks`] of right answers.
 
 mod draft;
 mod fit;
@@ -129,7 +133,8 @@ impl Round {
     /// # Errors
     /// Returns a message if the command applies only to runs.
     pub fn follow_command(&self, command: &str) -> Result<Option<String>, Text> {
-        match Vec::from_iter(command.split(' '))[..] {
+        let words: Vec<&str> = command.split(' ').collect();
+        match words[..] {
             ["play" | "pause"] => Ok(None),
             ["next" | "reset"] => Ok(Some(self.link_to(self.skill).to_string())),
             ["restore", link, ..] => Ok(Some(link.to_owned())),

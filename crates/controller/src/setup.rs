@@ -1,4 +1,14 @@
 //! The state of *Your case*: the last good setup, and the text that the user is typing.
+//!
+//! In *Your case*, the user enters a case of their own, such as the logs of five Raft servers, and gets an answer about it. A
+//! lab has one [`Editor`] for each kind of case. The editor opens a [`Setup`], which is always valid: editing a field returns
+//! either a new setup or the reason why the text is refused.
+//!
+//! [`SetupForm`] keeps what was typed in each field as a *draft*, so that a field neither loses refused text nor is reformatted
+//! during typing. Fields depend on each other, so after each accepted edit the other drafts are tried again. For example, text
+//! that names a sixth server is refused at first, and accepted once another field has added that server.
+//!
+//! The form also appears in documents, as a `setup` *block* that shows only the fields that its author names.
 
 mod unused;
 
@@ -7,9 +17,8 @@ use faultscope_lab::Lab;
 use faultscope_lab::i18n::{Lang, unknown_name_message};
 use faultscope_lab::open_error::OpenError;
 use faultscope_practice::setup::{
-    Edit, Editor, Field, FieldKind, LINK_PREFIX, Panel, Setup, SetupResult, finish, listed, words,
+    Edit, Editor, Field, FieldKind, LINK_PREFIX, Panel, Setup, SetupResult, finish, words,
 };
-use faultscope_practice::text::Localize;
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 
@@ -76,22 +85,15 @@ impl SetupForm {
     /// # Errors
     /// Returns a message if it names no editor, or its run spec is invalid.
     pub fn open(lab: &'static Lab, fragment: &str) -> Result<Self, Text> {
-        let (fragment, fields) =
-            fragment.split_once(' ').map_or((fragment, None), |(link, fields)| (link, Some(fields)));
-        let link = fragment.trim_start_matches(LINK_PREFIX);
-        let editors = faultscope_catalogue::editors(lab.id);
-        let (link, id) = link.split_once('/').unwrap_or((link, ""));
-        let editor = editors.iter().find(|it| id.is_empty() || it.id == id).ok_or_else(|| {
-            let known = Vec::from_iter(editors.iter().map(|it| it.id));
-            Text::from_fn(&|lang| unknown_name_message(strings::SETUP_UNKNOWN_EDITOR, id, &known, lang))
-        })?;
-        let spec = match link == lab.id {
-            true => RunSpec::new(lab.id, lab.variants[0].info().id),
-            false => parse_spec(link, &[])
-                .map(|spec| resolve_arguments(lab, &spec, &[]))
-                .map_err(OpenError::Syntax)
-                .map_err(|it| Text::from_fn(&|lang| it.message(lang)))?,
+        // The fragment is `setup:LINK[/EDITOR][ FIELDS]`, and only a block has the last part.
+        let (fragment, block_fields) = match fragment.split_once(' ') {
+            Some((fragment, fields)) => (fragment, Some(fields)),
+            None => (fragment, None),
         };
+        let link = fragment.trim_start_matches(LINK_PREFIX);
+        let (link, editor_id) = link.split_once('/').unwrap_or((link, ""));
+        let editor = find_editor(lab, editor_id)?;
+        let spec = parse_link(lab, link)?;
         let setup = (editor.open)(lab, &spec)?;
         let panel = setup.panel();
         let mut form = Self {
@@ -106,11 +108,9 @@ impl SetupForm {
             drafts: Vec::new(),
             block_keys: None,
         };
-        if let Some(fields) = fields {
-            // An author can remove what a reader could only be told.
-            let UnusedParts { variant, settings, actions } = &form.unused;
-            let variant = variant.as_ref().map(|_| "variant");
-            if let Some(key) = variant.or_else(|| settings.iter().chain(actions).next().map(String::as_str)) {
+        if let Some(fields) = block_fields {
+            // The full page only remarks on an unused part of its link. In a block it is an error, since the author can remove it.
+            if let Some(key) = form.unused.first() {
                 return Err(text!(strings::SETUP_IGNORED, key));
             }
             form.block_keys = Some(form.read_keys(fields)?);
@@ -120,12 +120,18 @@ impl SetupForm {
 
     /// Reads the fields that a `setup` line names. By default, a block shows the first.
     fn read_keys(&self, fields: &str) -> Result<Vec<&'static str>, Text> {
-        let known = Vec::from_iter(self.panel.fields.iter().map(|field| field.key).chain([NO_FIELDS]));
-        let find = |word| {
-            let message = |lang| unknown_name_message(strings::SETUP_UNKNOWN_FIELD, word, &known, lang);
-            known.iter().copied().find(|key| *key == word).ok_or_else(|| Text::from_fn(&message))
-        };
-        words(if fields.is_empty() { known[0] } else { fields }).map(find).collect()
+        let mut known: Vec<&'static str> = self.panel.fields.iter().map(|field| field.key).collect();
+        known.push(NO_FIELDS);
+        let fields = if fields.is_empty() { known[0] } else { fields };
+        let mut keys = Vec::new();
+        for word in words(fields) {
+            let Some(key) = known.iter().find(|key| **key == word) else {
+                let message = |lang| unknown_name_message(strings::SETUP_UNKNOWN_FIELD, word, &known, lang);
+                return Err(Text::from_fn(&message));
+            };
+            keys.push(*key);
+        }
+        Ok(keys)
     }
 
     /// Returns whether the form is that of a block rather than the full page.
@@ -155,9 +161,10 @@ impl SetupForm {
 
     /// Returns the fragment that reopens the setup or, if that is not a run, its editor.
     pub fn link(&self) -> String {
-        self.setup
-            .link_spec()
-            .map_or_else(|| self.link_to(self.editor), |spec| self.link_with(&spec.to_string()))
+        match self.setup.link_spec() {
+            Some(spec) => self.link_with(&spec.to_string()),
+            None => self.link_to(self.editor),
+        }
     }
 
     /// Returns the fragment that opens the case in *Step by step*, if it is a run.
@@ -214,46 +221,49 @@ impl SetupForm {
         self.drafts.iter().find(|draft| draft.edit.key == key)
     }
 
-    /// Returns the key and the error of the one field that is marked, if any. It is the first that is malformed, or else the
-    /// first that was refused. Others were judged by its last good value, and may well be valid.
+    /// Returns the key and the error of the one field that is marked as wrong, if any.
+    ///
+    /// A malformed field comes before any other that was refused. The others were checked against its last good value, and may
+    /// well be valid once it is corrected.
     fn marked_field(&self) -> Option<(&'static str, &Text)> {
-        let drafts = self.panel.fields.iter().filter_map(|field| self.draft(field.key));
-        let mut refused = drafts.filter_map(|draft| Some((&draft.edit, draft.error.as_ref()?)));
-        let malformed = refused.clone().find(|(edit, _)| self.setup.check_grammar(edit).is_err());
-        match malformed.or_else(|| refused.next()) {
-            Some((edit, reason)) => Some((edit.key, reason)),
-            None => self.mistake.as_ref().map(|(key, reason)| (*key, reason)),
+        let mut first_refused = None;
+        for field in &self.panel.fields {
+            let Some(Draft { edit, error: Some(reason), .. }) = self.draft(field.key) else { continue };
+            if self.setup.check_grammar(edit).is_err() {
+                return Some((edit.key, reason));
+            }
+            if first_refused.is_none() {
+                first_refused = Some((edit.key, reason));
+            }
         }
+        first_refused.or(self.mistake.as_ref().map(|(key, reason)| (*key, reason)))
     }
 
-    /// Returns the sentences that stand beside the answer: the setup's own remarks, what was not used, what was understood of each
-    /// field that the user has typed in, and which values the user has left as they were. They are [outdated](Self::is_outdated) whenever the answer is.
+    /// Returns the sentences that stand beside the answer. They are [outdated](Self::is_outdated) whenever the answer is.
     pub fn remarks(&self) -> Vec<Text> {
         let mut remarks = self.setup.remarks();
-        let UnusedParts { variant, settings, actions } = &self.unused;
-        if let Some(given) = self.lab.variants.iter().find(|it| Some(it.info().id) == variant.as_deref()) {
-            remarks.push(text!(strings::SETUP_OTHER_VARIANT, variant = given.info().title));
-        }
-        if !settings.is_empty() {
-            remarks.push(text!(strings::SETUP_UNUSED_SETTINGS, keys = settings));
-        }
-        if !actions.is_empty() {
-            let moves = listed(actions.iter().map(Localize::to_text).collect());
-            remarks.push(text!(strings::SETUP_UNUSED_ACTIONS, moves));
-        }
-        let (typed, others): (Vec<&Field>, Vec<&Field>) =
+        remarks.extend(self.unused.remarks(self.lab));
+        remarks.extend(self.reading_remarks());
+        remarks
+    }
+
+    /// Says what was understood of the fields that the user has typed in, and which values they have left as they were.
+    fn reading_remarks(&self) -> Vec<Text> {
+        let (typed, mut untouched): (Vec<&Field>, Vec<&Field>) =
             self.fields().partition(|field| self.draft(field.key).is_some());
-        let Some(readings) = joined_readings(&typed) else { return remarks };
-        remarks.push(text!(strings::SETUP_READING, readings));
-        // A student who enters a question does not expect what is left of the example, or of its start, to be part of it.
-        let is_unchanged = |field: &&Field| {
-            self.opened_values.iter().any(|(key, value)| *key == field.key && value.starts_with(&field.value))
-        };
-        let unchanged: Vec<&Field> = others.into_iter().filter(is_unchanged).collect();
-        if let Some(readings) = joined_readings(&unchanged) {
+        let Some(readings) = joined_readings(&typed) else { return Vec::new() };
+        let mut remarks = vec![text!(strings::SETUP_READING, readings)];
+        // A student who types a case over the example may not notice that the other fields still count.
+        untouched.retain(|field| self.has_opened_value(field));
+        if let Some(readings) = joined_readings(&untouched) {
             remarks.push(text!(strings::SETUP_UNCHANGED, readings));
         }
         remarks
+    }
+
+    /// Returns whether a field still has the value with which the form was opened, or the first part of it.
+    fn has_opened_value(&self, field: &Field) -> bool {
+        self.opened_values.iter().any(|(key, value)| *key == field.key && value.starts_with(&field.value))
     }
 
     /// Returns the answer or, while that [is outdated](Self::is_outdated), a request to correct the input.
@@ -295,7 +305,9 @@ impl SetupForm {
     /// Works on a [pending](Setup::is_pending) answer, and returns whether it is now complete.
     pub fn resume(&mut self) -> bool {
         if self.setup.is_pending() {
-            self.refusal = self.setup.resume().err().or(self.refusal.take());
+            if let Err(reason) = self.setup.resume() {
+                self.refusal = Some(reason);
+            }
             self.panel = self.setup.panel();
         }
         !self.setup.is_pending()
@@ -318,7 +330,13 @@ impl SetupForm {
 
     /// Applies the draft at `index`, and returns whether it was accepted.
     fn apply_draft(&mut self, index: usize) -> bool {
-        let error = edited(&*self.setup, &self.drafts[index].edit).map(|setup| self.set_setup(setup)).err();
+        let error = match edited(&*self.setup, &self.drafts[index].edit) {
+            Ok(setup) => {
+                self.set_setup(setup);
+                None
+            }
+            Err(reason) => Some(reason),
+        };
         let draft = &mut self.drafts[index];
         if let Some(field) = self.panel.fields.iter().find(|field| field.key == draft.edit.key) {
             draft.accepted_value.clone_from(&field.value);
@@ -330,8 +348,11 @@ impl SetupForm {
     /// Applies each text again that was refused, or that another field has overwritten. A menu shows its new option instead.
     fn apply_other_drafts(&mut self) {
         let panel = &self.panel;
-        let is_menu = |key| panel.fields.iter().any(|it| it.key == key && it.notation().is_none());
-        self.drafts.retain(|it| it.error.is_some() || !(is_menu(it.edit.key) && it.is_overwritten(panel)));
+        self.drafts.retain(|draft| {
+            let is_overwritten_choice =
+                draft.error.is_none() && draft.is_menu(panel) && draft.is_overwritten(panel);
+            !is_overwritten_choice
+        });
         // A later text may in turn make an earlier one valid.
         for _ in 0..self.drafts.len() {
             let mut has_changed = false;
@@ -349,9 +370,34 @@ impl SetupForm {
 }
 
 impl Draft {
+    /// Returns whether the field is a menu, rather than a text field.
+    fn is_menu(&self, panel: &Panel) -> bool {
+        panel.fields.iter().any(|field| field.key == self.edit.key && field.notation().is_none())
+    }
+
     /// Returns whether the field's value has changed since the text was accepted.
     fn is_overwritten(&self, panel: &Panel) -> bool {
         panel.fields.iter().any(|field| field.key == self.edit.key && field.value != self.accepted_value)
+    }
+}
+
+/// Returns the lab's editor with this id, or its first if the id is empty.
+fn find_editor(lab: &Lab, id: &str) -> Result<&'static Editor, Text> {
+    let editors = faultscope_catalogue::editors(lab.id);
+    editors.iter().find(|editor| id.is_empty() || editor.id == id).ok_or_else(|| {
+        let known: Vec<&str> = editors.iter().map(|editor| editor.id).collect();
+        Text::from_fn(&|lang| unknown_name_message(strings::SETUP_UNKNOWN_EDITOR, id, &known, lang))
+    })
+}
+
+/// Parses a run spec. The lab's id alone stands for its first variant.
+fn parse_link(lab: &'static Lab, link: &str) -> Result<RunSpec, Text> {
+    if link == lab.id {
+        return Ok(RunSpec::new(lab.id, lab.variants[0].info().id));
+    }
+    match parse_spec(link, &[]).map_err(OpenError::Syntax) {
+        Ok(spec) => Ok(resolve_arguments(lab, &spec, &[])),
+        Err(error) => Err(Text::from_fn(&|lang| error.message(lang))),
     }
 }
 
@@ -366,12 +412,16 @@ fn joined_readings(fields: &[&Field]) -> Option<Text> {
 /// Applies an edit or, if that is refused, the same with ASCII for the full-width forms that Chinese input methods type.
 /// Accepted text stays as it is, since it may be hashed.
 fn edited(setup: &dyn Setup, edit: &Edit) -> SetupResult {
-    let narrow = |ch: char| match ch {
-        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(ch) - 0xfee0).unwrap_or(ch),
-        _ => ch,
-    };
     setup.edit(edit).or_else(|error| {
-        let text = String::from_iter(edit.text.chars().map(narrow));
+        let text: String = edit.text.chars().map(full_width_to_ascii).collect();
         if text == edit.text { Err(error) } else { setup.edit(&Edit { key: edit.key, text }) }
     })
+}
+
+/// Converts a character such as `，` or `１` to its ASCII form. Unicode has those in ASCII's order, at a fixed offset.
+fn full_width_to_ascii(ch: char) -> char {
+    match ch {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(ch) - 0xfee0).unwrap_or(ch),
+        _ => ch,
+    }
 }

@@ -22,7 +22,11 @@ impl Draft {
     pub fn toggle(&mut self, answer: &Answer, choice: Option<usize>) {
         let was_selected = self.is_selected(choice);
         let keeps_others = matches!(answer, Answer::Many(_)) && choice.is_some();
-        self.selected.retain(|other| keeps_others && other.is_some() && *other != choice);
+        if keeps_others {
+            self.selected.retain(|other| other.is_some() && *other != choice);
+        } else {
+            self.selected.clear();
+        }
         if !was_selected {
             self.selected.push(choice);
         }
@@ -56,5 +60,6 @@ impl Draft {
 
 fn parse_number(text: &str) -> Result<u64, LocalizedText> {
     let to_ascii = |ch| char::from_digit(u32::from(ch).wrapping_sub(FULL_WIDTH_ZERO), 10).unwrap_or(ch);
-    String::from_iter(text.trim().chars().map(to_ascii)).parse().map_err(|_| strings::PRACTICE_INVALID_NUMBER)
+    let digits: String = text.trim().chars().map(to_ascii).collect();
+    digits.parse().map_err(|_| strings::PRACTICE_INVALID_NUMBER)
 }

@@ -102,9 +102,10 @@ impl ReplayPlayer {
 
     /// Returns the passage that is being accelerated, if any.
     pub fn fast_forward(&self) -> Option<FastForward> {
-        self.transition
-            .fast_forward(&self.session, self.elapsed_us)
-            .filter(|_| self.status == ReplayStatus::Playing)
+        if self.status != ReplayStatus::Playing {
+            return None;
+        }
+        self.transition.fast_forward(&self.session, self.elapsed_us)
     }
 
     /// Returns the run, whose cursor is at the picture to show.
@@ -130,19 +131,26 @@ pub fn mark_targets(scene: &mut Scene, choices: &[Choice], states: &[ChoiceState
 fn target_area(scene: &Scene, choice: &Choice) -> Option<Rect> {
     match choice.target {
         HitTarget::None => None,
-        // Diagrams draw a key as a chip without a hit target. Its label is the same in every language.
-        HitTarget::Key(_) => {
-            let chip = (HitTarget::None, MarkRole::Chip, digest(choice.label.get(Lang::En)));
-            // A dashed chip only holds the place for a key that has not arrived.
-            scene.marks().filter(|mark| mark.style.dash.is_none()).find_map(|mark| match mark.shape {
-                Shape::Rect { rect, .. }
-                    if (mark.hit_target, mark.identity.role, mark.identity.datum) == chip =>
-                {
-                    Some(rect)
-                }
-                _ => None,
-            })
-        }
+        HitTarget::Key(_) => key_chip_area(scene, choice.label.get(Lang::En)),
         target => scene.body_of(target),
     }
+}
+
+/// Finds the chip that depicts a key. It has no hit target, so it is found by its label, which is the same in every language.
+fn key_chip_area(scene: &Scene, label: &str) -> Option<Rect> {
+    let datum = digest(label);
+    for mark in scene.marks() {
+        let is_chip_of_key = mark.hit_target == HitTarget::None
+            && mark.identity.role == MarkRole::Chip
+            && mark.identity.datum == datum;
+        // A dashed chip only holds the place for a key that has not arrived.
+        let is_placeholder = mark.style.dash.is_some();
+        if is_chip_of_key
+            && !is_placeholder
+            && let Shape::Rect { rect, .. } = mark.shape
+        {
+            return Some(rect);
+        }
+    }
+    None
 }

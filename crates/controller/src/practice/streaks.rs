@@ -33,7 +33,8 @@ struct Entry {
 
 impl Entry {
     fn parse(text: &str) -> Option<Self> {
-        let [key, count, is_complete, seeds] = Vec::from_iter(text.split(':'))[..] else { return None };
+        let fields: Vec<&str> = text.split(':').collect();
+        let [key, count, is_complete, seeds] = fields[..] else { return None };
         let count = count.parse().ok().filter(|count| *count <= STREAK_TO_COMPLETE)?;
         let streak = Streak { count, is_complete: is_complete.parse().ok()? };
         let seeds = seeds.split(',').map(|seed| seed.parse().ok()).collect::<Option<_>>()?;
@@ -115,10 +116,11 @@ impl Streaks {
 
 impl fmt::Display for Streaks {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let entries = self.0.iter().map(|Entry { key, streak, seeds }| {
-            let seeds = Vec::from_iter(seeds.iter().map(u64::to_string)).join(",");
-            format!("{key}:{}:{}:{seeds}", streak.count, streak.is_complete)
-        });
-        f.write_str(&Vec::from_iter(entries).join(" "))
+        let mut entries = Vec::new();
+        for Entry { key, streak, seeds } in &self.0 {
+            let seeds: Vec<String> = seeds.iter().map(u64::to_string).collect();
+            entries.push(format!("{key}:{}:{}:{}", streak.count, streak.is_complete, seeds.join(",")));
+        }
+        f.write_str(&entries.join(" "))
     }
 }
