@@ -1,5 +1,12 @@
 //! The second run of a comparison. It has the main run's seed and actions, differs in one respect, and
 //! follows the main cursor.
+//!
+//! That respect is its [`ComparisonSpec`], and decides how the user's edits reach it:
+//!
+//! - With another variant or setting, it is derived from the main run, and is reopened whenever the main run's actions change.
+//! - A `Run`, such as another branch, has actions of its own. Each edit, undo and redo is therefore *mirrored* on it.
+//!
+//! The runs *diverge* at the first step in which they differ. Up to there, both show the same step, and after it the same time.
 
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Session;
@@ -28,6 +35,7 @@ pub struct ComparisonRun {
     accepted: Vec<bool>,
     /// What each undo removed from `accepted`. Needed for redo.
     undone: Vec<Option<bool>>,
+    /// The last step before the runs diverge, once that has been found.
     last_shared_step: Option<u64>,
     /// Whether this run has yet to reach the main cursor.
     pub(crate) is_behind: bool,
@@ -129,6 +137,7 @@ impl ComparisonRun {
         });
     }
 
+    /// Reopens a derived run if the main run's actions have changed.
     fn sync_actions(&mut self, main: &Session) {
         if matches!(self.versus, ComparisonSpec::Run(_)) || self.actions == main.run().actions() {
             return;
@@ -160,32 +169,35 @@ impl ComparisonRun {
     /// Returns the labels, divergence point and omissions to display.
     pub fn summary(&self, main: &Session, lang: Lang) -> ComparisonSummary {
         let comparison = self.handle.read();
-        let title = |session: &Session| session.variant().info().title.get(lang).to_owned();
-        let mut keys = main.schema().iter().map(|setting| setting.key);
-        let changed =
-            keys.find(|key| self.follows_time && main.settings().get(key) != comparison.settings().get(key));
-        let names = match &self.versus {
-            ComparisonSpec::Variant(_) => [title(main), title(&comparison)],
-            ComparisonSpec::Setting(key, _) => {
-                [main, &comparison].map(|session| setting_label(session, key, lang))
-            }
-            _ if title(main) != title(&comparison) => [main, &comparison].map(title),
-            _ if let Some(key) = changed => {
-                [main, &comparison].map(|session| setting_label(session, key, lang))
-            }
-            ComparisonSpec::Run(_) => [branch_label(main, main, lang), branch_label(main, &comparison, lang)],
-        };
         let note = match &self.versus {
             ComparisonSpec::Run(_) if main.seed() != comparison.seed() => None,
             ComparisonSpec::Run(_) => Some(strings::SAME_SEED),
             _ => Some(strings::SAME_FAULTS),
         };
         ComparisonSummary {
-            names,
+            names: self.names(main, &comparison, lang),
             note,
             last_shared_step: self.last_shared_step,
             omitted: self.omitted.clone(),
         }
+    }
+
+    /// Names both runs by what distinguishes them: their variant, a setting, or their branch.
+    fn names(&self, main: &Session, comparison: &Session, lang: Lang) -> [String; 2] {
+        let runs = [main, comparison];
+        if let ComparisonSpec::Setting(key, _) = &self.versus {
+            return runs.map(|run| setting_label(run, key, lang));
+        }
+        let [main_title, other_title] = runs.map(|run| run.variant().info().title.get(lang).to_owned());
+        if matches!(self.versus, ComparisonSpec::Variant(_)) || main_title != other_title {
+            return [main_title, other_title];
+        }
+        if self.follows_time
+            && let Some(key) = first_differing_setting(main, comparison)
+        {
+            return runs.map(|run| setting_label(run, key, lang));
+        }
+        runs.map(|run| branch_label(main, run, lang))
     }
 }
 
@@ -194,7 +206,10 @@ impl ComparisonRun {
 /// # Errors
 /// Returns what the page would report in its place.
 pub fn check_counterpart(main: &Session) -> Result<(), OpenError> {
-    main.comparison().map_or(Ok(()), |versus| open_counterpart(main, versus, None).map(drop))
+    if let Some(versus) = main.comparison() {
+        open_counterpart(main, versus, None)?;
+    }
+    Ok(())
 }
 
 /// Opens the second run of a comparison. With a `script`, both are runs of *Play*.
@@ -210,6 +225,12 @@ pub(crate) fn open_counterpart(
             Ok(ReopenedRun { session: faultscope_catalogue::open_spec(spec)?, omitted: Vec::new() })
         }
     }
+}
+
+/// Returns the key of the first setting whose value differs between the runs.
+fn first_differing_setting(main: &Session, other: &Session) -> Option<&'static str> {
+    let mut keys = main.schema().iter().map(|setting| setting.key);
+    keys.find(|key| main.settings().get(key) != other.settings().get(key))
 }
 
 /// Formats a setting and its value, such as `Servers 5`.

@@ -1,4 +1,9 @@
 //! The content of the panel in *Play*: the narrator's sentences and the lab's challenges.
+//!
+//! In *Play*, the user makes moves freely, such as crashing a server, and the narrator says what follows. Its sentences and the
+//! lab's *challenges*, which are optional goals, come from the lab's [`Script`]. After each move, the run is simulated ahead once
+//! to make a [`Story`]. `Narrator::update` keeps that story, and turns the part that the cursor has reached into a
+//! [`NarratorView`].
 
 use std::rc::Rc;
 
@@ -63,7 +68,8 @@ impl NarratorView {
     /// Returns the advice, unless the large sentence gives it.
     pub fn aside(&self) -> Option<&str> {
         let (Advice::Suggestion(text) | Advice::Refusal(text)) = self.advice.as_ref()?;
-        self.sentence.as_ref().is_none_or(|it| it.kind != RemarkKind::Refusal).then_some(text.as_str())
+        let is_in_sentence = self.sentence.as_ref().is_some_and(|remark| remark.kind == RemarkKind::Refusal);
+        if is_in_sentence { None } else { Some(text.as_str()) }
     }
 }
 
@@ -81,12 +87,28 @@ pub enum Advice {
 pub(crate) enum Refusal {
     /// A press of the lab's control with this index.
     Press(usize),
-    /// Such a press that is mentioned below the result of an earlier move, because that has yet to be read.
+    /// Such a press, made before the user could read the result of the previous move. That result stays in view.
     EarlyPress(usize),
     /// A gesture, with its reason.
     Gesture(String),
     /// Earlier moves that another variant or setting has left out, with the sentence that says so.
     Omission(String),
+}
+
+impl Refusal {
+    /// Returns whether it is mentioned below the large sentence, instead of replacing it.
+    const fn is_aside(&self) -> bool {
+        matches!(self, Self::Omission(_) | Self::EarlyPress(_))
+    }
+
+    fn describe(&self, script: &Script, session: &Session, lang: Lang) -> Option<String> {
+        match self {
+            Self::Press(index) | Self::EarlyPress(index) => {
+                describe_refused_press(script, session, *index, lang)
+            }
+            Self::Gesture(reason) | Self::Omission(reason) => Some(reason.clone()),
+        }
+    }
 }
 
 /// The narrator of one lab.
@@ -106,15 +128,25 @@ enum ScriptError {
     Invalid(LessonError),
 }
 
+impl ScriptError {
+    fn message(&self, lab: &str, lang: Lang) -> String {
+        let path = script_path(lab);
+        match self {
+            Self::NotFetched => fill!(strings::CHALLENGES_NOT_FETCHED, lang, path),
+            Self::Invalid(error) => format!("{path}: {}", error.message(lang)),
+        }
+    }
+}
+
 impl Narrator {
     /// Creates a narrator from the lab's file, which is `None` if it could not be fetched, and the challenges that the
     /// user has met before. Without a valid file, it uses the general sentences.
     pub(crate) fn new(text: Option<&str>, met: CompletedLessons) -> Self {
-        let script = text
-            .ok_or(ScriptError::NotFetched)
-            .and_then(|it| Script::parse(it).map_err(ScriptError::Invalid));
-        let (script, error) =
-            script.map_or_else(|error| (Script::default(), Some(error)), |script| (script, None));
+        let (script, error) = match text.map(Script::parse) {
+            Some(Ok(script)) => (script, None),
+            Some(Err(error)) => (Script::default(), Some(ScriptError::Invalid(error))),
+            None => (Script::default(), Some(ScriptError::NotFetched)),
+        };
         Self { error, met, ..Self::with_script(script) }
     }
 
@@ -141,7 +173,9 @@ impl Narrator {
     }
 
     /// Brings the view to the session's cursor, and notes the challenges that have been met by then. Returns whether the view
-    /// has changed. Only the first call after a move simulates. There is no result while a press `has_next_move` to make.
+    /// has changed. Only the first call after a move simulates.
+    ///
+    /// One button can make several moves in turn. While it `has_next_move` to make, the view tells no result yet.
     pub(crate) fn update(
         &mut self,
         session: &Session,
@@ -152,71 +186,96 @@ impl Narrator {
         lang: Lang,
     ) -> bool {
         let lab = session.lab();
-        let script = &self.script;
         let key = StoryKey::new(log, session);
-        self.story.take_if(|(known, _)| *known != key);
-        let (_, story) = self
-            .story
-            .get_or_insert_with(|| (key, Story::new(script, log, session, &|id| self.met.contains(lab, id))));
+        let story = match self.story.take() {
+            Some((known_key, story)) if known_key == key => story,
+            _ => Story::new(&self.script, log, session, &|id| self.met.contains(lab, id)),
+        };
         for id in story.met_challenges(session.step()) {
             self.met.insert(lab, id);
             self.ignored_suggestions = 0;
         }
-        let is_met = |id: &str| self.met.contains(lab, id);
-        let is_aside = matches!(refusal, Some(Refusal::Omission(_) | Refusal::EarlyPress(_)));
-        let refusal = refusal.and_then(|refusal| match refusal {
-            Refusal::Press(index) | Refusal::EarlyPress(index) => {
-                describe_refused_press(script, session, *index, lang)
-            }
-            Refusal::Gesture(reason) | Refusal::Omission(reason) => Some(reason.clone()),
-        });
-        let is_finished = !has_next_move && story.next_stop(session).is_none();
-        let is_welcome =
-            is_finished && refusal.is_none() && self.ignored_suggestions < MAX_IGNORED_SUGGESTIONS;
-        let suggestion = story.suggestion(script, session, &is_met, lang).filter(|_| is_welcome);
-        let is_waiting = !is_playing && !is_finished;
-        let advice = suggestion.as_ref().map(|(remark, _)| remark.text());
-        let advice = advice.or_else(|| is_waiting.then(|| strings::RESUME_TO_SEE.get(lang).to_owned()));
-        // The list may be out of view.
-        let just_met = story.met_challenges(session.step()).last().filter(|_| refusal.is_none());
-        let achievement =
-            script.challenges(session).find(|challenge| Some(challenge.id.as_str()) == just_met);
-        let challenges = Vec::from_iter(script.challenges(session));
-        let are_all_met = !challenges.is_empty() && challenges.iter().all(|challenge| is_met(&challenge.id));
-        let remarks = story.remarks(script, session, lang);
-        let view = NarratorView {
-            sentence: match &refusal {
-                Some(reason) if !is_aside => Some(Remark::refusal(reason)),
-                _ if has_next_move => {
-                    story.brief_move(script, session, lang).or_else(|| remarks.first().cloned())
-                }
-                _ => story.answer(&remarks, script, session, lang),
-            },
-            remarks,
-            is_finished,
-            advice: refusal.map(Advice::Refusal).or(advice.map(Advice::Suggestion)),
-            achievement: achievement
-                .map(|it| fill!(strings::CHALLENGE_MET, lang, title = it.title_in(session, lang))),
-            suggested_control: suggestion.and_then(|(_, control)| control),
-            hint: script.hint(session, lang),
-            traffic: script.traffic(session),
-            can_step: !session.traits().is_untested,
-            failure: counterexample_actions(session).into_iter().next(),
-            challenges: challenges.iter().map(|it| (it.title_in(session, lang), is_met(&it.id))).collect(),
-            offers_puzzles: are_all_met && !lab.puzzles.is_empty(),
-            next_variant: next_variant(session).filter(|_| are_all_met).map(|it| (it.id, it.title.get(lang))),
-            error: self.error.as_ref().map(|error| match error {
-                ScriptError::NotFetched => {
-                    fill!(strings::CHALLENGES_NOT_FETCHED, lang, path = script_path(lab.id))
-                }
-                ScriptError::Invalid(error) => format!("{}: {}", script_path(lab.id), error.message(lang)),
-            }),
+
+        let mut view = self.lab_view(session, lang);
+        let reason = refusal.and_then(|refusal| refusal.describe(&self.script, session, lang));
+        view.is_finished = !has_next_move && story.next_stop(session).is_none();
+        view.remarks = story.remarks(&self.script, session, lang);
+        view.sentence = if let Some(reason) = &reason
+            && !refusal.is_some_and(Refusal::is_aside)
+        {
+            Some(Remark::refusal(reason))
+        } else if has_next_move {
+            story.brief_move(&self.script, session, lang).or_else(|| view.remarks.first().cloned())
+        } else {
+            story.answer(&view.remarks, &self.script, session, lang)
         };
+        if let Some(reason) = reason {
+            view.advice = Some(Advice::Refusal(reason));
+        } else {
+            view.achievement = self.describe_achievement(&story, session, lang);
+            self.add_suggestion(&mut view, &story, session, is_playing, lang);
+        }
+        self.story = Some((key, story));
+
         let has_changed = *self.view != view;
         if has_changed {
             self.view = Rc::new(view);
         }
         has_changed
+    }
+
+    /// Returns the parts of the view that do not tell the story, such as the list of challenges.
+    fn lab_view(&self, session: &Session, lang: Lang) -> NarratorView {
+        let lab = session.lab();
+        let challenges: Vec<(String, bool)> = self
+            .script
+            .challenges(session)
+            .map(|challenge| (challenge.title_in(session, lang), self.met.contains(lab, &challenge.id)))
+            .collect();
+        let are_all_met = !challenges.is_empty() && challenges.iter().all(|(_, is_met)| *is_met);
+        let next_variant = if are_all_met { next_variant(session) } else { None };
+        NarratorView {
+            hint: self.script.hint(session, lang),
+            traffic: self.script.traffic(session),
+            can_step: !session.traits().is_untested,
+            failure: counterexample_actions(session).into_iter().next(),
+            challenges,
+            offers_puzzles: are_all_met && !lab.puzzles.is_empty(),
+            next_variant: next_variant.map(|info| (info.id, info.title.get(lang))),
+            error: self.error.as_ref().map(|error| error.message(lab.id, lang)),
+            ..NarratorView::default()
+        }
+    }
+
+    /// Announces the challenge that the story has met last, because the list of challenges may be out of view.
+    fn describe_achievement(&self, story: &Story, session: &Session, lang: Lang) -> Option<String> {
+        let id = story.met_challenges(session.step()).last()?;
+        let challenge = self.script.challenges(session).find(|challenge| challenge.id == id)?;
+        Some(fill!(strings::CHALLENGE_MET, lang, title = challenge.title_in(session, lang)))
+    }
+
+    /// Suggests a move towards a challenge once the story is finished, or resuming playback if it is paused before that.
+    fn add_suggestion(
+        &self,
+        view: &mut NarratorView,
+        story: &Story,
+        session: &Session,
+        is_playing: bool,
+        lang: Lang,
+    ) {
+        if !view.is_finished {
+            if !is_playing {
+                view.advice = Some(Advice::Suggestion(strings::RESUME_TO_SEE.get(lang).to_owned()));
+            }
+            return;
+        }
+        let is_met = |id: &str| self.met.contains(session.lab(), id);
+        if self.ignored_suggestions < MAX_IGNORED_SUGGESTIONS
+            && let Some((remark, control)) = story.suggestion(&self.script, session, &is_met, lang)
+        {
+            view.advice = Some(Advice::Suggestion(remark.text()));
+            view.suggested_control = control;
+        }
     }
 }
 

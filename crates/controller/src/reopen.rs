@@ -1,4 +1,10 @@
 //! Reopens a run with another variant, setting or seed, keeping the actions that still apply.
+//!
+//! For example, a user who has crashed `n5` lowers the number of servers to three. The run's spec is edited and opened again,
+//! but that crash is now invalid. Instead of failing, the new run omits it, and `describe_omissions` tells the user so.
+//!
+//! An action is omitted if the new run rejects it, if its node now has another role, or if it is a command that the new variant
+//! does not offer.
 
 use std::mem::discriminant;
 
@@ -49,44 +55,63 @@ pub(crate) fn describe_omissions(
     is_figure: bool,
     lang: Lang,
 ) -> Option<String> {
-    let setup = drops_setup(old, new).then(|| strings::SETUP_OMITTED.get(lang).to_owned());
-    let moves = describe_omitted_moves(script, old, new, lang)
-        .map(|text| if is_figure { strings::FIGURE_MOVES_OMITTED.get(lang).to_owned() } else { text });
-    let sentences = Vec::from_iter(setup.into_iter().chain(moves));
-    (!sentences.is_empty()).then(|| sentences.join(if lang == Lang::En { " " } else { "" }))
+    let mut sentences = Vec::new();
+    if drops_setup(old, new) {
+        sentences.push(strings::SETUP_OMITTED.get(lang).to_owned());
+    }
+    if let Some(sentence) = describe_omitted_moves(script, old, new, lang) {
+        sentences.push(if is_figure { strings::FIGURE_MOVES_OMITTED.get(lang).to_owned() } else { sentence });
+    }
+    let separator = if lang == Lang::En { " " } else { "" };
+    (!sentences.is_empty()).then(|| sentences.join(separator))
 }
 
 /// Returns a sentence that names the user's moves in `old` that `new` lacks, if there are any.
 fn describe_omitted_moves(script: &Script, old: &Session, new: &Session, lang: Lang) -> Option<String> {
-    let [mut omitted, mut kept] =
-        [old, new].map(|run| run.run().actions()[script.start_actions(run)..].to_vec());
-    // A replayed move may have another message, timer or node, so exact matches come first.
-    let tests: [fn(&ScheduledAction, &ScheduledAction) -> bool; 3] = [
-        |one, other| one.action == other.action,
-        |one, other| one.action.nodes() == other.action.nodes(),
-        |one, other| one.time.at_us == other.time.at_us,
-    ];
-    for is_same in tests {
-        omitted.retain(|made| {
-            let has_same_kind = |it: &ScheduledAction| discriminant(&it.action) == discriminant(&made.action);
-            kept.extract_if(.., |it| has_same_kind(it) && is_same(made, it)).next().is_none()
-        });
+    let omitted = omitted_moves(script, old, new);
+    if omitted.is_empty() {
+        return None;
     }
-    // An id that the picture no longer shows for its node would point at nothing, or at another node.
-    let is_renamed = |node| {
-        let has_id = |run: &Session| run.node_name(node, lang).contains(&format!("{node}"));
-        has_id(old) && !has_id(new)
-    };
-    if omitted.iter().flat_map(|it| it.action.nodes()).any(is_renamed) {
+    // If the diagram no longer labels a node `n2`, "crash n2" would point at nothing, or at another node.
+    let shows_id = |run: &Session, node: NodeId| run.node_name(node, lang).contains(&node.to_string());
+    let mut nodes = omitted.iter().flat_map(|made| made.action.nodes());
+    if nodes.any(|node| shows_id(old, node) && !shows_id(new, node)) {
         return Some(strings::SOME_MOVES_OMITTED.get(lang).to_owned());
     }
-    let mut moves = Vec::from_iter(omitted.iter().map(|it| old.describe_move(&it.action, lang)));
+    let mut moves: Vec<String> = omitted.iter().map(|made| old.describe_move(&made.action, lang)).collect();
     if moves.len() > NAMED_MOVES + 1 {
         moves.truncate(NAMED_MOVES);
         moves.push(fill!(strings::MORE_MOVES, lang, count = omitted.len() - NAMED_MOVES));
     }
-    (!moves.is_empty())
-        .then(|| fill!(strings::MOVES_OMITTED, lang, moves = moves.join(LIST_SEPARATOR.get(lang))))
+    Some(fill!(strings::MOVES_OMITTED, lang, moves = moves.join(LIST_SEPARATOR.get(lang))))
+}
+
+/// Returns the user's moves in `old` that have no counterpart in `new`.
+///
+/// A counterpart is the same kind of action, but may concern another message, timer or node. Moves are therefore paired in three
+/// passes, from the strictest test to the loosest.
+fn omitted_moves(script: &Script, old: &Session, new: &Session) -> Vec<ScheduledAction> {
+    let users_moves = |run: &Session| run.run().actions()[script.start_actions(run)..].to_vec();
+    let mut unpaired_old = users_moves(old);
+    let mut unpaired_new = users_moves(new);
+    let passes: [fn(&ScheduledAction, &ScheduledAction) -> bool; 3] = [
+        |one, other| one.action == other.action,
+        |one, other| one.action.nodes() == other.action.nodes(),
+        |one, other| one.time.at_us == other.time.at_us,
+    ];
+    for is_match in passes {
+        for made in std::mem::take(&mut unpaired_old) {
+            let counterpart = unpaired_new.iter().position(|replayed| {
+                discriminant(&replayed.action) == discriminant(&made.action) && is_match(&made, replayed)
+            });
+            if let Some(index) = counterpart {
+                unpaired_new.remove(index);
+            } else {
+                unpaired_old.push(made);
+            }
+        }
+    }
+    unpaired_old
 }
 
 /// Reopens the run with another variant of the same lab. With a `script`, the run is one of *Play*.
@@ -101,20 +126,23 @@ pub(crate) fn with_variant(
         Some(script) => script.with_variant(lab, spec, variant),
         None => opening::with_variant(lab, spec, variant),
     };
-    // Each variant has its own code, but only the user knows which variants a file suits.
+    // Each variant has its own program, so drop the current one. An uploaded file stays, because only the user knows which
+    // variants it suits.
     let settings = session.settings();
-    spec.settings.retain(|(key, _)| {
-        settings.needs_file() || !matches!(settings.get(key), Some(SettingValue::Code(_)))
-    });
+    if !settings.needs_file() {
+        spec.settings.retain(|(key, _)| !matches!(settings.get(key), Some(SettingValue::Code(_))));
+    }
     let reopened = reopen(session, spec.clone(), None)?;
-    let start = script.and_then(|script| script.start_spec(variant));
-    let Some(mut start) = start.filter(|_| drops_setup(session, &reopened.session)) else {
-        return Ok(reopened);
-    };
-    // The setup's presets kept the run small and quiet, so the start's settings take their place.
-    start.settings.retain(|(key, _)| spec.settings.iter().all(|(own, _)| own != key));
-    spec.settings.extend(start.settings);
-    reopen(session, spec, None)
+    if let Some(script) = script
+        && let Some(mut start) = script.start_spec(variant)
+        && drops_setup(session, &reopened.session)
+    {
+        // The lost setup had settings that kept the run small and quiet. Use those with which *Play* starts instead.
+        start.settings.retain(|(key, _)| spec.settings.iter().all(|(own, _)| own != key));
+        spec.settings.extend(start.settings);
+        return reopen(session, spec, None);
+    }
+    Ok(reopened)
 }
 
 /// Reopens the run with one setting changed.
@@ -138,46 +166,72 @@ pub(crate) fn remove_stale_actions(old: &Session, spec: &mut RunSpec) -> Vec<Str
     spec.actions.extract_if(.., is_stale).map(|it| it.action.to_string()).collect()
 }
 
-/// Opens the successor of `old`. Also omits the actions on an id that now belongs to another kind of node.
+/// Opens the successor of `old`. Also omits the actions that are still valid, but have lost their meaning.
 fn reopen(old: &Session, spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun, OpenError> {
     let ReopenedRun { session, mut omitted } = open_lenient(spec, required_key)?;
     let mut spec = session.spec_without_cursor();
     omitted.extend(remove_stale_actions(old, &mut spec));
-    // Variants may share a parser, which then accepts commands that this one refuses.
-    let offers = |run: &Session, name: &String| run.variant().commands().iter().any(|it| it.name == name);
-    let is_withdrawn = |it: &mut ScheduledAction| match &it.action {
-        Action::Command { tokens, .. } => {
-            tokens.first().is_some_and(|name| offers(old, name) && !offers(&session, name))
-        }
-        _ => false,
-    };
-    let withdrawn = Vec::from_iter(spec.actions.extract_if(.., is_withdrawn));
-    // A server that was started for such a command would stand idle, and the commands that name it would fail.
-    let is_named = |node: NodeId, it: &ScheduledAction| matches!(&it.action, Action::Command { tokens, .. } if tokens.contains(&node.to_string()));
-    let idle = Vec::from_iter(spec.actions.iter().filter_map(|join| match join.action {
-        Action::Join(node)
-            if withdrawn.iter().any(|it| it.time.at_us == join.time.at_us && is_named(node, it)) =>
-        {
-            Some(node)
-        }
-        _ => None,
-    }));
-    // Servers start in the order of their ids, so an idle one stays as a spare if a later one is needed.
-    let last_needed = spec.actions.iter().rev().find_map(|it| match it.action {
-        Action::Join(node) if !idle.contains(&node) => Some(node),
-        _ => None,
-    });
-    let is_orphaned = |it: &mut ScheduledAction| match it.action {
-        Action::Join(node) if Some(node) < last_needed => false,
-        _ => idle.iter().any(|&node| it.action.nodes().contains(&node) || is_named(node, it)),
-    };
-    omitted.extend(
-        withdrawn.into_iter().chain(spec.actions.extract_if(.., is_orphaned)).map(|it| it.action.to_string()),
-    );
+    let withdrawn = remove_withdrawn_commands(old, &session, &mut spec.actions);
+    let on_idle_servers = remove_actions_on_idle_servers(&withdrawn, &mut spec.actions);
+    omitted.extend(withdrawn.iter().chain(&on_idle_servers).map(|removed| removed.action.to_string()));
     if spec.actions == session.run().actions() {
         return Ok(ReopenedRun { session, omitted });
     }
     Ok(ReopenedRun { session: open_lenient(spec, None)?.session, omitted })
+}
+
+/// Removes and returns the commands that the variant of `old` offers and that of `new` does not.
+///
+/// Opening the run does not catch these, because variants may share a parser.
+fn remove_withdrawn_commands(
+    old: &Session,
+    new: &Session,
+    actions: &mut Vec<ScheduledAction>,
+) -> Vec<ScheduledAction> {
+    let offers =
+        |run: &Session, name: &str| run.variant().commands().iter().any(|command| command.name == name);
+    let is_withdrawn = |scheduled: &mut ScheduledAction| match &scheduled.action {
+        Action::Command { tokens, .. } => {
+            tokens.first().is_some_and(|name| offers(old, name) && !offers(new, name))
+        }
+        _ => false,
+    };
+    actions.extract_if(.., is_withdrawn).collect()
+}
+
+/// Removes and returns the actions on servers that were started only for one of the `withdrawn` commands.
+///
+/// A button may start `n4` and, at the same instant, send a command that adds it to the cluster. Without that command, `n4`
+/// would stand idle, and later commands that name it would fail.
+fn remove_actions_on_idle_servers(
+    withdrawn: &[ScheduledAction],
+    actions: &mut Vec<ScheduledAction>,
+) -> Vec<ScheduledAction> {
+    let mut joined = Vec::new();
+    let mut idle = Vec::new();
+    for scheduled in actions.iter() {
+        let Action::Join(node) = scheduled.action else { continue };
+        joined.push(node);
+        let at_us = scheduled.time.at_us;
+        if withdrawn
+            .iter()
+            .any(|command| command.time.at_us == at_us && is_command_naming(&command.action, node))
+        {
+            idle.push(node);
+        }
+    }
+    // Servers start in the order of their ids, so an idle one must still start if a later one is needed.
+    let last_needed = joined.into_iter().rfind(|node| !idle.contains(node));
+    let is_on_idle_server = |scheduled: &mut ScheduledAction| match &scheduled.action {
+        Action::Join(node) if last_needed.is_some_and(|last| *node < last) => false,
+        action => idle.iter().any(|&node| action.nodes().contains(&node) || is_command_naming(action, node)),
+    };
+    actions.extract_if(.., is_on_idle_server).collect()
+}
+
+/// Returns whether the action is a command that has `node` among its words.
+fn is_command_naming(action: &Action, node: NodeId) -> bool {
+    matches!(action, Action::Command { tokens, .. } if tokens.contains(&node.to_string()))
 }
 
 /// Opens a run, omitting whatever does not apply. An error in the variant or in the setting `required_key` is
@@ -191,6 +245,7 @@ fn open_lenient(spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun
         OpenError::BadSetup(..) => required_key.is_some(),
         _ => false,
     };
+    // `link_recovery` answers each error by dropping the field that caused it. Wrapping a fatal error in `Ok` stops it.
     let open = |spec: &str| match faultscope_catalogue::open(spec) {
         Err(error) if is_fatal(&error) => Ok(Err(error)),
         opened => opened.map(Ok),
