@@ -56,16 +56,21 @@ pub(crate) fn tool_action(tool: Tool, world: &World, target: Selection) -> Optio
 /// node.
 pub fn partition_along(from: Point, to: Point, nodes: &[(NodeId, Point)]) -> Option<Action> {
     let direction = to - from;
-    let is_left =
-        |position: Point| direction.x * (position.y - from.y) - direction.y * (position.x - from.x) < 0.0;
-    let (left, right): (Vec<_>, Vec<_>) = nodes.iter().partition(|&&(_, position)| is_left(position));
-    let sides = [left, right].map(|side| {
-        let mut ids: Vec<NodeId> = side.into_iter().map(|(node, _)| node).collect();
-        sort(&mut ids);
-        ids
-    });
-    let from = sides.into_iter().min_by_key(|ids| (ids.len(), ids.first().copied()))?;
-    (!from.is_empty()).then_some(Action::Partition { from, to: Vec::new(), one_way: false })
+    let mut left = Vec::new();
+    let mut right = Vec::new();
+    for &(node, position) in nodes {
+        // The sign of the cross product tells on which side of the line a point lies.
+        let cross_product = direction.x * (position.y - from.y) - direction.y * (position.x - from.x);
+        if cross_product < 0.0 {
+            left.push(node);
+        } else {
+            right.push(node);
+        }
+    }
+    sort(&mut left);
+    sort(&mut right);
+    let smaller = [left, right].into_iter().min_by_key(|side| (side.len(), side.first().copied()))?;
+    (!smaller.is_empty()).then_some(Action::Partition { from: smaller, to: Vec::new(), one_way: false })
 }
 
 /// Returns the node after or before the selected one, wrapping around, or `None` if there are no nodes.

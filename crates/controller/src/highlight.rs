@@ -8,6 +8,7 @@ use faultscope_framework::render::diagram;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::appearance::LegendSymbol;
+use faultscope_lab::i18n::Lang;
 use faultscope_scene::{HitTarget, Scene};
 
 /// The opacity of the lines in the space-time diagram that are not highlighted.
@@ -44,22 +45,13 @@ impl ResolvedHighlight {
         let nodes = match highlight {
             Highlight::Nothing | Highlight::MessageKind(_) => None,
             Highlight::Node(node) => Some(Rc::from([node])),
-            Highlight::Symbol(symbol) => {
-                let lang = faultscope_lab::i18n::Lang::En;
-                let has_symbol = |node: &&faultscope_sim::Node| {
-                    symbol.appears_in(&session.variant().appearance(session.world(), node, lang.into()))
-                };
-                let nodes: Rc<[NodeId]> =
-                    session.world().nodes().filter(has_symbol).map(|node| node.id).collect();
-                // Highlighting every node would convey nothing.
-                (nodes.len() < session.world().nodes().count()).then_some(nodes)
-            }
+            Highlight::Symbol(symbol) => nodes_with_symbol(symbol, session),
         };
-        Self {
-            nodes,
-            kind: if let Highlight::MessageKind(kind) = highlight { Some(kind) } else { None },
-            targets: Vec::new(),
-        }
+        let kind = match highlight {
+            Highlight::MessageKind(kind) => Some(kind),
+            _ => None,
+        };
+        Self { nodes, kind, targets: Vec::new() }
     }
 
     /// Highlights the nodes that a lesson step is about, and the `targets` of its moves.
@@ -84,21 +76,22 @@ impl ResolvedHighlight {
 
     /// Outlines the highlighted nodes or messages in the diagram of `session`.
     pub fn outline(&self, scene: &mut Scene, session: &Session) {
-        let nodes = self.nodes.iter().flat_map(|nodes| nodes.iter()).map(|node| HitTarget::Node(node.code()));
-        let messages = self.kind.into_iter().flat_map(|color| {
-            let has_color =
-                move |name| session.lab().message_kind(name).is_some_and(|kind| kind.color_index == color);
-            let in_flight = session.world().messages_in_flight();
-            in_flight
-                .filter(move |flight| has_color(flight.body.name()))
-                .map(|flight| HitTarget::Message(flight.id))
-        });
-        for target in nodes
-            .filter(|node| !self.targets.contains(node))
-            .chain(messages)
-            .chain(self.targets.iter().copied())
-        {
-            diagram::outline(scene, target);
+        for node in self.nodes.as_deref().unwrap_or_default() {
+            let node = HitTarget::Node(node.code());
+            if !self.targets.contains(&node) {
+                diagram::outline(scene, node);
+            }
+        }
+        if let Some(color) = self.kind {
+            for message in session.world().messages_in_flight() {
+                let kind = session.lab().message_kind(message.body.name());
+                if kind.is_some_and(|kind| kind.color_index == color) {
+                    diagram::outline(scene, HitTarget::Message(message.id));
+                }
+            }
+        }
+        for target in &self.targets {
+            diagram::outline(scene, *target);
         }
     }
 
@@ -124,4 +117,15 @@ impl ResolvedHighlight {
             _ => true,
         });
     }
+}
+
+/// Returns the nodes that show a legend symbol, or `None` if all do, since highlighting every node would convey nothing.
+fn nodes_with_symbol(symbol: LegendSymbol, session: &Session) -> Option<Rc<[NodeId]>> {
+    let world = session.world();
+    let nodes: Rc<[NodeId]> = world
+        .nodes()
+        .filter(|node| symbol.appears_in(&session.variant().appearance(world, node, Lang::En.into())))
+        .map(|node| node.id)
+        .collect();
+    (nodes.len() < world.nodes().count()).then_some(nodes)
 }

@@ -50,12 +50,16 @@ impl LiveRegion {
     /// Announces the current step during playback, if there was time to hear the previous one.
     pub(crate) fn announce_throttled(&mut self, session: &Session, now_ms: f64, lang: Lang) {
         let step = session.step();
-        let (since_ms, previous_step) = self.last_announcement.unwrap_or((now_ms, step));
-        if self.last_announcement.is_some() && now_ms - since_ms < MIN_INTERVAL_MS {
+        let Some((previous_ms, previous_step)) = self.last_announcement else {
+            // The first frame of playback only starts the interval.
+            self.last_announcement = Some((now_ms, step));
+            return;
+        };
+        if now_ms - previous_ms < MIN_INTERVAL_MS {
             return;
         }
         self.last_announcement = Some((now_ms, step));
-        if (1..=MAX_STEPS_PER_ANNOUNCEMENT).contains(&(step - previous_step.min(step))) {
+        if (1..=MAX_STEPS_PER_ANNOUNCEMENT).contains(&step.saturating_sub(previous_step)) {
             self.text = describe_step(session, self.has_evidence, lang);
         }
     }
@@ -91,7 +95,8 @@ impl LiveRegion {
 /// Describes the step at the cursor and any violations it caused.
 fn describe_step(session: &Session, has_evidence: bool, lang: Lang) -> String {
     let step = session.step();
-    let Some(row) = session.rows(step, step, lang).pop().filter(|_| step > 0) else {
+    let row = if step > 0 { session.rows(step, step, lang).pop() } else { None };
+    let Some(row) = row else {
         return strings::ANNOUNCE_START.get(lang).to_owned();
     };
     let actor = row.node.map(|node| session.node_name(node, lang) + " ").unwrap_or_default();
@@ -109,21 +114,28 @@ fn describe_step(session: &Session, has_evidence: bool, lang: Lang) -> String {
 
 /// Describes the deliveries, losses, crashes and violations after `start_step`, up to the cursor.
 fn describe_events_since(session: &Session, start_step: u64, has_evidence: bool, lang: Lang) -> String {
-    let entries =
-        session.run().index().iter().skip(start_step as usize).take((session.step() - start_step) as usize);
-    let mut counts = [(StepKind::Deliver, 0_u64), (StepKind::Lost, 0), (StepKind::Crash, 0)];
-    for kind in entries.map(|entry| entry.kind) {
-        if let Some((_, count)) = counts.iter_mut().find(|(counted, _)| *counted == kind) {
-            *count += 1;
+    let step_count = (session.step() - start_step) as usize;
+    let mut delivered = 0;
+    let mut lost = 0;
+    let mut crashes = 0;
+    for entry in session.run().index().iter().skip(start_step as usize).take(step_count) {
+        match entry.kind {
+            StepKind::Deliver => delivered += 1,
+            StepKind::Lost => lost += 1,
+            StepKind::Crash => crashes += 1,
+            _ => {}
         }
     }
-    let templates = [strings::ANNOUNCE_DELIVERED, strings::ANNOUNCE_LOST, strings::ANNOUNCE_CRASHES];
-    let mut parts: Vec<String> = counts
-        .iter()
-        .zip(templates)
-        .filter(|((_, count), _)| *count > 0)
-        .map(|((_, count), text)| fill!(text, lang, count = format_thousands(*count)))
-        .collect();
+    let mut parts = Vec::new();
+    for (count, text) in [
+        (delivered, strings::ANNOUNCE_DELIVERED),
+        (lost, strings::ANNOUNCE_LOST),
+        (crashes, strings::ANNOUNCE_CRASHES),
+    ] {
+        if count > 0 {
+            parts.push(fill!(text, lang, count = format_thousands(count)));
+        }
+    }
     let violations = format_violations(session, start_step + 1, session.step(), has_evidence, lang);
     if !violations.is_empty() {
         parts.push(fill!(strings::ANNOUNCE_VIOLATIONS, lang, what = violations));

@@ -20,18 +20,24 @@ const EXPERIMENTS: &str = "experiments";
 
 /// Encodes the tab and overlay. The default view has no parameters.
 pub(crate) fn encode(lab: &Lab, tab: Tab, overlay: Option<Overlay>) -> Vec<String> {
-    let tab = (tab != Tab::default()).then(|| tab.name());
-    let overlay = match overlay {
-        Some(Overlay::Experiments(index)) => lab
-            .experiments
-            .get(usize::from(index))
-            .map(|experiment| format!("{EXPERIMENTS}_{}", experiment.id)),
-        other => OVERLAYS
-            .iter()
-            .find(|(candidate, _)| Some(*candidate) == other)
-            .map(|(_, name)| (*name).to_owned()),
-    };
-    tab.map(str::to_owned).into_iter().chain(overlay).collect()
+    let mut params = Vec::new();
+    if tab != Tab::default() {
+        params.push(tab.name().to_owned());
+    }
+    if let Some(param) = overlay.and_then(|overlay| overlay_param(lab, overlay)) {
+        params.push(param);
+    }
+    params
+}
+
+/// Returns an overlay's parameter, or `None` if it is not stored in the URL.
+fn overlay_param(lab: &Lab, overlay: Overlay) -> Option<String> {
+    if let Overlay::Experiments(index) = overlay {
+        let experiment = lab.experiments.get(usize::from(index))?;
+        return Some(format!("{EXPERIMENTS}_{}", experiment.id));
+    }
+    let (_, name) = OVERLAYS.iter().find(|(candidate, _)| *candidate == overlay)?;
+    Some((*name).to_owned())
 }
 
 /// Parses the tab and overlay, ignoring unknown parameters.
@@ -51,7 +57,7 @@ pub(crate) fn experiment_index(lab: &Lab, params: &[String]) -> Option<Result<u8
         return Some(Ok(0));
     }
     let id = suffix.strip_prefix('_')?;
-    let known = Vec::from_iter(lab.experiments.iter().map(|experiment| experiment.id));
+    let known: Vec<_> = lab.experiments.iter().map(|experiment| experiment.id).collect();
     let index = known.iter().position(|known| *known == id).map(|index| index as u8);
     Some(index.ok_or_else(|| ExperimentError::Unknown { id: id.to_owned(), known }))
 }

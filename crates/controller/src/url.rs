@@ -1,4 +1,12 @@
 //! URLs and history entries. The fragment holds the displayed run's spec, and an empty one means the home page.
+//!
+//! A fragment can also be a short link:
+//!
+//! | Fragment | Opens |
+//! |---|---|
+//! | `#raft` | The lab, at its opening scenario |
+//! | `#raft/first-election` | A lesson |
+//! | `#play:raft`, `#play:raft:prevote` | *Play*, for the lab or one of its variants |
 
 use faultscope_catalogue::OPENINGS;
 use faultscope_catalogue::places::{PLAY_PREFIX, Place};
@@ -30,11 +38,11 @@ impl HistoryEntry {
 
 /// Serialises the page's state, and then the inactive branches, one per line: the run spec, a tab and the name.
 fn serialize_state(session: &Session) -> String {
-    let lines = session
-        .saved_branches()
-        .into_iter()
-        .map(|branch| format!("\n{}\t{}", branch.run, branch.name.unwrap_or_default()));
-    lines.fold(session.page_state.clone(), |state, line| state + &line)
+    let mut state = session.page_state.clone();
+    for branch in session.saved_branches() {
+        state += &format!("\n{}\t{}", branch.run, branch.name.unwrap_or_default());
+    }
+    state
 }
 
 /// Restores [`HistoryEntry::state`] into a session. Skips invalid lines, which may come from another build.
@@ -76,12 +84,13 @@ impl Route {
     /// [step](split_lesson_step) may follow it.
     pub fn lesson(&self) -> Option<(&str, &str)> {
         let Self::Run(text) = self else { return None };
-        text.split_once('/').filter(|_| self.is_lab_link())
+        if self.is_lab_link() { text.split_once('/') } else { None }
     }
 
     /// Returns whether the URL names the *Play* of a lab or a variant.
     pub fn is_play_link(&self) -> bool {
-        matches!(self, Self::Run(text) if text.starts_with(PLAY_PREFIX) && self.is_lab_link() || played_variant(text).is_some())
+        let Self::Run(text) = self else { return false };
+        (text.starts_with(PLAY_PREFIX) && self.is_lab_link()) || played_variant(text).is_some()
     }
 }
 

@@ -1,4 +1,7 @@
 //! Worker requests that run an experiment in batches of trials.
+//!
+//! The page [`open`]s an experiment, and then asks to [`run`] some trials at a time. It can ask for the [`result`] so far
+//! between any two batches.
 
 use std::cell::RefCell;
 
@@ -60,7 +63,10 @@ impl ActiveExperiment {
         let series_count = self.experiment.series().len() as u64;
         let last = self.experiment.total_trials().min(self.completed.saturating_add(trials));
         for index in self.completed..last {
-            let number = index % series_count * self.experiment.trials + index / series_count;
+            let series = index % series_count;
+            let trial_in_series = index / series_count;
+            // Trials are numbered series by series.
+            let number = series * self.experiment.trials + trial_in_series;
             self.samples[number as usize] = self.experiment.trial(number);
         }
         self.completed = last;

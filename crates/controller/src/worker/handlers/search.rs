@@ -1,4 +1,7 @@
 //! Worker requests that run a bounded state-space search incrementally.
+//!
+//! The page [`open`]s a search, and then asks to [`run`] it for some states at a time. Between those requests it can show the
+//! progress or [`stop`] the search. Finally it asks for the [`result`]. Only one search is open at a time.
 
 use std::cell::{Cell, RefCell};
 
@@ -72,9 +75,10 @@ pub(super) fn result(id: u64, lang: Lang) -> Result<Value, String> {
 }
 
 fn with_search(id: u64, run: impl FnOnce(&mut Explorer) -> Value) -> Result<Value, String> {
-    let response =
-        SEARCH.with_borrow_mut(|search| search.as_mut().filter(|_| id == SEARCH_ID.get()).map(run));
-    response.ok_or_else(|| format!("search {id} is not open"))
+    SEARCH.with_borrow_mut(|search| match search {
+        Some(search) if id == SEARCH_ID.get() => Ok(run(search)),
+        _ => Err(format!("search {id} is not open")),
+    })
 }
 
 fn find_property(session: &Session, id: &str) -> Result<&'static str, String> {
@@ -126,33 +130,21 @@ fn progress(search: &Explorer) -> Value {
 }
 
 fn describe_bounds(bounds: &Bounds, lang: Lang) -> String {
-    let limits = [
-        bounds.crashes,
-        bounds.drops,
-        bounds.duplicates,
-        bounds.pauses,
-        bounds.timers,
-        bounds.commands,
-        bounds.depth,
-    ];
-    let [crashes, drops, duplicates, pauses, timers, commands, depth] =
-        limits.map(|limit| limit.map_or_else(|| "∞".to_owned(), |max| max.to_string()));
+    let limit = |limit: Option<u32>| limit.map_or_else(|| "∞".to_owned(), |max| max.to_string());
     let disks =
         if bounds.disks == DiskModel::Pending { strings::DISKS_PENDING } else { strings::DISKS_IMMEDIATE };
-    let down = bounds.max_down;
-    let disks = disks.get(lang);
     fill!(
         strings::SEARCH_BOUNDS,
         lang,
-        crashes,
-        down,
-        drops,
-        duplicates,
-        pauses,
-        timers,
-        commands,
-        depth,
-        disks
+        crashes = limit(bounds.crashes),
+        down = bounds.max_down,
+        drops = limit(bounds.drops),
+        duplicates = limit(bounds.duplicates),
+        pauses = limit(bounds.pauses),
+        timers = limit(bounds.timers),
+        commands = limit(bounds.commands),
+        depth = limit(bounds.depth),
+        disks = disks.get(lang)
     )
 }
 
