@@ -10,6 +10,9 @@
 //! A block with controls is a [`Figure`], and changes the quiet start of *Play*. Any other is a clip or a lesson, and changes
 //! the lab's opening scenario, unless it has a `setup` or an `experiment` line.
 //! `docs/reference/embeds.md` describes the lines.
+//!
+//! [`Block::parse`] checks whatever needs no lab. [`Block::open`] then builds the run from the lines such as `set` and
+//! `names`, plays the `do` and `until` lines to reach the first frame, and adds the controls.
 
 mod attributes;
 mod error;

@@ -156,7 +156,7 @@ impl LessonErrorKind {
             }
             Self::Action(kind) => i18n::describe_syntax_error_kind(kind, lang),
             Self::UnknownButton(word, known) => {
-                let known = Vec::from_iter(known.iter().map(String::as_str));
+                let known: Vec<&str> = known.iter().map(String::as_str).collect();
                 unknown_name_message(strings::LESSON_UNKNOWN_BUTTON, word, &known, lang)
             }
             Self::Refused(reason) => reason.clone(),

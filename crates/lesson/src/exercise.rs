@@ -125,6 +125,28 @@ pub struct Button {
 }
 
 impl Button {
+    /// Creates a button of the group whose actions are written as `group_sources`. It is named by the nodes in which it
+    /// differs from the others: beside `cut.n1.n3`, the button of `cut.n1.n2` is "n2".
+    fn new(action: Action, group_sources: &[String]) -> Self {
+        let source = action.to_string();
+        let is_shared = |index: usize, target: &str| {
+            group_sources.iter().all(|other| {
+                targets(other).count() == targets(&source).count()
+                    && targets(other).nth(index) == Some(target)
+            })
+        };
+        let mut own_targets = Vec::new();
+        for (index, target) in targets(&source).enumerate() {
+            if !is_shared(index, target) {
+                own_targets.push(target);
+            }
+        }
+        let node = own_targets.first().and_then(|target| target.parse().ok()).or_else(|| action.node());
+        let is_directed = action.node().is_none() && !matches!(action, Action::Partition { .. });
+        let separator = if is_directed { " → " } else { ", " };
+        Self { action, node, targets: own_targets.join(separator) }
+    }
+
     /// Returns the names of the nodes that distinguish the button within its group. Empty for a single button.
     pub fn name(&self, session: &Session, lang: Lang) -> String {
         session.with_node_names(&self.targets, lang)
@@ -380,8 +402,8 @@ impl Exercise {
 
     /// Returns the first `miss` that applies at the cursor.
     ///
-    /// While budget is left or the attempt is not over, a dead end takes precedence. Other misses were written for a complete attempt, so they
-    /// apply only if they have a predicate that is false wherever the solution makes a move.
+    /// While budget is left or the attempt is not over, a dead end takes precedence. Other misses were written for a
+    /// complete attempt, so one that also holds halfway through the solution does not count then.
     pub(crate) fn applicable_miss(&self, session: &Session, is_over: bool) -> Option<&Miss> {
         let span = self.span(session, session.run(), session.state());
         let has_moved = span.bindings.iter().any(|(name, _)| name == MOVED);
@@ -456,6 +478,7 @@ fn group_partitions(world: &World) -> Option<Vec<Action>> {
     // The last node always stays on the other side, so that no partition is listed twice.
     let movable = ids.len().saturating_sub(1);
     let mut partitions = Vec::new();
+    // Each bit of a mask says whether one node is in `from`.
     for mask in 1..1u32 << movable {
         let from: Vec<NodeId> =
             (0..movable).filter(|index| mask & (1 << index) != 0).map(|index| ids[index]).collect();
@@ -602,23 +625,8 @@ impl ButtonGroup {
 
     fn new(label: LocalizedString, actions: Vec<Action>, is_derived: bool) -> Self {
         let sources: Vec<String> = actions.iter().map(ToString::to_string).collect();
-        let button = |(action, source): (Action, &String)| {
-            let is_shared = |index: usize, target: &str| {
-                sources.iter().all(|other| {
-                    targets(other).count() == targets(source).count()
-                        && targets(other).nth(index) == Some(target)
-                })
-            };
-            let own = targets(source).enumerate().filter(|(index, target)| !is_shared(*index, target));
-            let own: Vec<&str> = own.map(|(_, target)| target).collect();
-            let is_directed = action.node().is_none() && !matches!(action, Action::Partition { .. });
-            Button {
-                node: own.first().and_then(|target| target.parse().ok()).or_else(|| action.node()),
-                targets: own.join(if is_directed { " → " } else { ", " }),
-                action,
-            }
-        };
-        Self { buttons: actions.into_iter().zip(&sources).map(button).collect(), label, is_derived }
+        let buttons = actions.into_iter().map(|action| Button::new(action, &sources)).collect();
+        Self { buttons, label, is_derived }
     }
 }
 

@@ -7,6 +7,19 @@
 //! After a move, the run is simulated on a copy to choose the events that matter and the step at which it rests. The result
 //! is a [`Story`], which says nothing before the cursor has reached it. A situation is never forecast: it is chosen from the
 //! state at the cursor.
+//!
+//! After a crash of Raft's leader, for example, a story might say:
+//!
+//! | Part | Sentence |
+//! |---|---|
+//! | The *acknowledgement* of the move | You crashed the leader, n1. |
+//! | An event | n3 times out and stands for election. |
+//! | An event that the script marks as an *outcome* | n3 wins the election. |
+//! | The situation | n3 leads, and n1 is down. |
+//!
+//! The move's *result* is a violated guarantee, or else the outcome, or else the situation. The *answer* is the large
+//! sentence on the page, which joins the move and its result. Moves that the user makes before the run rests form a
+//! *burst*, and are told together.
 
 mod answer;
 pub(crate) mod body;
@@ -24,6 +37,7 @@ mod random_moves;
 mod retarget;
 mod script;
 mod start;
+mod words;
 
 use std::cell::OnceCell;
 
@@ -157,7 +171,7 @@ impl Remark {
 /// Capitalises the article of a node's name, as in "the coordinator", wherever it starts a sentence.
 fn capitalise_articles(text: &mut MarkedText) {
     let mut starts_sentence = true;
-    for (_, span) in &mut text.0 {
+    for (_, span) in &mut text.spans {
         if starts_sentence && span.starts_with("the ") {
             span.replace_range(..1, "T");
         }
@@ -368,7 +382,8 @@ impl Story {
         };
         let moves: Vec<&Move> = own_moves.iter().copied().chain(&linked).collect();
 
-        // Each forecast moves the cursor of the copy, so those of earlier moves must come first.
+        // Simulate the move and judge the challenges. Each forecast moves the cursor of the copy, so those of earlier
+        // moves must come first.
         let mut copy = working_copy(session, !moves.is_empty());
         let mut judge = Judge::new(script, session, is_met);
         judge.test_earlier_moves(&mut copy, &own_moves, session.step());
@@ -378,8 +393,9 @@ impl Story {
             judge.test(&forecast);
         }
 
+        // Choose the events to tell, and the words for the move.
         let changed_requests = forecast.changed_requests(script.start_actions(session));
-        let mut selection = event::choose(script, &forecast, session, changed_requests.last());
+        let selection = event::choose(script, &forecast, session, changed_requests.last());
         let mut acknowledgement = earlier_fault.or_else(|| {
             let has_events = !selection.events.is_empty();
             Some(acknowledge(script, &forecast, forecast.made()?, origin, has_events, changed_requests.len()))
@@ -388,7 +404,26 @@ impl Story {
             let is_automatic = |made: &&Move| matches!(made.kind, MoveKind::Automatic { .. });
             made.has_request |= forecast.moves_since_rest().iter().any(is_automatic);
         }
+        Self::conclude(
+            script,
+            &forecast,
+            own_moves.first().copied(),
+            acknowledgement,
+            selection,
+            judge.successes,
+        )
+    }
 
+    /// Completes a story: finds where the run rests, and whether the result is an event or the situation there.
+    /// `own_move` is the forecast's move, unless that came with a link.
+    fn conclude(
+        script: &Script,
+        forecast: &Forecast<'_>,
+        own_move: Option<&Move>,
+        acknowledgement: Option<Acknowledgement>,
+        mut selection: Selection,
+        successes: Vec<Success>,
+    ) -> Self {
         let ended = forecast.session();
         let situations = Situations::new(script, ended);
         let told_step = selection.last_step().max(forecast.move_step());
@@ -397,33 +432,29 @@ impl Story {
         let rest_line = at_rest.as_ref().map(|it| it.line);
         demote_undone_outcomes(&mut selection.events, &situations);
 
-        let is_rest_outcome = script
-            .lines(Role::Situation, ended)
-            .any(|line| line.is_outcome && Some(line.number) == rest_line);
+        let is_rest_outcome =
+            script.line(Role::Situation, rest_line, ended).is_some_and(|line| line.is_outcome);
         // A replay may reach the same words in another way.
         let is_replayed = acknowledgement.as_ref().is_some_and(|it| it.is_replayed);
         let is_situation_new = (is_rest_outcome && is_replayed)
-            || own_moves.first().and_then(|made| earlier_situation(script, &forecast, made)) != at_rest;
+            || own_move.and_then(|made| earlier_situation(script, forecast, made)) != at_rest;
         if is_situation_new && is_rest_outcome {
-            selection.demote_outcome(&forecast);
+            selection.demote_outcome(forecast);
         }
 
         let Selection { events, second_outcome } = selection;
         let mut result = answer::result_event(&events);
         if result.is_none() && is_situation_new {
-            // The situation is the result, which is known from the first of the last events at which it holds.
-            result = events.iter().rev().take_while(|event| situations.after(event.step()) == at_rest).last();
+            result = situations.first_event_in(at_rest.as_ref(), &events);
         }
-        let is_result_transient = result.is_some_and(|event| {
-            script.lines(Role::Event, ended).any(|line| line.is_transient && Some(line.number) == event.line)
-        });
+        let result_line = result.and_then(|event| script.line(Role::Event, event.line, ended));
         let result = result.map_or(rest, |event| event.position);
         Self {
             acknowledgement,
             button: forecast.made().and_then(general::pressed_button),
             events,
             second_outcome,
-            is_result_transient,
+            is_result_transient: result_line.is_some_and(|line| line.is_transient),
             has_unanswered_request: forecast.has_unanswered_request(),
             result,
             rest,
@@ -431,7 +462,7 @@ impl Story {
             horizon_step: ended.step(),
             horizon_situation: OnceCell::new(),
             is_situation_new,
-            successes: judge.successes,
+            successes,
         }
     }
 
@@ -581,9 +612,8 @@ impl Script {
     /// or else the first at which the button can act, unless the script has a condition under which it cannot.
     fn press_position(&self, session: &Session, index: usize) -> Option<CursorPosition> {
         let number = self.refusal(session, index, Lang::En).and_then(|it| it.line);
-        let is_explained = self
-            .lines(Role::Refusal, session)
-            .any(|it| Some(it.number) == number && !it.conditions.is_empty());
+        let is_explained =
+            self.line(Role::Refusal, number, session).is_some_and(|line| !line.conditions.is_empty());
         if is_explained { None } else { buttons::ready_position(session, index) }
     }
 
@@ -811,6 +841,11 @@ impl<'a> Situations<'a> {
         self.in_state(&self.evaluator.session.run().state_after(step))
     }
 
+    /// Returns the event from which `situation` holds at each of the remaining `events`, if it holds at the last.
+    fn first_event_in<'e>(&self, situation: Option<&Situation>, events: &'e [Event]) -> Option<&'e Event> {
+        events.iter().rev().take_while(|event| self.after(event.step()).as_ref() == situation).last()
+    }
+
     /// Returns the step at which the run rests: the first, from `told_step` on, that has the same situation as the cursor,
     /// which must be at the end of the move's effects. If no situation lasts, that is `told_step`.
     fn rest_step(&self, told_step: u64) -> u64 {
@@ -879,4 +914,3 @@ fn earlier_situation(script: &Script, forecast: &Forecast<'_>, made: &Move) -> O
 
 #[cfg(test)]
 mod tests;
-mod words;

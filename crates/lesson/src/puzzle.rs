@@ -2,6 +2,10 @@
 //!
 //! `docs/reference/puzzles.md` describes the file. A [`Puzzle`] never changes. A game is a [`Session`] that begins with
 //! [`Puzzle::start`], and its moves are those before the cursor, so going back is seeking.
+//!
+//! The rules are in `game`, which plays moves on a bare *position* instead of a session, because a search for a hint
+//! tries thousands. The methods here replay a session's moves to get its position, and copy new moves back into the
+//! session.
 
 mod changed_rule;
 mod conditions;

@@ -25,10 +25,10 @@ pub fn check_attributes(text: &str) -> Result<(), BlockError> {
     }
     let find =
         |keyword: &str| lines.iter().rfind(|it| it.keyword == keyword).filter(|it| it.value != "false");
-    let Some(bound) = find("end").or_else(|| find("start")) else { return Ok(()) };
-    let time_us = |keyword| parse_time_us(find(keyword)?.value);
-    if time_us("end").is_some_and(|end_us| end_us <= time_us("start").unwrap_or(0)) {
-        return Err(bound.refusal(strings::BLOCK_END_BEFORE_START, ""));
+    let Some(end) = find("end") else { return Ok(()) };
+    let start_us = find("start").and_then(|start| parse_time_us(start.value)).unwrap_or(0);
+    if parse_time_us(end.value).is_some_and(|end_us| end_us <= start_us) {
+        return Err(end.refusal(strings::BLOCK_END_BEFORE_START, ""));
     }
     Ok(())
 }

@@ -9,11 +9,12 @@ use crate::{Lesson, strings};
 /// # Errors
 /// Returns a message that lists the steps with an exercise.
 pub fn exercise_step(lesson: &Lesson, value: &str, lang: Lang) -> Result<usize, String> {
-    let steps = (1..=lesson.steps.len()).filter(|number| lesson.steps[number - 1].goal.is_some());
-    let found = steps.clone().rfind(|number| value.is_empty() || value.parse() == Ok(*number));
-    found.ok_or_else(|| {
-        let known = steps.map(|number| number.to_string()).collect::<Vec<_>>().join(", ");
-        let text = if known.is_empty() { strings::BLOCK_NO_EXERCISE } else { strings::BLOCK_EXERCISE_STEP };
-        fill!(text, lang, word = excerpt(value), known)
-    })
+    let steps: Vec<usize> =
+        (1..=lesson.steps.len()).filter(|number| lesson.steps[number - 1].goal.is_some()).collect();
+    if let Some(&number) = steps.iter().rfind(|&&number| value.is_empty() || value.parse() == Ok(number)) {
+        return Ok(number);
+    }
+    let known: Vec<String> = steps.iter().map(ToString::to_string).collect();
+    let text = if known.is_empty() { strings::BLOCK_NO_EXERCISE } else { strings::BLOCK_EXERCISE_STEP };
+    Err(fill!(text, lang, word = excerpt(value), known = known.join(", ")))
 }

@@ -1,4 +1,8 @@
-//! A figure's controls. Each is a function of the run, so it also follows gestures and a switch of variant.
+//! A figure: a run with up to three controls, one for each `control` line of its block.
+//!
+//! A line is parsed once, into an `Offer`. What the reader sees is a [`ShownControl`], which is computed afresh from
+//! the offer and the run at the cursor. After `control crash n1`, for example, the button reads *Crash n1* while n1 is
+//! up and *Restart n1* while it is down, whether the button or a gesture has crashed it.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
@@ -201,7 +205,9 @@ fn parse_condition(text: &str, session: &Session) -> Result<Predicate, LessonErr
     template.resolve(&[])
 }
 
-/// Returns the actions that a line such as `control vote-no Ledger` asks for. `ids` are those of the lab's controls.
+/// Returns the instructions that an author probably means by a line such as `control vote-no Ledger`, for the advice in
+/// an error. They are the actions of the control `verb`, of which the first is redirected to the node `name`. `ids` are
+/// those of the lab's controls.
 fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Option<String> {
     let node = session.node_names().node(name)?;
     let actions = match verb {
@@ -216,11 +222,13 @@ fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Optio
     let usual = first.node().filter(|id| id.is_client() == node.is_client())?;
     let start = first.to_string().replacen(&usual.to_string(), name, 1);
     // The rest is easier to read as the button that does it.
-    let mut buttons = lab_controls(session, session.world()).into_iter().zip(ids);
-    Some(match buttons.find(|(it, _)| !rest.is_empty() && it.kind == ControlKind::Button(rest.to_vec())) {
-        Some((_, id)) => format!("{start}; press {id}"),
-        None => rest.iter().fold(start, |text, action| format!("{text} {action}")),
-    })
+    let rest_as_button = ControlKind::Button(rest.to_vec());
+    for (control, id) in lab_controls(session, session.world()).iter().zip(ids) {
+        if !rest.is_empty() && control.kind == rest_as_button {
+            return Some(format!("{start}; press {id}"));
+        }
+    }
+    Some(rest.iter().fold(start, |text, action| format!("{text} {action}")))
 }
 
 /// Writes an author's words as an id. For example, *Lose the reply* becomes `lose-reply`, and the key `uncertainty_us`
@@ -228,7 +236,34 @@ fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Optio
 fn to_id(text: &str) -> String {
     let text = text.to_ascii_lowercase().replace(" a ", " ");
     let words = text.split(|ch: char| !ch.is_alphanumeric());
-    Vec::from_iter(words.filter(|word| !["", "an", "the", "us", "ppm"].contains(word))).join("-")
+    let kept: Vec<&str> = words.filter(|word| !["", "an", "the", "us", "ppm"].contains(word)).collect();
+    kept.join("-")
+}
+
+/// Opens the run that is shown beside `start` in another variant, if there is one. If it does not open, the page says
+/// why.
+fn open_second_run(start: &Session, script: &Script) -> Option<Session> {
+    let variant = start.comparison().and_then(ComparisonSpec::variant)?;
+    let spec = script.with_variant(start.lab(), start.spec_without_cursor(), variant);
+    open_leniently(start.lab(), &spec).ok()
+}
+
+fn variant_switch(variants: &[&'static VariantInfo], session: &Session) -> Control {
+    let current = session.variant().info().id;
+    let options = variants.iter().map(|info| (info.title, Interaction::Variant(info.id), info.id == current));
+    Control::switch("variant", strings::FIGURE_VARIANT, options)
+}
+
+/// Returns the switch for background traffic, or `None` if the session's variant has none.
+fn traffic_switch(script: &Script, session: &Session) -> Option<Control> {
+    let traffic = script.traffic(session)?;
+    let current = session.settings().get(traffic.key)?.to_string();
+    let option = |label, is_selected| {
+        let value = if is_selected { &current } else { &traffic.other_value };
+        (label, Interaction::Set(traffic.key, value.clone()), is_selected)
+    };
+    let options = [option(strings::FIGURE_OFF, !traffic.is_on), option(strings::FIGURE_ON, traffic.is_on)];
+    Some(Control::switch("traffic", strings::FIGURE_TRAFFIC, options))
 }
 
 fn switches_variant(control: &Control) -> bool {
@@ -238,11 +273,7 @@ fn switches_variant(control: &Control) -> bool {
 
 impl Figure {
     pub(super) fn new(block: &Block<'_>, start: Session, script: Script) -> Result<Self, BlockError> {
-        // The page says why if the second run does not open.
-        let second = start.comparison().and_then(ComparisonSpec::variant).and_then(|id| {
-            open_leniently(start.lab(), &script.with_variant(start.lab(), start.spec_without_cursor(), id))
-                .ok()
-        });
+        let second = open_second_run(&start, &script);
         let has_setup = !start.variant().setup_presets(start.settings()).is_empty();
         let is_lab_start = block.link.is_none() && block.scene_lines().next().is_none() && !has_setup;
         let omissions = Omissions::read(block, &start)?;
@@ -308,17 +339,17 @@ impl Figure {
     /// # Errors
     /// Fails if it is the author's own button, and one of its actions would have [no target](LessonErrorKind::NoTarget).
     pub fn check_targets(&self, index: usize, session: &Session) -> Result<(), LessonError> {
-        if let Some(Offer { kind: OfferKind::Sequence(instructions), .. }) = self.controls.get(index)
-            && instructions
-                .iter()
-                .flat_map(Instruction::actions)
-                .any(|it| it.example().is_ok_and(|it| needs_target(&it)))
-            && let Err(error) = plan_sequence(&self.script, session, instructions)
-            && matches!(error.kind, LessonErrorKind::NoTarget(_))
-        {
-            return Err(error);
+        let Some(Offer { kind: OfferKind::Sequence(instructions), .. }) = self.controls.get(index) else {
+            return Ok(());
+        };
+        let mut actions = instructions.iter().flat_map(Instruction::actions);
+        if !actions.any(|template| template.example().is_ok_and(|action| needs_target(&action))) {
+            return Ok(());
         }
-        Ok(())
+        match plan_sequence(&self.script, session, instructions) {
+            Err(error) if matches!(error.kind, LessonErrorKind::NoTarget(_)) => Err(error),
+            _ => Ok(()),
+        }
     }
 
     /// Returns the controls at the cursor, without any that the session's variant lacks. A button is a repair while its fault
@@ -448,34 +479,16 @@ impl Figure {
         Some(match &offer.kind {
             OfferKind::Lab => {
                 let controls = lab_controls(session, world);
-                let initial = || control_ids(session).iter().position(|id| *id == offer.id);
-                let index = controls.iter().position(|it| !offer.is_replaced_by(it)).or_else(initial)?;
+                // If the lab has replaced the control by its repair, that is in the same place.
+                let initial_index = || control_ids(session).iter().position(|id| *id == offer.id);
+                let index = controls.iter().position(|it| it.id == offer.id).or_else(initial_index)?;
                 controls.into_iter().nth(index)?
             }
             OfferKind::Heal => Control::heal_with(repairs(session, world)),
             // Its label is the author's, and only its plan has actions.
             OfferKind::Sequence(_) => Control::button("sequence", Control::HEAL_LABEL, []),
-            OfferKind::Variants(variants) => {
-                let own = session.variant().info().id;
-                Control::switch(
-                    "variant",
-                    strings::FIGURE_VARIANT,
-                    variants.iter().map(|it| (it.title, Interaction::Variant(it.id), it.id == own)),
-                )
-            }
-            OfferKind::Traffic => {
-                let traffic = self.script.traffic(session)?;
-                let current = session.settings().get(traffic.key)?.to_string();
-                let option = |label, is_selected| {
-                    let value = if is_selected { &current } else { &traffic.other_value };
-                    (label, Interaction::Set(traffic.key, value.clone()), is_selected)
-                };
-                Control::switch(
-                    "traffic",
-                    strings::FIGURE_TRAFFIC,
-                    [option(strings::FIGURE_OFF, !traffic.is_on), option(strings::FIGURE_ON, traffic.is_on)],
-                )
-            }
+            OfferKind::Variants(variants) => variant_switch(variants, session),
+            OfferKind::Traffic => traffic_switch(&self.script, session)?,
             OfferKind::Crash(nodes) => {
                 let is_running =
                     |id: &NodeId| world.node(*id).is_some_and(|node| node.status != Status::Down);
@@ -505,6 +518,7 @@ impl Figure {
         match &offer.kind {
             OfferKind::Crash(nodes) => {
                 open.retain(|it| matches!(it, Action::Restart(node) if nodes.contains(node)));
+                // The button can still crash the nodes that are up.
                 if open.len() < nodes.len() {
                     open.clear();
                 }
@@ -537,18 +551,18 @@ impl Figure {
             if scheduled.time.at_us < pressed_us {
                 break;
             }
+            // What the button would have done just before this action.
             let before = run.state_after(run.common_prefix_len(&applied[..first])).world;
             let own = actions_of(self.control(offer, session, &before));
-            let is_press =
-                !own.is_empty() && applied[first..].iter().map(|it| &it.action).take(own.len()).eq(&own);
-            if is_press {
-                pressed_us = scheduled.time.at_us;
-                let end =
-                    run.steps_until(pressed_us).min(run.common_prefix_len(&applied[..first + own.len()]));
-                let needed_before = repairs(session, &before);
-                needed = repairs(session, &run.state_after(end).world);
-                needed.retain(|it| !needed_before.contains(it));
+            let following = applied[first..].iter().map(|it| &it.action).take(own.len());
+            if own.is_empty() || !following.eq(&own) {
+                continue;
             }
+            pressed_us = scheduled.time.at_us;
+            let end = run.steps_until(pressed_us).min(run.common_prefix_len(&applied[..first + own.len()]));
+            let needed_before = repairs(session, &before);
+            needed = repairs(session, &run.state_after(end).world);
+            needed.retain(|it| !needed_before.contains(it));
         }
         needed
     }

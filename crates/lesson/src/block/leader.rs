@@ -1,4 +1,6 @@
-//! The `leader` line. Nothing is scripted: it chooses a seed with which that node wins.
+//! The `leader` line, which says which node should win the first election.
+//!
+//! The election is not scripted. Instead, the block is opened with one seed after another until that node wins.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;

@@ -1,4 +1,8 @@
 //! Splits a block into lines, and checks whatever needs no lab.
+//!
+//! A line is a keyword and a value, such as `set size 100`. The keywords are either attributes of the `<fault-scope>`
+//! element, such as `caption`, or the block's own, such as `set`. A block may also contain a lesson file, whose lines
+//! are left to the lesson's parser.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
@@ -52,6 +56,7 @@ pub struct Block<'a> {
     pub(super) link: Option<(RunSpec, Option<ComparisonSpec>)>,
 }
 
+/// Returns the block's own lines: all but blank lines, comments, checks and the lines of a lesson.
 fn read_lines(text: &str) -> Vec<Line<'_>> {
     let has_steps = is_lesson(text);
     let has_lab = text.lines().any(|line| line.starts_with("lab "));
@@ -294,6 +299,7 @@ impl<'a> Block<'a> {
 
     /// Returns whether the block sets the setting, or offers or presses the control, that has this id.
     pub(super) fn uses(&self, id: &str) -> bool {
+        // `control press order; press fail-step as Fail` uses both `order` and `fail-step`.
         let moves = self.lines("control").flat_map(|it| it.value.split(';'));
         let controls = moves.map(|it| Line::new(0, it.trim().trim_start_matches("press ")).keyword);
         let mut linked = self.link.iter().flat_map(|(spec, _)| &spec.settings).map(|(key, _)| key.as_str());
@@ -317,12 +323,19 @@ impl<'a> Block<'a> {
 
     /// Returns the block's steps, if any, as a lesson file with the same line numbers.
     pub(super) fn lesson_text(&self, run: &RunSpec) -> Option<String> {
-        let convert = |(text, number)| match self.lines.iter().find(|line| line.number == number) {
-            None => format!("{text}\n"),
-            Some(_) if number == self.source.number => format!("run {run}\n"),
-            Some(_) => "\n".to_owned(),
-        };
-        is_lesson(self.text).then(|| self.text.lines().zip(1..).map(convert).collect())
+        if !is_lesson(self.text) {
+            return None;
+        }
+        let mut lesson = String::new();
+        for (text, number) in self.text.lines().zip(1..) {
+            if number == self.source.number {
+                lesson += &format!("run {run}");
+            } else if self.lines.iter().all(|line| line.number != number) {
+                lesson += text;
+            }
+            lesson.push('\n');
+        }
+        Some(lesson)
     }
 }
 

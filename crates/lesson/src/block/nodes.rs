@@ -10,9 +10,7 @@ use crate::strings;
 /// The values of the field `role` that mean a leader.
 pub(super) const ROLES: [&str; 3] = ["leader", "primary", "active"];
 
-/// A test of a node's id and name.
-type NodeTest<'a> = &'a dyn Fn(NodeId, &str) -> bool;
-
+/// Returns the nodes that a line lists, without repetitions.
 pub(super) fn read_nodes(line: Line<'_>, session: &Session) -> Result<Vec<NodeId>, BlockError> {
     let ids = session.world().nodes().map(|node| node.id).filter(|&id| session.run().config().may_fail(id));
     let nodes: Vec<(NodeId, String)> = ids.map(|id| (id, session.node_name(id, Lang::En))).collect();
@@ -37,17 +35,16 @@ pub(super) fn read_nodes(line: Line<'_>, session: &Session) -> Result<Vec<NodeId
 
 /// Returns the nodes that have `word` as their name, or else as their id, or else as their zone, like `eu` in `eu-1`.
 fn nodes_called(word: &str, nodes: &[(NodeId, String)]) -> Vec<NodeId> {
-    let tests: [NodeTest<'_>; 3] = [
-        &|_, name| name.replace(' ', "-") == word.replace(' ', "-"),
-        &|id, _| id.to_string() == word,
-        &|_, name| name.strip_prefix(word).is_some_and(|rest| rest.starts_with([' ', '-', '_', '.'])),
-    ];
-    for test in tests {
-        let found: Vec<NodeId> =
-            nodes.iter().filter(|(id, name)| test(*id, name)).map(|(id, _)| *id).collect();
-        if !found.is_empty() {
-            return found;
-        }
+    let select = |test: &dyn Fn(NodeId, &str) -> bool| -> Vec<NodeId> {
+        nodes.iter().filter(|(id, name)| test(*id, name)).map(|(id, _)| *id).collect()
+    };
+    let by_name = select(&|_, name| name.replace(' ', "-") == word.replace(' ', "-"));
+    if !by_name.is_empty() {
+        return by_name;
     }
-    Vec::new()
+    let by_id = select(&|id, _| id.to_string() == word);
+    if !by_id.is_empty() {
+        return by_id;
+    }
+    select(&|_, name| name.strip_prefix(word).is_some_and(|rest| rest.starts_with([' ', '-', '_', '.'])))
 }

@@ -1,4 +1,7 @@
-//! What a figure leaves out: the lab's extras, changed by the block's `show` and `hide` lines.
+//! The parts and nodes that a figure does not draw.
+//!
+//! A lab lists *extras*, such as Raft's logs, which a figure omits unless one of its controls or settings is about them.
+//! `show logs` restores an extra, and `hide timers` omits something more.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;

@@ -1,4 +1,8 @@
 //! Applies a block's variant, settings and names to the run on which it is based.
+//!
+//! That run is the block's link if it has one, or else the lab's own start. The settings and actions of the lab's start
+//! are *inherited*: where one conflicts with a line of the author's, it is dropped. A conflict between the author's own
+//! lines is an error.
 
 mod names;
 mod zones;
@@ -30,7 +34,9 @@ struct Builder<'a> {
     lab: &'static Lab,
     block: &'a Block<'a>,
     spec: RunSpec,
+    /// The key of each setting that the author gave, with its line.
     given: Vec<(&'static str, Line<'a>)>,
+    /// Whether the settings describe a case of the author's own, such as initial logs, which replaces the lab's start.
     has_setup: bool,
 }
 
@@ -89,6 +95,7 @@ impl Block<'_> {
     }
 }
 
+/// Returns the run spec that the block's lines change. Its variant is the first that the block names, if any.
 fn base_spec(block: &Block<'_>, lab: &'static Lab, script: &Script) -> Result<RunSpec, BlockError> {
     let mut variants = block.variants(lab)?;
     for choice in
@@ -123,6 +130,12 @@ fn unknown_setting(line: Line<'_>, schema: &[Setting], settings: &Settings) -> B
     let own = schema.iter().map(|it| spelling(it.key)).filter(|key| *key != SIZE_KEY);
     let known = [SIZE_KEY, SEED_KEY].into_iter().chain(own).collect();
     line.unknown(strings::BLOCK_SETTING, line.keyword, known)
+}
+
+/// Checks `set servers` in a variant whose size is fixed, where the line may only confirm it.
+fn check_fixed_size(line: Line<'_>, variant: &dyn Variant, settings: &Settings) -> Result<(), BlockError> {
+    let count = variant.cluster_spec(settings).main_servers.len().to_string();
+    if line.value == count { Ok(()) } else { Err(line.refusal(strings::BLOCK_FIXED_SIZE, &count)) }
 }
 
 impl<'a> Builder<'a> {
@@ -193,32 +206,33 @@ impl<'a> Builder<'a> {
                     self.set(setting.key, value, line);
                 }
                 None if self.line_of(&key).is_some() => return Err(line.refusal(SYNTAX_DUPLICATE, &key)),
-                None if key == SEED_KEY => {
-                    self.given.insert(0, (SEED_KEY, line));
-                    self.spec.seed = line
-                        .value
-                        .parse()
-                        .map_err(|_| line.refusal(strings::BLOCK_INVALID_SEED, line.value))?;
-                }
-                None if key == SIZE_KEY => {
-                    // The size is fixed, so the line may only confirm it.
-                    let count = variant.cluster_spec(&settings).main_servers.len().to_string();
-                    if line.value != count {
-                        return Err(line.refusal(strings::BLOCK_FIXED_SIZE, &count));
-                    }
-                }
+                None if key == SEED_KEY => self.set_seed(line)?,
+                None if key == SIZE_KEY => check_fixed_size(line, variant, &settings)?,
                 None => return Err(unknown_setting(line, &schema, &settings)),
             }
         }
-        for preset in variant.setup_presets(&settings) {
+        self.make_way_for_setup(variant, &settings);
+        self.check_commas(&schema)?;
+        self.remove_overridden_settings(variant)
+    }
+
+    fn set_seed(&mut self, line: Line<'a>) -> Result<(), BlockError> {
+        // An error is blamed on the last of the given settings, which should not be the seed.
+        self.given.insert(0, (SEED_KEY, line));
+        self.spec.seed =
+            line.value.parse().map_err(|_| line.refusal(strings::BLOCK_INVALID_SEED, line.value))?;
+        Ok(())
+    }
+
+    /// If the settings describe a setup, removes the inherited settings that it determines, and the inherited actions.
+    fn make_way_for_setup(&mut self, variant: &dyn Variant, settings: &Settings) {
+        for preset in variant.setup_presets(settings) {
             self.has_setup = true;
             self.remove_inherited(preset.key);
         }
-        if self.has_setup && block.link.is_none() {
+        if self.has_setup && self.block.link.is_none() {
             self.spec.actions.clear();
         }
-        self.check_commas(&schema)?;
-        self.remove_overridden_settings(variant)
     }
 
     /// Refuses a list whose entries are separated only by spaces, which would give one server all of them.
@@ -259,6 +273,7 @@ impl<'a> Builder<'a> {
         Ok(())
     }
 
+    /// Opens the run spec, and moves the cursor to where the reader starts.
     fn open(&self, script: &Script) -> Result<Session, BlockError> {
         let mut session =
             Session::open(self.lab, &self.spec).map_err(|error| self.block.source.open_error(&error))?;

@@ -1,6 +1,7 @@
 //! Grades submissions by replaying them against a lesson's goal.
 //!
-//! File handling and student identities are left to the caller.
+//! A submission is a run spec. It must start as the lesson's run does, match its fingerprint when replayed, stay within
+//! the budget, and reach the goal in time. File handling and student identities are left to the caller.
 
 use std::sync::Arc;
 

@@ -268,14 +268,20 @@ impl Trials {
         // The page has a button for healing whenever the network is partitioned.
         let is_button = |action: &&Action| self.exercise.button(action).is_some() || **action == Action::Heal;
         let buttons: Vec<&Action> = moves.iter().filter(is_button).collect();
-        if let (&[only], _) | (_, [only]) = (&buttons[..], &moves[..])
+        let only_choice = match (&buttons[..], &moves[..]) {
+            ([button], _) => Some(*button),
+            (_, [action]) => Some(action),
+            _ => None,
+        };
+        if let Some(only) = only_choice
             && self.is_solved_by(only)
         {
             flaws.push(ExerciseFlaw::OnlyButton(only.clone()));
         }
-        // Each trial is a simulation, so stop once half of the buttons have failed.
-        let mut failing = buttons.iter().filter(|button| !self.is_solved_by(button));
-        if buttons.len() > 1 && failing.nth((buttons.len() - 1) / 2).is_none() {
+        // Each test is a simulation, so stop once half of the buttons have failed.
+        let half = buttons.len().div_ceil(2);
+        let failing = buttons.iter().filter(|button| !self.is_solved_by(button));
+        if buttons.len() > 1 && failing.take(half).count() < half {
             flaws.push(ExerciseFlaw::MostButtons);
         }
         flaws

@@ -152,13 +152,10 @@ impl Condition {
             Test::Made(made) => {
                 made.validate(session)?;
                 session.check_recipient(&made.prefix).map_err(LessonErrorKind::Name)?;
-                let mut nodes = made
-                    .prefixes()
-                    .filter(|prefix| !prefix.starts_with("join"))
-                    .flat_map(|prefix| prefix.split(['.', '_', '-']))
-                    .filter_map(|word| word.parse::<NodeId>().ok());
-                let absent = nodes.find(|node| session.world().node(*node).is_none());
-                absent.map_or(Ok(()), |node| Err(LessonErrorKind::Name(NameError::no_node(&node))))
+                match made.absent_node(session) {
+                    Some(node) => Err(LessonErrorKind::Name(NameError::no_node(&node))),
+                    None => Ok(()),
+                }
             }
             _ => self.validate(session),
         }
@@ -273,6 +270,15 @@ impl Made {
             }
         }
         Some(count >= self.count)
+    }
+
+    /// Returns a node that the condition names and that is not in the run at the cursor. Only a `join` may name one.
+    fn absent_node(&self, session: &Session) -> Option<NodeId> {
+        self.prefixes()
+            .filter(|prefix| !prefix.starts_with("join"))
+            .flat_map(|prefix| prefix.split(['.', '_', '-']))
+            .filter_map(|word| word.parse::<NodeId>().ok())
+            .find(|node| session.world().node(*node).is_none())
     }
 
     fn prefixes(&self) -> impl Iterator<Item = &String> {

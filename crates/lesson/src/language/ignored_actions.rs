@@ -11,14 +11,9 @@ use crate::strings;
 pub fn warnings(run: &Run, start: u64, last: u64, lang: Lang) -> Vec<String> {
     let mut warnings = Vec::new();
     let Some(last_action) = run.actions().last() else { return warnings };
-    // The index of the next action, and why it would do nothing. That must be known before the action is applied.
-    let upcoming = |state: &SimState| {
-        let index = state.actions_applied();
-        (index, run.actions().get(index).and_then(|it| obstacle(&it.action, &state.world)))
-    };
-    let mut next = upcoming(&run.state_after(start));
+    let mut next = NextAction::of(run, &run.state_after(start));
     run.replay(start + 1, last.min(run.steps_until(last_action.time.at_us)), |state, step| {
-        let (index, reason) = std::mem::replace(&mut next, upcoming(state));
+        let NextAction { index, reason } = std::mem::replace(&mut next, NextAction::of(run, state));
         let reason = match (&step.action, step.kind) {
             (Some(Action::Join(_)), StepKind::Fault) => Some(strings::IGNORED_CANNOT_JOIN),
             (Some(Action::Load(_)), StepKind::Fault) => Some(strings::IGNORED_CANNOT_REQUEST),
@@ -32,6 +27,22 @@ pub fn warnings(run: &Run, start: u64, last: u64, lang: Lang) -> Vec<String> {
         }
     });
     warnings
+}
+
+/// The action that a run applies next. Whether it does anything shows only in the state before it.
+struct NextAction {
+    /// Its index among the run's actions.
+    index: usize,
+    /// Why it would do nothing, if that is so.
+    reason: Option<LocalizedText>,
+}
+
+impl NextAction {
+    fn of(run: &Run, state: &SimState) -> Self {
+        let index = state.actions_applied();
+        let reason = run.actions().get(index).and_then(|it| obstacle(&it.action, &state.world));
+        Self { index, reason }
+    }
 }
 
 /// Returns why an action would do nothing in `world`, if that is so.

@@ -23,7 +23,7 @@ pub(crate) fn color_names(
     let options = RenderOptions { width, height, now_us: session.now_us(), ..options };
     let render = || diagram::render(session, &options);
     let mut spans = Vec::new();
-    for (role, text) in &text.0 {
+    for (role, text) in &text.spans {
         let kind = match role {
             Role::Plain => SpanKind::Plain,
             Role::Emphasis => SpanKind::Emphasis,

@@ -1,4 +1,13 @@
 //! Fills the placeholders of a lesson's text, such as `{L}` and `{L.term}`, from a run.
+//!
+//! | Placeholder | Becomes |
+//! |---|---|
+//! | `{n1}`, `{L}` | The name of a node, given its id or a name that `as L` has bound |
+//! | `{L.term}`, `{count role = leader}` | The value of a query |
+//! | `{time}` | The virtual time |
+//! | `{n1.votes\|vote\|votes}` | The singular if the value is 1, or else the plural |
+//!
+//! Any other text in braces, such as the set `{a, b}`, stays as it is.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::names::NameError;
@@ -83,6 +92,7 @@ pub(crate) fn check_literal(text: &str, session: &Session) -> Result<(), NameErr
         return Ok(());
     }
     let names = session.authors_names();
+    // A name may contain dots, so any of them could be the one before a field.
     for (at, _) in text.match_indices('.').take(MAX_NODE_NAME_CHARS) {
         let query = Query::parse(&format!("NODE{}", &text[at..]), &names, &|_| Some(PLACEHOLDER));
         if query.is_some_and(|query| session.check_query(&query).is_ok()) {
@@ -170,13 +180,14 @@ pub(crate) fn fill(mut rest: &str, value: &dyn Fn(&str) -> Option<String>) -> St
     let mut filled = String::new();
     while let Some((before, after)) = rest.split_once('{') {
         filled.push_str(before);
-        rest = match after.split_once('}').and_then(|(key, following)| Some((value(key)?, following))) {
-            Some((text, following)) => push_name(&mut filled, &text, following),
-            None => {
-                filled.push('{');
-                after
-            }
-        };
+        if let Some((key, following)) = after.split_once('}')
+            && let Some(text) = value(key)
+        {
+            rest = push_name(&mut filled, &text, following);
+        } else {
+            filled.push('{');
+            rest = after;
+        }
     }
     join_units(&(filled + rest))
 }

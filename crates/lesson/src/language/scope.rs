@@ -1,6 +1,8 @@
 //! The names that `as NAME` binds, and the predicates and actions that refer to them as `$NAME`.
 //!
-//! A name gets its node only while the run plays, so parsing yields templates.
+//! After `until any.role = leader as L`, a later line may say `do crash.$L`. Which node that is becomes known only when
+//! the run plays, so parsing yields a *template*: the text, which has been checked with some server in place of each
+//! name. A [`Scope`] has the names that may be used while parsing, and [`Bindings`] have their nodes while playing.
 
 use std::fmt;
 
@@ -97,20 +99,26 @@ impl Scope {
 
     /// Parses actions that spaces separate.
     pub(crate) fn actions(&self, text: &str) -> Result<Vec<ActionTemplate>, LessonErrorKind> {
-        let parse = |word: &str| {
-            let source = self.nodes.in_action(word);
-            substitute_bindings(&source, &self.declared)?;
-            self.nodes.parse_action(&example_action(&source)?).map_err(LessonErrorKind::Name)?;
-            Ok(ActionTemplate(source))
-        };
         let text = self.nodes.hyphenate(text);
-        text.split_whitespace().map(parse).collect::<Result<_, LessonErrorKind>>().map_err(|error| {
-            // An author may copy a menu item, such as `freeze n1`. The error then suggests `pause.n1`.
-            let action = text.replace(' ', ".").replace("freeze.", "pause.").replace("isolate.", "cut.");
-            let advice = |lang| fill!(strings::BLOCK_ACTION_SPELLING, lang, action);
-            let is_meant = !text.starts_with("do.") && parse(&action).is_ok();
-            if is_meant { LessonErrorKind::InvalidValue(LocalizedString::from_fn(&advice)) } else { error }
-        })
+        let parsed: Result<Vec<_>, _> = text.split_whitespace().map(|word| self.action(word)).collect();
+        parsed.map_err(|error| self.spelling_advice(&text).unwrap_or(error))
+    }
+
+    fn action(&self, word: &str) -> Result<ActionTemplate, LessonErrorKind> {
+        let source = self.nodes.in_action(word);
+        substitute_bindings(&source, &self.declared)?;
+        self.nodes.parse_action(&example_action(&source)?).map_err(LessonErrorKind::Name)?;
+        Ok(ActionTemplate(source))
+    }
+
+    /// Returns an error that suggests `pause.n1` if an author has copied a menu item, such as `freeze n1`.
+    fn spelling_advice(&self, text: &str) -> Option<LessonErrorKind> {
+        let action = text.replace(' ', ".").replace("freeze.", "pause.").replace("isolate.", "cut.");
+        if text.starts_with("do.") || self.action(&action).is_err() {
+            return None;
+        }
+        let advice = |lang| fill!(strings::BLOCK_ACTION_SPELLING, lang, action);
+        Some(LessonErrorKind::InvalidValue(LocalizedString::from_fn(&advice)))
     }
 }
 

@@ -1,4 +1,10 @@
 //! The sentence of a beat: its markup, the things that it names, and the time that it takes to read.
+//!
+//! A text such as `{L} *sends* [dog]` goes through three forms:
+//!
+//! 1. `MarkedText::parse` splits it at its markup, into spans that each have a `Role`.
+//! 2. `MarkedText::fill` fills the placeholders, and makes each node's name a span of its own.
+//! 3. `name_colors` looks the names up in the diagram, which gives a [`Sentence`] for the page.
 
 use faultscope_core::NodeId;
 use faultscope_lab::i18n::push_name;
@@ -63,12 +69,14 @@ pub(crate) enum Role {
 
 /// A text whose placeholders are filled, but whose names have no colours yet, since those change as the run plays.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct MarkedText(pub(crate) Vec<(Role, String)>);
+pub(crate) struct MarkedText {
+    pub(crate) spans: Vec<(Role, String)>,
+}
 
 impl MarkedText {
     /// Wraps a text that has no markup.
     pub(crate) fn plain(text: &str) -> Self {
-        Self(vec![(Role::Plain, text.to_owned())])
+        Self { spans: vec![(Role::Plain, text.to_owned())] }
     }
 
     /// Splits a text at `*emphasis*` and `[datum]`. Returns `None` if one of them is not closed.
@@ -76,6 +84,7 @@ impl MarkedText {
         let mut spans = Vec::new();
         let mut span = String::new();
         let mut role = Role::Plain;
+        // The role to which the end of a datum returns, since a datum may be within an emphasis.
         let mut surrounding = Role::Plain;
         let mut characters = text.chars();
         while let Some(character) = characters.next() {
@@ -100,7 +109,7 @@ impl MarkedText {
             role = next_role;
         }
         spans.push((role, span));
-        (role == Role::Plain).then_some(Self(spans))
+        if role == Role::Plain { Some(Self { spans }) } else { None }
     }
 
     /// Fills the placeholders. One for which `role_of` returns a role becomes a span of its own.
@@ -111,8 +120,9 @@ impl MarkedText {
     ) -> Self {
         // The spaces around a name depend on its neighbours, so the text is divided only once it is complete.
         let mut text = String::new();
+        // The byte offset at which each span starts, and its role.
         let mut starts = Vec::new();
-        for (role, template) in &self.0 {
+        for (role, template) in &self.spans {
             starts.push((text.len(), *role));
             let mut rest = template.as_str();
             for key in placeholders::keys(template) {
@@ -121,21 +131,23 @@ impl MarkedText {
                 let Some((before, after)) = rest.split_once(&format!("{{{key}}}")) else { continue };
                 text += &placeholders::fill(before, value);
                 rest = push_name(&mut text, &name, after);
-                starts.extend([(text.len() - name.len(), own), (text.len(), *role)]);
+                starts.push((text.len() - name.len(), own));
+                starts.push((text.len(), *role));
             }
             text += &placeholders::fill(rest, value);
         }
+        // Cutting from the end keeps the earlier offsets valid. Empty spans are left out.
         let mut spans = Vec::new();
         for (start, role) in starts.into_iter().rev() {
             if start < text.len() {
                 spans.insert(0, (role, text.split_off(start)));
             }
         }
-        Self(spans)
+        Self { spans }
     }
 
     pub(crate) fn text(&self) -> String {
-        self.0.iter().map(|(_, text)| text.as_str()).collect()
+        self.spans.iter().map(|(_, text)| text.as_str()).collect()
     }
 }
 
@@ -169,7 +181,7 @@ mod tests {
 
     fn fill(text: &str, name: &str) -> Vec<(Role, String)> {
         let value = |key: &str| Some(if key == "n1" { name } else { "20 ms" }.to_owned());
-        MarkedText::parse(text).unwrap().fill(&value, &|key| key.parse().ok().map(Role::Node)).0
+        MarkedText::parse(text).unwrap().fill(&value, &|key| key.parse().ok().map(Role::Node)).spans
     }
 
     #[test]

@@ -1,4 +1,12 @@
-//! The keys and values of `set` lines, which have units, commas and spaces where a run spec has none.
+//! Reads and writes the keys and values of `set` lines, which are friendlier than those of a run spec.
+//!
+//! | A `set` line | The run spec |
+//! |---|---|
+//! | `set latency 1-2ms` | `latency_us=1000-2000` |
+//! | `set loss 5%` | `loss_ppm=50000` |
+//! | `set logs 1 1 2, 1` | `logs=1.1.2_1` |
+//!
+//! `set servers 3` works in every lab, whatever the lab calls the setting that decides its size.
 
 use faultscope_framework::run::names::NAMES_KEY;
 use faultscope_framework::run::session::Session;
@@ -27,35 +35,53 @@ pub fn find_setting<'a>(schema: &'a [Setting], size: Option<&'a Setting>, key: &
 
 /// Returns the setting that `servers` stands for: the one of that name, or else the largest count that adds servers.
 pub fn size_setting(variant: &dyn Variant, settings: &Settings) -> Option<Setting> {
-    let added_servers = |setting: &Setting| {
-        let SettingKind::Number { min, max, default } = setting.kind else { return None };
-        let count = |value: u64| {
-            let mut settings = settings.clone();
-            settings.set(setting.key, SettingValue::Number(value));
-            variant.cluster_spec(&settings).nodes.iter().filter(|node| !node.id.is_client()).count()
-        };
-        (setting.unit == Unit::Count && count(min) < count(max.min(default + 1)))
-            .then_some((default, *setting))
-    };
     let schema = variant.settings();
-    let largest =
-        || schema.iter().rev().filter_map(added_servers).max_by_key(|(count, _)| *count).map(|(_, it)| it);
-    schema.iter().find(|it| it.key == SIZE_KEY).copied().or_else(largest)
+    if let Some(named) = schema.iter().find(|it| it.key == SIZE_KEY) {
+        return Some(*named);
+    }
+    let mut largest: Option<(u64, Setting)> = None;
+    for setting in &schema {
+        if let SettingKind::Number { min, max, default } = setting.kind
+            && setting.unit == Unit::Count
+        {
+            let servers_with = |value| server_count_with(variant, settings, setting.key, value);
+            let adds_servers = servers_with(min) < servers_with(max.min(default + 1));
+            if adds_servers && largest.is_none_or(|(count, _)| default > count) {
+                largest = Some((default, *setting));
+            }
+        }
+    }
+    largest.map(|(_, setting)| setting)
 }
 
-/// Returns `size` with the range of the number of main servers, and by how much that exceeds its own value. For example,
-/// two standbys make three servers.
-pub(crate) fn as_server_count(variant: &dyn Variant, size: &Setting) -> (Setting, i64) {
+/// Returns the number of servers if the setting with this key had `value`.
+fn server_count_with(variant: &dyn Variant, settings: &Settings, key: &'static str, value: u64) -> usize {
+    let mut settings = settings.clone();
+    settings.set(key, SettingValue::Number(value));
+    variant.cluster_spec(&settings).nodes.iter().filter(|node| !node.id.is_client()).count()
+}
+
+/// A setting as an author sees it after `set servers`.
+pub(crate) struct ServerCount {
+    /// The setting, with its range converted to numbers of main servers.
+    pub(crate) setting: Setting,
+    /// By how much that number exceeds the setting's own value. Two standbys make three servers, for example.
+    excess: i64,
+}
+
+/// Converts the [`size_setting`] to a number of main servers.
+pub(crate) fn as_server_count(variant: &dyn Variant, size: &Setting) -> ServerCount {
     let (SettingKind::Number { min, max, .. }, SettingValue::Number(value)) =
         (size.kind, size.default_value())
     else {
-        return (*size, 0);
+        return ServerCount { setting: *size, excess: 0 };
     };
     let mut settings = Settings::defaults(&variant.settings());
     settings.set(size.key, SettingValue::Number(value));
     let excess = variant.cluster_spec(&settings).main_servers.len() as i64 - value as i64;
     let [min, max, default] = [min, max, value].map(|it| it.saturating_add_signed(excess));
-    (Setting { kind: SettingKind::Number { min, max, default }, preset: None, ..*size }, excess)
+    let setting = Setting { kind: SettingKind::Number { min, max, default }, preset: None, ..*size };
+    ServerCount { setting, excess }
 }
 
 /// Like [`read_value`], but after [`SIZE_KEY`] reads a number of the variant's main servers.
@@ -68,8 +94,11 @@ pub fn read_value_for(
     key: &str,
     value: &str,
 ) -> Result<SettingValue, LocalizedString> {
-    let (shown, excess) = if key == SIZE_KEY { as_server_count(variant, setting) } else { (*setting, 0) };
-    Ok(match read_value(&shown, key, value)? {
+    if key != SIZE_KEY {
+        return read_value(setting, key, value);
+    }
+    let ServerCount { setting, excess } = as_server_count(variant, setting);
+    Ok(match read_value(&setting, key, value)? {
         SettingValue::Number(count) => SettingValue::Number(count.saturating_add_signed(-excess)),
         other => other,
     })
@@ -126,21 +155,11 @@ fn may_have_thousands(list: &str) -> bool {
 
 /// Converts a number or a range, such as `0.5s` or `150-300ms`, to the setting's unit. One number can stand for a range.
 fn without_units(setting: &Setting, key: &str, value: &str) -> Option<String> {
-    let is_unit = |ch: char| ch.is_alphabetic() || ch == '%';
-    let last_unit = &value[value.trim_end_matches(is_unit).len()..];
+    // In `150-300ms`, the unit at the end applies to both numbers.
+    let last_unit = &value[value.trim_end_matches(is_unit_char).len()..];
     let convert = |text: &str| {
-        let (number, unit) = text.find(is_unit).map_or((text, last_unit), |at| text.split_at(at));
-        let decimals = match (setting.unit, unit.trim()) {
-            // Nobody who writes `set timeout 150` means microseconds.
-            (unit, "") if unit == Unit::Count || key == setting.key || number == "0" => 0,
-            (Unit::Micros, unit) if !unit.is_empty() => {
-                return parse_duration_us(&[number.trim(), unit].concat());
-            }
-            (Unit::Ppm, "%") => 4,
-            _ => return None,
-        };
-        // `1,500` is ambiguous, because a comma may separate thousands or decimals.
-        if number.contains(',') { None } else { parse_scaled(number, decimals) }
+        let (number, unit) = text.find(is_unit_char).map_or((text, last_unit), |at| text.split_at(at));
+        convert_number(setting, key, number, unit.trim())
     };
     let SettingValue::Range(default_low, default_high) = setting.default_value() else {
         return Some(convert(value)?.to_string());
@@ -155,6 +174,26 @@ fn without_units(setting: &Setting, key: &str, value: &str) -> Option<String> {
     Some(format!("{low}-{}", if is_randomized { low.checked_mul(2)? } else { low }))
 }
 
+fn is_unit_char(ch: char) -> bool {
+    ch.is_alphabetic() || ch == '%'
+}
+
+/// Converts a number with a `unit`, which may be empty, to the setting's own unit. `key` is the key as the author wrote
+/// it.
+fn convert_number(setting: &Setting, key: &str, number: &str, unit: &str) -> Option<u64> {
+    // Nobody who writes `set timeout 150` means microseconds, unlike someone who writes `set timeout_us 150`.
+    let may_lack_unit = setting.unit == Unit::Count || key == setting.key || number == "0";
+    let decimals = match (setting.unit, unit) {
+        (_, "") if may_lack_unit => 0,
+        (Unit::Micros, _) if !unit.is_empty() => return parse_duration_us(&[number.trim(), unit].concat()),
+        (Unit::Ppm, "%") => 4,
+        _ => return None,
+    };
+    // `1,500` is ambiguous, because a comma may separate thousands or decimals.
+    if number.contains(',') { None } else { parse_scaled(number, decimals) }
+}
+
+/// Says what a setting accepts, for the error about the invalid `text`.
 fn expected(setting: &Setting, text: &str, lang: Lang) -> String {
     match setting.kind {
         SettingKind::Number { min, max, .. } | SettingKind::Range { min, max, .. } => {

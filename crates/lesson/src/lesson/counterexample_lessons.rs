@@ -74,6 +74,8 @@ pub fn objection(session: &Session, id: &str, at_us: u64) -> Option<LocalizedStr
             fill!(strings::CHALLENGE_OUTSIDE, lang, summary)
         }));
     }
+
+    // The first correct variant that can take the run decides. If the run breaks it too, it shows nothing about the flaw.
     let stored_us = stored.actions.last().map_or(0, |scheduled| scheduled.time.at_us) + TAIL_US;
     let candidates = explain::closest_correct_variants(&stored_session, stored_us);
     for correct in candidates.into_iter().filter_map(|variant| lab.variant(variant)) {

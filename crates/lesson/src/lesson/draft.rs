@@ -1,5 +1,17 @@
 //! A lesson being recorded: captions at moments of a run, from which a lesson file is generated.
+//!
+//! An author plays a run, acts in it, and adds captions. Each caption becomes a step, whose `until` and `do` lines lead
+//! there from the previous one:
+//!
+//! ```text
+//! step
+//!   until time >= 50ms
+//!   do crash.n2
+//!   until time >= 200ms
+//!   text: n2 is down.
+//! ```
 
+use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::run::session::{NodeName, Session};
 use faultscope_lab::i18n::LocalizedString;
@@ -55,7 +67,7 @@ impl Draft {
         let run = self.recorded_part(session);
         self.run = run.to_string();
         // A `do` line acts after all steps of an instant, so an action between two such steps must stay in the run
-        // spec.
+        // spec, with all before it. Start with none there, and add more until the lesson reproduces the run.
         let mut in_spec = 0;
         loop {
             self.write_instructions(session, &run, in_spec);
@@ -135,32 +147,15 @@ impl Draft {
         let (kept, applied) = run.actions.split_at(in_spec.min(run.actions.len()));
         self.start = RunSpec { actions: kept.to_vec(), ..run.clone() }.to_string();
         let last_booted = session.run().config().nodes.last().map(|node| node.id);
-        let mut reached_us = None;
-        let mut wait_until = |at_us: u64, lines: &mut Vec<String>| {
-            if at_us == 0
-                && reached_us.is_none()
-                && let Some(node) = last_booted
-            {
-                lines.push(format!("until event boot at {node}"));
-            }
-            let mut now_us = reached_us.unwrap_or(0);
-            while now_us < at_us {
-                now_us = at_us.min(now_us + MAX_UNTIL_US);
-                lines.push(match now_us % 1_000 {
-                    0 => format!("until time >= {}ms", format_scaled(now_us, 3)),
-                    _ => format!("until time >= {now_us}us"),
-                });
-            }
-            reached_us = Some(now_us);
-        };
+        let mut waits = WaitWriter { last_booted, reached_us: None };
         let mut applied = applied.iter().peekable();
         for caption in &mut self.captions {
             let mut lines = Vec::new();
             while let Some(scheduled) = applied.next_if(|scheduled| scheduled.time < caption.time()) {
-                wait_until(scheduled.time.at_us, &mut lines);
+                waits.wait_until(scheduled.time.at_us, &mut lines);
                 lines.push(format!("do {}", scheduled.action));
             }
-            wait_until(caption.at_us, &mut lines);
+            waits.wait_until(caption.at_us, &mut lines);
             caption.instructions = lines;
         }
     }
@@ -181,6 +176,36 @@ impl Draft {
         };
         let actual = play().unwrap_or_default();
         (0..expected.len()).find(|&index| actual.get(index) != expected.get(index))
+    }
+}
+
+/// Writes the `until` lines of a lesson, in order of time.
+struct WaitWriter {
+    /// The node that boots last.
+    last_booted: Option<NodeId>,
+    /// The time that the lines so far have reached, or `None` before the first wait.
+    reached_us: Option<u64>,
+}
+
+impl WaitWriter {
+    /// Adds the lines that play on to `at_us`. There may be several, because one `until` has a time limit.
+    fn wait_until(&mut self, at_us: u64, lines: &mut Vec<String>) {
+        // Nodes boot at time 0, so no `until time` would wait for them.
+        if at_us == 0
+            && self.reached_us.is_none()
+            && let Some(node) = self.last_booted
+        {
+            lines.push(format!("until event boot at {node}"));
+        }
+        let mut now_us = self.reached_us.unwrap_or(0);
+        while now_us < at_us {
+            now_us = at_us.min(now_us + MAX_UNTIL_US);
+            lines.push(match now_us % 1_000 {
+                0 => format!("until time >= {}ms", format_scaled(now_us, 3)),
+                _ => format!("until time >= {now_us}us"),
+            });
+        }
+        self.reached_us = Some(now_us);
     }
 }
 

@@ -112,8 +112,8 @@ pub struct LessonStep {
     pub(crate) ignored_nodes: Vec<Word>,
     pub(crate) highlighted_nodes: Vec<Word>,
     pub(crate) masked: Vec<Word>,
-    /// Each placeholder's line number, and its query or else its text. The first step also has the title's, and the last
-    /// the recap's.
+    /// The placeholders, to be checked against the run. Each has its line number, and its query or, if it is no query,
+    /// its text. The first step also has those of the title, and the last those of the recap.
     pub(crate) queries: Vec<(usize, Result<Query, String>)>,
 }
 

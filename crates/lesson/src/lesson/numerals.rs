@@ -1,4 +1,7 @@
 //! Finds the numerals in a lesson's text that nothing ties to its run.
+//!
+//! "The ring moves 1,748 keys" would silently become wrong if the simulation changed. It is safe if the number also
+//! occurs in a line such as `assert run.moved = 1748`, because the lesson would then fail.
 
 use faultscope_i18n::Entry;
 use faultscope_lab::i18n::Lang;
@@ -86,14 +89,17 @@ fn check_texts(block: &Entry<'_>, is_checked: &dyn Fn(&str) -> bool, found: &mut
 
 /// Returns the numerals outside placeholders. Digits in a name, such as `n1`, `cache-3` or `2PC`, are not numerals.
 fn numerals(text: &str) -> impl Iterator<Item = &str> {
-    let outside = text.split('{').map(|part| part.split_once('}').map_or(part, |(_, after)| after));
-    let words =
-        outside.flat_map(|part| part.split(|ch: char| !ch.is_ascii_alphanumeric() && !".,-_".contains(ch)));
-    let numeric = words.filter(|word| word.starts_with(|ch: char| ch.is_ascii_digit()));
-    let parts = numeric.flat_map(|word| word.split('-')).map(|part| part.trim_end_matches(['.', ',']));
-    parts.filter(|part| {
-        !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit() || b".,".contains(&byte))
-    })
+    let outside_braces = text.split('{').map(|part| part.split_once('}').map_or(part, |(_, after)| after));
+    let is_separator = |ch: char| !ch.is_ascii_alphanumeric() && !['.', ',', '-', '_'].contains(&ch);
+    let is_numeral =
+        |word: &&str| !word.is_empty() && word.chars().all(|ch| matches!(ch, '0'..='9' | '.' | ','));
+    outside_braces
+        .flat_map(move |part| part.split(is_separator))
+        .filter(|word| word.starts_with(|ch: char| ch.is_ascii_digit()))
+        // As in `3-node` and `150-300`.
+        .flat_map(|word| word.split('-'))
+        .map(|word| word.trim_end_matches(['.', ',']))
+        .filter(is_numeral)
 }
 
 #[cfg(test)]

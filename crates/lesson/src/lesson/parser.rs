@@ -1,4 +1,8 @@
-//! Parses and validates lesson files.
+//! Parses a lesson file, whose format is described in [`lesson`](crate::lesson).
+//!
+//! The file is first split into a tree of entries by its indentation. The lines that may come in any order are read
+//! next, because the steps need the run and the names of its nodes. Whatever needs a lab is checked later, by the
+//! [`Player`](crate::Player).
 
 use faultscope_framework::run::names::{NameError, add_name, decode_name, parse_spec};
 use faultscope_framework::run::playback::Pace;
@@ -71,7 +75,8 @@ impl Lesson {
         Self::parse_for(text, None)
     }
 
-    /// Returns the lesson in which the words of `lab` keep their meaning, although a node may have one as its name.
+    /// Parses the lesson again if a node's name is also one of the words of `lab`. If a node is called `logs`, for
+    /// example, `focus logs` must still mean that part of the diagram.
     pub(super) fn for_lab(&self, lab: &Lab) -> Result<Self, LessonError> {
         let plain = initial_scope(&self.node_names, &self.run, None);
         let own = initial_scope(&self.node_names, &self.run, Some(lab));
@@ -85,47 +90,27 @@ impl Lesson {
         if text.len() > MAX_LESSON_BYTES {
             return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
         }
-        let mut id = None;
-        let mut title = None;
-        let mut run = None;
-        let mut steps = Vec::new();
-        let mut node_names = Vec::new();
-        let mut recap = Vec::new();
-        let mut hidden = Vec::new();
         let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
         let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
-        for entry in &entries {
-            match entry.keyword {
-                "lesson" => set_once(&mut id, entry.expect_argument("lesson ID")?.to_owned(), entry)?,
-                "title" => set_once(&mut title, parse_translations(entry, entry.rest)?, entry)?,
-                "name" => node_names.push(parse_node_name(entry, &node_names)?),
-                "run" => set_once(&mut run, entry, entry)?,
-                // These need the names, which may come later.
-                "hide" | "step" => {}
-                "recap" => recap.push(parse_translations(entry, entry.rest)?),
-                _ => return Err(entry.unknown_keyword(FILE_KEYWORDS)),
-            }
-        }
+        let Header { id, title, run, node_names, recap } = Header::parse(&entries)?;
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
         let run_entry = run.ok_or_else(|| missing("run"))?;
         let run = parse_run(run_entry, &node_names)?;
         check_distinct_names(&run, &node_names)?;
+
         let first_scope = initial_scope(&node_names, &run, lab);
         let mut scope = first_scope.clone();
+        let mut hidden = Vec::new();
+        let mut steps = Vec::new();
         for entry in &entries {
             match entry.keyword {
                 "hide" => hidden.extend(parse_words(entry, "hide NODE… PART…", &first_scope)?),
-                "step" => {
-                    let run = entry.children.iter().find(|child| child.keyword == "run");
-                    let run = run.map(|run| parse_run(run, &node_names)).transpose()?;
-                    if let Some(run) = &run {
-                        scope = initial_scope(&node_names, run, lab);
-                    }
-                    steps.push(LessonStep { run, ..parse_step(entry, &mut scope)? });
-                }
+                "step" => steps.push(parse_step_with_run(entry, &node_names, lab, &mut scope)?),
                 _ => {}
             }
         }
+
+        // The title's placeholders are checked in the run of the first step, and the recap's in that of the last.
         let last = steps.len().checked_sub(1).ok_or_else(|| missing("step"))?;
         for entry in &entries {
             match entry.keyword {
@@ -149,6 +134,50 @@ impl Lesson {
             run_line: run_entry.line,
         })
     }
+}
+
+/// The outermost lines of a file, apart from `hide` and `step`.
+#[derive(Default)]
+struct Header<'a> {
+    id: Option<String>,
+    title: Option<LocalizedString>,
+    /// The `run` line, which can be parsed only once all names are known.
+    run: Option<&'a Entry<'a>>,
+    node_names: Vec<NodeName>,
+    recap: Vec<LocalizedString>,
+}
+
+impl<'a> Header<'a> {
+    fn parse(entries: &'a [Entry<'a>]) -> Result<Self, LessonError> {
+        let mut header = Self::default();
+        for entry in entries {
+            match entry.keyword {
+                "lesson" => set_once(&mut header.id, entry.expect_argument("lesson ID")?.to_owned(), entry)?,
+                "title" => set_once(&mut header.title, parse_translations(entry, entry.rest)?, entry)?,
+                "name" => header.node_names.push(parse_node_name(entry, &header.node_names)?),
+                "run" => set_once(&mut header.run, entry, entry)?,
+                "recap" => header.recap.push(parse_translations(entry, entry.rest)?),
+                "hide" | "step" => {}
+                _ => return Err(entry.unknown_keyword(FILE_KEYWORDS)),
+            }
+        }
+        Ok(header)
+    }
+}
+
+/// Parses a step. If it starts a run of its own, the names that earlier steps have bound leave the `scope`.
+fn parse_step_with_run(
+    block: &Entry<'_>,
+    node_names: &[NodeName],
+    lab: Option<&Lab>,
+    scope: &mut Scope,
+) -> Result<LessonStep, LessonError> {
+    let run_entry = block.children.iter().find(|child| child.keyword == "run");
+    let run = run_entry.map(|entry| parse_run(entry, node_names)).transpose()?;
+    if let Some(run) = &run {
+        *scope = initial_scope(node_names, run, lab);
+    }
+    Ok(LessonStep { run, ..parse_step(block, scope)? })
 }
 
 /// Rejects a `name` line whose name the run spec gives to another node.

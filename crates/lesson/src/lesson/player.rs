@@ -1,4 +1,8 @@
 //! Plays a lesson in a session and evaluates its goals.
+//!
+//! [`Player::next`] executes a step's instructions at once, and saves a checkpoint at its end. Going back, retrying and
+//! undoing the reader's own moves all restore a checkpoint. To animate a step, [`Player::transition`] rewinds the
+//! session to its start.
 
 mod beats;
 mod clip;
@@ -156,10 +160,8 @@ impl Player {
             (Vec::new(), Named::resolve(&lesson.hidden, session, &[]))
         } else {
             self.restore(session)?;
-            (
-                self.bindings().to_vec(),
-                self.checkpoints.last().map(|it| it.hidden.clone()).unwrap_or_default(),
-            )
+            let hidden = self.checkpoints.last().map(|it| it.hidden.clone()).unwrap_or_default();
+            (self.bindings().to_vec(), hidden)
         };
         if step.goal.is_some() {
             // The reader may act on any node, so all are shown. Hidden parts stay hidden if a later step may introduce them.
@@ -170,23 +172,8 @@ impl Player {
         }
         let mut run = StepRun { step, session: &mut *session, bindings, hidden };
         let mut beats = run.play()?;
-        let mut focus = beats.last().map(|beat| beat.focus.clone()).unwrap_or_default();
-        if let Some(question) = &step.question {
-            check_placeholders(&question.texts(), step.line, run.session, &run.bindings)?;
-            // The answer may depend on more than the last beat lights.
-            focus.undim();
-            focus = run.light(focus, &question.spotlight)?;
-        } else {
-            focus.rest();
-        }
+        let focus = run.finish(&mut beats)?;
         let StepRun { bindings, hidden, .. } = run;
-        if step.goal.is_some() {
-            focus = Focus { hidden_parts: hidden.parts.clone(), ..step.focus(session, &bindings) };
-            // The exercise begins as soon as a task without an event appears.
-            if let Some(task) = beats.last_mut().filter(|last| last.start == last.end) {
-                task.focus = focus.clone();
-            }
-        }
         session.set_focus(focus);
         self.checkpoints.push(Checkpoint::new(&lesson, session, bindings, beats, hidden));
         Ok(true)
@@ -224,7 +211,9 @@ impl Player {
     fn restore_checkpoint(&self, session: &mut Session, is_lesson_run: bool) -> Result<(), LessonError> {
         let Some(checkpoint) = self.checkpoints.last() else { return Ok(()) };
         let spec = session.spec_without_cursor();
-        if (RunSpec { actions: checkpoint.run.actions.clone(), ..spec }) == checkpoint.run {
+        let differs_only_in_actions =
+            checkpoint.run == RunSpec { actions: checkpoint.run.actions.clone(), ..spec };
+        if differs_only_in_actions {
             session.switch_to_actions(&checkpoint.run.actions, !is_lesson_run);
         } else {
             *session = open_run(session.lab(), &self.lesson, &checkpoint.run, self.lesson.run_line)?;

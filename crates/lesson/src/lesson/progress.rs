@@ -77,6 +77,29 @@ enum LessonTask {
     Goal(usize),
 }
 
+/// A lesson that has been played to the step that a link names.
+struct Resumed {
+    session: Session,
+    player: Player,
+    /// Whether the link's run is that in which the lesson or the step starts, without any move of the reader's.
+    is_at_start: bool,
+}
+
+impl Resumed {
+    /// Plays to the end of the step with this zero-based index. `linked` is the session that the link has opened.
+    fn play(lesson: &Lesson, index: usize, linked: &Session) -> Result<Self, LessonError> {
+        let (mut session, mut player) = Player::new(linked.lab(), lesson)?;
+        let linked_run = linked.spec_without_cursor();
+        let is_at_start = session.spec_without_cursor() == linked_run
+            || Session::at_start(linked.lab(), lesson.run_at(index))
+                .is_ok_and(|start| start.spec_without_cursor() == linked_run);
+        for _ in 0..=index {
+            player.next(&mut session)?;
+        }
+        Ok(Self { session, player, is_at_start })
+    }
+}
+
 impl LessonProgress {
     fn new(player: Player) -> Self {
         let mut open_tasks = Vec::new();
@@ -154,20 +177,10 @@ impl LessonProgress {
         let lesson = Lesson::parse(text)?;
         let index = step.saturating_sub(1);
         let linked_run = linked.spec_without_cursor();
-        let play_to_step = |lesson: &Lesson| {
-            let (mut session, mut player) = Player::new(linked.lab(), lesson)?;
-            let is_at_start = session.spec_without_cursor() == linked_run
-                || Session::at_start(linked.lab(), lesson.run_at(index))
-                    .is_ok_and(|start| start.spec_without_cursor() == linked_run);
-            for _ in 0..=index {
-                player.next(&mut session)?;
-            }
-            Ok((session, player, is_at_start))
-        };
         // Students may each have their own seed, so use the link's seed if the lesson works with it.
         let seed = if linked.seed() == lesson.run_at(index).seed { lesson.run.seed } else { linked.seed() };
-        let (session, player, is_at_start) =
-            play_to_step(&lesson.with_seed(seed)).or_else(|_: LessonError| play_to_step(&lesson))?;
+        let Resumed { session, player, is_at_start } = Resumed::play(&lesson.with_seed(seed), index, linked)
+            .or_else(|_| Resumed::play(&lesson, index, linked))?;
         // A link from `scenario_link` omits the actions, so the lesson must supply them.
         let is_scenario =
             linked.run().actions().is_empty() && lesson.steps.iter().any(|step| step.hides_diagram);

@@ -1,5 +1,8 @@
 //! Finds what makes the beats of a lesson step hard to follow: too many words, a long event, or a name that the picture
 //! does not show on a laptop or on a phone.
+//!
+//! The step is played on a copy of the session. A few frames of each beat are rendered, and searched for whatever its
+//! sentence names or its focus lights.
 
 use std::cell::OnceCell;
 
@@ -16,7 +19,7 @@ use faultscope_sim::InFlightMessage;
 
 use crate::language::name_colors::name_style;
 use crate::language::sentence::{MarkedText, Role};
-use crate::{PlayedBeat, Player, strings};
+use crate::{LessonStep, PlayedBeat, Player, strings};
 
 const MAX_BEATS: usize = 4;
 /// The reading time of 19 words and of 40 Chinese characters in microseconds, in the order of [`Lang::ALL`].
@@ -88,76 +91,108 @@ pub fn warnings(player: &Player, session: &Session) -> Vec<Warning> {
     found
 }
 
+/// Returns the step's warnings for a picture of this size, without repetitions.
 fn warnings_at(size: (f64, f64), player: &Player, session: &Session) -> Vec<Warning> {
     let Some(step) = player.step() else { return Vec::new() };
-    let masked_nodes = player.masked_nodes();
-    let has_masks = step.named_masks().next().is_some() || !masked_nodes.is_empty();
+    let has_masks = step.named_masks().next().is_some() || !player.masked_nodes().is_empty();
     if !step.has_beats && step.question.is_none() && !has_masks {
         return Vec::new();
     }
-    let beats = player.beats();
-    let mut session = session.fork();
-    let mut frames = vec![Still::at_cursor(&session, size, step.hides_diagram)];
-    let mut found = Vec::new();
-    let mut warn = |line, kind| {
-        let warning = Warning { line, kind };
-        if !found.contains(&warning) {
-            found.push(warning);
-        }
-    };
-    if beats.len() > MAX_BEATS {
-        warn(step.line, WarningKind::TooManyBeats);
+    let mut review = Review { player, step, size, frames: Vec::new(), warnings: Vec::new() };
+    review.add_frame(session);
+    if player.beats().len() > MAX_BEATS {
+        review.warn(step.line, WarningKind::TooManyBeats);
     }
     if step.question.is_some() {
-        let mut names = undrawn(session.focus(), &frames);
-        for lang in Lang::ALL {
-            let question = player.marked_question(true, lang).unwrap_or_default();
-            names.extend(frames[0].missing_names(&question, lang));
-        }
-        for name in names {
-            warn(step.line, WarningKind::NotDrawn(name));
+        review.check_question(session.focus());
+    }
+    review.check_beats(&mut session.fork());
+    // Masking something that a phone does not draw is harmless, so masks are checked only at a laptop's size.
+    if size != PHONE_SIZE {
+        review.check_masks();
+    }
+    review.warnings
+}
+
+/// The review of one step, at one size of the picture.
+struct Review<'a> {
+    player: &'a Player,
+    step: &'a LessonStep,
+    size: (f64, f64),
+    /// The frame at the end of the step, and then those of each beat so far.
+    frames: Vec<Still>,
+    warnings: Vec<Warning>,
+}
+
+impl Review<'_> {
+    fn warn(&mut self, line: usize, kind: WarningKind) {
+        let warning = Warning { line, kind };
+        if !self.warnings.contains(&warning) {
+            self.warnings.push(warning);
         }
     }
-    let transition = player.transition(&mut session);
-    let mut start_us = 0;
-    for (index, (beat, timing)) in beats.iter().zip(transition.timings()).enumerate() {
-        let first = frames.len();
-        beat.show(&mut session, beat.end);
-        frames.push(Still::at_cursor(&session, size, step.hides_diagram));
-        if timing.play_us > 0 {
-            for sample in 0..SAMPLES {
-                transition.seek(&mut session, start_us + timing.play_us * sample / SAMPLES);
-                frames.push(Still::at_cursor(&session, size, step.hides_diagram));
-            }
+
+    fn add_frame(&mut self, session: &Session) {
+        self.frames.push(Still::at_cursor(session, self.size, self.step.hides_diagram));
+    }
+
+    /// Checks the question and its `focus` against the frame at the end of the step.
+    fn check_question(&mut self, focus: &Focus) {
+        let mut names = undrawn(focus, &self.frames);
+        for lang in Lang::ALL {
+            let question = self.player.marked_question(true, lang).unwrap_or_default();
+            names.extend(self.frames[0].missing_names(&question, lang));
         }
-        start_us += timing.play_us + timing.hold_us;
-        if step.has_beats {
-            let is_task = step.goal.is_some() && index + 1 == beats.len();
+        for name in names {
+            self.warn(self.step.line, WarningKind::NotDrawn(name));
+        }
+    }
+
+    /// Plays the step again in `session`, and checks each beat against its frames.
+    fn check_beats(&mut self, session: &mut Session) {
+        let beats = self.player.beats();
+        let transition = self.player.transition(session);
+        let mut start_us = 0;
+        for (index, (beat, timing)) in beats.iter().zip(transition.timings()).enumerate() {
+            let first_frame = self.frames.len();
+            beat.show(session, beat.end);
+            self.add_frame(session);
+            if timing.play_us > 0 {
+                for sample in 0..SAMPLES {
+                    transition.seek(session, start_us + timing.play_us * sample / SAMPLES);
+                    self.add_frame(session);
+                }
+            }
+            start_us += timing.play_us + timing.hold_us;
+            if !self.step.has_beats {
+                continue;
+            }
+            let is_task = self.step.goal.is_some() && index + 1 == beats.len();
             let mut kinds = text_faults(beat, if is_task { 2 } else { 1 });
-            kinds.extend(picture_faults(beat, &frames[first..]));
+            kinds.extend(picture_faults(beat, &self.frames[first_frame..]));
             if timing.play_us > MAX_EVENT_US {
                 kinds.push(WarningKind::LongEvent);
             }
             for kind in kinds {
-                warn(beat.line, kind);
+                self.warn(beat.line, kind);
             }
         }
     }
-    // Masking something that a phone does not draw is harmless, so masks are checked only at a laptop's size.
-    if size == PHONE_SIZE {
-        return found;
-    }
-    for (line, part) in step.named_masks() {
-        if !frames.iter().any(|frame| frame.shows_part(part)) {
-            warn(line, WarningKind::NotDrawn(part.to_owned()));
+
+    /// Checks that some frame shows each part and node that the step masks.
+    fn check_masks(&mut self) {
+        let step = self.step;
+        for (line, part) in step.named_masks() {
+            if !self.frames.iter().any(|frame| frame.shows_part(part)) {
+                self.warn(line, WarningKind::NotDrawn(part.to_owned()));
+            }
+        }
+        for node in self.player.masked_nodes() {
+            if !self.frames.iter().any(|frame| frame.shows_node(node.code())) {
+                self.warn(step.line, WarningKind::NotDrawn(node.to_string()));
+            }
         }
     }
-    for node in masked_nodes {
-        if !frames.iter().any(|frame| frame.shows_node(node.code())) {
-            warn(step.line, WarningKind::NotDrawn(node.to_string()));
-        }
-    }
-    found
 }
 
 /// Returns what a beat names or lights, but does not show. `frames` has its last frame, and then samples of its event.
@@ -214,7 +249,7 @@ impl Still {
     fn missing_names(&self, sentence: &MarkedText, lang: Lang) -> Vec<String> {
         let mut nodes = Vec::new();
         let mut names = Vec::new();
-        for (role, label) in &sentence.0 {
+        for (role, label) in &sentence.spans {
             match role {
                 Role::Node(id) => nodes.push(*id),
                 Role::Datum if name_style(self.scene(lang), *role, label).is_none() => {
@@ -241,7 +276,8 @@ impl Still {
         self.scene(Lang::En).marks().any(|mark| mark.hit_target == HitTarget::Node(code))
     }
 
-    /// Returns whether the picture would differ without a part. That also finds one that a view only asks about.
+    /// Returns whether the picture would differ without a part. That also finds one that a view draws differently when
+    /// it is hidden, without marking it as a part.
     fn shows_part(&self, part: &str) -> bool {
         let mut focus = self.session.focus().clone();
         // The name is cleared rather than removed, because a focus that lights nothing would stop dimming the rest.

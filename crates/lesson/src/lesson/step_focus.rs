@@ -1,5 +1,8 @@
 //! Resolves the names in a lesson's `watch`, `ignore`, `highlight`, `focus`, `note`, `hide` and `mask` lines, and
 //! derives the [`Focus`] of steps and beats from them.
+//!
+//! A word in such a line is a node (`n1`, `$L`), a part of the diagram (`logs`) or a message type (`RequestVote`). Only
+//! the lab knows its parts and types, so the parser keeps the words, and they are checked here once the run is open.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::{Focus, FocusNote, spells_type};

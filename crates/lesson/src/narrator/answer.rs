@@ -1,4 +1,9 @@
 //! Chooses the one sentence that answers a move.
+//!
+//! The page shows it in large type, above the history. It is normally the move followed by its result: "You crashed n1.
+//! n3 wins the election." [`Story::answer`] first tries to tell two results, as after a fault during a request.
+//! Otherwise a [`Composer`] tells one. Parts are left out where the rest implies them, or where the sentence would not
+//! fit on a phone.
 
 use std::cmp::Reverse;
 
@@ -33,7 +38,7 @@ impl Remark {
     }
 
     fn nodes(&self) -> impl Iterator<Item = NodeId> {
-        self.text.0.iter().filter_map(|(role, _)| match role {
+        self.text.spans.iter().filter_map(|(role, _)| match role {
             Role::Node(node) => Some(*node),
             _ => None,
         })
@@ -53,7 +58,7 @@ impl Remark {
     fn with_prefix(&self, prefix: LocalizedText, lang: Lang) -> Self {
         let space = if lang == Lang::En { " " } else { "" };
         let mut text = self.text.clone();
-        text.0.insert(0, (Role::Plain, prefix.get(lang).to_owned() + space));
+        text.spans.insert(0, (Role::Plain, prefix.get(lang).to_owned() + space));
         Self { text, ..*self }
     }
 
@@ -76,9 +81,9 @@ impl Remark {
             let joins_numbers =
                 first.text().trim_end_matches('.').ends_with(is_digit) && self.text().starts_with(is_digit);
             let space = if joins_numbers { " Now " } else { " " };
-            text.0.push((Role::Plain, space.to_owned()));
+            text.spans.push((Role::Plain, space.to_owned()));
         }
-        text.0.extend_from_slice(&self.text.0);
+        text.spans.extend_from_slice(&self.text.spans);
         Self { text, ..*self }
     }
 }
@@ -87,7 +92,7 @@ impl Acknowledgement {
     /// Returns whether `result` already says what the move's `words` do. "n2 is down" implies "You crashed n2", and "c1 reads 2"
     /// implies "You asked c1 to read".
     fn is_implied_by(&self, result: &Remark, words: &Remark) -> bool {
-        let subject = result.text.0.iter().find(|(_, span)| !span.is_empty()).map(|(role, _)| role);
+        let subject = result.text.spans.iter().find(|(_, span)| !span.is_empty()).map(|(role, _)| role);
         let is_about_node = matches!(subject, Some(Role::Node(node)) if words.nodes().eq([*node]));
         let is_same_fact = match result.kind {
             RemarkKind::Event(_) => self.has_request && !self.has_fault,

@@ -1,4 +1,9 @@
-//! Resolves `body.FIELD` against the shapes of a protocol's messages, commands, replies and notes.
+//! Checks the `body.FIELD` in a narrator's line or a puzzle, so that a misspelt field is an error rather than a test
+//! that never holds.
+//!
+//! A *body* is a message, command, reply or note, and its [`Shape`] describes its Rust type. To check
+//! `body.entries.last.term = 2`, the path is followed key by key through all the shapes that the line could be about.
+//! One of those at its end must be able to hold the value.
 
 use faultscope_core::{NodeId, Shape};
 use faultscope_framework::run::names::NameError;
@@ -11,7 +16,8 @@ use crate::strings;
 /// The key that stands for any position in a list.
 const LAST: &str = "last";
 
-/// Lists the alternatives of a shape, without the bodies whose name is not `name`, unless that is `any`.
+/// Flattens a choice between shapes into a list. Of the bodies that have a name, it keeps those called `name`, or all
+/// for `any`.
 fn alternatives(shape: Shape, name: &str) -> Vec<Shape> {
     match shape {
         Shape::OneOf(shapes) => shapes.iter().flat_map(|it| alternatives(*it, name)).collect(),
@@ -49,14 +55,18 @@ fn body_fields(line: &Line, variant: &dyn Variant) -> Vec<(&'static str, Shape)>
     fields_of_bodies(bodies)
 }
 
+/// Lists the fields that conditions see in these bodies. An enum's variant is the field `variant`, and its own fields
+/// are beside that. Content without named fields is the field `value`.
 fn fields_of_bodies(bodies: Vec<Shape>) -> Vec<(&'static str, Shape)> {
     let mut known = Vec::new();
     for body in bodies {
         let contents = match body {
+            // A variant without fields.
             Shape::Word(_) => {
                 known.push(("variant", body));
                 continue;
             }
+            // A variant with fields, which is serialised as a map with one key.
             Shape::Fields(&[(tag, content)]) => {
                 known.push(("variant", Shape::Word(tag)));
                 alternatives(content, "any")
@@ -65,6 +75,7 @@ fn fields_of_bodies(bodies: Vec<Shape>) -> Vec<(&'static str, Shape)> {
         };
         for content in contents {
             match content {
+                // The keys of a tuple are "0", "1" and so on.
                 Shape::Fields(&[(key, _), ..]) if key != "0" => known.extend(fields(content)),
                 Shape::Unknown => known.extend(fields(content)),
                 _ => known.push(("value", content)),

@@ -1,4 +1,8 @@
 //! Checks a narrator's script for its author, and lists what it says about many moves.
+//!
+//! [`text_problems`] finds the mistakes that show without a move, such as a misspelt name. [`variant_problems`] has a
+//! simulated user press every button and solve every challenge. [`survey`], [`random_games`] and [`try_moves`] report
+//! what that user is told.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
@@ -19,7 +23,9 @@ use super::retarget::retargeted_spec;
 use super::script::{Section, TrafficSetting};
 use super::start::{open_leniently, set};
 use super::words::{SettingOption, Words};
-use super::{Challenge, Remark, RemarkKind, Script, Story, body, numbers, random_moves, working_copy};
+use super::{
+    Challenge, PlannedMove, Remark, RemarkKind, Script, Story, body, numbers, random_moves, working_copy,
+};
 use crate::language::condition::{BODY, Condition, Test};
 use crate::language::moves::{
     Actor, Instruction, InstructionContext, InstructionKind, Scope, find_button_id,
@@ -153,6 +159,31 @@ impl<'a> Visitor<'a> {
         self.pending = Some(self.report());
     }
 
+    /// Makes one of the moves of a press, whose reports are joined into one.
+    fn make_planned_move(&mut self, planned: &PlannedMove) -> Result<(), LessonErrorKind> {
+        self.session.go_to(planned.position, u64::MAX);
+        let before = self.session.fork();
+        let earlier_report = self.pending.take();
+        let earlier_move = self.latest.take();
+        self.session.apply_actions(&planned.actions).map_err(LessonErrorKind::Run)?;
+        self.record(before, planned.kind(&self.session));
+        if !planned.is_chosen {
+            self.latest = earlier_move;
+        }
+        if let Some(report) = &mut self.pending
+            && let Some(earlier) = earlier_report
+        {
+            // Only the last move of a press comes to rest, so the earlier report counts only up to this one.
+            let is_past = |it: &Remark| match it.kind {
+                RemarkKind::Event(step) => step <= planned.position.step,
+                kind => kind == RemarkKind::Move,
+            };
+            report.remarks.splice(..0, earlier.remarks.into_iter().filter(is_past));
+            report.moves = earlier.moves;
+        }
+        Ok(())
+    }
+
     fn has_met(&self, id: &str) -> bool {
         self.met.iter().any(|met| met == id)
     }
@@ -212,7 +243,7 @@ impl<'a> Visitor<'a> {
                 "the solution's last move {reason}; the narrator says: {said}"
             )));
         }
-        // The move is recorded without having been made.
+        // To see what waiting would do, the last move is logged in the run before it, but not made.
         let mut copy = working_copy(&idle, true);
         let mut log = MoveLog::default();
         log.record(Some(kind), &idle);
@@ -302,26 +333,7 @@ impl Actor for Visitor<'_> {
             self.pending = Some(Report { moves, answer, remarks, ..Report::default() });
         }
         for planned in moves {
-            self.session.go_to(planned.position, u64::MAX);
-            let before = self.session.fork();
-            let earlier = self.pending.take();
-            let latest = self.latest.take();
-            self.session.apply_actions(&planned.actions).map_err(LessonErrorKind::Run)?;
-            self.record(before, planned.kind(&self.session));
-            if !planned.is_chosen {
-                self.latest = latest;
-            }
-            if let Some(report) = &mut self.pending
-                && let Some(earlier) = earlier
-            {
-                // Only the last move of a press comes to rest.
-                let is_past = |it: &Remark| match it.kind {
-                    RemarkKind::Event(step) => step <= planned.position.step,
-                    kind => kind == RemarkKind::Move,
-                };
-                report.remarks.splice(..0, earlier.remarks.into_iter().filter(is_past));
-                report.moves = earlier.moves;
-            }
+            self.make_planned_move(&planned)?;
         }
         Ok(())
     }

@@ -1,4 +1,13 @@
 //! The narrator's lines, and how their conditions and placeholders are evaluated in one state.
+//!
+//! ```text
+//! event lost Ball and body.number > 1
+//!   en: Throw {body.number} from {FROM} to {TO} is lost
+//! ```
+//!
+//! This [`Line`] has the [`Role`] of an event, the [`Trigger`] `lost Ball`, and one condition. A [`Context`] has what
+//! they refer to at one step, and [applies](Context::apply) the line: it tests the conditions, and fills the
+//! placeholders.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::{Move, MoveKind};
@@ -268,24 +277,31 @@ impl<'a> Context<'a> {
     /// Returns a line's text if its conditions hold and its placeholders have values. Nodes become placeholders such as
     /// `{n1}`. Those of [`EVENT_NODES`] stay as they are, because equal events merge.
     pub(super) fn apply(mut self, line: &Line) -> Option<LocalizedString> {
-        if let Some(Trigger::Becomes(predicate)) = &line.trigger
-            && (!self.holds(predicate, self.state)? || self.holds(predicate, self.before)?)
-        {
-            return None;
+        if let Some(Trigger::Becomes(predicate)) = &line.trigger {
+            let has_become_true =
+                self.holds(predicate, self.state)? && !self.holds(predicate, self.before)?;
+            if !has_become_true {
+                return None;
+            }
         }
         for Condition { test, is_expected } in &line.conditions {
             if self.test(test)? != *is_expected {
                 return None;
             }
         }
-        let fill = |lang| {
-            let source = words::choose(&line.text, line.alternative.as_ref(), self.evaluator.session, lang);
-            let template = self.evaluator.session.template(source, lang);
-            let value = |key: &str| self.value(key, &template, lang);
-            let is_complete = placeholders::keys(&template).all(|key| value(key).is_some());
-            is_complete.then(|| placeholders::fill(&template, &value))
-        };
-        Some(LocalizedString { en: fill(Lang::En)?, zh: fill(Lang::Zh)? })
+        Some(LocalizedString { en: self.fill(line, Lang::En)?, zh: self.fill(line, Lang::Zh)? })
+    }
+
+    /// Fills the placeholders of a line's text, or returns `None` if one of them has no value.
+    fn fill(&self, line: &Line, lang: Lang) -> Option<String> {
+        let session = self.evaluator.session;
+        let source = words::choose(&line.text, line.alternative.as_ref(), session, lang);
+        let template = session.template(source, lang);
+        let value = |key: &str| self.value(key, &template, lang);
+        if placeholders::keys(&template).any(|key| value(key).is_none()) {
+            return None;
+        }
+        Some(placeholders::fill(&template, &value))
     }
 
     /// Returns the value of a test, or `None` if it names an unbound node.

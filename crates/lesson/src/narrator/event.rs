@@ -1,5 +1,13 @@
 //! Finds the events that follow a move, merges equal ones, and chooses those that are told.
+//!
+//! An [`Event`] is a line of the script that applies at some step. If it applies again soon, with the same words, the
+//! occurrences merge: "n2 votes" and "n3 votes" become "n2 and n3 vote".
+//!
+//! [`choose`] scans the move's effects for events, and then scans the same time in a run without the move. What happens
+//! in both is routine, like a heartbeat, and no consequence of the move. Of all the events, it keeps the outcome and
+//! the few most important.
 
+use std::cmp::Reverse;
 use std::ops::Range;
 
 use faultscope_core::NodeId;
@@ -343,16 +351,18 @@ impl Candidates<'_> {
         let Self { events, unrelated, .. } = self;
         let first_consequence =
             (0..events.len()).min_by_key(|&index| (events[index].is_among(&unrelated), events[index].step()));
-        // The indices restore the order of the events at one step. In the keys, `false` sorts first.
+        // The indices restore the order of the events at one step.
         let mut ranked: Vec<(usize, Event)> = events.into_iter().enumerate().collect();
         sort_by_key(&mut ranked, |(index, event)| {
-            (Some(*index) != first_consequence, !event.is_violation, event.is_among(&unrelated), event.line)
+            let is_first_consequence = Some(*index) == first_consequence;
+            let is_consequence = !event.is_among(&unrelated);
+            (Reverse(is_first_consequence), Reverse(event.is_violation), Reverse(is_consequence), event.line)
         });
 
         let violation_count = ranked.iter().filter(|(_, event)| event.is_violation).count();
         reasons.truncate(MAX_EVENTS.saturating_sub(violation_count));
         if !reasons.is_empty() {
-            sort_by_key(&mut ranked, |(_, event)| !event.is_violation);
+            sort_by_key(&mut ranked, |(_, event)| Reverse(event.is_violation));
         }
 
         let room = MAX_EVENTS - reasons.len();
@@ -403,17 +413,27 @@ fn second_result_of_burst<'a>(
     if outcome.is_some() || forecast.has_unanswered_request() {
         return outcome;
     }
-    let last_requesters = requesters(last_move);
-    if requesters(first_moves).iter().all(|node| last_requesters.contains(node)) {
+    event_of_other_request(others, main, &requesters(first_moves), &requesters(last_move))
+}
+
+/// Returns the most important of `events` about the request that `main` does not concern, if the last move of a burst and
+/// the earlier ones have given commands to different nodes.
+fn event_of_other_request<'a>(
+    events: impl Iterator<Item = &'a Event>,
+    main: Option<&Event>,
+    earlier_requesters: &[NodeId],
+    last_requesters: &[NodeId],
+) -> Option<&'a Event> {
+    if earlier_requesters.iter().all(|node| last_requesters.contains(node)) {
         return None;
     }
-    let is_about_last = |event: &Event| event.involves(&last_requesters);
+    let is_about_last = |event: &Event| event.involves(last_requesters);
     let is_omitted = |event: &&Event| match main {
         None => !is_about_last(event),
         Some(main) if is_about_last(main) => !is_about_last(event) && event.step() < main.step(),
         Some(_) => is_about_last(event),
     };
-    others.filter(is_omitted).min_by_key(|event| event.line)
+    events.filter(is_omitted).min_by_key(|event| event.line)
 }
 
 /// Returns an outcome of a fault or a repair besides that of `main_line`, if one is worth telling.

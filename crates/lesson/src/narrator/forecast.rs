@@ -1,4 +1,7 @@
 //! Simulates the effects of a move ahead of the cursor, and tests a challenge's conditions on them.
+//!
+//! A [`Forecast`] plays a copy of the run on from the move, for as long as the variant may need to settle. The rest of
+//! the narrator reads the move's effects from it, and so knows how they end before the user has seen them.
 
 use std::cell::OnceCell;
 
@@ -11,7 +14,7 @@ use faultscope_sim::{Action, MonitorStatus, Payload, Property, ScheduledAction, 
 
 use super::condition::moved_binding;
 use crate::language::condition::{Condition, Test};
-use crate::language::scope::bind;
+use crate::language::scope::{Bindings, PredicateTemplate, bind};
 
 /// The maximum number of steps for which effects are followed.
 const MAX_STEPS: u64 = 2_000;
@@ -255,56 +258,23 @@ impl<'a> Forecast<'a> {
     /// Tests a challenge's conditions in order, and returns the step from which they all hold. One that names an unbound node
     /// has neither value.
     pub(super) fn test(&self, conditions: &[Condition]) -> Option<u64> {
-        let session = self.session;
-        let mut bindings = moved_binding(self.made());
-        let mut met_step = 0;
-        // The predicates on the final state, each with its value.
-        let mut finals: Vec<(Predicate, bool)> = Vec::new();
+        let mut tester =
+            Tester { forecast: self, bindings: moved_binding(self.made()), met_step: 0, finals: Vec::new() };
         for Condition { test, is_expected } in conditions {
-            let holds = match test {
-                Test::Answered(outcome) => {
-                    let name = |step: &Step| step.body.as_ref().map(Payload::name);
-                    let reply =
-                        self.reply().filter(|step| outcome.is_none() || name(step) == outcome.as_deref());
-                    if let Some(step) = reply {
-                        met_step = met_step.max(step.number);
-                    }
-                    reply.is_some()
-                }
-                Test::After(delay_us) => {
-                    met_step = met_step.max(self.step_after(*delay_us));
-                    true
-                }
-                Test::Was(template) | Test::Once(template) | Test::Then(template) | Test::Now(template) => {
-                    let predicate = template.resolve(&bindings).ok()?;
-                    let value = match test {
-                        Test::Was(_) => predicate.holds(session, &self.before, None),
-                        Test::Now(_) => predicate.holds(session, session.state(), None),
-                        _ => {
-                            let from_step = if matches!(test, Test::Then(_)) { met_step } else { 0 };
-                            let found = self.first_match(&predicate, from_step);
-                            if let Some((step, _)) = found {
-                                met_step = met_step.max(step);
-                            }
-                            found.map(|(_, node)| node)
-                        }
-                    };
-                    bind(&mut bindings, &predicate, value.flatten());
-                    if matches!(test, Test::Now(_)) {
-                        finals.push((predicate, value.is_some()));
-                    }
-                    value.is_some()
-                }
-                _ => test.of_move(self.made(), &bindings)?,
-            };
-            if holds != *is_expected {
+            if tester.evaluate(test)? != *is_expected {
                 return None;
             }
         }
+        let Tester { met_step, finals, .. } = tester;
+        if finals.is_empty() {
+            return Some(met_step);
+        }
         let is_final = |state: &SimState| {
-            finals.iter().all(|(predicate, last)| predicate.holds(session, state, None).is_some() == *last)
+            finals
+                .iter()
+                .all(|(predicate, last)| predicate.holds(self.session, state, None).is_some() == *last)
         };
-        Some(if finals.is_empty() { met_step } else { met_step.max(self.step_since(&is_final)) })
+        Some(met_step.max(self.step_since(&is_final)))
     }
 
     /// Returns the first step of the effects, from `from_step` on, at which a predicate holds, and the node that satisfies it.
@@ -344,5 +314,67 @@ impl<'a> Forecast<'a> {
             }
         });
         since.unwrap_or_else(|| self.session.step())
+    }
+}
+
+/// Tests the conditions of one `reach` line in order, and keeps what each leaves to the next.
+struct Tester<'a> {
+    forecast: &'a Forecast<'a>,
+    bindings: Bindings,
+    /// The step by which the events of the conditions so far have happened.
+    met_step: u64,
+    /// The predicates on the final state so far, each with its value.
+    finals: Vec<(Predicate, bool)>,
+}
+
+impl Tester<'_> {
+    /// Returns the value of a test, or `None` if it names an unbound node.
+    fn evaluate(&mut self, test: &Test) -> Option<bool> {
+        let forecast = self.forecast;
+        match test {
+            Test::Answered(outcome) => Some(self.is_answered(outcome.as_deref())),
+            Test::After(delay_us) => {
+                self.met_step = self.met_step.max(forecast.step_after(*delay_us));
+                Some(true)
+            }
+            Test::Was(template) => {
+                let predicate = template.resolve(&self.bindings).ok()?;
+                Some(self.holds_in(&predicate, &forecast.before))
+            }
+            Test::Now(template) => {
+                let predicate = template.resolve(&self.bindings).ok()?;
+                let holds = self.holds_in(&predicate, forecast.session.state());
+                self.finals.push((predicate, holds));
+                Some(holds)
+            }
+            Test::Once(template) => self.happens(template, 0),
+            Test::Then(template) => self.happens(template, self.met_step),
+            _ => test.of_move(forecast.made(), &self.bindings),
+        }
+    }
+
+    /// Returns whether the move's command gets a reply, with this outcome if one is given.
+    fn is_answered(&mut self, outcome: Option<&str>) -> bool {
+        let Some(step) = self.forecast.reply() else { return false };
+        if outcome.is_some() && step.body.as_ref().map(Payload::name) != outcome {
+            return false;
+        }
+        self.met_step = self.met_step.max(step.number);
+        true
+    }
+
+    fn holds_in(&mut self, predicate: &Predicate, state: &SimState) -> bool {
+        let Some(node) = predicate.holds(self.forecast.session, state, None) else { return false };
+        bind(&mut self.bindings, predicate, node);
+        true
+    }
+
+    /// Returns whether a predicate holds at some step from `from_step` on, or `None` if it names an unbound node.
+    fn happens(&mut self, template: &PredicateTemplate, from_step: u64) -> Option<bool> {
+        let predicate = template.resolve(&self.bindings).ok()?;
+        let Some((step, node)) = self.forecast.first_match(&predicate, from_step) else { return Some(false) };
+        self.met_step = self.met_step.max(step);
+        bind(&mut self.bindings, &predicate, node);
+        Some(true)
     }
 }

@@ -1,4 +1,7 @@
 //! The sentences that suit any lab: what the user did, and what stands in for a line that the script lacks.
+//!
+//! These functions return clauses without a full stop, such as "You crashed {n1}". Nodes stay placeholders, so that the
+//! finished sentence can show each name in its colour.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;

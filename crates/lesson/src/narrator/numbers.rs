@@ -24,7 +24,7 @@ pub(super) fn unverifiable(
     session: &Session,
     lang: Lang,
 ) -> Vec<String> {
-    let plain = answer.text.0.iter().filter(|(role, _)| *role == Role::Plain);
+    let plain = answer.text.spans.iter().filter(|(role, _)| *role == Role::Plain);
     let mut quoted: Vec<Number> = plain.flat_map(|(_, text)| numbers(text)).collect();
     quoted.retain(|number| !number.is_small_count());
     if quoted.is_empty() {

@@ -2,6 +2,10 @@
 //!
 //! The moves are found on a copy of the run. Each of two runs side by side has a plan of its own, because they may have
 //! different leaders, or reach the moment at different times.
+//!
+//! For example, *Crash the coordinator* shows nothing in an idle system. The script's `control` entry says to start a
+//! transfer `before`, and to wait `until` the votes are in. The plan is then the transfer now, and the crash at that
+//! later position.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
@@ -117,6 +121,7 @@ pub(crate) fn plan(
     rule: &ControlRule,
 ) -> Vec<PlannedMove> {
     let waits = rule.until.is_some() || actions_of(button(session.world())).is_empty();
+    // Makes the `requests`, presses the button once `until` holds, and then makes the rule's later requests.
     let attempt = |requests: &[Instruction], until: Option<&Predicate>| {
         let mut planner =
             Planner { script, session: session.fork(), button: label.clone(), moves: Vec::new() };

@@ -8,8 +8,9 @@ use std::mem::discriminant;
 use faultscope_framework::run::move_log::applied_actions;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::control::ControlKind;
-use faultscope_sim::{Action, Run, RunSpec, World};
+use faultscope_sim::{Action, Run, RunSpec, ScheduledAction, World};
 
+use super::control::lab_controls;
 use crate::MAX_UNTIL_STEPS;
 
 /// The repair of a fault that has been retargeted. If a crash of n1 has become one of n2, so must the restart.
@@ -26,61 +27,86 @@ struct PendingRepair {
 /// In another variant, a fault that one of the lab's buttons offered is the one that this button offers there.
 pub fn retargeted_spec(old: &Session, new: &Session) -> RunSpec {
     let mut spec = new.spec_without_cursor();
-    let applied = applied_actions(old);
-    let [old_nodes, new_nodes] = [old, new].map(|session| session.run().config().nodes.len() as u32);
-    let is_other_variant = old.variant().info().id != new.variant().info().id;
-    let mut repairs: Vec<PendingRepair> = Vec::new();
-    for mut scheduled in std::mem::take(&mut spec.actions) {
-        let index = applied.iter().position(|it| *it == scheduled);
-        if let Some(position) = repairs.iter().position(|it| it.old == scheduled.action) {
-            let Some(repair) = repairs.remove(position).new else { continue };
-            scheduled.action = repair;
+    let mut retargeter = Retargeter { old, new, kept: Vec::new(), repairs: Vec::new() };
+    for scheduled in std::mem::take(&mut spec.actions) {
+        if let Some(converted) = retargeter.convert(scheduled) {
+            retargeter.kept.push(converted);
         }
-        let follows_button = is_other_variant
-            && matches!(scheduled.action, Action::Crash { .. } | Action::Pause(_) | Action::Partition { .. });
+    }
+    RunSpec { actions: retargeter.kept, ..spec }
+}
+
+/// Converts the actions of the `old` run for the `new` one, in order.
+struct Retargeter<'a> {
+    old: &'a Session,
+    new: &'a Session,
+    /// The actions that have been converted so far.
+    kept: Vec<ScheduledAction>,
+    repairs: Vec<PendingRepair>,
+}
+
+impl Retargeter<'_> {
+    /// Returns the counterpart of the next action, or `None` if it must be omitted.
+    fn convert(&mut self, mut scheduled: ScheduledAction) -> Option<ScheduledAction> {
+        let applied = applied_actions(self.old);
+        let applied_index = applied.iter().position(|it| *it == scheduled);
+        if let Some(position) = self.repairs.iter().position(|it| it.old == scheduled.action) {
+            scheduled.action = self.repairs.remove(position).new?;
+        }
+        // Each node boots in one step at time 0.
+        let [old_nodes, new_nodes] =
+            [self.old, self.new].map(|session| session.run().config().nodes.len() as u32);
         if scheduled.time.at_us == 0 && scheduled.time.after_steps >= old_nodes {
             scheduled.time.after_steps = scheduled.time.after_steps.max(new_nodes);
         }
-        if let Some(index) = index
-            && (follows_button || has_target(&scheduled.action))
-        {
-            let mut actions = spec.actions.clone();
-            actions.push(scheduled.clone());
-            let mut run = Run::new(new.run().config().clone(), actions);
-            run.play_until(scheduled.time.at_us, MAX_UNTIL_STEPS);
-            let before = old.run().state_after(old.run().common_prefix_len(&applied[..index]));
-            let now = run.state_after(run.common_prefix_len(&spec.actions));
-            if follows_button {
-                let fault = corresponding_fault(&scheduled.action, (old, &before.world), (new, &now.world));
-                if let Some(repair) = repair_of(&scheduled.action) {
-                    repairs.push(PendingRepair { old: repair, new: fault.as_ref().and_then(repair_of) });
-                }
-                let Some(fault) = fault else { continue };
-                scheduled.action = fault;
-            } else if retarget(&mut scheduled.action, &before.world, &now.world).is_none() {
-                continue;
-            }
-        }
-        spec.actions.push(scheduled);
-    }
-    spec
-}
 
-/// Returns what the button that offers `fault` in `old` does in `new`, or `None` if it is disabled. Returns the fault
-/// itself unless both have such a button.
-fn corresponding_fault(fault: &Action, old: (&Session, &World), new: (&Session, &World)) -> Option<Action> {
-    let [old, new] = [old, new].map(|(session, world)| session.variant().controls(world, session.settings()));
-    let pressed = old
-        .iter()
-        .find(|it| matches!(&it.kind, ControlKind::Button(all) if all == std::slice::from_ref(fault)));
-    let counterpart = pressed.and_then(|pressed| {
-        new.iter().find(|it| it.id == pressed.id && it.is_stand_in == pressed.is_stand_in)
-    });
-    match counterpart.map(|it| &it.kind) {
-        Some(ControlKind::Button(all)) => {
-            all.iter().find(|it| discriminant(*it) == discriminant(fault)).cloned()
+        // An action after the cursor has had no target yet.
+        let Some(index) = applied_index else { return Some(scheduled) };
+        let is_other_variant = self.old.variant().info().id != self.new.variant().info().id;
+        let follows_button = is_other_variant
+            && matches!(scheduled.action, Action::Crash { .. } | Action::Pause(_) | Action::Partition { .. });
+        if !follows_button && !has_target(&scheduled.action) {
+            return Some(scheduled);
         }
-        _ => Some(fault.clone()),
+
+        let old_world = self.old.run().state_after(self.old.run().common_prefix_len(&applied[..index])).world;
+        let new_world = self.new_world_before(&scheduled);
+        if follows_button {
+            let fault = self.corresponding_fault(&scheduled.action, &old_world, &new_world);
+            if let Some(repair) = repair_of(&scheduled.action) {
+                self.repairs.push(PendingRepair { old: repair, new: fault.as_ref().and_then(repair_of) });
+            }
+            scheduled.action = fault?;
+        } else {
+            retarget(&mut scheduled.action, &old_world, &new_world)?;
+        }
+        Some(scheduled)
+    }
+
+    /// Simulates the new run with the actions so far, and returns its world just before `next`.
+    fn new_world_before(&self, next: &ScheduledAction) -> World {
+        let mut actions = self.kept.clone();
+        actions.push(next.clone());
+        let mut run = Run::new(self.new.run().config().clone(), actions);
+        run.play_until(next.time.at_us, MAX_UNTIL_STEPS);
+        run.state_after(run.common_prefix_len(&self.kept)).world
+    }
+
+    /// Returns what the button that offers `fault` in the old run does in the new one, or `None` if it is disabled there.
+    /// Returns the fault itself unless both have such a button.
+    fn corresponding_fault(&self, fault: &Action, old_world: &World, new_world: &World) -> Option<Action> {
+        let old_controls = lab_controls(self.old, old_world);
+        let new_controls = lab_controls(self.new, new_world);
+        let only_fault = ControlKind::Button(vec![fault.clone()]);
+        let counterpart = old_controls.iter().find(|it| it.kind == only_fault).and_then(|pressed| {
+            new_controls.iter().find(|it| it.id == pressed.id && it.is_stand_in == pressed.is_stand_in)
+        });
+        match counterpart.map(|it| &it.kind) {
+            Some(ControlKind::Button(actions)) => {
+                actions.iter().find(|it| discriminant(*it) == discriminant(fault)).cloned()
+            }
+            _ => Some(fault.clone()),
+        }
     }
 }
 

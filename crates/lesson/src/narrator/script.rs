@@ -1,4 +1,8 @@
 //! The narrator's file: its data types and its parser.
+//!
+//! `docs/reference/narrator.md` describes the format. A `variants` block becomes a [`Section`] for the variants that it
+//! names, and any other outermost entry becomes one for all variants. The order of the file is kept, because the first
+//! line that applies is told.
 
 use std::sync::LazyLock;
 
@@ -146,6 +150,11 @@ impl Script {
         lines.filter(move |line| line.role == role)
     }
 
+    /// Returns the one of those lines that has this number in the file, if any.
+    pub(super) fn line(&self, role: Role, number: Option<usize>, session: &Session) -> Option<&Line> {
+        self.lines(role, session).find(|line| Some(line.number) == number)
+    }
+
     pub(super) fn sections_for<'a>(&'a self, variant: &str) -> impl Iterator<Item = &'a Section> + use<'a> {
         let variant = variant.to_owned();
         self.sections.iter().filter(move |it| it.applies_to(&variant))
@@ -245,6 +254,7 @@ impl Start {
             if entry.keyword != "until" {
                 return Err(entry.unknown_keyword(&["until"]));
             }
+            // Of two `until` lines, the first is for figures. A third is an error.
             if let Some(first) = until {
                 set_once(&mut figure_until, first, entry)?;
             }

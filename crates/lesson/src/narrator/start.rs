@@ -1,4 +1,7 @@
 //! The run in which *Play* starts, and its switch for background traffic.
+//!
+//! A script's `start` line gives the seed, the settings and any first actions. Its `until` is the *warm-up*: the part
+//! of the run that is skipped, such as the first election, so that the user begins with a system at rest.
 
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::{link_recovery, opening};
@@ -121,10 +124,12 @@ impl Script {
             return opening::with_variant(lab, spec, variant);
         };
         for (key, _) in old.settings.iter().chain(&new.settings) {
-            let [current, old, new] = [&spec, &old, &new].map(|it| get(it, key).map(str::to_owned));
+            let old_value = get(&old, key);
+            let new_value = get(&new, key);
             // A run spec omits a setting that has its default value.
-            if old != new && (current.is_none() || current == old) {
-                set(&mut spec, key, new);
+            let is_untouched = get(&spec, key).is_none_or(|current| Some(current) == old_value);
+            if old_value != new_value && is_untouched {
+                set(&mut spec, key, new_value.map(str::to_owned));
             }
         }
         let are_actions_kept = spec.actions.len() > old.actions.len();

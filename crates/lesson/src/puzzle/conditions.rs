@@ -1,4 +1,8 @@
 //! Conditions that are evaluated step by step, because a search has no run to replay.
+//!
+//! In `once note elected and never lost Vote`, both clauses are about the past. A position therefore carries one bit
+//! for each, which [`Conditions::observe`] sets at the step at which its predicate holds. [`Conditions::hold`] needs
+//! only those bits and the latest state.
 
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
@@ -80,6 +84,7 @@ impl Conditions {
         state: &SimState,
         moment: Moment<'_>,
     ) -> Seen {
+        // Whether an earlier clause has yet to hold, so that a `then` cannot.
         let mut awaits_earlier = false;
         for (index, clause) in self.0.iter().enumerate().filter(|(_, it)| it.tense != Tense::Now) {
             let bit = 1 << index;

@@ -1,4 +1,8 @@
 //! The rules of a puzzle: which moves are legal, what follows them, and when they win.
+//!
+//! A [`Game`] has the rules and never changes. A [`Position`] is the state between two moves. After each move, its
+//! *follow-ups* happen by themselves: disk writes finish, messages that cannot arrive are lost, and the goal's `auto`
+//! lines make their moves.
 
 use std::mem::discriminant;
 use std::sync::Arc;
@@ -173,6 +177,7 @@ impl Game {
         start
     }
 
+    /// Checks a move. It is one action, a server that joins with its command, or a crash with its restart.
     pub(super) fn permits(&self, position: &Position, actions: &[Action]) -> Result<(), Refusal> {
         match actions {
             [_] | [Action::Join(_), Action::Command { .. }] => {}
@@ -183,6 +188,7 @@ impl Game {
         stepping::check(&self.session, &position.state.world, actions)
     }
 
+    /// Checks an action against the `allow` lines. Deliveries, drops and repairs need none, but may be limited by one.
     fn allows(&self, position: &Position, action: &Action) -> Result<(), Refusal> {
         use Action::{Automatic, Crash, Deliver, Drop, Heal, Manual, Restart, Resume, Zone};
 
@@ -259,38 +265,41 @@ impl Game {
     /// Makes a legal move, and returns its actions and follow-ups. A request that fails before any message is sent
     /// uses no budget.
     pub(super) fn play(&self, position: &mut Position, actions: &[Action]) -> Vec<ScheduledAction> {
-        let Position { state, line, left, is_unchanged, seen } = position;
-        let left_before = left.clone();
-        let seen_before = seen.clone();
-        line.push(Arc::new(NamedMove::new(actions.to_vec(), &state.world)));
-        self.spend(left, actions, &state.world);
-        let at_us = state.world.now_us() + MOVE_INTERVAL_US;
-        let sent_before = state.world.messages_sent();
-        let mut observe = |state: &SimState, moment: Moment<'_>| {
-            for (conditions, seen) in self.goal.lines().zip(seen.iter_mut()) {
-                *seen = conditions.observe(*seen, &self.session, state, moment);
-            }
-        };
+        let left_before = position.left.clone();
+        let seen_before = position.seen.clone();
+        let sent_before = position.state.world.messages_sent();
+        position.line.push(Arc::new(NamedMove::new(actions.to_vec(), &position.state.world)));
+        self.spend(&mut position.left, actions, &position.state.world);
+
+        let at_us = position.state.world.now_us() + MOVE_INTERVAL_US;
+        let follow_up = |world: &World| self.goal.follow_up(world);
         let mut has_failed = false;
-        let played =
-            stepping::play(state, at_us, actions, &|world| self.goal.follow_up(world), &mut |state, step| {
-                has_failed |=
-                    step.body.as_ref().and_then(Payload::outcome) == Some(faultscope_core::Outcome::Fail);
-                observe(state, Moment::InMove(step));
-            });
-        observe(state, Moment::AfterMove);
-        *is_unchanged = false;
-        if let [others @ .., Action::Command { .. }] = actions
-            && has_failed
-            && state.world.messages_sent() == sent_before
-        {
-            *left = left_before;
-            self.spend(left, others, &state.world);
-            *is_unchanged = others.is_empty() && *seen == seen_before;
+        let mut observe_step = |state: &SimState, step: &Step| {
+            has_failed |=
+                step.body.as_ref().and_then(Payload::outcome) == Some(faultscope_core::Outcome::Fail);
+            self.observe(&mut position.seen, state, Moment::InMove(step));
+        };
+        let played = stepping::play(&mut position.state, at_us, actions, &follow_up, &mut observe_step);
+        self.observe(&mut position.seen, &position.state, Moment::AfterMove);
+
+        position.is_unchanged = false;
+        let is_refused = has_failed && position.state.world.messages_sent() == sent_before;
+        if is_refused && let [others @ .., Action::Command { .. }] = actions {
+            position.left = left_before;
+            self.spend(&mut position.left, others, &position.state.world);
+            position.is_unchanged = others.is_empty() && position.seen == seen_before;
         }
         played
     }
 
+    /// Updates what each of the goal's lines has `seen`.
+    fn observe(&self, seen: &mut [Seen], state: &SimState, moment: Moment<'_>) {
+        for (conditions, seen) in self.goal.lines().zip(seen) {
+            *seen = conditions.observe(*seen, &self.session, state, moment);
+        }
+    }
+
+    /// Subtracts one from what is `left` of each allowance that covers one of the actions.
     fn spend(&self, left: &mut [Option<u32>], actions: &[Action], world: &World) {
         for (allowance, left) in self.goal.allowances.iter().zip(left) {
             if actions.iter().any(|action| allowance.pattern.matches(action, world)) {
@@ -333,6 +342,7 @@ impl Game {
         self.goal.reach.iter().zip(&position.seen).all(|(conditions, seen)| conditions.is_refuted(*seen))
     }
 
+    /// Returns whether the moves of another game win this one too, leaving out those that are impossible here.
     fn is_won_by(&self, line: &[Arc<NamedMove>]) -> bool {
         let mut position = self.bare_start();
         for model in line {

@@ -1,4 +1,7 @@
 //! The numbered line that tells one move of a run that goes step by step.
+//!
+//! A line has up to three parts, as in "n2 gets RequestVote from n1, and votes for n1; then n1 becomes leader": the
+//! move itself, what its node does in response, and the last notable thing that the follow-ups cause.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
@@ -97,26 +100,14 @@ fn compose(session: &Session, made: &MadeMove, lang: Lang) -> String {
 
     let effects = teller.direct_effects(&replay, subject, is_command);
     line = teller.with_effects(line, &effects);
-    let reply = replay.last_client_reply();
-    if let Some(step) = reply
+    if let Some(step) = replay.last_client_reply()
         && step.node == subject
         && let Some(body) = &step.body
     {
         return fill!(strings::LINE_RESULT, lang, line, result = teller.command(body));
     }
-
-    let (node, effect) = if let Some(step) = reply {
-        (step.node, session.describe_step(step, lang))
-    } else if let Some((node, note)) = note {
-        (node, teller.note(note))
-    } else if !is_command && let Some(send) = replay.last_later_send() {
-        // Otherwise a request that is sent again would seem not to have been delivered.
-        (Some(send.from), send.clause.clone())
-    } else {
-        return line;
-    };
-    match node {
-        Some(node) => fill!(strings::LINE_THEN, lang, line, node = teller.name(node), effect),
+    match teller.last_effect(&replay, is_command) {
+        Some((node, effect)) => fill!(strings::LINE_THEN, lang, line, node = teller.name(node), effect),
         None => line,
     }
 }
@@ -230,6 +221,22 @@ impl Teller<'_> {
         effects
     }
 
+    /// Returns the clause that ends a line, and its node: a client's reply, or else the concluding note, or else the
+    /// last message.
+    fn last_effect(&self, replay: &Replay, is_command: bool) -> Option<(NodeId, String)> {
+        if let Some(step) = replay.last_client_reply() {
+            return Some((step.node?, self.session.describe_step(step, self.lang)));
+        }
+        if let Some((node, note)) = replay.concluding_note(is_command) {
+            return Some((node?, self.note(note)));
+        }
+        if is_command {
+            return None;
+        }
+        // Otherwise a request that is sent again would seem not to have been delivered.
+        replay.last_later_send().map(|send| (send.from, send.clause.clone()))
+    }
+
     /// Adds clauses to `line`, with "and" before the last.
     fn with_effects(&self, mut line: String, effects: &[String]) -> String {
         for (index, effect) in effects.iter().enumerate() {
@@ -244,6 +251,7 @@ impl Teller<'_> {
     /// Adds to the `line` of a completed reconfiguration the keys that it has moved.
     fn with_transfers(&self, mut line: String, made: &MadeMove) -> String {
         let Self { session, lang } = *self;
+        // Each sender and receiver, with the keys that pass between them.
         let mut links: Vec<([NodeId; 2], Vec<String>)> = Vec::new();
         session.run().replay(made.first_step, made.last_step, |state, step| {
             for message in step.sent.iter().filter_map(|it| state.world.message_in_flight(it.id)) {

@@ -1,7 +1,12 @@
 //! A lab's roles and message fields as a file, against which the page checks a teacher's puzzle.
 //!
-//! A native build checks them while parsing. The web build leaves them out of the labs, which every figure downloads.
-//! The file is a JSON list with `[[VARIANT…], [MESSAGES, ROLES]]` for each protocol.
+//! A native build has these facts in each lab, and checks a puzzle while parsing it. The web build leaves them out,
+//! because every figure downloads its lab. The site's generator therefore [writes](write()) them to a file, which the
+//! page [reads](Names::read) on demand.
+//!
+//! The file is a JSON list with `[[VARIANT…], [MESSAGES, ROLES]]` for each protocol. `MESSAGES` is a [`Shape`], written
+//! as its kind and its contents: `["list", ["number"]]`. Each of `ROLES` is `[OWNERS, ACTIVITY, NAMES]`, and says what
+//! some nodes send, receive or note.
 
 use faultscope_core::Shape;
 use faultscope_lab::Lab;
@@ -74,10 +79,11 @@ fn read_shape(json: &Value) -> Option<Shape> {
 }
 
 fn read_role(json: &Value) -> Option<FieldGroup> {
-    let activity =
-        [Activity::Sends, Activity::Receives, Activity::Notes].into_iter().find(|it| json[1] == *it as u8)?;
-    let value_type = FieldType::Activity(activity, read_text(&json[2])?);
-    Some(FieldGroup { owners: FieldOwners(json[0].as_u64()? as u32), value_type, paths: "" })
+    let [owners, activity, names] = json.as_array()?.as_slice() else { return None };
+    let activities = [Activity::Sends, Activity::Receives, Activity::Notes];
+    let activity = activities.into_iter().find(|it| *activity == *it as u8)?;
+    let value_type = FieldType::Activity(activity, read_text(names)?);
+    Some(FieldGroup { owners: FieldOwners(owners.as_u64()? as u32), value_type, paths: "" })
 }
 
 fn read_text(json: &Value) -> Option<&'static str> {

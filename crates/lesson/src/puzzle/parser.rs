@@ -1,4 +1,7 @@
 //! Reads a puzzle file. Its run is opened first, so that each name is checked as it is read.
+//!
+//! The `step` block has the moves that prepare the position, and the `goal`. A `rule` block names a second run, with
+//! the real rule, in which the same position is prepared, so that games can be compared with the real protocol.
 
 use std::sync::Arc;
 
@@ -223,6 +226,7 @@ fn prepare(
     step: Block<'_>,
     goal: Block<'_>,
 ) -> Result<Game, LessonError> {
+    // Play until the nodes have booted and the run spec's own actions have been applied.
     while (session.step() < session.boot_steps() || session.run().has_pending_action())
         && session.step() < MAX_UNTIL_STEPS
         && session.step_forward()
@@ -256,6 +260,7 @@ fn play_step(step: Block<'_>, session: &mut Session, goal: &Goal) -> Result<(), 
     for entry in step.entries.iter().filter(|entry| entry.keyword != "goal" && !entry.keyword.ends_with(':'))
     {
         let is_manual = session.world().is_manual();
+        // The first move on a message or timer stops the clock, after which nothing can be waited for.
         if is_manual || matches!(entry.keyword, "deliver" | "duplicate" | "fire") {
             stepping::begin_with(session, follow_up);
             check_not_endless(session)?;
@@ -285,31 +290,26 @@ fn play_step(step: Block<'_>, session: &mut Session, goal: &Goal) -> Result<(), 
 }
 
 fn parse_goal(block: Block<'_>, session: &Session) -> Result<Goal, LessonError> {
-    const AUTO_SYNTAX: &str = "auto deliver … | auto drop … | auto fire …";
     let mut goal = Goal { within_us: DEFAULT_CLOCK_US, ..Goal::default() };
     let mut event_names = Vec::new();
-    let mut conditions = |entry: &Entry<'_>, text: &str| {
-        let conditions = Conditions::parse(text, session).map_err(|kind| entry.error(kind))?;
-        let names = conditions.predicates().flat_map(Predicate::event_names);
-        event_names.extend(names.map(|name| (entry.line, name.to_owned())));
-        Ok::<_, LessonError>(conditions)
-    };
+    let mut conditions =
+        |entry: &Entry<'_>, text: &str| parse_conditions(entry, text, session, &mut event_names);
     for entry in block.entries {
         match entry.keyword {
             "reach" => goal.reach.push(conditions(entry, entry.expect_argument("reach CONDITIONS")?)?),
             "miss" => goal.misses.push((conditions(entry, entry.rest)?, parse_translations(entry, "")?)),
             "allow" => {
                 let allowance = parse_allowance(entry, session)?;
-                goal.event_names.extend(allowance.pattern.name.clone().map(|name| (entry.line, name)));
+                if let Some(name) = &allowance.pattern.name {
+                    goal.event_names.push((entry.line, name.clone()));
+                }
                 goal.allowances.push(allowance);
             }
             "auto" => {
-                let pattern = Pattern::parse(entry.expect_argument(AUTO_SYNTAX)?, session)
-                    .map_err(|kind| entry.error(kind))?;
-                if !matches!(pattern.prefix.as_str(), "deliver" | "drop" | "fire") {
-                    return Err(entry.error(LessonErrorKind::Syntax(AUTO_SYNTAX)));
+                let pattern = parse_auto(entry, session)?;
+                if let Some(name) = &pattern.name {
+                    goal.event_names.push((entry.line, name.clone()));
                 }
-                goal.event_names.extend(pattern.name.clone().map(|name| (entry.line, name)));
                 goal.automatic.push((entry.line, pattern));
             }
             _ => {}
@@ -327,6 +327,30 @@ fn parse_goal(block: Block<'_>, session: &Session) -> Result<Goal, LessonError> 
         goal.within_us = parse_time_limit(entry)?;
     }
     if goal.reach.is_empty() { Err(block.missing("reach")) } else { Ok(goal) }
+}
+
+/// Parses the conditions in `text`, and adds the message types, notes and timers that they name to `event_names`.
+fn parse_conditions(
+    entry: &Entry<'_>,
+    text: &str,
+    session: &Session,
+    event_names: &mut Vec<(usize, String)>,
+) -> Result<Conditions, LessonError> {
+    let conditions = Conditions::parse(text, session).map_err(|kind| entry.error(kind))?;
+    for name in conditions.predicates().flat_map(Predicate::event_names) {
+        event_names.push((entry.line, name.to_owned()));
+    }
+    Ok(conditions)
+}
+
+fn parse_auto(entry: &Entry<'_>, session: &Session) -> Result<Pattern, LessonError> {
+    const SYNTAX: &str = "auto deliver … | auto drop … | auto fire …";
+    let pattern =
+        Pattern::parse(entry.expect_argument(SYNTAX)?, session).map_err(|kind| entry.error(kind))?;
+    if !matches!(pattern.prefix.as_str(), "deliver" | "drop" | "fire") {
+        return Err(entry.error(LessonErrorKind::Syntax(SYNTAX)));
+    }
+    Ok(pattern)
 }
 
 /// Reads the `result` line of `block`, if it has one, for a run at the prepared position of `goal`.
@@ -369,24 +393,33 @@ fn parse_result(
 fn parse_allowance(entry: &Entry<'_>, session: &Session) -> Result<Allowance, LessonError> {
     // The last word is a limit in `allow crash 2`, but a field's value in `allow drop Vote and body.term = 2`.
     let last_word = entry.rest.rsplit_once(' ').filter(|(text, _)| !text.ends_with(['=', '<', '>']));
-    let limited = last_word.and_then(|(text, count)| Some((text, count.parse::<u32>().ok()?)));
-    let pattern = match (Pattern::parse(limited.map_or(entry.rest, |(text, _)| text), session), last_word) {
-        // As in `allow crash two`, the last word is all that is wrong.
-        (Err(LessonErrorKind::Syntax(_)), Some((text, word)))
-            if !["from", "to", "at", "and"].contains(&word) && Pattern::parse(text, session).is_ok() =>
-        {
-            let advice =
-                |lang| fill!(strings::PUZZLE_INVALID_COUNT, lang, pattern = text, word = excerpt(word));
-            return Err(entry.error(LessonErrorKind::InvalidValue(LocalizedString::from_fn(&advice))));
-        }
-        (parsed, _) => parsed.map_err(|kind| entry.error(kind))?,
+    let (text, limit) = match last_word.map(|(text, word)| (text, word.parse::<u32>())) {
+        Some((text, Ok(limit))) => (text, Some(limit)),
+        _ => (entry.rest, None),
     };
+    let pattern = Pattern::parse(text, session)
+        .map_err(|kind| entry.error(blame_last_word(kind, last_word, session)))?;
     let label = if entry.children.is_empty() {
         LocalizedString::from_fn(&|lang| pattern.label(session, lang))
     } else {
         filled(&parse_translations(entry, "")?, session)
     };
-    Ok(Allowance { pattern, limit: limited.map(|(_, count)| count), label })
+    Ok(Allowance { pattern, limit, label })
+}
+
+/// Makes a syntax error more precise if the last word of an `allow` line is all that is wrong, as in `allow crash two`.
+/// `last_word` is that word, after the text before it.
+fn blame_last_word(
+    kind: LessonErrorKind,
+    last_word: Option<(&str, &str)>,
+    session: &Session,
+) -> LessonErrorKind {
+    let (LessonErrorKind::Syntax(_), Some((text, word))) = (&kind, last_word) else { return kind };
+    if ["from", "to", "at", "and"].contains(&word) || Pattern::parse(text, session).is_err() {
+        return kind;
+    }
+    let advice = |lang| fill!(strings::PUZZLE_INVALID_COUNT, lang, pattern = text, word = excerpt(word));
+    LessonErrorKind::InvalidValue(LocalizedString::from_fn(&advice))
 }
 
 fn add_offers(entry: &Entry<'_>, goal: &mut Goal, session: &Session) -> Result<(), LessonError> {

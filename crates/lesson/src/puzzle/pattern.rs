@@ -1,5 +1,8 @@
-//! Names moves by what they act on. An action has only the number of its message or timer, which depends on every
-//! earlier move.
+//! Names moves by what they act on.
+//!
+//! The action `deliver.n1-n2.3` has only the number of its message, which depends on every earlier move. An author
+//! writes a [`Pattern`] instead, such as `deliver Prepare to n2`. Likewise, a [`NamedMove`] remembers a move's message
+//! type or timer and its nodes, so that the same move can be found in another game.
 
 use std::mem::discriminant;
 

@@ -5,6 +5,10 @@
 //! move that the player has made. Any other deviation has a cost, and the cheapest lines are tried first. With an empty
 //! guide, the search is breadth-first.
 //!
+//! The positions that have been reached form a graph, whose edges are the legal moves. A [`Task`] is a vertex, a guide
+//! and a place in that guide. Expanding it queues three kinds of task: make the guide's next move, skip that move, or
+//! insert any other.
+//!
 //! The simulator's model checker does not fit here: it knows neither a goal's conditions nor its follow-ups and offers.
 
 use std::sync::Arc;

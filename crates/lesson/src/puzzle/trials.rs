@@ -35,6 +35,7 @@ impl Puzzle {
         let made = self.made_actions(session);
         let solver = self.solver();
         let start = self.position_after(self.game.bare_start(), &made);
+        // A failed search proves nothing if the puzzle allows moves that the search does not try, such as any command.
         let knows_all_moves = self.game.goal.allowances.iter().all(|allowance| {
             let verb = allowance.pattern.prefix.split('.').next().unwrap_or_default();
             LISTED_VERBS.contains(&verb)

@@ -1,4 +1,7 @@
 //! Applies a block's `names` and `name` lines.
+//!
+//! `names a, b, c` names the servers in order, and also makes the run have three of them if it can. `name n1 Oslo`
+//! names one node, and `name bank Alice, Bob` names all that have a role.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::names::{add_name, decode_name, resolve_arguments};
@@ -8,7 +11,7 @@ use faultscope_lab::config_builder::ResolvedSpec;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::{Lang, describe_syntax_error_kind, fill};
 use faultscope_lab::schema::{SettingKind, Settings};
-use faultscope_sim::Action;
+use faultscope_sim::{Action, SimConfig};
 
 use super::Builder;
 use crate::block::error::{BlockError, COMMAS, Line};
@@ -112,6 +115,24 @@ fn example_of_unlisted_node(session: &Session, listed: &[NodeId]) -> String {
     if is_unique { role } else { example.to_string() }
 }
 
+/// Creates the error for a `names` line whose length is outside `range`. If the servers for its spare names `could_join`,
+/// the error says so.
+fn name_count_error(
+    line: Line<'_>,
+    session: &Session,
+    listed: &[NodeId],
+    range: &str,
+    could_join: bool,
+) -> BlockError {
+    let wanted = line.items().count();
+    let node = example_of_unlisted_node(session, listed);
+    let template = if could_join { strings::BLOCK_SPARE_NAMES } else { strings::BLOCK_NAME_COUNT };
+    line.error(&|lang| {
+        let servers: Vec<String> = listed.iter().map(|id| session.node_name(*id, lang)).collect();
+        fill!(template, lang, range, wanted, servers = servers.join(", "), node)
+    })
+}
+
 /// A name that one of a block's lines gives to a node.
 struct GivenName<'a> {
     node: NodeId,
@@ -119,7 +140,7 @@ struct GivenName<'a> {
     line: Line<'a>,
 }
 
-impl Builder<'_> {
+impl<'a> Builder<'a> {
     /// Returns whether the block or its run makes a server join.
     fn adds_servers(&self, script: &Script) -> Result<bool, BlockError> {
         let session = self.open(script)?;
@@ -127,11 +148,10 @@ impl Builder<'_> {
         let is_used = |word: &str| {
             self.block.text.lines().any(|it| !it.trim_start().starts_with('#') && it.contains(word))
         };
-        let has_button =
-            session.variant().controls(session.world(), session.settings()).iter().any(|control| {
-                matches!(&control.kind, ControlKind::Button(actions) if actions.iter().any(is_join))
-                    && is_used(control.id)
-            });
+        let adds_server =
+            |kind: &ControlKind| matches!(kind, ControlKind::Button(actions) if actions.iter().any(is_join));
+        let controls = session.variant().controls(session.world(), session.settings());
+        let has_button = controls.iter().any(|control| adds_server(&control.kind) && is_used(control.id));
         Ok(has_button || is_used("join.") || self.spec.actions.iter().any(|it| is_join(&it.action)))
     }
 
@@ -144,67 +164,49 @@ impl Builder<'_> {
         }
         let ResolvedSpec { variant, settings, config, .. } = self.resolve()?;
         let listed = listed_servers(variant, &settings);
-        let count = listed.len();
+        let current = listed.len();
         let size = size_setting(variant, &settings);
-        let is_set = size.is_some_and(|it| self.line_of(it.key).is_some());
-        let room = config.max_servers.saturating_sub(config.servers.len());
-        if wanted == count || (wanted < count && is_set) {
+        let is_size_given = size.is_some_and(|it| self.line_of(it.key).is_some());
+        if wanted == current || (wanted < current && is_size_given) {
             return Ok(());
         }
+
+        // The names may not change a size that the author has determined, by a `set` line, a link or a setup.
         let is_in_setup = |key| variant.setup_presets(&settings).iter().any(|it| it.key == key);
-        let free_size = size.filter(|it| !is_set && self.block.link.is_none() && !is_in_setup(it.key));
-        if (count..=count + room).contains(&wanted) && self.adds_servers(script)? {
+        let free_size = size.filter(|it| !is_size_given && self.block.link.is_none() && !is_in_setup(it.key));
+        let max_joining = config.max_servers.saturating_sub(config.servers.len());
+        if (current..=current + max_joining).contains(&wanted) && self.adds_servers(script)? {
             // With two or more spare names, it is unclear how many servers the run should start with.
-            if free_size.is_some() && wanted > count + 1 {
+            if free_size.is_some() && wanted > current + 1 {
                 return Err(line.refusal(strings::BLOCK_INITIAL_SERVERS, &(wanted - 1).to_string()));
             }
             return Ok(());
         }
-        let mut range = count.to_string();
+
+        let mut possible_counts = current.to_string();
         if let Some(size) = free_size {
             // A coordinator has a name in the list, but does not count towards the size.
-            let leading = u64::from(variant.cluster_spec(&settings).coordinator.is_some());
-            if let Ok(value) =
-                read_value_for(variant, &size, SIZE_KEY, &(wanted as u64 - leading).to_string())
-            {
+            let coordinators = if variant.cluster_spec(&settings).coordinator.is_some() { 1 } else { 0 };
+            let wanted_size = (wanted as u64 - coordinators).to_string();
+            if let Ok(value) = read_value_for(variant, &size, SIZE_KEY, &wanted_size) {
                 self.set(size.key, value, line);
                 if listed_servers(variant, &self.resolve()?.settings).len() == wanted {
                     return Ok(());
                 }
-            } else if let SettingKind::Number { min, max, .. } = as_server_count(variant, &size).0.kind {
-                range = format!("{}–{}", min + leading, max + leading);
+            } else if let SettingKind::Number { min, max, .. } = as_server_count(variant, &size).setting.kind
+            {
+                possible_counts = format!("{}–{}", min + coordinators, max + coordinators);
             }
         }
-        let session = self.open(script)?;
-        let node = example_of_unlisted_node(&session, &listed);
-        let template =
-            if wanted > count && room > 0 { strings::BLOCK_SPARE_NAMES } else { strings::BLOCK_NAME_COUNT };
-        Err(line.error(&|lang| {
-            let servers = listed.iter().map(|id| session.node_name(*id, lang)).collect::<Vec<_>>().join(", ");
-            fill!(template, lang, range, wanted, servers, node)
-        }))
+        let could_join = wanted > current && max_joining > 0;
+        Err(name_count_error(line, &self.open(script)?, &listed, &possible_counts, could_join))
     }
 
+    /// Adds the names of the `names` and `name` lines to the run spec, and resolves those that its actions use.
     pub(super) fn apply_names(&mut self, script: &Script) -> Result<(), BlockError> {
         let ResolvedSpec { variant, settings, config, .. } = self.resolve()?;
         let first = listed_servers(variant, &settings).first().map_or(1, |id| id.number());
-        let mut given = Vec::new();
-        if let Some(line) = self.block.line("names") {
-            for (name, number) in line.items().zip(first..) {
-                given.push(GivenName { node: NodeId::server(number), name, line });
-            }
-        }
-        let exists = |id: &NodeId| {
-            config.nodes.iter().any(|it| it.id == *id)
-                || (!id.is_client() && usize::from(id.number()) <= config.max_servers)
-        };
-        for line in self.block.lines("name") {
-            let named = match line.inner().keyword.parse().ok().filter(exists) {
-                Some(node) => vec![(node, line.inner().value)],
-                None => read_role(line, &self.open(script)?)?,
-            };
-            given.extend(named.into_iter().map(|(node, name)| GivenName { node, name, line }));
-        }
+        let given = self.read_names(first, &config, script)?;
         let kept = self.spec.names.iter().filter(|(node, _)| given.iter().all(|it| it.node != *node));
         let mut names: Vec<_> = kept.map(|(node, name)| (decode_name(name), *node)).collect();
         for GivenName { node, name, line } in given {
@@ -225,5 +227,32 @@ impl Builder<'_> {
         let by_node: Vec<_> = names.into_iter().map(|(name, node)| (node, name)).collect();
         set_node_names(&mut self.spec, &by_node);
         Ok(())
+    }
+
+    /// Reads the `names` line, which starts at the server with the number `first`, and then the `name` lines.
+    fn read_names(
+        &self,
+        first: u16,
+        config: &SimConfig,
+        script: &Script,
+    ) -> Result<Vec<GivenName<'a>>, BlockError> {
+        let mut given = Vec::new();
+        if let Some(line) = self.block.line("names") {
+            for (name, number) in line.items().zip(first..) {
+                given.push(GivenName { node: NodeId::server(number), name, line });
+            }
+        }
+        let exists = |id: &NodeId| {
+            config.nodes.iter().any(|it| it.id == *id)
+                || (!id.is_client() && usize::from(id.number()) <= config.max_servers)
+        };
+        for line in self.block.lines("name") {
+            let named = match line.inner().keyword.parse().ok().filter(exists) {
+                Some(node) => vec![(node, line.inner().value)],
+                None => read_role(line, &self.open(script)?)?,
+            };
+            given.extend(named.into_iter().map(|(node, name)| GivenName { node, name, line }));
+        }
+        Ok(given)
     }
 }

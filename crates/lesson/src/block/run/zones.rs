@@ -1,4 +1,8 @@
 //! Makes a block's zones follow its servers' names.
+//!
+//! `set zones 2` alone divides the servers evenly. With `names eu-1, eu-2, eu-3, us-1`, the author means zones of three
+//! and one. Several ways to find the zone in a name are tried, and the first that gives the stated number of zones is
+//! used.
 
 use faultscope_lab::config_builder::ResolvedSpec;
 use faultscope_lab::schema::{engine, number_lists};
@@ -48,6 +52,7 @@ impl Builder<'_> {
         for prefix in PREFIXES {
             let zones = number_zones(names.items().take(servers.len()).map(prefix));
             let zone_count = zones.iter().copied().max().unwrap_or(0);
+            // The names form no groups if they all start alike, or all differently.
             if !(2..zones.len()).contains(&zone_count) {
                 continue;
             }
@@ -55,6 +60,7 @@ impl Builder<'_> {
                 result = Err(line.refusal(strings::BLOCK_ZONE_COUNT, &zone_count.to_string()));
                 continue;
             }
+            // The even division may already be right. The simulator numbers zones from 0.
             let even = config.nodes.iter().filter(|it| servers.contains(&it.id));
             if even.zip(&zones).all(|(node, zone)| u64::from(node.zone) + 1 == *zone as u64) {
                 return Ok(());

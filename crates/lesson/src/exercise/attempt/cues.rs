@@ -1,4 +1,7 @@
 //! Finds the moment at which the stored solution would make its next move.
+//!
+//! A *cue* is a condition for which the solution waits. In `until message Commit; do crash.n1`, the cue of the crash is
+//! that a Commit is sent. A learner cannot act at such an instant unaided, so playback stops there.
 
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{CursorPosition, Session};
@@ -14,6 +17,12 @@ pub(super) struct Cues {
     pending: Vec<Predicate>,
     /// The position at which the latest of the others held.
     position: CursorPosition,
+}
+
+/// The solution's next move, and the position at which its last cue held.
+pub(super) struct CuedMove {
+    pub(super) position: CursorPosition,
+    pub(super) action: Action,
 }
 
 impl Cues {
@@ -37,11 +46,14 @@ impl Cues {
         self.pending.is_empty()
     }
 
-    /// Returns the position at which the last cue held, and the move to make there, if the cue held in a run of
-    /// `steps` steps that ends at `end_us`.
-    pub(super) fn finish(mut self, steps: u64, end_us: u64) -> Option<(CursorPosition, Action)> {
+    /// Returns the next move, if every cue has held in a run of `steps` steps that ends at `end_us`.
+    pub(super) fn finish(mut self, steps: u64, end_us: u64) -> Option<CuedMove> {
         self.pass_time(steps, end_us);
-        self.is_finished().then_some((self.position, self.action))
+        if self.is_finished() {
+            Some(CuedMove { position: self.position, action: self.action })
+        } else {
+            None
+        }
     }
 
     /// Removes the leading cues that hold in `state`, which is the state at `position`.

@@ -105,51 +105,59 @@ impl Feedback {
     /// Describes the attempt at the session's cursor, where playback has stopped as planned. Only the effects
     /// since the last move, or since the learner let time pass after `waited_step`, are named.
     pub(super) fn new(exercise: &Exercise, plan: &Plan, waited_step: u64, session: &Session) -> Self {
-        let moves = exercise.moves(session);
-        let run = session.run();
         let outcome = plan.outcome;
-        let has_summary = !matches!(outcome, StopReason::Ready | StopReason::Solved | StopReason::Invalid);
         let miss = match outcome {
             StopReason::Missed | StopReason::Expired => exercise.explain_miss(session, true),
             StopReason::Settled if plan.is_undecided => exercise.explain_miss(session, false),
             _ => None,
         };
-        let moved_step = last_move_step(exercise, session);
-        // Changes of role are left out if the lesson's own `miss` says what happened, or the diagram is hidden.
-        let names_changes = has_summary && miss.is_none() && !exercise.hides_diagram;
-        let before = names_changes.then(|| run.state_after(moved_step.max(waited_step)).world);
-        let is_pending =
-            outcome == StopReason::Turn && moves.last().is_some_and(|last| is_pending_command(last, session));
-        let summarize = |lang: Lang| {
-            let mut summary = match moves {
-                [] => phrases::NO_MOVES.get(lang).to_owned(),
-                _ => fill!(phrases::YOUR_MOVES, lang, moves = describe_moves(exercise, moves, session, lang)),
-            };
-            let changes = before.as_ref().map(|before| describe_changes(before, session, lang));
-            if let Some(changes) = changes.filter(|changes| !changes.is_empty()) {
-                let has_waited = moves.is_empty() || waited_step >= moved_step;
-                let template = if has_waited { strings::EFFECTS_OF_WAITING } else { strings::EFFECTS };
-                summary.push_str(sentence_gap(lang));
-                summary.push_str(&fill!(template, lang, effects = changes));
-            }
-            if is_pending {
-                summary.push_str(sentence_gap(lang));
-                summary.push_str(strings::MOVE_PENDING.get(lang));
-            }
-            summary
+        let summary = match outcome {
+            StopReason::Ready | StopReason::Solved | StopReason::Invalid => LocalizedString::default(),
+            _ => summarize(exercise, outcome, miss.is_some(), waited_step, session),
         };
-        Self {
-            progress: LocalizedString::from_fn(&|lang| describe_progress(exercise, session, lang)),
-            summary: if has_summary {
-                LocalizedString::from_fn(&summarize)
-            } else {
-                LocalizedString::default()
-            },
-            reason: LocalizedString::from_fn(&|lang| {
-                describe_reason(exercise, outcome, miss.as_ref(), session, lang)
-            }),
-        }
+        let progress = LocalizedString::from_fn(&|lang| describe_progress(exercise, session, lang));
+        let reason = LocalizedString::from_fn(&|lang| {
+            describe_reason(exercise, outcome, miss.as_ref(), session, lang)
+        });
+        Self { progress, summary, reason }
     }
+}
+
+/// Names the learner's moves, and the changes of role since the last of them or since `waited_step`.
+fn summarize(
+    exercise: &Exercise,
+    outcome: StopReason,
+    has_miss: bool,
+    waited_step: u64,
+    session: &Session,
+) -> LocalizedString {
+    let moves = exercise.moves(session);
+    let moved_step = last_move_step(exercise, session);
+    // Changes of role are left out if the lesson's own `miss` says what happened, or the diagram is hidden.
+    let before = if has_miss || exercise.hides_diagram {
+        None
+    } else {
+        Some(session.run().state_after(moved_step.max(waited_step)).world)
+    };
+    let has_waited = moves.is_empty() || waited_step >= moved_step;
+    let effects_template = if has_waited { strings::EFFECTS_OF_WAITING } else { strings::EFFECTS };
+    let is_pending =
+        outcome == StopReason::Turn && moves.last().is_some_and(|last| is_pending_command(last, session));
+    LocalizedString::from_fn(&|lang| {
+        let mut sentences = vec![match moves {
+            [] => phrases::NO_MOVES.get(lang).to_owned(),
+            _ => fill!(phrases::YOUR_MOVES, lang, moves = describe_moves(exercise, moves, session, lang)),
+        }];
+        let effects =
+            before.as_ref().map(|before| describe_changes(before, session, lang)).unwrap_or_default();
+        if !effects.is_empty() {
+            sentences.push(fill!(effects_template, lang, effects));
+        }
+        if is_pending {
+            sentences.push(strings::MOVE_PENDING.get(lang).to_owned());
+        }
+        sentences.join(sentence_gap(lang))
+    })
 }
 
 /// Returns the step of the learner's last move before the cursor, or else that at which the exercise starts.
@@ -302,6 +310,7 @@ fn button_title(exercise: &Exercise, action: &Action, session: &Session, lang: L
 fn describe_changes(before: &World, session: &Session, lang: Lang) -> String {
     let variant = session.variant();
     let world = session.world();
+    // Each new role, with the names of the nodes that have it.
     let mut changes: Vec<(String, Vec<String>)> = Vec::new();
     for node in world.nodes().filter(|node| node.status == Status::Up) {
         let role = variant.appearance(world, node, lang.into()).role;

@@ -1,13 +1,21 @@
 //! Simulates ahead from a move, a slice at a time, to find where playback must stop and why.
+//!
+//! A [`Forecast`] works in two phases, each of which may take several frames:
+//!
+//! 1. It plays the run to the time limit without any further move. If that reaches the goal, the exercise is solved. Otherwise
+//!    it chooses a *pause*: the moment at which the stored solution would move next, or else the end of the move's effects.
+//! 2. It searches for further moves that reach the goal from there: first the rest of the solution, and then any others. If a
+//!    search succeeds, playback stops at the pause for the learner's next move. If all fail, the move was a miss, and playback
+//!    goes on until its effects have been shown.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::pacing::{CursorTransition, last_effect};
 use faultscope_framework::run::predicate::PredicateMatcher;
 use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_sim::{Action, Run};
+use faultscope_sim::{Action, Run, Step};
 
 use super::LONG_US;
-use super::cues::Cues;
+use super::cues::{CuedMove, Cues};
 use super::search::{CHUNK_STEPS, MoveSearch, Reachability, is_event};
 use crate::MAX_UNTIL_STEPS;
 use crate::exercise::Exercise;
@@ -68,9 +76,26 @@ pub(super) struct Wait {
     pub(super) name: &'static str,
 }
 
+impl Wait {
+    /// Returns the wait since `last_event`, if `step` is a timer that ends one.
+    fn ended_by(step: &Step, last_event: CursorPosition) -> Option<Self> {
+        if step.writes == 0 && step.notes.is_empty() {
+            return None;
+        }
+        Some(Self {
+            length_us: step.at_us.saturating_sub(last_event.now_us),
+            end: CursorPosition { step: step.number, now_us: step.at_us },
+            node: step.node?,
+            name: step.timer?,
+        })
+    }
+}
+
 /// The search for the next stop.
 pub(super) struct Forecast {
+    /// A copy of the learner's run, without further moves.
     run: Run,
+    /// The position after the learner's last move or wait.
     from: CursorPosition,
     /// Whether the learner chose to let time pass, in which case the stop must be later than `from`.
     has_waited: bool,
@@ -81,6 +106,7 @@ pub(super) struct Forecast {
     last_event: CursorPosition,
     /// The waits that were longer than every earlier one, in order.
     waits: Vec<Wait>,
+    /// Where the goal is reached without a further move, if it is.
     reached: Option<CursorPosition>,
     /// The searches for further moves that reach the goal, each with the plan for its success. The last runs first.
     searches: Vec<(MoveSearch, Plan)>,
@@ -139,6 +165,7 @@ impl Forecast {
         if !self.searches.is_empty() {
             return None;
         }
+        // A search that gave up counts in the learner's favour, unless the lesson says that the attempt is hopeless.
         if reachability == Reachability::Unknown
             && !exercise.is_dead_end(session, &self.run, &self.run.state_after(pause.stop.step))
         {
@@ -174,13 +201,10 @@ impl Forecast {
                 if let Some(cues) = &mut self.cues {
                     cues.observe(session, state, step);
                 }
-                if let Some((node, name)) = step.node.zip(step.timer)
-                    && (step.writes > 0 || !step.notes.is_empty())
-                {
+                if let Some(wait) = Wait::ended_by(step, self.last_event) {
                     let least_us = exercise.goal.within_us / NAMED_WAIT_DIVISOR;
-                    let length_us = here.now_us.saturating_sub(self.last_event.now_us);
-                    if length_us > self.waits.last().map_or(least_us, |wait| wait.length_us) {
-                        self.waits.push(Wait { length_us, end: here, node, name });
+                    if wait.length_us > self.waits.last().map_or(least_us, |longest| longest.length_us) {
+                        self.waits.push(wait);
                     }
                 }
                 if is_event(exercise, step) {
@@ -204,17 +228,15 @@ impl Forecast {
             return Some(Plan::new(reached, StopReason::Solved));
         }
         let has_next_move = self.cues.is_some();
-        let cue = self.cues.take().and_then(|cues| cues.finish(self.run.len(), end_us));
+        let cued = self.cues.take().and_then(|cues| cues.finish(self.run.len(), end_us));
         // A learner who has chosen to wait must not be stopped again at once.
-        let cue = cue.filter(|(cue, _)| *cue != self.from || !self.has_waited);
-        let turns =
-            cue.as_ref().map_or_else(Vec::new, |(cue, _)| self.turns(exercise, session, *cue, end_us));
-        let pause = match &cue {
+        let cued = cued.filter(|cued| cued.position != self.from || !self.has_waited);
+        let pause = match &cued {
             // Even if the solution no longer works, the learner should see a command's messages leave.
-            Some((cue, _)) if *cue == self.from => {
-                Plan::new(self.departure(exercise, session, end_us).unwrap_or(*cue), StopReason::Turn)
+            Some(cued) if cued.position == self.from => {
+                Plan::new(self.departure(exercise, session, end_us).unwrap_or(self.from), StopReason::Turn)
             }
-            Some((cue, _)) => Plan::new(*cue, StopReason::Turn),
+            Some(cued) => Plan::new(cued.position, StopReason::Turn),
             None => self.pause(exercise, end_us),
         };
         if pause.outcome == StopReason::Expired {
@@ -234,8 +256,8 @@ impl Forecast {
         };
         self.searches.push((search, pause));
         self.miss = Some(miss);
-        if let Some((_, action)) = cue {
-            for turn in turns {
+        if let Some(CuedMove { position, action }) = cued {
+            for turn in self.turns(exercise, session, position, end_us) {
                 let search = MoveSearch::of_solution(&self.run, turn, end_us, action.clone());
                 self.searches.push((search, Plan::new(turn, StopReason::Turn)));
             }
@@ -291,7 +313,8 @@ impl Forecast {
         let settled = self.settled;
         let left_us = end_us.saturating_sub(self.from.now_us);
         let solution_us = exercise.solution.moves_us + exercise.solution.effects_us;
-        // A learner with moves left needs time for them.
+        // A learner with moves left needs time for them. Playback may use half of the time that the solution can spare,
+        // or else a quarter of all that is left.
         let latest_us = self.from.now_us + (left_us.saturating_sub(solution_us) / 2).max(left_us / 4);
         let earliest_us = if self.has_waited {
             self.from.now_us + exercise.goal.within_us.div_ceil(MAX_WAITS)

@@ -2,6 +2,11 @@
 //!
 //! The search is limited. It tries the likeliest moves first and the others breadth-first, and rules the goal out
 //! only if it tries all its candidates within the limit and every one fails.
+//!
+//! A [`Candidate`] is a move to make at one position of a run. A [`Trial`] makes it and plays on to the time limit. If
+//! the goal does not come, the trial queues the candidates that could follow its move, so that longer sequences are
+//! tried later. All work is counted in simulated steps, so that a search can be spread over frames and has the same
+//! result on every device.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -10,7 +15,7 @@ use faultscope_framework::run::predicate::PredicateMatcher;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_sim::{Action, ActionTime, Payload, Run, ScheduledAction, Step, StepKind};
 
-use super::cues::Cues;
+use super::cues::{CuedMove, Cues};
 use crate::exercise::Exercise;
 use crate::is_free_action;
 use crate::language::moves::has_effect;
@@ -135,6 +140,7 @@ impl MoveSearch {
             search.is_partial = true;
             return search;
         }
+        // A set of repairs is a bit mask, with one bit for each.
         let all = (1 << search.repairs.len()) - 1;
         search.push_subsets(run, from, all);
         // At later times, only each repair alone and all of them together are tried.
@@ -147,6 +153,7 @@ impl MoveSearch {
         search
     }
 
+    /// Returns the position at each of the [`DELAYS`] after `from`.
     fn delayed_positions(&self, run: &Run, from: CursorPosition) -> [CursorPosition; DELAYS.len()] {
         DELAYS.map(|delay| {
             let now_us = from.now_us + self.end_us.saturating_sub(from.now_us) * delay / 32;
@@ -168,7 +175,7 @@ impl MoveSearch {
 
     /// Queues the repairs in the bit mask `applied` as one candidate.
     fn push_repairs(&mut self, run: &Rc<Run>, position: CursorPosition, applied: u32, remaining: u32) {
-        let chosen = self.repairs.iter().enumerate().filter(|(index, _)| applied >> index & 1 == 1);
+        let chosen = self.repairs.iter().enumerate().filter(|(index, _)| applied & (1 << index) != 0);
         let moves = chosen.map(|(_, action)| action.clone()).collect();
         self.queue.push_back(Candidate { run: run.clone(), position, moves, remaining });
     }
@@ -208,25 +215,29 @@ impl MoveSearch {
                 self.current = Some(trial);
                 continue;
             }
-            match self.scope {
-                Scope::Solution => self.push_next_solution_move(trial),
-                Scope::Repairs => self.push_remaining_repairs(&trial),
-                Scope::All => {
-                    if self.push_next_moves(trial, exercise, limit).is_none() {
-                        break;
-                    }
-                }
+            if self.push_successors(trial, exercise, limit).is_none() {
+                break;
             }
         }
         Some(Reachability::Unknown)
     }
 
+    /// Queues the candidates that may follow a failed trial. Returns `None` if there are too many to list.
+    fn push_successors(&mut self, trial: Trial, exercise: &Exercise, limit: u64) -> Option<()> {
+        match self.scope {
+            Scope::Solution => self.push_next_solution_move(trial),
+            Scope::Repairs => self.push_remaining_repairs(&trial),
+            Scope::All => self.push_next_moves(trial, exercise, limit)?,
+        }
+        Some(())
+    }
+
     /// Queues the solution's move after a trial, if the trial has reached its cue.
     fn push_next_solution_move(&mut self, trial: Trial) {
         if let Some(cues) = trial.cues
-            && let Some((cue, action)) = cues.finish(trial.run.len(), self.end_us)
+            && let Some(CuedMove { position, action }) = cues.finish(trial.run.len(), self.end_us)
         {
-            self.push_solution_move(&trial.run, cue, action);
+            self.push_solution_move(&trial.run, position, action);
         }
     }
 
@@ -247,26 +258,24 @@ impl MoveSearch {
         if !exercise.has_budget(made, world) && exercise.repairs(world).is_empty() {
             return Some(());
         }
+
         // The number of further trials that fit within the limit, if each is as long as this one.
         let trial_steps = COPY_STEPS + run.len() - start.len();
         let room = (limit.saturating_sub(self.steps) / trial_steps) as usize;
-        let choices = exercise.choices(made, world)?.len().max(1);
-        if self.is_partial || self.queue.len() + (moments.len() + DELAYS.len()) * choices > room {
+        let choice_count = exercise.choices(made, world)?.len().max(1);
+        if self.is_partial || self.queue.len() + (moments.len() + DELAYS.len()) * choice_count > room {
+            // There is no time to try a move after every event.
             moments.truncate(1);
         }
-        let mut delayed =
-            if self.is_partial { Vec::new() } else { self.delayed_positions(&run, position).to_vec() };
-        delayed.reverse();
-        delayed.dedup_by_key(|position| position.step);
+
         // A position before the trial's own move would discard that move.
         let first = *moments.first().unwrap_or(&position);
-        let cue = cues.and_then(|cues| cues.finish(run.len(), self.end_us)).map(|(cue, _)| cue.max(first));
-        for moment in delayed.into_iter().chain(cue).map(|moment| moment.max(first)) {
-            if !moments.contains(&moment) {
-                let index = moments.partition_point(|other| *other < moment);
-                moments.insert(index, moment);
-            }
+        let cue =
+            cues.and_then(|cues| cues.finish(run.len(), self.end_us)).map(|cued| cued.position.max(first));
+        for moment in self.distinct_delayed_positions(&run, position).into_iter().chain(cue) {
+            insert_in_order(&mut moments, moment.max(first));
         }
+
         for position in moments {
             self.steps += COPY_STEPS + start.play_until(u64::MAX, position.step.saturating_sub(start.len()));
             let run = Rc::new(start.clone());
@@ -275,20 +284,45 @@ impl MoveSearch {
                     && (is_free_action(action.verb())
                         || exercise.solution.moves.iter().any(|it| it.action == action));
                 let candidate = Candidate { run: run.clone(), position, moves: vec![action], remaining: 0 };
-                if is_likely {
-                    self.likely += 1;
-                    self.queue.push_front(candidate);
-                } else {
-                    self.queue.push_back(candidate);
-                }
+                self.push_candidate(candidate, is_likely);
             }
         }
+
         // Later trials are shorter, so twice the estimate may still fit.
         self.is_partial |= self.queue.len() > 2 * room;
         if self.is_partial {
             self.queue.truncate(self.likely);
         }
         Some(())
+    }
+
+    /// Returns the delayed positions, of which only the latest is kept where no step lies between them. A partial
+    /// search has none.
+    fn distinct_delayed_positions(&self, run: &Run, from: CursorPosition) -> Vec<CursorPosition> {
+        if self.is_partial {
+            return Vec::new();
+        }
+        let mut delayed = self.delayed_positions(run, from).to_vec();
+        delayed.reverse();
+        delayed.dedup_by_key(|position| position.step);
+        delayed
+    }
+
+    fn push_candidate(&mut self, candidate: Candidate, is_likely: bool) {
+        if is_likely {
+            self.likely += 1;
+            self.queue.push_front(candidate);
+        } else {
+            self.queue.push_back(candidate);
+        }
+    }
+}
+
+/// Adds a position to a sorted list, unless it is there already.
+fn insert_in_order(positions: &mut Vec<CursorPosition>, position: CursorPosition) {
+    if !positions.contains(&position) {
+        let index = positions.partition_point(|other| *other < position);
+        positions.insert(index, position);
     }
 }
 
@@ -315,6 +349,7 @@ impl Trial {
             }
             if !state.is_within_action() && (self.events.is_empty() || is_event(exercise, step)) {
                 let here = CursorPosition { step: step.number, now_us: step.at_us };
+                // The first such step ends the candidate's own moves, so the solution's next cues count from here.
                 if self.events.is_empty() {
                     self.cues = Cues::new(exercise, session, exercise.moves_in(&self.start), state, here);
                 }

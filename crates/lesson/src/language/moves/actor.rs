@@ -81,6 +81,7 @@ impl Actor for Session {
         if let Some(node) = predicate.holds(self, &self.run().state_after(start), None) {
             return Some(node);
         }
+        // Simulate a chunk ahead of the cursor, search it, and move the cursor only once the step is found.
         let mut from = start;
         while from < start + MAX_UNTIL_STEPS {
             if from >= self.len() && self.play_ahead(until_us, CHUNK_STEPS) == 0 {

@@ -1,4 +1,8 @@
 //! Plays the beats of a step, and keeps what each shows.
+//!
+//! A *beat* is one sentence and the event that it describes. Its instructions are executed once, when the lesson
+//! reaches its step. The resulting [`PlayedBeat`] has the positions between which the page animates, and the sentence
+//! with its placeholders filled.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
@@ -65,7 +69,7 @@ impl PlayedBeat {
 
     /// Returns the part of the text that is shown while the event plays.
     pub fn opening(&self, lang: Lang) -> &str {
-        match self.marked_text(lang).0.first() {
+        match self.marked_text(lang).spans.first() {
             Some((_, text)) if self.is_text_first => text,
             _ => "",
         }
@@ -80,7 +84,7 @@ impl PlayedBeat {
             let mut opening = beat.clone();
             opening.end = self.start;
             for (opening_text, result_text) in opening.texts.iter_mut().zip(&mut beat.texts) {
-                let result = opening_text.0.pop().map(|(_, text)| text).unwrap_or_default();
+                let result = opening_text.spans.pop().map(|(_, text)| text).unwrap_or_default();
                 *result_text = MarkedText::plain(result.trim_start());
             }
             if !self.opening(Lang::En).is_empty() {
@@ -139,6 +143,29 @@ impl StepRun<'_> {
         step.beats.iter().map(|beat| self.play_beat(beat)).collect()
     }
 
+    /// Returns the focus that stays once the step's `beats` have played, for its question or its goal if it has one.
+    pub(super) fn finish(&mut self, beats: &mut [PlayedBeat]) -> Result<Focus, LessonError> {
+        let step = self.step;
+        let mut focus = beats.last().map(|beat| beat.focus.clone()).unwrap_or_default();
+        if let Some(question) = &step.question {
+            check_placeholders(&question.texts(), step.line, self.session, &self.bindings)?;
+            // The answer may depend on more than the last beat lights.
+            focus.undim();
+            focus = self.light(focus, &question.spotlight)?;
+        } else {
+            focus.rest();
+        }
+        if step.goal.is_some() {
+            focus =
+                Focus { hidden_parts: self.hidden.parts.clone(), ..step.focus(self.session, &self.bindings) };
+            // The exercise begins as soon as a task without an event appears.
+            if let Some(task) = beats.last_mut().filter(|last| last.start == last.end) {
+                task.focus = focus.clone();
+            }
+        }
+        Ok(focus)
+    }
+
     fn execute(&mut self, instruction: &Instruction) -> Result<(), LessonError> {
         // A crash, timer or command needs a node that has booted.
         let mut actions = instruction.actions().iter().filter_map(|action| action.example().ok());
@@ -173,9 +200,11 @@ impl StepRun<'_> {
             step.focus(self.session, &self.bindings)
         };
         let end = self.session.cursor_position();
+        // The animation starts after the boot steps, unless the beat ends among them.
+        let start = CursorPosition { step: start.step.max(boot_steps.min(end.step)), ..start };
         Ok(PlayedBeat {
             line: beat.line,
-            start: CursorPosition { step: start.step.max(boot_steps.min(end.step)), ..start },
+            start,
             end,
             focus: self.light(focus, &beat.spotlight)?,
             texts: Lang::ALL.map(|lang| self.sentence(beat, lang)),
@@ -194,7 +223,7 @@ impl StepRun<'_> {
     }
 
     /// Returns `focus` with the lines of a beat or question applied, and reveals what they name.
-    pub(super) fn light(&mut self, mut focus: Focus, spotlight: &Spotlight) -> Result<Focus, LessonError> {
+    fn light(&mut self, mut focus: Focus, spotlight: &Spotlight) -> Result<Focus, LessonError> {
         if let Some((anchor, text)) = &spotlight.note {
             let (line, _) = anchor[0];
             check_placeholders(&[text], line, self.session, &self.bindings)?;
@@ -232,7 +261,7 @@ impl StepRun<'_> {
         let opening_bytes = text.len();
         append_sentence(&mut text, &placeholders::fill(result, &value));
         let result = text.split_off(opening_bytes);
-        MarkedText(vec![(Role::Plain, text), (Role::Plain, result)])
+        MarkedText { spans: vec![(Role::Plain, text), (Role::Plain, result)] }
     }
 
     fn value(&self, key: &str, lang: Lang) -> Option<String> {

@@ -48,7 +48,9 @@ impl LessonClip {
         let mut step_numbers = Vec::new();
         for (step, number) in lesson.steps.iter().zip(1..=*steps.end()) {
             if step.run.is_some() && !beats.is_empty() {
-                if lesson.steps.iter().take(*steps.end()).skip(number - 1).all(|step| step.goal.is_some()) {
+                // A clip leaves exercises out, so those may have runs of their own.
+                let mut remaining = lesson.steps.iter().take(*steps.end()).skip(number - 1);
+                if remaining.all(|step| step.goal.is_some()) {
                     break;
                 }
                 return Err(LessonError::new(step.run_line, LessonErrorKind::ClipSpansRuns));
