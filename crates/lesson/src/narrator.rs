@@ -21,6 +21,7 @@
 //! sentence on the page, which joins the move and its result. Moves that the user makes before the run rests form a
 //! *burst*, and are told together.
 
+mod acknowledgement;
 mod answer;
 pub(crate) mod body;
 pub mod check;
@@ -30,12 +31,15 @@ mod evaluator;
 mod event;
 mod forecast;
 mod general;
+mod judge;
 mod numbers;
 pub(super) mod plan;
 mod quoted_setting;
 mod random_moves;
+mod remark;
 mod retarget;
 mod script;
+mod situation;
 mod start;
 mod words;
 
@@ -44,33 +48,26 @@ use std::cell::OnceCell;
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
 use faultscope_framework::run::focus::FocusNote;
-use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, VARIANT_KEY, applied_actions};
+use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::control::ControlKind;
-use faultscope_lab::i18n::{Lang, LocalizedString, fill};
-use faultscope_sim::{Action, SimState};
+use faultscope_lab::i18n::Lang;
 
-use self::condition::{Context, Line, Role};
+use self::acknowledgement::{Acknowledgement, Origin, acknowledge, acknowledge_earlier_fault};
+use self::condition::{Line, Role};
 pub use self::control::control_ids;
 use self::control::find_button;
-use self::evaluator::Evaluator;
 use self::event::{Event, Selection};
 use self::forecast::Forecast;
+use self::judge::{Judge, Success};
 pub use self::plan::PlannedMove;
+use self::remark::Voice;
+pub use self::remark::{Remark, RemarkKind};
 pub use self::retarget::retargeted_spec;
 pub use self::script::{Challenge, Script};
+use self::situation::{Situation, Situations, demote_undone_outcomes, earlier_situation};
 pub use self::start::Traffic;
 pub(super) use self::start::open_leniently;
-use crate::language::name_colors::color_names;
-use crate::language::placeholders;
-use crate::language::sentence::{self, MarkedText, Sentence};
-use crate::strings;
-
-/// The number of latest moves whose effects can meet a challenge.
-const JUDGED_MOVES: usize = 3;
-/// The number of words that can be read before a move's first consequence.
-const MAX_BRIEF_WORDS: usize = 11;
 
 /// What a [`Story`] depends on, besides the script, the move log and the run. It stays valid while this is equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,253 +86,6 @@ impl StoryKey {
             violations: session.state().properties.iter().filter(|property| property.is_violated()).count(),
         }
     }
-}
-
-/// The purpose of a [`Remark`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RemarkKind {
-    /// Introduces the run, before the first move.
-    Opening,
-    /// Says what the user did.
-    Move,
-    /// Tells what happened at this step.
-    Event(u64),
-    /// Describes the state at the cursor.
-    Situation,
-    /// Says that the situation is as before the move, for want of anything else.
-    Unchanged,
-    /// Proposes a move.
-    Suggestion,
-    /// Says why a move is impossible.
-    Refusal,
-}
-
-/// One sentence of the narrator.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Remark {
-    /// The purpose of the sentence.
-    pub kind: RemarkKind,
-    /// The one-based line of the script that it comes from, or `None` if it suits any lab.
-    pub line: Option<usize>,
-    /// Whether it tells an event whose node has done more since, so that the picture may no longer show it.
-    pub is_superseded: bool,
-    pub(crate) text: MarkedText,
-}
-
-impl Remark {
-    /// Makes a sentence of a clause in which nodes are placeholders, such as `{n1}`.
-    fn new(kind: RemarkKind, line: Option<usize>, clause: &str, voice: Voice<'_>) -> Self {
-        let Voice { script, session, lang } = voice;
-        let node = |key: &str| key.parse::<NodeId>().ok();
-        let with_article = |id| script.noun(session, id, lang).unwrap_or_else(|| session.node_name(id, lang));
-        // A clause has no markup, and may quote any text, such as a key that the user has typed.
-        let sentence = strings::NARRATOR_SENTENCE.fill(lang, &[("clause", clause)]);
-        let value = |key: &str| {
-            if key == placeholders::BRACE_KEY {
-                Some(key.to_owned())
-            } else if let Some(id) = node(key) {
-                Some(with_article(id))
-            } else {
-                quoted_setting::parse(key).map(|(_, text)| text.to_owned())
-            }
-        };
-        let role = |key: &str| match quoted_setting::parse(key) {
-            Some((key, _)) => {
-                session.schema().iter().position(|it| it.key == key).map(sentence::Role::Setting)
-            }
-            None => node(key).map(sentence::Role::Node),
-        };
-        let mut text = MarkedText::plain(&sentence).fill(&value, &role);
-        capitalise_articles(&mut text);
-        Self { kind, line, is_superseded: false, text }
-    }
-
-    /// Wraps a finished sentence that says why a move is impossible.
-    pub fn refusal(reason: &str) -> Self {
-        Self { kind: RemarkKind::Refusal, line: None, is_superseded: false, text: MarkedText::plain(reason) }
-    }
-
-    /// Returns the sentence without its presentation.
-    pub fn text(&self) -> String {
-        self.text.text()
-    }
-
-    /// Returns the narrator's sentences, with names in their colours. They share one rendering of the diagram.
-    pub fn sentences(remarks: &[Self], session: &Session, lang: Lang) -> Vec<Sentence> {
-        let mut scene = None;
-        let options = || RenderOptions { lang, ..RenderOptions::default() };
-        remarks.iter().map(|remark| color_names(&remark.text, &mut scene, session, options())).collect()
-    }
-}
-
-/// Capitalises the article of a node's name, as in "the coordinator", wherever it starts a sentence.
-fn capitalise_articles(text: &mut MarkedText) {
-    let mut starts_sentence = true;
-    for (_, span) in &mut text.spans {
-        if starts_sentence && span.starts_with("the ") {
-            span.replace_range(..1, "T");
-        }
-        starts_sentence = span.ends_with(". ");
-    }
-}
-
-/// What turns a clause into a sentence: the script's nouns, the run's names and the language.
-#[derive(Clone, Copy)]
-struct Voice<'a> {
-    script: &'a Script,
-    session: &'a Session,
-    lang: Lang,
-}
-
-impl Voice<'_> {
-    /// Returns the first of `lines` that holds at the cursor.
-    fn first_remark<'a>(
-        self,
-        kind: RemarkKind,
-        mut lines: impl Iterator<Item = &'a Line>,
-    ) -> Option<(Remark, &'a Line)> {
-        let evaluator = Evaluator::new(self.session);
-        lines.find_map(|line| {
-            let clause = Context::new(&evaluator, self.session.state()).apply(line)?;
-            Some((Remark::new(kind, Some(line.number), clause.get(self.lang), self), line))
-        })
-    }
-
-    /// Makes a sentence of a clause that does not come from the script.
-    fn general_remark(self, kind: RemarkKind, clause: &str) -> Remark {
-        Remark::new(kind, None, &self.session.template(clause, self.lang), self)
-    }
-
-    /// Returns the one or two sentences that introduce the run.
-    fn opening_remarks(self) -> Vec<Remark> {
-        let Self { script, session, lang } = self;
-        // An opening describes its variant's own rules, so once those are changed, only one that tests them is valid.
-        let changed_rules = general::describe_changed_rules(session, lang);
-        let lines =
-            script.lines(Role::Opening, session).filter(|it| changed_rules.is_none() || it.tests_rules());
-        let opening = match self.first_remark(RemarkKind::Opening, lines) {
-            Some((remark, _)) => remark,
-            None => {
-                let clause =
-                    changed_rules.as_deref().unwrap_or_else(|| session.lab().description.clause(lang));
-                self.general_remark(RemarkKind::Opening, clause)
-            }
-        };
-
-        // An opening that the lab's first variant shares does not say what is different about this one.
-        let variant = session.variant().info();
-        let first_variant = session.lab().variants[0].info();
-        let mut first_lines = script.sections_for(first_variant.id).flat_map(|it| &it.lines);
-        let is_shared =
-            variant.id != first_variant.id && first_lines.any(|it| Some(it.number) == opening.line);
-        let mut remarks = vec![opening];
-        // A description may state default values, such as the number of replicas.
-        if is_shared && !script.has_custom_settings(session) {
-            remarks.push(self.general_remark(RemarkKind::Opening, variant.description.clause(lang)));
-        }
-        remarks
-    }
-}
-
-/// Who made a move.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Origin {
-    /// The user, in this run.
-    User,
-    /// It came with a run that was made from the user's own setup.
-    OwnSetup,
-    /// It came with any other run, such as one from a link.
-    Link,
-}
-
-/// A situation that holds in some state.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Situation {
-    /// The one-based line of the script.
-    line: usize,
-    clause: LocalizedString,
-}
-
-/// A challenge that the moves meet.
-#[derive(Clone, Debug)]
-struct Success {
-    challenge_id: String,
-    /// The step from which it is met.
-    step: u64,
-}
-
-/// Finds the challenges that the latest moves meet.
-struct Judge<'a> {
-    /// The challenges that are still unmet.
-    open: Vec<&'a Challenge>,
-    successes: Vec<Success>,
-}
-
-impl<'a> Judge<'a> {
-    fn new(script: &'a Script, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Self {
-        let open = script.challenges(session).filter(|challenge| !is_met(&challenge.id)).collect();
-        Self { open, successes: Vec::new() }
-    }
-
-    /// Tests the open challenges on the effects of one move.
-    fn test(&mut self, forecast: &Forecast<'_>) {
-        for challenge in std::mem::take(&mut self.open) {
-            match challenge.reach.iter().find_map(|conditions| forecast.test(conditions)) {
-                Some(step) => self.successes.push(Success { challenge_id: challenge.id.clone(), step }),
-                None => self.open.push(challenge),
-            }
-        }
-    }
-
-    /// Tests them on the few moves before the latest, simulated in `copy`. `moves` has the latest first.
-    fn test_earlier_moves(&mut self, copy: &mut Session, moves: &[&Move], present_step: u64) {
-        // Rescheduled actions arrive one by one, and each would repeat this work.
-        let judged = moves.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
-        for (index, earlier) in judged.enumerate().skip(1) {
-            if earlier.kind.is_chosen() && self.may_be_met_by(earlier) {
-                self.test(&Forecast::new(copy, &moves[index..], present_step));
-            }
-        }
-    }
-
-    /// Returns whether a move is of a kind that an open challenge asks for, and so is worth simulating.
-    fn may_be_met_by(&self, made: &Move) -> bool {
-        let mut ways = self.open.iter().flat_map(|challenge| &challenge.reach);
-        ways.any(|conditions| forecast::may_apply(conditions, made))
-    }
-}
-
-/// The clauses that say what the user did.
-#[derive(Clone, Debug)]
-struct Acknowledgement {
-    /// The entry in the history. It is `own` for this move alone, and also says what a replay has changed.
-    full: LocalizedString,
-    /// About the move alone, or about its whole burst.
-    own: LocalizedString,
-    /// Shown while the move plays.
-    brief: LocalizedString,
-    /// Put before the result, because that need not mention the move: "You crashed n3" before "The write is lost".
-    cause: LocalizedString,
-    /// The line of the script that has `own`, if any.
-    line: Option<usize>,
-    /// Whether `own` says more than the move's general name.
-    has_reason: bool,
-    /// Whether `own` gives the result too.
-    is_outcome: bool,
-    /// Whether the move came with the run.
-    is_linked: bool,
-    /// Whether it changed a setting or the variant, and so replayed the run.
-    is_replayed: bool,
-    /// Whether it switched the variant.
-    is_switch: bool,
-    /// Whether it crashed or froze one node.
-    stops_node: bool,
-    /// Whether it, or a move of its burst, gives a node a command, or its button does.
-    has_request: bool,
-    /// Whether it, or a move of its burst, is a fault.
-    has_fault: bool,
-    /// Whether it ends a burst.
-    is_burst: bool,
 }
 
 /// What follows from one move, or the opening before the first.
@@ -656,260 +406,6 @@ fn working_copy(session: &Session, drops_future: bool) -> Session {
     }
     copy.name_nodes_by_placeholders();
     copy
-}
-
-/// Returns whether the forecast's move is a fault for which its button has first made a request.
-fn follows_own_request(forecast: &Forecast<'_>) -> bool {
-    match forecast.moves {
-        [fault, Move { kind: MoveKind::Automatic { follows_fault: false, .. }, .. }, ..] => {
-            fault.actions().iter().any(|it| forecast::is_fault(&it.action))
-        }
-        _ => false,
-    }
-}
-
-fn is_brief(clause: &LocalizedString) -> bool {
-    clause.en.split(' ').count() <= MAX_BRIEF_WORDS
-}
-
-/// Returns the words for a button's fault, if the latest of `moves` is a request that the button has made after it. The user
-/// did not choose that request, so the sentence about the fault stays.
-fn acknowledge_earlier_fault(
-    script: &Script,
-    copy: &mut Session,
-    moves: &[&Move],
-    present_step: u64,
-) -> Option<Acknowledgement> {
-    if !matches!(moves.first()?.kind, MoveKind::Automatic { follows_fault: true, .. }) {
-        return None;
-    }
-    let index = moves.iter().position(|it| it.kind.is_chosen())?;
-    let forecast = Forecast::new(copy, &moves[index..], present_step);
-    Some(acknowledge(script, &forecast, moves[index], Origin::User, true, 0))
-}
-
-/// Returns the clause of the script's first `move` line that applies, and that line.
-fn written_move<'a>(
-    script: &'a Script,
-    forecast: &Forecast<'_>,
-    made: &Move,
-    origin: Origin,
-) -> Option<(LocalizedString, &'a Line)> {
-    let is_users = match origin {
-        Origin::User => true,
-        // The general words would quote the text of the setup's command.
-        Origin::OwnSetup => general::has_command(made.actions()),
-        Origin::Link => false,
-    };
-    if !is_users || !made.kind.is_chosen() || !general::has_changed_anything(forecast, made) {
-        return None;
-    }
-    let session = forecast.session();
-    let state = session.run().state_after(forecast.move_step());
-    let evaluator = Evaluator::new(session);
-    let mut lines = script.lines(Role::Move, session);
-    lines.find_map(|line| {
-        let clause = Context::of_move(&evaluator, &state, forecast.before(), made).apply(line)?;
-        Some((clause, line))
-    })
-}
-
-/// Returns the script's words for a move, or else general ones.
-fn acknowledge(
-    script: &Script,
-    forecast: &Forecast<'_>,
-    made: &Move,
-    origin: Origin,
-    has_events: bool,
-    changed_requests: usize,
-) -> Acknowledgement {
-    let is_linked = origin != Origin::User;
-    let (own, line) = match written_move(script, forecast, made, origin) {
-        Some((clause, line)) => (clause, Some(line)),
-        None if is_linked => {
-            (general::describe_linked_move(forecast, made, origin == Origin::OwnSetup), None)
-        }
-        None => (general::describe_move(script, forecast, made, has_events), None),
-    };
-    let is_outcome = line.is_some_and(|it| it.is_outcome);
-    let name = LocalizedString::from_fn(&|lang| general::describe_kind(script, forecast, &made.kind, lang));
-    let short = if is_brief(&own) { &own } else { &name };
-    let brief = if is_outcome || is_linked || general::has_command(made.actions()) { &own } else { short };
-    let cause = match made.kind {
-        MoveKind::Change(..) => name.clone(),
-        // The result may be that of a request that the user does not know about.
-        _ if *short == name && follows_own_request(forecast) => LocalizedString::from_fn(&|lang| {
-            fill!(strings::NARRATOR_DURING_REQUEST, lang, action = name.get(lang))
-        }),
-        _ => general::describe_repair(forecast, made).unwrap_or_else(|| short.clone()),
-    };
-    let stops_node = match made.actions() {
-        [only] => matches!(only.action, Action::Crash { .. } | Action::Pause(_)),
-        _ => false,
-    };
-    let burst_actions = || forecast.burst().into_iter().flat_map(Move::actions);
-    let mut acknowledgement = Acknowledgement {
-        full: general::mention_replay(own.clone(), script, forecast.session(), made, changed_requests),
-        cause,
-        has_reason: own != name,
-        brief: brief.clone(),
-        own,
-        line: line.map(|it| it.number),
-        is_outcome,
-        is_linked,
-        stops_node,
-        has_request: burst_actions().any(general::is_command),
-        has_fault: burst_actions().any(|it| forecast::is_fault(&it.action)),
-        is_burst: forecast.burst().len() > 1,
-        is_replayed: matches!(made.kind, MoveKind::Change(..)),
-        is_switch: matches!(made.kind, MoveKind::Change(VARIANT_KEY, _)),
-    };
-    acknowledgement.cover_burst(script, forecast);
-    acknowledgement
-}
-
-impl Acknowledgement {
-    /// Makes the clauses name every move of the burst, if the forecast's move ends one.
-    fn cover_burst(&mut self, script: &Script, forecast: &Forecast<'_>) {
-        let Some(burst) = quote_burst(script, forecast).or_else(|| general::describe_burst(forecast)) else {
-            return;
-        };
-        self.cause = burst.clone();
-        // The words about one move would hide what the faults before it have caused.
-        let has_only_requests = forecast.burst().iter().all(|it| general::has_command(it.actions()));
-        if !self.is_outcome || !has_only_requests {
-            self.own = burst;
-            self.has_reason = false;
-            self.is_outcome = false;
-        }
-    }
-}
-
-/// Returns a sentence for each move of a burst that has a request without a button, if the script has brief words for every such
-/// request. The general words could only say "made a request".
-fn quote_burst(script: &Script, forecast: &Forecast<'_>) -> Option<LocalizedString> {
-    let session = forecast.session();
-    let burst = forecast.burst();
-    let is_unnamed = |made: &Move| made.label().is_none() && general::has_command(made.actions());
-    if burst.len() != 2 || !burst.iter().any(|made| is_unnamed(made)) {
-        return None;
-    }
-    let evaluator = Evaluator::new(session);
-    let clause = |made: &Move| {
-        if !is_unnamed(made) {
-            return Some(LocalizedString::from_fn(&|lang| {
-                general::describe_kind(script, forecast, &made.kind, lang)
-            }));
-        }
-        let step = forecast::step_before(made, session);
-        let before = session.run().state_after(step);
-        let after = session.run().state_after(step + made.actions().len() as u64);
-        let mut lines = script.lines(Role::Move, session);
-        lines
-            .find_map(|line| Context::of_move(&evaluator, &after, &before, made).apply(line))
-            .filter(is_brief)
-    };
-    let first = clause(burst[0])?;
-    let second = clause(burst[1])?;
-    Some(LocalizedString::from_fn(&|lang| {
-        fill!(strings::NARRATOR_TWO_MOVES, lang, first = first.get(lang), second = second.get(lang))
-    }))
-}
-
-/// Finds the script's situation in the states of one run.
-struct Situations<'a> {
-    script: &'a Script,
-    evaluator: Evaluator<'a>,
-}
-
-impl<'a> Situations<'a> {
-    const fn new(script: &'a Script, session: &'a Session) -> Self {
-        Self { script, evaluator: Evaluator::new(session) }
-    }
-
-    /// Returns the first situation that holds in `state`.
-    fn in_state(&self, state: &SimState) -> Option<Situation> {
-        let mut lines = self.script.lines(Role::Situation, self.evaluator.session);
-        lines.find_map(|line| {
-            let clause = Context::new(&self.evaluator, state).apply(line)?;
-            Some(Situation { line: line.number, clause })
-        })
-    }
-
-    /// Returns the first situation that holds after `step`.
-    fn after(&self, step: u64) -> Option<Situation> {
-        self.in_state(&self.evaluator.session.run().state_after(step))
-    }
-
-    /// Returns the event from which `situation` holds at each of the remaining `events`, if it holds at the last.
-    fn first_event_in<'e>(&self, situation: Option<&Situation>, events: &'e [Event]) -> Option<&'e Event> {
-        events.iter().rev().take_while(|event| self.after(event.step()).as_ref() == situation).last()
-    }
-
-    /// Returns the step at which the run rests: the first, from `told_step` on, that has the same situation as the cursor,
-    /// which must be at the end of the move's effects. If no situation lasts, that is `told_step`.
-    fn rest_step(&self, told_step: u64) -> u64 {
-        let session = self.evaluator.session;
-        let last = self.after(session.step());
-        let last_line = last.as_ref().map(|it| it.line);
-        let has_same_words = |step| self.after(step) == last;
-        let has_same_line = |step| self.after(step).map(|it| it.line) == last_line;
-        // The words may change for longer than the line does, as when it lists the nodes that are suspected.
-        first_lasting_step(session, told_step, &has_same_words)
-            .or_else(|| first_lasting_step(session, told_step, &has_same_line))
-            .unwrap_or(told_step)
-    }
-}
-
-/// Finds by bisection the step between `from_step` and the cursor from which `holds` is true. Returns `None` if that is in the
-/// second half and the run goes on, because then the situation is probably one of many that alternate.
-fn first_lasting_step(session: &Session, from_step: u64, holds: &dyn Fn(u64) -> bool) -> Option<u64> {
-    let mut early = from_step;
-    let mut late = session.step();
-    if early >= late || holds(early) {
-        return Some(from_step);
-    }
-    while early + 1 < late {
-        let middle = early.midpoint(late);
-        if holds(middle) {
-            late = middle;
-        } else {
-            early = middle;
-        }
-    }
-    let is_lasting = session.world().is_quiescent() || late <= from_step.midpoint(session.step());
-    is_lasting.then_some(late)
-}
-
-/// Makes routine events of the outcomes that have been undone, such as the election of a leader that has since stepped down.
-/// That shows in its node having done more, and the situation having ceased to name it.
-fn demote_undone_outcomes(events: &mut [Event], situations: &Situations<'_>) {
-    let last_step = situations.evaluator.session.step();
-    for event in events.iter_mut().filter(|it| it.is_outcome && it.superseded_step.is_some()) {
-        let name = event.node().map(|node| format!("{{{node}}}")).unwrap_or_default();
-        let is_named = |step| situations.after(step).is_some_and(|it| it.clause.en.contains(&name));
-        if is_named(event.step()) && !is_named(last_step) {
-            event.is_outcome = false;
-            event.is_routine = true;
-        }
-    }
-}
-
-/// Returns the situation just before a move or its burst, if that is known.
-fn earlier_situation(script: &Script, forecast: &Forecast<'_>, made: &Move) -> Option<Situation> {
-    if forecast.has_lost_rest() {
-        return None;
-    }
-    match made.kind {
-        MoveKind::Actions(..) | MoveKind::Automatic { .. } => {
-            Situations::new(script, forecast.session()).after(forecast.rest_step())
-        }
-        MoveKind::Change(..) => {
-            let previous = working_copy(forecast.session().before_reopening()?, false);
-            Situations::new(script, &previous).in_state(previous.state())
-        }
-        MoveKind::Reschedule | MoveKind::Undo(..) => None,
-    }
 }
 
 #[cfg(test)]

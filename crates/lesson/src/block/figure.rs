@@ -4,31 +4,31 @@
 //! the offer and the run at the cursor. After `control crash n1`, for example, the button reads *Crash n1* while n1 is
 //! up and *Restart n1* while it is down, whether the button or a gesture has crashed it.
 
+mod offer;
+mod repair;
+
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::focus::Focus;
-use faultscope_framework::run::move_log::applied_actions;
-use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::VariantInfo;
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, LocalizedString, LocalizedText, SYNTAX_DUPLICATE, fill};
+use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, LocalizedString, SYNTAX_DUPLICATE, fill};
 use faultscope_lab::interaction::Interaction;
-use faultscope_lab::{Variant, VariantInfo};
 use faultscope_sim::{Action, Status, World};
 
+use self::offer::{ButtonName, Offer, OfferKind, to_id};
+use self::repair::repairs;
 use super::error::{BlockError, Line};
-use super::lines::{Block, read_variants};
-use super::nodes::read_nodes;
+use super::lines::Block;
 use super::parts::Omissions;
-use crate::language::moves::{Instruction, InstructionContext, Scope, needs_target};
-use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, button_ids, control_ids, lab_controls};
+use crate::language::moves::{Instruction, needs_target};
+use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, control_ids, lab_controls};
 use crate::narrator::plan::{PlannedMove, actions_of, plan, plan_sequence};
 use crate::narrator::{Script, open_leniently};
 use crate::{LessonError, LessonErrorKind, strings};
 
 pub(super) const MAX_CONTROLS: usize = 3;
-/// The number of latest actions among which a button looks for its fault.
-const MAX_SEARCHED_ACTIONS: usize = 32;
 
 /// A run, and the controls that its author offers.
 #[derive(Clone)]
@@ -41,31 +41,6 @@ pub struct Figure {
     pub is_lab_start: bool,
     controls: Vec<Offer>,
     omissions: Omissions,
-}
-
-/// One `control` line.
-#[derive(Clone)]
-struct Offer {
-    id: String,
-    kind: OfferKind,
-    /// The author's own label.
-    label: Option<String>,
-    /// While this holds, the button can be pressed again instead of turning into its repair.
-    repeats_while: Option<Predicate>,
-}
-
-#[derive(Clone)]
-enum OfferKind {
-    /// The lab's control with the offer's id.
-    Lab,
-    Variants(Vec<&'static VariantInfo>),
-    Traffic,
-    /// *Heal*, in a lab that has no such button.
-    Heal,
-    Crash(Vec<NodeId>),
-    Isolate(Vec<NodeId>),
-    /// The author's own button.
-    Sequence(Vec<Instruction>),
 }
 
 /// A figure's control at the cursor.
@@ -81,163 +56,6 @@ pub struct ShownControl {
     pub is_repair: bool,
     /// Whether it has been pressed, and waits for its moment.
     pub is_waiting: bool,
-}
-
-/// What a button is called if its author gives no label.
-struct ButtonName {
-    /// Its id, which the names of any `nodes` continue: `restart` in `restart-coordinator`.
-    id: &'static str,
-    /// Its label, which has the placeholder `{name}` if there are `nodes`.
-    label: LocalizedText,
-    nodes: Vec<NodeId>,
-}
-
-/// Returns what the lab's *Heal* button would do, which includes the repairs of the lab's own faults.
-fn repairs(session: &Session, world: &World) -> Vec<Action> {
-    let own = lab_controls(session, world).into_iter().find(Control::is_heal);
-    actions_of(Some(own.unwrap_or_else(|| Control::heal(world))))
-}
-
-impl Offer {
-    /// Returns whether the lab has itself replaced the offered button by `control`, which repairs it.
-    fn is_replaced_by(&self, control: &Control) -> bool {
-        matches!(self.kind, OfferKind::Lab) && control.id != self.id
-    }
-
-    /// Names the offer's `control`, or its `repair` if that has any actions.
-    fn name(&self, control: &Control, repair: &[Action]) -> ButtonName {
-        let name = |id, label, nodes: &[NodeId]| ButtonName { id, label, nodes: nodes.to_vec() };
-        match (repair, &self.kind) {
-            ([], OfferKind::Crash(nodes) | OfferKind::Isolate(nodes)) => {
-                name(control.id, control.label, nodes)
-            }
-            ([], _) => name(control.id, control.label, &[]),
-            ([Action::Restart(node)], _) => name("restart", strings::FIGURE_RESTART, &[*node]),
-            ([Action::Restart(_), ..], _) => name("restart-them", strings::FIGURE_RESTART_ALL, &[]),
-            ([Action::Resume(node)], _) => name("resume", strings::FIGURE_RESUME, &[*node]),
-            _ if self.is_replaced_by(control) => name(control.id, control.label, &[]),
-            _ => name(Control::HEAL_ID, Control::HEAL_LABEL, &[]),
-        }
-    }
-
-    /// Parses an author's own button, such as `press transfer; drop Commit to n4 as Lose it`.
-    fn parse_sequence(line: Line<'_>, session: &Session) -> Result<Self, BlockError> {
-        // Only the `as` in the last instruction starts the label. An earlier one binds a name.
-        let last = line.value.rfind(';').unwrap_or(0);
-        let malformed = || line.refusal(strings::BLOCK_SEQUENCE, "");
-        let (tail, label) = line.value[last..].split_once(" as ").ok_or_else(malformed)?;
-        let instructions = Instruction::parse_all(
-            &line.value[..last + tail.len()],
-            line.number,
-            InstructionContext::Button,
-            Scope::of(session),
-        )?;
-        if !instructions.last().is_some_and(Instruction::is_move) {
-            return Err(malformed());
-        }
-        let button_ids = button_ids(session);
-        for instruction in &instructions {
-            instruction.validate(session, &button_ids)?;
-        }
-        Ok(Self {
-            id: String::new(),
-            kind: OfferKind::Sequence(instructions),
-            label: Some(label.trim().to_owned()),
-            repeats_while: None,
-        })
-    }
-
-    fn parse(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
-        if InstructionContext::Button.verbs().contains(&line.inner().keyword) {
-            return Self::parse_sequence(line, session);
-        }
-        let (text, label) = match line.value.split_once(" as ") {
-            Some((text, label)) => (text, Some(label.trim().to_owned())),
-            None => (line.value, None),
-        };
-        let (text, repeats_while) = match text.split_once(" while ") {
-            Some((text, condition)) => {
-                let predicate = parse_condition(condition, session)
-                    .map_err(|kind| LessonError::new(line.number, kind))?;
-                (text, Some(predicate))
-            }
-            None => (text, None),
-        };
-        let line = Line::new(line.number, text);
-        let ids = control_ids(session);
-        let id = to_id(text);
-        if ids.contains(&id) {
-            return Ok(Self { id, kind: OfferKind::Lab, label, repeats_while });
-        }
-        let has_traffic = script.traffic(session).is_some();
-        let kind = match (line.keyword, line.value) {
-            ("variant", "") => OfferKind::Variants(session.menu_variants().map(Variant::info).collect()),
-            ("variant", _) => OfferKind::Variants(read_variants(line, session.lab())?),
-            ("traffic", "") if has_traffic => OfferKind::Traffic,
-            ("heal", "") => OfferKind::Heal,
-            (CRASH_ID, names) if !names.is_empty() => OfferKind::Crash(read_nodes(line, session)?),
-            (ISOLATE_ID, names) if !names.is_empty() => OfferKind::Isolate(read_nodes(line, session)?),
-            (verb, name) => {
-                if let Some(action) = action_on(verb, name, session, &ids) {
-                    return Err(line.error(&|lang| fill!(strings::BLOCK_OWN_BUTTON, lang, action)));
-                }
-                return Err(line.unknown(strings::BLOCK_CONTROL, text, known_controls(&ids, has_traffic)));
-            }
-        };
-        Ok(Self { id: line.keyword.to_owned(), kind, label, repeats_while })
-    }
-}
-
-/// Lists what may follow `control`: the `ids` of the lab's controls, and then the controls that any figure can have.
-fn known_controls(ids: &[String], has_traffic: bool) -> Vec<&str> {
-    let mut general = vec!["crash NAME", "isolate NAME", "heal", "variant", "do ACTION as LABEL"];
-    if has_traffic {
-        general.push("traffic");
-    }
-    general.retain(|word| ids.iter().all(|id| id != word));
-    ids.iter().map(String::as_str).chain(general).collect()
-}
-
-/// Parses a predicate on the state of a run, and checks its names.
-fn parse_condition(text: &str, session: &Session) -> Result<Predicate, LessonErrorKind> {
-    let template = Scope::of(session).state_predicate(text)?;
-    template.validate(session)?;
-    template.resolve(&[])
-}
-
-/// Returns the instructions that an author probably means by a line such as `control vote-no Ledger`, for the advice in
-/// an error. They are the actions of the control `verb`, of which the first is redirected to the node `name`. `ids` are
-/// those of the lab's controls.
-fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Option<String> {
-    let node = session.node_names().node(name)?;
-    let actions = match verb {
-        "freeze" | "pause" => vec![Action::Pause(node)],
-        "restart" => vec![Action::Restart(node)],
-        _ => {
-            let index = ids.iter().position(|id| id == verb)?;
-            actions_of(lab_controls(session, session.world()).into_iter().nth(index))
-        }
-    };
-    let (first, rest) = actions.split_first()?;
-    let usual = first.node().filter(|id| id.is_client() == node.is_client())?;
-    let start = first.to_string().replacen(&usual.to_string(), name, 1);
-    // The rest is easier to read as the button that does it.
-    let rest_as_button = ControlKind::Button(rest.to_vec());
-    for (control, id) in lab_controls(session, session.world()).iter().zip(ids) {
-        if !rest.is_empty() && control.kind == rest_as_button {
-            return Some(format!("{start}; press {id}"));
-        }
-    }
-    Some(rest.iter().fold(start, |text, action| format!("{text} {action}")))
-}
-
-/// Writes an author's words as an id. For example, *Lose the reply* becomes `lose-reply`, and the key `uncertainty_us`
-/// becomes `uncertainty`.
-fn to_id(text: &str) -> String {
-    let text = text.to_ascii_lowercase().replace(" a ", " ");
-    let words = text.split(|ch: char| !ch.is_alphanumeric());
-    let kept: Vec<&str> = words.filter(|word| !["", "an", "the", "us", "ppm"].contains(word)).collect();
-    kept.join("-")
 }
 
 /// Opens the run that is shown beside `start` in another variant, if there is one. If it does not open, the page says
@@ -502,68 +320,5 @@ impl Figure {
                 Control::partition(ISOLATE_ID, strings::FIGURE_ISOLATE, world, nodes.clone())
             }
         })
-    }
-
-    /// Returns the actions that repair what a button last broke, or a gesture with the same effect.
-    fn repair(&self, offer: &Offer, session: &Session) -> Vec<Action> {
-        if offer.repeats_while.as_ref().is_some_and(|it| it.holds(session, session.state(), None).is_some()) {
-            return Vec::new();
-        }
-        if let Some(control) = self.control(offer, session, session.world())
-            && offer.is_replaced_by(&control)
-        {
-            return actions_of(Some(control));
-        }
-        let mut open = repairs(session, session.world());
-        match &offer.kind {
-            OfferKind::Crash(nodes) => {
-                open.retain(|it| matches!(it, Action::Restart(node) if nodes.contains(node)));
-                // The button can still crash the nodes that are up.
-                if open.len() < nodes.len() {
-                    open.clear();
-                }
-            }
-            OfferKind::Isolate(_) => open.retain(|it| *it == Action::Heal),
-            _ if open.is_empty() => {}
-            OfferKind::Sequence(instructions) => {
-                let initial = repairs(&self.start, self.start.world());
-                open.retain(|repair| {
-                    !initial.contains(repair)
-                        && instructions.iter().any(|it| it.is_repaired_by(repair, session.world()))
-                });
-            }
-            _ => {
-                let needed = self.repairs_of_last_press(offer, session);
-                open.retain(|it| needed.contains(it));
-            }
-        }
-        open
-    }
-
-    /// Finds the latest actions that equal those of the offered button, and returns the repairs that they made necessary.
-    fn repairs_of_last_press(&self, offer: &Offer, session: &Session) -> Vec<Action> {
-        let run = session.run();
-        let applied = applied_actions(session);
-        let mut needed = Vec::new();
-        let mut pressed_us = 0;
-        for (first, scheduled) in applied.iter().enumerate().rev().take(MAX_SEARCHED_ACTIONS) {
-            // The last of several crashes may look like a whole press, so all of that instant is searched.
-            if scheduled.time.at_us < pressed_us {
-                break;
-            }
-            // What the button would have done just before this action.
-            let before = run.state_after(run.common_prefix_len(&applied[..first])).world;
-            let own = actions_of(self.control(offer, session, &before));
-            let following = applied[first..].iter().map(|it| &it.action).take(own.len());
-            if own.is_empty() || !following.eq(&own) {
-                continue;
-            }
-            pressed_us = scheduled.time.at_us;
-            let end = run.steps_until(pressed_us).min(run.common_prefix_len(&applied[..first + own.len()]));
-            let needed_before = repairs(session, &before);
-            needed = repairs(session, &run.state_after(end).world);
-            needed.retain(|it| !needed_before.contains(it));
-        }
-        needed
     }
 }

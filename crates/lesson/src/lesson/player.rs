@@ -5,31 +5,31 @@
 //! session to its start.
 
 mod beats;
+mod checks;
 mod clip;
+mod goal;
 
 use std::sync::Arc;
 
-pub use beats::PlayedBeat;
-use beats::StepRun;
-pub use clip::LessonClip;
 use faultscope_core::NodeId;
 use faultscope_framework::run::focus::Focus;
-use faultscope_framework::run::names::{NameError, resolve_arguments};
+use faultscope_framework::run::names::resolve_arguments;
 use faultscope_framework::run::playback::{CursorTransition, Pace};
-use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{CursorPosition, Session, authors_names, in_all_languages};
-use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::{Lab, Variant};
 use faultscope_sim::{ActionTime, RunSpec, ScheduledAction};
 
-use super::model::{Goal, GoalStatus, Lesson, LessonStep, Question, Referee};
+pub use self::beats::PlayedBeat;
+use self::beats::StepRun;
+use self::checks::{check_controls, check_instructions, check_node_names};
+pub use self::clip::LessonClip;
+use super::model::{Goal, Lesson, LessonStep, Question, Referee};
 use super::step_focus::{Named, check_hidden};
-use crate::language::moves::{Instruction, first_match};
 use crate::language::placeholders::{self, Placeholder};
 use crate::language::scope::resolve_node;
 use crate::language::sentence::{MarkedText, Role, append_sentence};
-use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, is_free_action};
+use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
 
 /// The state needed to return to a lesson step and replay the transition to it.
 #[derive(Clone)]
@@ -380,174 +380,6 @@ impl Player {
         Some(allowed.map(|(verb, _)| verb.clone()).collect())
     }
 
-    /// Returns whether the run matches the lesson's up to the current step, with all other actions coming
-    /// later.
-    pub(crate) fn has_lesson_prefix(&self, session: &Session) -> bool {
-        self.checkpoints.last().is_none_or(|checkpoint| {
-            let reader_actions = session.run().actions().strip_prefix(&checkpoint.run.actions[..]);
-            reader_actions.is_some_and(|reader_actions| {
-                reader_actions.iter().all(|scheduled| scheduled.time >= checkpoint.earliest_action)
-            })
-        })
-    }
-
-    /// Evaluates the current goal, if any, from the lesson's position up to the session's cursor.
-    pub fn evaluate_goal(&self, session: &Session) -> Option<GoalStatus> {
-        self.evaluate_goal_from(session, 0)
-    }
-
-    /// Evaluates the goal, skipping steps before `checked_until`, which were already checked. Rechecking long
-    /// runs is slow.
-    pub(crate) fn evaluate_goal_from(&self, session: &Session, checked_until: u64) -> Option<GoalStatus> {
-        let goal = self.goal()?;
-        let checkpoint = self.checkpoints.last()?;
-        let condition = self.goal_condition()?;
-        let usage = self.goal_usage(session);
-        // Stop at the cursor so that the status does not reveal the future.
-        let until_us = checkpoint.position.now_us.saturating_add(goal.within_us);
-        let last = session.run().steps_until(until_us).min(session.step());
-        let from = checkpoint.position.step.max(checked_until.min(last));
-        let reached = first_match(session, &condition, from, last).map(|(step, _)| step);
-        let is_expired = session.now_us() > until_us;
-        let has_altered_start = !self.has_lesson_prefix(session);
-        let objection = match reached {
-            Some(step) if self.referee.is_some() => {
-                self.objection(session, session.run().state_after(step).world.now_us())
-            }
-            _ => None,
-        };
-        Some(GoalStatus { reached, is_expired, has_altered_start, objection, usage })
-    }
-
-    /// Sets the referee, who may disqualify a run that reaches a goal.
-    pub(crate) fn set_referee(&mut self, referee: Option<Referee>) {
-        self.referee = referee;
-    }
-
-    /// Returns the referee's objection to a run that reached the current goal at `at_us`.
-    pub(crate) fn objection(&self, session: &Session, at_us: u64) -> Option<LocalizedString> {
-        let referee = self.referee?;
-        let condition = self.goal_condition()?;
-        let property = condition.properties().next()?;
-        referee(session, property, at_us)
-    }
-
-    /// Returns the condition that reaches the current goal, if there is one.
-    pub(crate) fn goal_condition(&self) -> Option<Predicate> {
-        self.goal()?.condition.resolve(self.bindings()).ok()
-    }
-
-    /// Returns each verb that the current goal allows or the reader has used, with its used and allowed counts.
-    pub(crate) fn goal_usage(&self, session: &Session) -> Vec<(String, u32, u32)> {
-        let Some((goal, checkpoint)) = self.goal().zip(self.checkpoints.last()) else { return Vec::new() };
-        let actions = session.run().actions().iter().skip(checkpoint.run.actions.len());
-        let mut usage: Vec<(String, u32, u32)> =
-            goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
-        for scheduled in actions {
-            let verb = scheduled.action.verb();
-            let cost = goal.cost(&scheduled.action, session.run().config());
-            match usage.iter_mut().find(|(listed, ..)| *listed == verb) {
-                Some((_, count, _)) => *count += cost,
-                None if is_free_action(verb) => {}
-                None => usage.push((verb.to_owned(), cost, 0)),
-            }
-        }
-        usage
-    }
-
-    /// Verifies a lesson by playing every step and every goal's solution.
-    ///
-    /// # Errors
-    /// Returns the first failure.
-    pub fn verify(lab: &'static Lab, lesson: &Lesson) -> Result<(), LessonError> {
-        let (mut session, mut player) = Self::new(lab, lesson)?;
-        while player.next(&mut session)? {
-            player.verify_goal(&session)?;
-        }
-        Ok(())
-    }
-
-    /// Verifies the current goal, if any, on copies of the session.
-    ///
-    /// # Errors
-    /// Returns [`LessonError`] if the solution misses the goal, or the goal is reached without any action.
-    pub fn verify_goal(&self, session: &Session) -> Result<(), LessonError> {
-        let Some(goal) = self.goal() else { return Ok(()) };
-        self.verify_goal_needs_action(session)?;
-        let until_us = session.now_us().saturating_add(goal.within_us);
-        let mut solved = session.fork();
-        self.play_solution(goal, &mut solved)?;
-        solved.advance(until_us, MAX_UNTIL_STEPS);
-        if self.evaluate_goal(&solved).is_some_and(|status| status.is_achieved()) {
-            Ok(())
-        } else {
-            Err(LessonError::new(goal.line, LessonErrorKind::SolutionFails))
-        }
-    }
-
-    /// Verifies on a copy of the session that the goal requires an action.
-    ///
-    /// # Errors
-    /// Returns [`LessonError`] if the step has no goal, or the goal is reached without any action.
-    pub fn verify_goal_needs_action(&self, session: &Session) -> Result<(), LessonError> {
-        let line = self.step().map_or(self.lesson.run_line, |step| step.line);
-        let goal = self.goal().ok_or(LessonError::new(line, LessonErrorKind::Missing("goal")))?;
-        let mut idle = session.fork();
-        idle.advance(session.now_us().saturating_add(goal.within_us), MAX_UNTIL_STEPS);
-        if self.evaluate_goal(&idle).is_some_and(|status| status.is_achieved()) {
-            return Err(LessonError::new(goal.line, LessonErrorKind::TrivialGoal));
-        }
-        Ok(())
-    }
-
-    /// Applies the stored solution from the current step and returns its transition, or `None` if there is no
-    /// goal. The reader's attempt is kept as a branch.
-    ///
-    /// # Errors
-    /// Returns [`LessonError`] if the solution fails.
-    pub fn solve(&mut self, session: &mut Session) -> Result<Option<CursorTransition>, LessonError> {
-        let Some(goal) = self.goal() else { return Ok(None) };
-        self.restore(session)?;
-        let from = session.cursor_position();
-        let waypoints = self.play_solution(goal, session)?;
-        self.solution_actions = session.run().actions().to_vec();
-        let transition = CursorTransition::new(session, from, &waypoints, Pace::Slow);
-        rewind(session, from);
-        Ok(Some(transition))
-    }
-
-    /// Returns a copy of the session in which the current goal's solution, if there is a goal, has reached it.
-    ///
-    /// # Errors
-    /// Returns [`LessonError`] if the solution fails.
-    pub fn solved_session(&self, session: &Session) -> Result<Session, LessonError> {
-        let mut solved = session.fork();
-        self.restore(&mut solved)?;
-        if let Some(goal) = self.goal() {
-            self.play_solution(goal, &mut solved)?;
-        }
-        Ok(solved)
-    }
-
-    /// Plays the solution until the goal is reached, and returns the waypoints.
-    fn play_solution(&self, goal: &Goal, session: &mut Session) -> Result<Vec<CursorPosition>, LessonError> {
-        let mut bindings = self.bindings().to_vec();
-        let mut waypoints = Vec::new();
-        let start = session.step();
-        for instruction in &goal.solution {
-            instruction.execute(session, &mut bindings)?;
-            waypoints.push(session.cursor_position());
-        }
-        // The goal may be an event that has already happened, such as the last move itself.
-        let condition =
-            goal.condition.resolve(&bindings).map_err(|kind| LessonError::new(goal.reach_line, kind))?;
-        if first_match(session, &condition, start, session.step()).is_none() {
-            goal.wait().execute(session, &mut bindings)?;
-            waypoints.push(session.cursor_position());
-        }
-        Ok(waypoints)
-    }
-
     pub(crate) fn bindings(&self) -> &[(String, NodeId)] {
         self.checkpoints.last().map_or(&[], |checkpoint| &checkpoint.bindings)
     }
@@ -567,29 +399,6 @@ fn open_runs(lab: &'static Lab, lesson: &Lesson) -> Result<Vec<Session>, LessonE
     Ok(runs)
 }
 
-/// Rejects a `name` line for a node that is in none of the runs, and that no step adds.
-fn check_node_names(lesson: &Lesson, runs: &[Session]) -> Result<(), LessonError> {
-    let exists = |id: NodeId| {
-        runs.iter().any(|session| {
-            let config = session.run().config();
-            // A server that joins later is not among the nodes that boot.
-            config.servers.contains(&id)
-                || config.nodes.iter().any(|node| node.id == id)
-                || session.run().head().world.node(id).is_some()
-        })
-    };
-    let may_join = |id: NodeId| {
-        let instructions = lesson.steps.iter().flat_map(|step| &step.instructions);
-        instructions.flat_map(Instruction::actions).any(|action| action.as_str() == format!("join.{id}"))
-    };
-    for name in &lesson.node_names {
-        if !exists(name.node) && !may_join(name.node) {
-            return Err(LessonError::new(name.line, LessonErrorKind::Name(NameError::no_node(&name.node))));
-        }
-    }
-    Ok(())
-}
-
 /// Opens one of a lesson's runs, with the author's names for nodes. An error is reported at `line`.
 fn open_run(lab: &'static Lab, lesson: &Lesson, run: &RunSpec, line: usize) -> Result<Session, LessonError> {
     let run = resolve_arguments(lab, run, &in_all_languages(&lesson.node_names));
@@ -603,47 +412,4 @@ fn open_run(lab: &'static Lab, lesson: &Lesson, run: &RunSpec, line: usize) -> R
 fn rewind(session: &mut Session, from: CursorPosition) {
     session.go_to(from, MAX_UNTIL_STEPS);
     session.discard_future();
-}
-
-/// Rejects a name in the step's instructions or goal that the run does not have.
-fn check_instructions(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
-    step.instructions.iter().try_for_each(|instruction| instruction.validate(session, &[]))?;
-    let Some(goal) = &step.goal else { return Ok(()) };
-    goal.condition.validate(session).map_err(|kind| LessonError::new(goal.reach_line, kind))?;
-    for offer in &goal.offers {
-        let result = offer.actions.iter().try_for_each(|action| action.validate(session));
-        result.map_err(|kind| LessonError::new(offer.line, kind))?;
-    }
-    goal.misses.iter().try_for_each(|miss| miss.validate(session))?;
-    goal.solution.iter().try_for_each(|instruction| instruction.validate(session, &[]))
-}
-
-/// Rejects a `control` for which the lab has no slider or text field.
-fn check_controls(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
-    for key in &step.controls {
-        let controls = session.variant().controls(session.world(), session.settings());
-        let known: Vec<&'static str> = controls.iter().filter_map(Control::setting_key).collect();
-        if !known.contains(&key.as_str()) {
-            return Err(LessonError::new(step.line, LessonErrorKind::UnknownControl(key.clone(), known)));
-        }
-    }
-    Ok(())
-}
-
-/// Rejects a placeholder in the texts of a `line` that has no value at the session's cursor.
-fn check_placeholders(
-    texts: &[&LocalizedString],
-    line: usize,
-    session: &Session,
-    bindings: &[(String, NodeId)],
-) -> Result<(), LessonError> {
-    for key in texts.iter().flat_map(|text| [&text.en, &text.zh]).flat_map(|it| placeholders::keys(it)) {
-        if matches!(
-            Placeholder::evaluate(key, session, bindings, Lang::En),
-            Placeholder::Lost(_) | Placeholder::Unknown
-        ) {
-            return Err(LessonError::new(line, LessonErrorKind::NoValue(key.to_owned())));
-        }
-    }
-    Ok(())
 }

@@ -11,8 +11,10 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText};
 
+use super::acknowledgement::{Acknowledgement, is_brief};
 use super::event::Event;
-use super::{Acknowledgement, Remark, RemarkKind, Script, Story, Voice, condition, is_brief};
+use super::remark::{Remark, RemarkKind, Voice};
+use super::{Script, Story, condition};
 use crate::language::sentence::{Role, is_chinese};
 use crate::strings;
 

@@ -7,7 +7,8 @@ use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_sim::{Action, ScheduledAction, SimState, Step, World};
 
-use crate::exercise::{Exercise, SolutionMove};
+use crate::exercise::Exercise;
+use crate::exercise::solution::SolutionMove;
 use crate::is_free_action;
 
 /// The conditions that the solution waits for before its next move.

@@ -9,7 +9,8 @@ use faultscope_sim::{Action, IndexEntry, ScheduledAction, Status, World};
 
 use super::forecast::{Plan, StopReason};
 use super::{Attempt, AttemptState};
-use crate::exercise::{Exercise, UnmetField};
+use crate::exercise::Exercise;
+use crate::exercise::misses::UnmetField;
 use crate::strings;
 
 /// The maximum number of moves that a summary names. It names the latest.

@@ -11,7 +11,7 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 
-use super::check_placeholders;
+use super::checks::check_placeholders;
 use crate::language::moves::{Instruction, has_effect};
 use crate::language::name_colors::color_names;
 use crate::language::placeholders;

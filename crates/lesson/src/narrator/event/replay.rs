@@ -1,0 +1,71 @@
+//! Finds the events that explain a change of a setting or of the variant.
+//!
+//! Such a move replays the whole run, so its effects lie before it. If a write that had succeeded now fails, for
+//! example, the events of that write are told.
+
+use faultscope_framework::run::move_log::{MoveKind, Request, VARIANT_KEY};
+use faultscope_sim::Action;
+
+use super::scan::scan;
+use super::{Event, Prefix};
+use crate::narrator::condition::{Line, Role};
+use crate::narrator::forecast::Forecast;
+use crate::narrator::script::Script;
+
+/// Returns the events since the request that a switch of variant has [replayed](replayed_request), if there is one.
+pub(super) fn replayed_events(script: &Script, forecast: &Forecast<'_>, lines: &[&Line]) -> Vec<Event> {
+    let Some(request_step) = replayed_request(script, forecast) else { return Vec::new() };
+    let session = forecast.session();
+    let mut events = scan(session, lines, session.run(), request_step..session.step());
+    for event in &mut events {
+        event.prefix.get_or_insert(Prefix::Replay);
+    }
+    events
+}
+
+/// Returns the step before the user's latest command, if the move has replayed that in another variant and the run is over.
+/// Only those events can explain why the picture has changed.
+fn replayed_request(script: &Script, forecast: &Forecast<'_>) -> Option<u64> {
+    let session = forecast.session();
+    let made = forecast.made().filter(|it| matches!(it.kind, MoveKind::Change(VARIANT_KEY, _)))?;
+    let index = made.history.iter().rposition(|it| matches!(it.action, Action::Command { .. }))?;
+    (index >= script.start_actions(session) && session.world().is_quiescent())
+        .then(|| session.run().common_prefix_len(&made.history[..index]))
+}
+
+/// Returns the events before the move that tell how a replayed request ended: the most important one while it was open, and
+/// its reply.
+pub(super) fn explain(forecast: &Forecast<'_>, lines: &[&Line], request: &Request) -> Vec<Event> {
+    let session = forecast.session();
+    let move_step = forecast.move_step();
+    let events_in = |steps| scan(session, lines, session.run(), steps).into_iter();
+    let reply_step = request.reply_step.filter(|&step| step <= move_step);
+    let open_steps = request.step - 1..reply_step.map_or(move_step, |step| step - 1);
+    let cause = events_in(open_steps).min_by_key(|event| event.line);
+    let reply = reply_step.and_then(|step| events_in(step - 1..step).next());
+    let mut events: Vec<Event> = cause.into_iter().chain(reply).collect();
+    // A lab with `scope` lines draws only the latest request, so the picture no longer shows the events of an earlier one.
+    let history = forecast.made().map_or(&[][..], |made| &made.history);
+    let is_request = |action: &Action| {
+        matches!(action, Action::Command { .. }) && action.nodes().iter().any(|node| node.is_client())
+    };
+    let latest = history.iter().rposition(|it| is_request(&it.action));
+    let latest_step = latest.map_or(0, |index| session.run().common_prefix_len(&history[..index]));
+    let has_scopes = lines.iter().any(|line| line.role == Role::Scope);
+    for event in &mut events {
+        event.is_routine = request.step <= step_before_last_action(forecast);
+        if has_scopes && event.step() <= latest_step {
+            event.prefix = Some(Prefix::ReplacedRequest);
+        } else {
+            event.prefix.get_or_insert(Prefix::Replay);
+        }
+    }
+    events
+}
+
+/// Returns the step before the run's last action. The picture shows what followed that, so nothing earlier in a replay is its
+/// result.
+pub(super) fn step_before_last_action(forecast: &Forecast<'_>) -> u64 {
+    let earlier = forecast.made().and_then(|made| made.history.split_last());
+    earlier.map_or(0, |(_, earlier)| forecast.session().run().common_prefix_len(earlier))
+}

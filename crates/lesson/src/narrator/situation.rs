@@ -1,0 +1,124 @@
+//! Finds the situation in a state, and the step at which a run comes to rest.
+//!
+//! The situation is the first of the script's `situation` lines that holds. A run with heartbeats never stops, so it
+//! counts as resting once its events have been told and its situation no longer changes.
+
+use faultscope_framework::run::move_log::{Move, MoveKind};
+use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::LocalizedString;
+use faultscope_sim::SimState;
+
+use super::condition::{Context, Role};
+use super::evaluator::Evaluator;
+use super::event::Event;
+use super::forecast::Forecast;
+use super::script::Script;
+use super::working_copy;
+
+/// A situation that holds in some state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Situation {
+    /// The one-based line of the script.
+    pub(super) line: usize,
+    clause: LocalizedString,
+}
+
+/// Finds the script's situation in the states of one run.
+pub(super) struct Situations<'a> {
+    script: &'a Script,
+    evaluator: Evaluator<'a>,
+}
+
+impl<'a> Situations<'a> {
+    pub(super) const fn new(script: &'a Script, session: &'a Session) -> Self {
+        Self { script, evaluator: Evaluator::new(session) }
+    }
+
+    /// Returns the first situation that holds in `state`.
+    pub(super) fn in_state(&self, state: &SimState) -> Option<Situation> {
+        let mut lines = self.script.lines(Role::Situation, self.evaluator.session);
+        lines.find_map(|line| {
+            let clause = Context::new(&self.evaluator, state).apply(line)?;
+            Some(Situation { line: line.number, clause })
+        })
+    }
+
+    /// Returns the first situation that holds after `step`.
+    pub(super) fn after(&self, step: u64) -> Option<Situation> {
+        self.in_state(&self.evaluator.session.run().state_after(step))
+    }
+
+    /// Returns the event from which `situation` holds at each of the remaining `events`, if it holds at the last.
+    pub(super) fn first_event_in<'e>(
+        &self,
+        situation: Option<&Situation>,
+        events: &'e [Event],
+    ) -> Option<&'e Event> {
+        events.iter().rev().take_while(|event| self.after(event.step()).as_ref() == situation).last()
+    }
+
+    /// Returns the step at which the run rests: the first, from `told_step` on, that has the same situation as the cursor,
+    /// which must be at the end of the move's effects. If no situation lasts, that is `told_step`.
+    pub(super) fn rest_step(&self, told_step: u64) -> u64 {
+        let session = self.evaluator.session;
+        let last = self.after(session.step());
+        let last_line = last.as_ref().map(|it| it.line);
+        let has_same_words = |step| self.after(step) == last;
+        let has_same_line = |step| self.after(step).map(|it| it.line) == last_line;
+        // The words may change for longer than the line does, as when it lists the nodes that are suspected.
+        first_lasting_step(session, told_step, &has_same_words)
+            .or_else(|| first_lasting_step(session, told_step, &has_same_line))
+            .unwrap_or(told_step)
+    }
+}
+
+/// Finds by bisection the step between `from_step` and the cursor from which `holds` is true. Returns `None` if that is in the
+/// second half and the run goes on, because then the situation is probably one of many that alternate.
+fn first_lasting_step(session: &Session, from_step: u64, holds: &dyn Fn(u64) -> bool) -> Option<u64> {
+    let mut early = from_step;
+    let mut late = session.step();
+    if early >= late || holds(early) {
+        return Some(from_step);
+    }
+    while early + 1 < late {
+        let middle = early.midpoint(late);
+        if holds(middle) {
+            late = middle;
+        } else {
+            early = middle;
+        }
+    }
+    let is_lasting = session.world().is_quiescent() || late <= from_step.midpoint(session.step());
+    is_lasting.then_some(late)
+}
+
+/// Makes routine events of the outcomes that have been undone, such as the election of a leader that has since stepped down.
+/// That shows in its node having done more, and the situation having ceased to name it.
+pub(super) fn demote_undone_outcomes(events: &mut [Event], situations: &Situations<'_>) {
+    let last_step = situations.evaluator.session.step();
+    for event in events.iter_mut().filter(|it| it.is_outcome && it.superseded_step.is_some()) {
+        let name = event.node().map(|node| format!("{{{node}}}")).unwrap_or_default();
+        let is_named = |step| situations.after(step).is_some_and(|it| it.clause.en.contains(&name));
+        if is_named(event.step()) && !is_named(last_step) {
+            event.is_outcome = false;
+            event.is_routine = true;
+        }
+    }
+}
+
+/// Returns the situation just before a move or its burst, if that is known.
+pub(super) fn earlier_situation(script: &Script, forecast: &Forecast<'_>, made: &Move) -> Option<Situation> {
+    if forecast.has_lost_rest() {
+        return None;
+    }
+    match made.kind {
+        MoveKind::Actions(..) | MoveKind::Automatic { .. } => {
+            Situations::new(script, forecast.session()).after(forecast.rest_step())
+        }
+        MoveKind::Change(..) => {
+            let previous = working_copy(forecast.session().before_reopening()?, false);
+            Situations::new(script, &previous).in_state(previous.state())
+        }
+        MoveKind::Reschedule | MoveKind::Undo(..) => None,
+    }
+}
