@@ -1,30 +1,34 @@
-//! A figure's controls. Each is a function of the run, so it also follows gestures and a switch of variant.
+//! A figure: a run with up to three controls, one for each `control` line of its block.
+//!
+//! A line is parsed once, into an `Offer`. What the reader sees is a [`ShownControl`], which is computed afresh from
+//! the offer and the run at the cursor. After `control crash n1`, for example, the button reads *Crash n1* while n1 is
+//! up and *Restart n1* while it is down, whether the button or a gesture has crashed it.
+
+mod offer;
+mod repair;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::focus::Focus;
-use faultscope_framework::run::move_log::applied_actions;
-use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::VariantInfo;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, LocalizedString, SYNTAX_DUPLICATE, fill};
 use faultscope_lab::interaction::Interaction;
-use faultscope_lab::{Variant, VariantInfo};
 use faultscope_sim::{Action, Status, World};
 
+use self::offer::{ButtonName, Offer, OfferKind, to_id};
+use self::repair::repairs;
 use super::error::{BlockError, Line};
-use super::lines::{Block, read_variants};
-use super::nodes::read_nodes;
+use super::lines::Block;
 use super::parts::Omissions;
-use crate::language::moves::{Instruction, InstructionContext, Scope, needs_target};
-use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, button_ids, control_ids, lab_controls};
+use crate::language::moves::{Instruction, needs_target};
+use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, control_ids, lab_controls};
 use crate::narrator::plan::{PlannedMove, actions_of, plan, plan_sequence};
 use crate::narrator::{Script, open_leniently};
 use crate::{LessonError, LessonErrorKind, strings};
 
 pub(super) const MAX_CONTROLS: usize = 3;
-/// The number of latest actions among which a button looks for its fault.
-const MAX_SEARCHED_ACTIONS: usize = 32;
 
 /// A run, and the controls that its author offers.
 #[derive(Clone)]
@@ -37,31 +41,6 @@ pub struct Figure {
     pub is_lab_start: bool,
     controls: Vec<Offer>,
     omissions: Omissions,
-}
-
-/// One `control` line.
-#[derive(Clone)]
-struct Offer {
-    id: String,
-    kind: OfferKind,
-    /// The author's own label.
-    label: Option<String>,
-    /// While this holds, the button can be pressed again instead of turning into its repair.
-    repeats_while: Option<Predicate>,
-}
-
-#[derive(Clone)]
-enum OfferKind {
-    /// The lab's control with the offer's id.
-    Lab,
-    Variants(Vec<&'static VariantInfo>),
-    Traffic,
-    /// *Heal*, in a lab that has no such button.
-    Heal,
-    Crash(Vec<NodeId>),
-    Isolate(Vec<NodeId>),
-    /// The author's own button.
-    Sequence(Vec<Instruction>),
 }
 
 /// A figure's control at the cursor.
@@ -79,131 +58,30 @@ pub struct ShownControl {
     pub is_waiting: bool,
 }
 
-/// Returns what the lab's *Heal* button would do, which includes the repairs of the lab's own faults.
-fn repairs(session: &Session, world: &World) -> Vec<Action> {
-    let own = lab_controls(session, world).into_iter().find(Control::is_heal);
-    actions_of(Some(own.unwrap_or_else(|| Control::heal(world))))
+/// Opens the run that is shown beside `start` in another variant, if there is one. If it does not open, the page says
+/// why.
+fn open_second_run(start: &Session, script: &Script) -> Option<Session> {
+    let variant = start.comparison().and_then(ComparisonSpec::variant)?;
+    let spec = script.with_variant(start.lab(), start.spec_without_cursor(), variant);
+    open_leniently(start.lab(), &spec).ok()
 }
 
-impl Offer {
-    /// Returns whether the lab has itself replaced the offered button by `control`, which repairs it.
-    fn is_replaced_by(&self, control: &Control) -> bool {
-        matches!(self.kind, OfferKind::Lab) && control.id != self.id
-    }
-
-    /// Parses an author's own button, such as `press transfer; drop Commit to n4 as Lose it`.
-    fn parse_sequence(line: Line<'_>, session: &Session) -> Result<Self, BlockError> {
-        // Only the `as` in the last instruction starts the label. An earlier one binds a name.
-        let last = line.value.rfind(';').unwrap_or(0);
-        let malformed = || line.refusal(strings::BLOCK_SEQUENCE, "");
-        let (tail, label) = line.value[last..].split_once(" as ").ok_or_else(malformed)?;
-        let instructions = Instruction::parse_all(
-            &line.value[..last + tail.len()],
-            line.number,
-            InstructionContext::Button,
-            Scope::of(session),
-        )?;
-        if !instructions.last().is_some_and(Instruction::is_move) {
-            return Err(malformed());
-        }
-        let button_ids = button_ids(session);
-        for instruction in &instructions {
-            instruction.validate(session, &button_ids)?;
-        }
-        Ok(Self {
-            id: String::new(),
-            kind: OfferKind::Sequence(instructions),
-            label: Some(label.trim().to_owned()),
-            repeats_while: None,
-        })
-    }
-
-    fn parse(line: Line<'_>, session: &Session, script: &Script) -> Result<Self, BlockError> {
-        if InstructionContext::Button.verbs().contains(&line.inner().keyword) {
-            return Self::parse_sequence(line, session);
-        }
-        let (text, label) = match line.value.split_once(" as ") {
-            Some((text, label)) => (text, Some(label.trim().to_owned())),
-            None => (line.value, None),
-        };
-        let (text, repeats_while) = match text.split_once(" while ") {
-            Some((text, condition)) => {
-                let predicate = parse_condition(condition, session)
-                    .map_err(|kind| LessonError::new(line.number, kind))?;
-                (text, Some(predicate))
-            }
-            None => (text, None),
-        };
-        let line = Line::new(line.number, text);
-        let ids = control_ids(session);
-        let id = to_id(text);
-        if ids.contains(&id) {
-            return Ok(Self { id, kind: OfferKind::Lab, label, repeats_while });
-        }
-        let has_traffic = script.traffic(session).is_some();
-        let kind = match (line.keyword, line.value) {
-            ("variant", "") => OfferKind::Variants(session.menu_variants().map(Variant::info).collect()),
-            ("variant", _) => OfferKind::Variants(read_variants(line, session.lab())?),
-            ("traffic", "") if has_traffic => OfferKind::Traffic,
-            ("heal", "") => OfferKind::Heal,
-            (CRASH_ID, names) if !names.is_empty() => OfferKind::Crash(read_nodes(line, session)?),
-            (ISOLATE_ID, names) if !names.is_empty() => OfferKind::Isolate(read_nodes(line, session)?),
-            (verb, name) => {
-                if let Some(action) = action_on(verb, name, session, &ids) {
-                    return Err(line.error(&|lang| fill!(strings::BLOCK_OWN_BUTTON, lang, action)));
-                }
-                return Err(line.unknown(strings::BLOCK_CONTROL, text, known_controls(&ids, has_traffic)));
-            }
-        };
-        Ok(Self { id: line.keyword.to_owned(), kind, label, repeats_while })
-    }
+fn variant_switch(variants: &[&'static VariantInfo], session: &Session) -> Control {
+    let current = session.variant().info().id;
+    let options = variants.iter().map(|info| (info.title, Interaction::Variant(info.id), info.id == current));
+    Control::switch("variant", strings::FIGURE_VARIANT, options)
 }
 
-/// Lists what may follow `control`: the `ids` of the lab's controls, and then the controls that any figure can have.
-fn known_controls(ids: &[String], has_traffic: bool) -> Vec<&str> {
-    let mut general = vec!["crash NAME", "isolate NAME", "heal", "variant", "do ACTION as LABEL"];
-    if has_traffic {
-        general.push("traffic");
-    }
-    general.retain(|word| ids.iter().all(|id| id != word));
-    ids.iter().map(String::as_str).chain(general).collect()
-}
-
-/// Parses a predicate on the state of a run, and checks its names.
-fn parse_condition(text: &str, session: &Session) -> Result<Predicate, LessonErrorKind> {
-    let template = Scope::of(session).state_predicate(text)?;
-    template.validate(session)?;
-    template.resolve(&[])
-}
-
-/// Returns the actions that a line such as `control vote-no Ledger` asks for. `ids` are those of the lab's controls.
-fn action_on(verb: &str, name: &str, session: &Session, ids: &[String]) -> Option<String> {
-    let node = session.node_names().node(name)?;
-    let actions = match verb {
-        "freeze" | "pause" => vec![Action::Pause(node)],
-        "restart" => vec![Action::Restart(node)],
-        _ => {
-            let index = ids.iter().position(|id| id == verb)?;
-            actions_of(lab_controls(session, session.world()).into_iter().nth(index))
-        }
+/// Returns the switch for background traffic, or `None` if the session's variant has none.
+fn traffic_switch(script: &Script, session: &Session) -> Option<Control> {
+    let traffic = script.traffic(session)?;
+    let current = session.settings().get(traffic.key)?.to_string();
+    let option = |label, is_selected| {
+        let value = if is_selected { &current } else { &traffic.other_value };
+        (label, Interaction::Set(traffic.key, value.clone()), is_selected)
     };
-    let (first, rest) = actions.split_first()?;
-    let usual = first.node().filter(|id| id.is_client() == node.is_client())?;
-    let start = first.to_string().replacen(&usual.to_string(), name, 1);
-    // The rest is easier to read as the button that does it.
-    let mut buttons = lab_controls(session, session.world()).into_iter().zip(ids);
-    Some(match buttons.find(|(it, _)| !rest.is_empty() && it.kind == ControlKind::Button(rest.to_vec())) {
-        Some((_, id)) => format!("{start}; press {id}"),
-        None => rest.iter().fold(start, |text, action| format!("{text} {action}")),
-    })
-}
-
-/// Turns a label or a setting's key, which an author may write for an id, into that id. For example, *Restart the
-/// coordinator* becomes `restart-coordinator`, and `uncertainty_us` becomes `uncertainty`.
-fn to_id(text: &str) -> String {
-    let text = text.to_ascii_lowercase().replace(" a ", " ");
-    let words = text.split(|ch: char| !ch.is_alphanumeric());
-    Vec::from_iter(words.filter(|word| !["", "an", "the", "us", "ppm"].contains(word))).join("-")
+    let options = [option(strings::FIGURE_OFF, !traffic.is_on), option(strings::FIGURE_ON, traffic.is_on)];
+    Some(Control::switch("traffic", strings::FIGURE_TRAFFIC, options))
 }
 
 fn switches_variant(control: &Control) -> bool {
@@ -213,11 +91,7 @@ fn switches_variant(control: &Control) -> bool {
 
 impl Figure {
     pub(super) fn new(block: &Block<'_>, start: Session, script: Script) -> Result<Self, BlockError> {
-        // The page says why if the second run does not open.
-        let second = start.comparison().and_then(ComparisonSpec::variant).and_then(|id| {
-            open_leniently(start.lab(), &script.with_variant(start.lab(), start.spec_without_cursor(), id))
-                .ok()
-        });
+        let second = open_second_run(&start, &script);
         let has_setup = !start.variant().setup_presets(start.settings()).is_empty();
         let is_lab_start = block.link.is_none() && block.scene_lines().next().is_none() && !has_setup;
         let omissions = Omissions::read(block, &start)?;
@@ -283,17 +157,17 @@ impl Figure {
     /// # Errors
     /// Fails if it is the author's own button, and one of its actions would have [no target](LessonErrorKind::NoTarget).
     pub fn check_targets(&self, index: usize, session: &Session) -> Result<(), LessonError> {
-        if let Some(Offer { kind: OfferKind::Sequence(instructions), .. }) = self.controls.get(index)
-            && instructions
-                .iter()
-                .flat_map(Instruction::actions)
-                .any(|it| it.example().is_ok_and(|it| needs_target(&it)))
-            && let Err(error) = plan_sequence(&self.script, session, instructions)
-            && matches!(error.kind, LessonErrorKind::NoTarget(_))
-        {
-            return Err(error);
+        let Some(Offer { kind: OfferKind::Sequence(instructions), .. }) = self.controls.get(index) else {
+            return Ok(());
+        };
+        let mut actions = instructions.iter().flat_map(Instruction::actions);
+        if !actions.any(|template| template.example().is_ok_and(|action| needs_target(&action))) {
+            return Ok(());
         }
-        Ok(())
+        match plan_sequence(&self.script, session, instructions) {
+            Err(error) if matches!(error.kind, LessonErrorKind::NoTarget(_)) => Err(error),
+            _ => Ok(()),
+        }
     }
 
     /// Returns the controls at the cursor, without any that the session's variant lacks. A button is a repair while its fault
@@ -318,24 +192,21 @@ impl Figure {
         }
         repair.dedup();
         let is_repair = !repair.is_empty();
-        let (label, nodes) = match (&repair[..], &offer.kind) {
-            ([], OfferKind::Crash(named) | OfferKind::Isolate(named)) => (own.label, named.clone()),
-            ([], _) => (own.label, Vec::new()),
-            ([Action::Restart(node)], _) => (strings::FIGURE_RESTART, vec![*node]),
-            ([Action::Restart(_), ..], _) => (strings::FIGURE_RESTART_ALL, Vec::new()),
-            ([Action::Resume(node)], _) => (strings::FIGURE_RESUME, vec![*node]),
-            _ if offer.is_replaced_by(&own) => (own.label, Vec::new()),
-            _ => (Control::HEAL_LABEL, Vec::new()),
-        };
-        let name = |id: &NodeId| self.script.noun(session, *id, lang).unwrap_or_else(|| id.to_string());
-        let names: Vec<String> = nodes.iter().map(name).collect();
+        let ButtonName { label, nodes, .. } = offer.name(&own, &repair);
         let label = match &offer.label {
             Some(label) if !is_repair => label.clone(),
-            _ if names.is_empty() => session.with_custom_names(label.get(lang), lang),
-            _ => fill!(label, session.wording(lang), name = names.join(LIST_SEPARATOR.get(lang))),
+            _ if nodes.is_empty() => session.with_custom_names(label.get(lang), lang),
+            _ => fill!(label, session.wording(lang), name = self.list_nodes(&nodes, session, lang)),
         };
         let kind = if is_repair { ControlKind::Button(repair) } else { own.kind };
         Some(ShownControl { index, label, kind, is_repair, is_waiting: false })
+    }
+
+    /// Lists nodes by their nouns, or else by their ids, which the session's wording turns into names.
+    fn list_nodes(&self, nodes: &[NodeId], session: &Session, lang: Lang) -> String {
+        let name = |id: &NodeId| self.script.noun(session, *id, lang).unwrap_or_else(|| id.to_string());
+        let names: Vec<String> = nodes.iter().map(name).collect();
+        names.join(LIST_SEPARATOR.get(lang))
     }
 
     /// Returns what the figure leaves out of one of its runs. An idle client appears once it has something to do.
@@ -351,12 +222,23 @@ impl Figure {
             .then(|| strings::FIGURE_NO_SPARE_NAME.get(lang).to_owned())
     }
 
-    /// Returns the id of a button that is shown in English: the lab's, or else one that is derived from its label.
-    pub fn button_id(&self, shown: &ShownControl) -> String {
-        match self.controls.get(shown.index) {
-            Some(Offer { id, kind: OfferKind::Lab | OfferKind::Heal, .. }) if !shown.is_repair => id.clone(),
-            _ => to_id(&shown.label),
+    /// Returns the id by which a `check` presses one of the session's buttons. Only a button that is not the lab's and has
+    /// the author's label is called by that label, since the author has given it no other name.
+    pub fn button_id(&self, shown: &ShownControl, session: &Session) -> String {
+        let Some(offer) = self.controls.get(shown.index) else { return String::new() };
+        let repair: &[Action] = match (&shown.kind, &offer.kind, &offer.label) {
+            (ControlKind::Button(actions), ..) if shown.is_repair => actions,
+            (_, OfferKind::Lab | OfferKind::Heal, _) => return offer.id.clone(),
+            (.., Some(label)) => return to_id(label),
+            _ => &[],
+        };
+        let Some(control) = self.control(offer, session, session.world()) else { return offer.id.clone() };
+        let ButtonName { id, nodes, .. } = offer.name(&control, repair);
+        if nodes.is_empty() {
+            return id.to_owned();
         }
+        let names = session.wording(Lang::En).value(&self.list_nodes(&nodes, session, Lang::En));
+        to_id(&format!("{id} {names}"))
     }
 
     /// Returns the moves that a press of a button makes in a run, in order. There are none if it cannot act there.
@@ -415,34 +297,16 @@ impl Figure {
         Some(match &offer.kind {
             OfferKind::Lab => {
                 let controls = lab_controls(session, world);
-                let initial = || control_ids(session).iter().position(|id| *id == offer.id);
-                let index = controls.iter().position(|it| !offer.is_replaced_by(it)).or_else(initial)?;
+                // If the lab has replaced the control by its repair, that is in the same place.
+                let initial_index = || control_ids(session).iter().position(|id| *id == offer.id);
+                let index = controls.iter().position(|it| it.id == offer.id).or_else(initial_index)?;
                 controls.into_iter().nth(index)?
             }
             OfferKind::Heal => Control::heal_with(repairs(session, world)),
             // Its label is the author's, and only its plan has actions.
             OfferKind::Sequence(_) => Control::button("sequence", Control::HEAL_LABEL, []),
-            OfferKind::Variants(variants) => {
-                let own = session.variant().info().id;
-                Control::switch(
-                    "variant",
-                    strings::FIGURE_VARIANT,
-                    variants.iter().map(|it| (it.title, Interaction::Variant(it.id), it.id == own)),
-                )
-            }
-            OfferKind::Traffic => {
-                let traffic = self.script.traffic(session)?;
-                let current = session.settings().get(traffic.key)?.to_string();
-                let option = |label, is_selected| {
-                    let value = if is_selected { &current } else { &traffic.other_value };
-                    (label, Interaction::Set(traffic.key, value.clone()), is_selected)
-                };
-                Control::switch(
-                    "traffic",
-                    strings::FIGURE_TRAFFIC,
-                    [option(strings::FIGURE_OFF, !traffic.is_on), option(strings::FIGURE_ON, traffic.is_on)],
-                )
-            }
+            OfferKind::Variants(variants) => variant_switch(variants, session),
+            OfferKind::Traffic => traffic_switch(&self.script, session)?,
             OfferKind::Crash(nodes) => {
                 let is_running =
                     |id: &NodeId| world.node(*id).is_some_and(|node| node.status != Status::Down);
@@ -456,67 +320,5 @@ impl Figure {
                 Control::partition(ISOLATE_ID, strings::FIGURE_ISOLATE, world, nodes.clone())
             }
         })
-    }
-
-    /// Returns the actions that repair what a button last broke, or a gesture with the same effect.
-    fn repair(&self, offer: &Offer, session: &Session) -> Vec<Action> {
-        if offer.repeats_while.as_ref().is_some_and(|it| it.holds(session, session.state(), None).is_some()) {
-            return Vec::new();
-        }
-        if let Some(control) = self.control(offer, session, session.world())
-            && offer.is_replaced_by(&control)
-        {
-            return actions_of(Some(control));
-        }
-        let mut open = repairs(session, session.world());
-        match &offer.kind {
-            OfferKind::Crash(nodes) => {
-                open.retain(|it| matches!(it, Action::Restart(node) if nodes.contains(node)));
-                if open.len() < nodes.len() {
-                    open.clear();
-                }
-            }
-            OfferKind::Isolate(_) => open.retain(|it| *it == Action::Heal),
-            _ if open.is_empty() => {}
-            OfferKind::Sequence(instructions) => {
-                let initial = repairs(&self.start, self.start.world());
-                open.retain(|repair| {
-                    !initial.contains(repair)
-                        && instructions.iter().any(|it| it.is_repaired_by(repair, session.world()))
-                });
-            }
-            _ => {
-                let needed = self.repairs_of_last_press(offer, session);
-                open.retain(|it| needed.contains(it));
-            }
-        }
-        open
-    }
-
-    /// Finds the latest actions that equal those of the offered button, and returns the repairs that they made necessary.
-    fn repairs_of_last_press(&self, offer: &Offer, session: &Session) -> Vec<Action> {
-        let run = session.run();
-        let applied = applied_actions(session);
-        let mut needed = Vec::new();
-        let mut pressed_us = 0;
-        for (first, scheduled) in applied.iter().enumerate().rev().take(MAX_SEARCHED_ACTIONS) {
-            // The last of several crashes may look like a whole press, so all of that instant is searched.
-            if scheduled.time.at_us < pressed_us {
-                break;
-            }
-            let before = run.state_after(run.common_prefix_len(&applied[..first])).world;
-            let own = actions_of(self.control(offer, session, &before));
-            let is_press =
-                !own.is_empty() && applied[first..].iter().map(|it| &it.action).take(own.len()).eq(&own);
-            if is_press {
-                pressed_us = scheduled.time.at_us;
-                let end =
-                    run.steps_until(pressed_us).min(run.common_prefix_len(&applied[..first + own.len()]));
-                let needed_before = repairs(session, &before);
-                needed = repairs(session, &run.state_after(end).world);
-                needed.retain(|it| !needed_before.contains(it));
-            }
-        }
-        needed
     }
 }

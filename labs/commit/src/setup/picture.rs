@@ -3,6 +3,18 @@
 //! The layout is that of the round without faults, so that nothing moves when another moment is selected. Messages
 //! that the crash prevents are dashed. Time runs to the right if that fits, and otherwise downwards. Lengths are in
 //! pixels, either *along* time or *across* the lanes.
+//!
+//! ```text
+//!                     along →
+//! Coordinator        ──x────x────x──    a lane per node, with a cross at each moment of the victim
+//! Bank A             ───────────────    `messages` draws the arrows between the lanes
+//! Blocked meanwhile   nobody  A    A     `answers` draws two answers in each moment's band
+//! After the restart   aborts  …    …
+//! ```
+
+mod answers;
+mod messages;
+mod schedule;
 
 use std::ops::Range;
 
@@ -11,17 +23,20 @@ use faultscope_core::collections::VecSet;
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Scene, Style, TextStyle};
 
-use super::round::{COORDINATOR, Crash, Event, EventKind, Round, Sending, Status, banks_with};
+use self::schedule::{Schedule, schedule};
+use super::round::{COORDINATOR, Crash, Event, EventKind, Round, Status};
 use super::strings;
-use crate::strings::list;
 
 /// The least distance between moments, which fits a word and exceeds a touch target.
 const PITCH: f64 = 54.0;
-/// The least distance along which a message travels.
-const FLIGHT: f64 = 14.0;
 const CRASH_RADIUS: f64 = 11.0;
 /// The room for the lanes' names when time runs to the right.
 const NAMES_WIDTH: f64 = 96.0;
+/// The room for the lanes' names when time runs downwards.
+const NAMES_HEIGHT: f64 = 44.0;
+/// The height of one lane, and the most that all may take, when time runs to the right.
+const LANE_HEIGHT: f64 = 110.0;
+const MAX_LANES_HEIGHT: f64 = 430.0;
 /// The size across of each of the two answers.
 const ANSWER_SIZE: f64 = 60.0;
 /// The width below which time always runs downwards.
@@ -58,10 +73,13 @@ impl<'a> Picture<'a> {
         let room = width - NAMES_WIDTH - MARGIN;
         let is_vertical = width < NARROW_WIDTH || schedule(round, false).length > room;
         let Schedule { mut events, mut moments, length } = schedule(round, is_vertical);
-        let (start, scale, breadth) = if is_vertical {
-            (44.0, 1.0, width - 2.0 * ANSWER_SIZE - MARGIN)
+        // A horizontal diagram is stretched to fill the width. A vertical one just grows downwards.
+        let start = if is_vertical { NAMES_HEIGHT } else { NAMES_WIDTH };
+        let scale = if is_vertical { 1.0 } else { room / length };
+        let breadth = if is_vertical {
+            width - 2.0 * ANSWER_SIZE - MARGIN
         } else {
-            (NAMES_WIDTH, room / length, (110.0 * lanes.len() as f64).min(430.0))
+            (LANE_HEIGHT * lanes.len() as f64).min(MAX_LANES_HEIGHT)
         };
         for along in events.iter_mut().chain(&mut moments) {
             *along = start + *along * scale;
@@ -82,13 +100,17 @@ impl<'a> Picture<'a> {
         picture.breadth = if picture.is_vertical { scene.width - MARGIN } else { picture.breadth.min(360.0) };
         scene.height = picture.point(picture.span.end + MARGIN, picture.breadth).y;
         picture.draw_round(scene);
-        let areas = choices.iter().map(|&bank| {
-            let area = Rect::from_center(picture.heading_at(picture.across(bank)), 68.0, 40.0);
-            let area = if picture.is_vertical { area } else { Rect { x: 3.0, ..area } };
+        let mut areas = Vec::new();
+        for (index, &bank) in choices.iter().enumerate() {
+            let mut area = Rect::from_center(picture.heading_at(picture.across(bank)), 68.0, 40.0);
+            // Beside a horizontal lane, the name starts at its position instead of being centred on it.
+            if !picture.is_vertical {
+                area.x = 3.0;
+            }
             pen(scene, Layer::Links).rect(area, 6.0, Style::stroke(ColorToken::Control, 1.0));
-            area
-        });
-        areas.enumerate().collect()
+            areas.push((index, area));
+        }
+        areas
     }
 
     /// Returns the area of a moment.
@@ -103,6 +125,7 @@ impl<'a> Picture<'a> {
 
     /// Draws the round with its answers, and `notes` below it.
     pub(super) fn draw_setup(&self, notes: &[String]) -> Scene {
+        // Vertical lanes have each bank's status below their ends.
         let end = self.span.end + if self.is_vertical { 44.0 } else { MARGIN };
         let size = self.point(end, self.breadth + 2.0 * ANSWER_SIZE + MARGIN);
         let mut scene = Scene::new(size.x, size.y, strings::TITLE.get(self.lang));
@@ -133,52 +156,11 @@ impl<'a> Picture<'a> {
         self.draw_messages(scene);
     }
 
-    /// Draws the locks and the banks' statuses for the selected crash, and both answers for every moment.
-    fn draw_answers(&self, scene: &mut Scene) {
-        for &(bank, status) in &self.crash().meanwhile {
-            self.draw_status(scene, bank, status);
-        }
-        let rows = [0.5, 1.5].map(|row| self.breadth + row * ANSWER_SIZE);
-        for (heading, across) in [strings::BLOCKED_MEANWHILE, strings::AFTER_RESTART].into_iter().zip(rows) {
-            let (font, room) = if self.is_vertical {
-                (SMALL, ANSWER_SIZE)
-            } else {
-                (TextStyle::sans(13.0), NAMES_WIDTH - 12.0)
-            };
-            write(scene, self.heading_at(across), heading.get(self.lang), font, ColorToken::InkSoft, room);
-        }
-        let room = if self.is_vertical { ANSWER_SIZE } else { self.pitch } - 6.0;
-        let font = TextStyle::sans(if room < 68.0 { 11.0 } else { 14.0 }).bold().middle();
-        for (crash, &along) in self.round.crashes.iter().zip(&self.moments) {
-            let cross = self.point(along, self.across(self.round.choices.victim.first()));
-            let guide = Style::stroke(ColorToken::Hair, 1.0).dashed(3.0, 4.0);
-            pen(scene, Layer::Links).line(cross, self.point(along, self.breadth), guide);
-            let blocked = list(
-                banks_with(&crash.meanwhile, Status::Locked).map(|bank| self.round.short_name(bank)),
-                self.lang,
-            );
-            let (label, ink, fill) = match blocked.as_str() {
-                "" => (strings::NOBODY.get(self.lang), ColorToken::InkSoft, ColorToken::Sunk),
-                banks => (banks, ColorToken::Warn, ColorToken::WarnWash),
-            };
-            let (ending, color) = appearance(crash.ending());
-            let alarm = (crash.ending() == Status::Split).then_some(ColorToken::DangerWash);
-            for (across, label, ink, fill) in
-                [(rows[0], label, ink, Some(fill)), (rows[1], ending.get(self.lang), color, alarm)]
-            {
-                let at = self.point(along, across);
-                if let Some(fill) = fill {
-                    pen(scene, Layer::Strips).rect(Rect::from_center(at, room, 34.0), 5.0, Style::fill(fill));
-                }
-                write(scene, at, label, font, ink, room + 4.0);
-            }
-        }
-    }
-
     fn crash(&self) -> &Crash {
         &self.round.crashes[self.selected]
     }
 
+    /// Converts a position to the coordinates of the scene.
     fn point(&self, along: f64, across: f64) -> Point {
         if self.is_vertical {
             Point::new(across, self.top + along)
@@ -192,14 +174,16 @@ impl<'a> Picture<'a> {
         if self.is_vertical { Point::new(0.0, length) } else { Point::new(length, 0.0) }
     }
 
+    /// Returns where the name of a lane or of a row of answers goes.
     fn heading_at(&self, across: f64) -> Point {
-        self.point(if self.is_vertical { 22.0 } else { MARGIN + 3.0 }, across)
+        self.point(if self.is_vertical { NAMES_HEIGHT / 2.0 } else { MARGIN + 3.0 }, across)
     }
 
     fn lane_size(&self) -> f64 {
         (self.breadth - MARGIN) / self.lanes.len() as f64
     }
 
+    /// Returns the position of the middle of a node's lane.
     fn across(&self, node: NodeId) -> f64 {
         MARGIN + (self.lanes.partition_point(|&lane| lane < node) as f64 + 0.5) * self.lane_size()
     }
@@ -209,7 +193,7 @@ impl<'a> Picture<'a> {
         self.round.events.iter().zip(self.events.iter().copied())
     }
 
-    /// Returns those of a node that happen despite the crash.
+    /// Returns a node's events that happen despite the crash.
     fn surviving(&self, node: NodeId) -> impl Iterator<Item = (&Event, f64)> {
         self.placed().filter(move |(event, _)| event.node == node && self.crash().events.contains(event))
     }
@@ -220,40 +204,49 @@ impl<'a> Picture<'a> {
         if node == self.round.choices.victim.first() {
             return Some(moment);
         }
-        let after_events =
-            self.surviving(node).map(|(_, along)| along + CRASH_RADIUS + 4.0).fold(moment, f64::max);
-        self.crash().meanwhile.contains(&(node, Status::Down)).then_some(after_events)
+        if !self.crash().meanwhile.contains(&(node, Status::Down)) {
+            return None;
+        }
+        // The second victim's cross comes after that of the first, and after its own last event.
+        Some(self.surviving(node).map(|(_, along)| along + CRASH_RADIUS + 4.0).fold(moment, f64::max))
     }
 
+    /// Draws a node's name, its line, which is dashed after its crash, and its records.
     fn draw_lane(&self, scene: &mut Scene, node: NodeId) {
+        self.draw_name(scene, node);
         let across = self.across(node);
-        let name = self.round.name(node);
-        let (font, room) = if self.is_vertical {
-            (SMALL.bold(), self.lane_size())
-        } else {
-            (TextStyle::sans(14.0).bold(), NAMES_WIDTH)
-        };
-        let name = match name.get(self.lang) {
-            name if font.width_of(name) <= room || self.round.choices.banks().any(|bank| bank == node) => {
-                name
-            }
-            _ if node == COORDINATOR => strings::SHORT_COORDINATOR.get(self.lang),
-            _ => strings::SHORT_ACCEPTOR.get(self.lang),
-        };
-        write(scene, self.heading_at(across), name, font, ColorToken::Ink, room);
-
-        let crash = self.crash_of(node);
+        let start = self.point(self.span.start, across);
+        let end = self.point(self.span.end, across);
         let line = Style::stroke(ColorToken::Control, 1.5);
-        let [start, stop, end] = [self.span.start, crash.unwrap_or(self.span.end), self.span.end]
-            .map(|along| self.point(along, across));
-        pen(scene, Layer::Links).line(start, stop, line);
-        if crash.is_some() {
-            pen(scene, Layer::Links).line(stop, end, line.dashed(2.0, 4.0));
+        if let Some(along) = self.crash_of(node) {
+            let crash = self.point(along, across);
+            pen(scene, Layer::Links).line(start, crash, line);
+            pen(scene, Layer::Links).line(crash, end, line.dashed(2.0, 4.0));
+            // The first victim already has a cross at every moment.
             if node != self.round.choices.victim.first() {
-                draw_cross(scene, stop, true);
+                draw_cross(scene, crash, true);
             }
+        } else {
+            pen(scene, Layer::Links).line(start, end, line);
         }
         self.draw_records(scene, node);
+    }
+
+    /// Writes a node's name. If it does not fit, a bank's is wrapped, and any other is abbreviated.
+    fn draw_name(&self, scene: &mut Scene, node: NodeId) {
+        let font = if self.is_vertical { SMALL.bold() } else { TextStyle::sans(14.0).bold() };
+        let room = if self.is_vertical { self.lane_size() } else { NAMES_WIDTH };
+        let full_name = self.round.name(node);
+        let full_name = full_name.get(self.lang);
+        let is_bank = self.round.choices.banks().any(|bank| bank == node);
+        let name = if font.width_of(full_name) <= room || is_bank {
+            full_name
+        } else if node == COORDINATOR {
+            strings::SHORT_COORDINATOR.get(self.lang)
+        } else {
+            strings::SHORT_ACCEPTOR.get(self.lang)
+        };
+        write(scene, self.heading_at(self.across(node)), name, font, ColorToken::Ink, room);
     }
 
     /// Draws a node's forced writes. Those that the crash prevents are dashed.
@@ -269,6 +262,7 @@ impl<'a> Picture<'a> {
                 (ColorToken::Quiet, Style::stroke(ColorToken::Rule, 1.0).dashed(3.0, 2.0))
             };
             let outline = outline.with_fill(ColorToken::Sheet);
+            // A vertical lane has the record's name in a box. A horizontal one has a disk, with the name above or below it.
             if self.is_vertical {
                 pen(scene, Layer::Nodes).rect(
                     Rect::from_center(at, SMALL.width_of(event.name) + 4.0, RECORD_SIZE),
@@ -283,190 +277,6 @@ impl<'a> Picture<'a> {
             pen(scene, Layer::Labels).text(at + Point::new(0.0, 4.0), event.name, SMALL, ink);
         }
     }
-
-    /// Returns the sending of each message, with the ends of its arrow.
-    fn arrows(&self) -> impl Iterator<Item = (&Event, Point, Point)> {
-        self.placed().filter_map(|(send, along)| {
-            let EventKind::Send(id) = send.kind else { return None };
-            let (_, arrival) = self.placed().find(|(event, _)| event.kind == EventKind::Receipt(id))?;
-            let from = self.point(along, self.across(id.from));
-            Some((send, from, self.point(arrival, self.across(id.to)).towards(from, 3.0)))
-        })
-    }
-
-    /// Says what each kind of dashed arrow means, at the first one that has room.
-    fn label_dashed_messages(&self, scene: &mut Scene) {
-        for (sending, label) in [(Sending::Never, strings::NEVER_SENT), (Sending::Later, strings::SENT_LATER)]
-        {
-            let label = label.get(self.lang);
-            let mut arrows = self.arrows().filter(|(send, ..)| self.crash().sending(send) == sending);
-            let place = arrows.find_map(|(_, from, to)| self.place_on_arrow(scene, from, to, label, sending));
-            if let Some(at) = place {
-                let ink = Style::fill(ColorToken::InkSoft).with_halo(ColorToken::Sheet);
-                pen(scene, Layer::Labels).text(at, label, SMALL, ink);
-            }
-        }
-    }
-
-    /// Returns a place for the label of an arrow of the kind `sending`, preferably clear of other kinds of arrow.
-    fn place_on_arrow(
-        &self,
-        scene: &Scene,
-        from: Point,
-        to: Point,
-        label: &str,
-        sending: Sending,
-    ) -> Option<Point> {
-        // Only a label on the arrow itself cannot be mistaken for that of a neighbour.
-        let places =
-            [0.5, 0.7, 0.3, 0.8, 0.2, 0.6, 0.4].map(|part| from.lerp(to, part) + Point::new(0.0, 4.0));
-        let is_on_lane =
-            |at: &Point| self.lanes.iter().any(|&lane| (at.y - 4.0 - self.across(lane)).abs() < 12.0);
-        let places: Vec<_> = places.into_iter().filter(|at| self.is_vertical || !is_on_lane(at)).collect();
-        let beside = self.forwards(if self.is_vertical { 0.0 } else { SMALL.width_of(label) / 2.0 });
-        let is_clear = |at: &Point| !self.crosses_other_arrow(SMALL.bounds_of(*at, label), sending);
-        let clear: Vec<Point> =
-            places.iter().copied().chain(places.iter().map(|&at| at + beside)).filter(is_clear).collect();
-        self.first_free(scene, &clear, 0.0, label)
-            .or_else(|| self.first_free(scene, &places, 1.0, label))
-            .or_else(|| self.free_place(scene, to, from, label))
-    }
-
-    /// Returns whether an arrow that is not of the kind `sending` passes through `bounds`.
-    fn crosses_other_arrow(&self, bounds: Rect, sending: Sending) -> bool {
-        let mut others = self.arrows().filter(|(send, ..)| self.crash().sending(send) != sending);
-        others
-            .any(|(_, from, to)| (0..=64).any(|part| bounds.contains(from.lerp(to, f64::from(part) / 64.0))))
-    }
-
-    fn draw_messages(&self, scene: &mut Scene) {
-        let mut labelled = Vec::new();
-        for (send, from, to) in self.arrows() {
-            let sending = self.crash().sending(send);
-            let is_sent = sending != Sending::Never;
-            let color = match send.name {
-                _ if !is_sent => ColorToken::Rule,
-                "Yes" => ColorToken::Ok,
-                "No" | "Abort" | "Failed" => ColorToken::Danger,
-                "Commit" | "PreCommit" | "DoCommit" => ColorToken::Accent,
-                _ => ColorToken::InkSoft,
-            };
-            let dash = match sending {
-                Sending::OnTime => None,
-                Sending::Later => Some((1.5, 3.0)),
-                Sending::Never => Some((4.0, 4.0)),
-            };
-            let line = Style { dash, ..Style::stroke(color, 1.6) };
-            pen(scene, Layer::Messages).line(from, to.towards(from, 6.0), line).arrowhead(
-                from,
-                to,
-                8.0,
-                7.0,
-                Style::fill(color),
-            );
-            if !labelled.contains(&send.name)
-                && let Some(at) = self.free_place(scene, from, to, &message_label(send.name))
-            {
-                let ink =
-                    Style::fill(if is_sent { color } else { ColorToken::Quiet }).with_halo(ColorToken::Sheet);
-                pen(scene, Layer::Labels).text(at, message_label(send.name), SMALL, ink);
-                labelled.push(send.name);
-            }
-        }
-    }
-
-    /// Returns a place by an arrow where a label covers no other label, record or crash.
-    fn free_place(&self, scene: &Scene, from: Point, to: Point, label: &str) -> Option<Point> {
-        let aside = if self.is_vertical { 11.0 } else { SMALL.width_of(label) / 2.0 + 6.0 };
-        // Requests are labelled before their arrow and replies after it, outside the V that they form.
-        let distance = if self.is_vertical { to.x - from.x } else { to.y - from.y };
-        let offset = self.forwards(-aside.copysign(distance)) + Point::new(0.0, 4.0);
-        let lane_fraction = self.lane_size() / distance.abs();
-        let places = [0.5, 0.3, 0.7, 0.9].map(|lanes| from.lerp(to, lanes * lane_fraction) + offset);
-        self.first_free(scene, &places, -distance.signum(), label)
-    }
-
-    /// Chooses among places for a label, which moves a little in `direction` along time to avoid an obstacle or
-    /// the highlight's outline.
-    fn first_free(&self, scene: &Scene, places: &[Point], direction: f64, label: &str) -> Option<Point> {
-        let band = self.band(self.selected);
-        let shifted = [0.0, 5.0, 10.0, 18.0]
-            .into_iter()
-            .flat_map(|shift| places.iter().map(move |&at| at + self.forwards(shift * direction)));
-        let clear = shifted.clone().filter(|&at| {
-            let bounds = SMALL.bounds_of(at, label);
-            band.contains_rect(bounds) || !band.intersects(bounds)
-        });
-        clear.chain(shifted).find(|&at| {
-            let bounds = SMALL.bounds_of(at, label);
-            let mut obstacles = scene.layer(Layer::Labels).iter().chain(scene.layer(Layer::Nodes));
-            scene.viewport().contains_rect(bounds) && !obstacles.any(|mark| mark.bounds().intersects(bounds))
-        })
-    }
-
-    fn draw_status(&self, scene: &mut Scene, bank: NodeId, status: Status) {
-        let across = self.across(bank);
-        let mut events = self.surviving(bank);
-        if let Some((_, from)) = events.find(|(event, _)| event.is_locked) {
-            let release =
-                events.find(|(event, _)| !event.is_locked).map(|(_, along)| along).or(self.crash_of(bank));
-            // A lock that is released after a timeout outlasts the round, but stops short of the lane's end.
-            let to =
-                release.unwrap_or(self.span.end - if status == Status::Locked { 0.0 } else { PITCH / 2.0 });
-            pen(scene, Layer::Links).line(
-                self.point(from, across),
-                self.point(to, across),
-                Style::stroke(ColorToken::Warn, 5.0).rounded(),
-            );
-        }
-        let (label, color) = appearance(status);
-        let (at, font) = if self.is_vertical {
-            (self.point(self.span.end + 20.0, across), SMALL)
-        } else {
-            (self.point(self.span.end - 3.0, across - 20.0), TextStyle::sans(12.0).bold().end())
-        };
-        write(scene, at, label.get(self.lang), font, color, self.lane_size().max(46.0));
-    }
-}
-
-/// The positions along time of a round's events and crashes, before scaling.
-struct Schedule {
-    events: Vec<f64>,
-    moments: Vec<f64>,
-    length: f64,
-}
-
-/// Places each event and moment as early as causality and their sizes allow.
-fn schedule(round: &Round, is_vertical: bool) -> Schedule {
-    let crashes_at_start = round.crashes.iter().filter(|crash| crash.after.is_none()).count();
-    let mut moments = vec![PITCH / 2.0; crashes_at_start];
-    let mut events: Vec<f64> = Vec::new();
-    let half_size =
-        |event: &Event| if event.kind == EventKind::ForcedWrite { RECORD_SIZE / 2.0 } else { 1.5 };
-    let mut moment = moments.first().copied().unwrap_or(0.0);
-    for (index, event) in round.events.iter().enumerate() {
-        let mut along = PITCH / 2.0 + if event.node == round.choices.victim.first() { moment } else { 0.0 };
-        for (earlier, &at) in round.events.iter().zip(&events) {
-            let are_records = [earlier.kind, event.kind] == [EventKind::ForcedWrite; 2];
-            if earlier.node == event.node && are_records && !is_vertical {
-                along = along.max(at + PITCH);
-            } else if earlier.node == event.node {
-                along = along.max(at + half_size(earlier) + half_size(event));
-            } else if matches!(event.kind, EventKind::Receipt(id) if earlier.kind == EventKind::Send(id)) {
-                along = along.max(at + FLIGHT);
-            } else if are_records && is_vertical {
-                // A record can be wider than its lane.
-                along = along.max(at + RECORD_SIZE + 2.0);
-            }
-        }
-        events.push(along);
-        if round.crashes.iter().any(|crash| crash.after == Some(index)) {
-            moment = (moment + PITCH).max(along + half_size(event) + CRASH_RADIUS + 4.0);
-            moments.push(moment);
-        }
-    }
-    let length = events.iter().copied().fold(moment, f64::max) + PITCH / 2.0;
-    Schedule { events, moments, length }
 }
 
 /// Returns the word and the colour of a status.
@@ -509,7 +319,9 @@ fn draw_cross(scene: &mut Scene, at: Point, is_filled: bool) {
 fn write(scene: &mut Scene, at: Point, text: &str, font: TextStyle, color: ColorToken, width: f64) {
     let lines = font.wrap(text, width);
     for (index, line) in lines.iter().enumerate() {
-        let baseline = (index as f64 - (lines.len() - 1) as f64 / 2.0) * 1.3 + 0.35;
+        // In font sizes, lines are 1.3 apart, and a baseline lies 0.35 below the middle of its line.
+        let lines_from_middle = index as f64 - (lines.len() - 1) as f64 / 2.0;
+        let baseline = lines_from_middle * 1.3 + 0.35;
         pen(scene, Layer::Labels).text(
             at + Point::new(0.0, baseline * f64::from(font.size)),
             line.clone(),

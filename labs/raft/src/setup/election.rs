@@ -1,9 +1,18 @@
 //! Runs one server's election, and records how the others voted.
+//!
+//! The answers come from the real protocol: servers boot with the given logs, and the candidate's election timer is fired.
+//! If it wins, the run continues until it has repaired the logs of the others.
 
+use faultscope_lab::cursor::CursorPosition;
+use faultscope_lab::schema::DISABLED_RULES_KEY;
+use faultscope_lab::{Lab, Variant};
 use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::{Note, Raft, VoteDenialReason};
 use faultscope_sim::RunSpec;
 
+use super::case::{Case, Subject};
+use crate::model::initial_logs::server_at;
+use crate::strings::setting;
 use crate::{World, query};
 
 /// Enough time for the initial state to become durable, in microseconds.
@@ -35,21 +44,10 @@ impl Election {
         simulation.run_for(BOOT_US)?;
         let start = simulation.position();
         let timeout = Action::Fire { node: candidate, index: 0 };
-        let mut voters = VecSet::from([candidate]);
-        let mut refusals = VecMap::new();
-        let mut is_won = false;
         simulation.act(&timeout)?;
-        simulation.observe(ATTEMPT_US, |_, step| {
-            let Some(node) = step.node else { return };
-            for note in step.notes() {
-                match *note {
-                    Note::Voted { .. } | Note::WouldVote { .. } => _ = voters.insert(node),
-                    Note::Refused { refusal, .. } => _ = refusals.insert(node, refusal),
-                    Note::BecameLeader { .. } => is_won = true,
-                    _ => {}
-                }
-            }
-        })?;
+        let Attempt { voters, refusals, mut is_won } = Attempt::observe(&mut simulation, candidate)?;
+
+        // These refusals say nothing about the candidate's log, so it gets a second attempt in a later term.
         let is_too_late = refusals
             .values()
             .any(|reason| matches!(reason, VoteDenialReason::StaleTerm | VoteDenialReason::VotedForAnother));
@@ -58,6 +56,7 @@ impl Election {
             simulation.act(&timeout)?;
             simulation.run_for(ATTEMPT_US)?;
         }
+
         let mut rejections = Vec::new();
         if query::leader(simulation.world()).is_some() {
             is_won = true;
@@ -65,13 +64,7 @@ impl Election {
             if !is_repaired(simulation.world(), candidate, &has_replied) {
                 simulation.run_until(REPAIR_US, |world, _| is_repaired(world, candidate, &has_replied))?;
             }
-            simulation.steps_since(start, |_, step| {
-                for note in step.notes() {
-                    if let (Some(node), &Note::LogMismatch { index }) = (step.node, note) {
-                        rejections.push((node, index));
-                    }
-                }
-            });
+            rejections = rejections_since(&simulation, start);
             // Followers keep their surplus entries until a new entry conflicts with them.
             simulation.act(format!("do.{candidate}.write.x.1"))?;
         }
@@ -84,6 +77,50 @@ impl Election {
     }
 }
 
+/// The responses to one timeout.
+struct Attempt {
+    voters: VecSet<NodeId>,
+    refusals: VecMap<NodeId, VoteDenialReason>,
+    is_won: bool,
+}
+
+impl Attempt {
+    /// Runs the election of a candidate whose timer has just been fired.
+    fn observe(simulation: &mut Simulation<Raft>, candidate: NodeId) -> Result<Self, Rejection> {
+        let mut attempt = Self { voters: VecSet::from([candidate]), refusals: VecMap::new(), is_won: false };
+        simulation.observe(ATTEMPT_US, |_, step| {
+            let Some(node) = step.node else { return };
+            for note in step.notes() {
+                match *note {
+                    Note::Voted { .. } | Note::WouldVote { .. } => {
+                        attempt.voters.insert(node);
+                    }
+                    Note::Refused { refusal, .. } => {
+                        attempt.refusals.insert(node, refusal);
+                    }
+                    Note::BecameLeader { .. } => attempt.is_won = true,
+                    _ => {}
+                }
+            }
+        })?;
+        Ok(attempt)
+    }
+}
+
+/// Collects [`Election::rejections`].
+fn rejections_since(simulation: &Simulation<Raft>, start: CursorPosition) -> Vec<(NodeId, u64)> {
+    let mut rejections = Vec::new();
+    simulation.steps_since(start, |_, step| {
+        let Some(node) = step.node else { return };
+        for note in step.notes() {
+            if let Note::LogMismatch { index } = *note {
+                rejections.push((node, index));
+            }
+        }
+    });
+    rejections
+}
+
 /// Returns whether every server in reach has the leader's last entry.
 fn is_repaired(world: World<'_>, leader: NodeId, is_in_reach: &dyn Fn(NodeId) -> bool) -> bool {
     let Some(own) = world.node(leader).and_then(|node| node.machine()?.as_server()) else { return false };
@@ -91,4 +128,50 @@ fn is_repaired(world: World<'_>, leader: NodeId, is_in_reach: &dyn Fn(NodeId) ->
     let mut servers =
         world.servers().filter(|node| is_in_reach(node.id)).filter_map(|node| node.machine()?.as_server());
     servers.all(|it| it.log.term_at(index) == own.log.term_at(index))
+}
+
+/// Boots the servers of a valid case, and applies its crashes and its partition.
+pub(super) fn boot(lab: &'static Lab, case: &Case) -> Result<Simulation<Raft>, Rejection> {
+    let spec = RunSpec {
+        seed: case.seed,
+        settings: case.settings.clone(),
+        ..RunSpec::new(lab.id, case.variant.info().id)
+    };
+    let mut simulation = Simulation::boot(lab, &format!("{spec};{}", case.initial.to_settings()))?;
+    for row in (0..case.initial.logs.len()).filter(|row| case.down.contains(row)) {
+        // The pending write is the initial log, which the diagram reads from the disk.
+        simulation.act(Action::Crash { node: server_at(row), keep: 1 })?;
+    }
+    for side in case.sides().into_iter().skip(1) {
+        let from = side.into_iter().map(server_at).collect();
+        simulation.act(Action::Partition { from, to: Vec::new(), one_way: false })?;
+    }
+    Ok(simulation)
+}
+
+/// Returns the variant whose votes are shown. With leases, a server that has just booted refuses every vote. Later it
+/// votes as in basic Raft.
+pub(super) fn voting_variant(lab: &'static Lab, case: &Case) -> &'static dyn Variant {
+    if case.variant.info().id == "lease" { lab.variants[0] } else { case.variant }
+}
+
+/// Returns whether the answers depend on a setting. Who can win depends on the rules, but not on delays or lost messages.
+pub(super) fn decides_elections(key: &str) -> bool {
+    key == DISABLED_RULES_KEY || key == setting::LEADER_NOOP.key
+}
+
+/// Returns the case whose elections give the answers. It lacks the run's delays and lost messages.
+pub(super) fn ideal_case(lab: &'static Lab, case: &Case) -> Case {
+    let mut ideal = Case { variant: voting_variant(lab, case), ..case.clone() };
+    ideal.settings.retain(|(key, _)| decides_elections(key));
+    if let Subject::Repair(rule) = case.subject {
+        // A heartbeat during the repair would be rejected too.
+        let quiet = [
+            (setting::REPAIR.key, rule),
+            (setting::HEARTBEAT_US.key, "600000"),
+            (setting::ELECTION_TIMEOUT_US.key, "2000000-4000000"),
+        ];
+        ideal.settings.extend(quiet.map(|(key, value)| (key.to_owned(), value.to_owned())));
+    }
+    ideal
 }

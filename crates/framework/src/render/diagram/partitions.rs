@@ -1,22 +1,23 @@
 //! Draws a network partition as one [cut](super::cut) of red dashes, and shades its smaller side. Where no cut
-//! separates the sides, the border goes around that side. If the partition leaves other servers connected to both sides,
-//! each blocked link gets a bar instead.
+//! separates the sides, the border [goes around](super::enclosure) that side. If the partition leaves other servers
+//! connected to both sides, each blocked link gets a bar instead.
 //!
 //! A partition avoids only nodes and their fixed panels, so it stays in place while the run plays.
+
+mod label;
 
 use std::rc::Rc;
 
 use faultscope_core::NodeId;
-use faultscope_lab::diagram::{Diagram, NodePlacement, font};
-use faultscope_scene::{
-    ColorToken, HitTarget, Layer, Mark, Pen, Point, Rect, Segment, Shape, Style, flatten,
-};
+use faultscope_lab::diagram::{Diagram, NodePlacement};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Pen, Point, Rect, Segment, Style};
 use faultscope_sim::{NetworkPartition, World};
 
+use self::label::draw_label;
 use super::cut::Cut;
-use super::enclosure::{Enclosure, Footprint};
+use super::enclosure::Enclosure;
+use super::footprint::Footprint;
 use super::route::Route;
-use crate::strings;
 
 /// The largest number of blocked links that get a bar each.
 const MAX_BARS: usize = 12;
@@ -30,8 +31,8 @@ const OVERHANG: f64 = 5.0;
 /// The depth of the margin of a disc's panel that a cut may use, in pixels.
 const PANEL_PADDING_PX: f64 = 2.5;
 
-/// The greatest distance between two places along a border at which its label is tried, in pixels.
-const LABEL_PITCH: f64 = 16.0;
+/// The number of points of a route that are tested to find where it crosses a border.
+const CROSSING_SAMPLES: u32 = 64;
 
 /// The area that one side of a partition takes.
 enum Side {
@@ -73,15 +74,19 @@ impl PartitionShape {
         self.partition.since_us
     }
 
-    /// Returns the fraction of a route at which it first crosses the barrier, or one half if it does not.
+    /// Returns the fraction of a route at which it first crosses the border, or one half if it does not.
     pub(super) fn crossing(&self, route: &Route) -> f64 {
         let Some(side) = &self.side else { return 0.5 };
         let starts_inside = side.contains(route.at(0.0));
-        let has_crossed = |&fraction: &f64| side.contains(route.at(fraction)) != starts_inside;
-        (1..=64)
-            .map(|step| f64::from(step) / 64.0)
-            .find(has_crossed)
-            .map_or(0.5, |fraction| fraction - 0.5 / 64.0)
+        let samples = f64::from(CROSSING_SAMPLES);
+        for step in 1..=CROSSING_SAMPLES {
+            let fraction = f64::from(step) / samples;
+            if side.contains(route.at(fraction)) != starts_inside {
+                // The border lies between this sample and the previous one.
+                return fraction - 0.5 / samples;
+            }
+        }
+        0.5
     }
 }
 
@@ -90,6 +95,7 @@ pub(super) fn wash() -> Style {
     Style::fill(ColorToken::DangerWash).faded(0.7)
 }
 
+/// Returns the style of the border.
 pub(super) fn stroke() -> Style {
     Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0)
 }
@@ -136,13 +142,13 @@ fn smaller_side(
     }
     let servers = |side: &[NodeId]| side.iter().filter(|id| !id.is_client()).count();
     let side = if servers(from) <= servers(to) { from } else { to };
-    let (inside, outside) = footprints(diagram, side, hidden, false);
+    let (inside, outside) = footprints(diagram, side, hidden, PanelMargins::Included);
     let used = inside.iter().chain(&outside).map(Footprint::bounds).reduce(Rect::union)?;
     let frame = used.inflated(OVERHANG).intersection(diagram.scene.viewport().inset(3.0, 3.0))?;
     let cut = if diagram.encloses_partitions {
         None
     } else {
-        let (inside, outside) = footprints(diagram, side, hidden, true);
+        let (inside, outside) = footprints(diagram, side, hidden, PanelMargins::Excluded);
         Cut::between(&inside, &outside, frame)
     };
     Some(match cut {
@@ -151,13 +157,20 @@ fn smaller_side(
     })
 }
 
-/// Returns the space that the nodes of a `side` take with their panels, and that of the others. If it `is_tight`, the
-/// empty margins and corners of a disc's panels do not count.
+/// Whether the empty margins and corners of a disc's panels count as space that it takes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PanelMargins {
+    Included,
+    Excluded,
+}
+
+/// Returns the space that the nodes of a `side` take with their panels, and that of the others. A panel is an area that
+/// is set aside for a node's captions and data.
 fn footprints(
     diagram: &Diagram<'_>,
     side: &[NodeId],
     hidden: &[NodeId],
-    is_tight: bool,
+    margins: PanelMargins,
 ) -> (Vec<Footprint>, Vec<Footprint>) {
     let mut inside = Vec::new();
     let mut outside = Vec::new();
@@ -171,12 +184,13 @@ fn footprints(
         add(body.id, body.bounds, body.is_round);
     }
     for &(panel, id) in &diagram.panels {
+        // No border could pass between a panel and another node that stands within it.
         let covers = |other: &NodePlacement| other.id != id && panel.contains(other.bounds.center());
         if diagram.placements.iter().any(covers) {
             continue;
         }
         match diagram.placement(id) {
-            Some(disc) if is_tight && disc.is_round => {
+            Some(disc) if margins == PanelMargins::Excluded && disc.is_round => {
                 // A panel that is centred above a disc is drawn as an arch around it, so its corners are empty.
                 let offset = panel.center() - disc.bounds.center();
                 let is_arch = offset.x.abs() < 1.0 && offset.y < 0.0;
@@ -188,6 +202,7 @@ fn footprints(
     (inside, outside)
 }
 
+/// Shades the smaller side and draws its `border`, with arrows if only one direction is blocked.
 fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segment>) {
     let partition = &shape.partition;
     let target = HitTarget::Partition(partition.id);
@@ -208,6 +223,7 @@ fn draw_area(diagram: &mut Diagram<'_>, shape: &PartitionShape, border: Vec<Segm
     }
 }
 
+/// Returns each pair of nodes that the partition separates.
 fn links(partition: &NetworkPartition) -> impl Iterator<Item = (NodeId, NodeId)> {
     partition.from.iter().flat_map(|&from| partition.to.iter().map(move |&to| (from, to)))
 }
@@ -218,6 +234,7 @@ fn place_on(diagram: &Diagram<'_>, route: &Route, progress: f64) -> (Point, Poin
     (at, route.heading(progress))
 }
 
+/// Draws each blocked link as a dashed line with a bar across its middle.
 fn draw_bars(diagram: &mut Diagram<'_>, partition: &NetworkPartition) {
     for (from, to) in links(partition) {
         let Some(route) = Route::between(diagram, from, to) else { continue };
@@ -230,94 +247,6 @@ fn draw_bars(diagram: &mut Diagram<'_>, partition: &NetworkPartition) {
             draw_blocked_arrow(&mut pen, middle, direction);
         }
     }
-}
-
-/// Names the partition beside its `border`, where the label covers nothing. Returns whether there is such a place.
-fn draw_label(
-    diagram: &mut Diagram<'_>,
-    partition: &NetworkPartition,
-    border: &[Segment],
-    shapes: &[PartitionShape],
-) -> bool {
-    let content =
-        diagram.localize(if partition.one_way { strings::ONE_WAY_PARTITION } else { strings::PARTITION });
-    let font = font::BODY.bold().middle();
-    let Some(bounds) = label_place(diagram, border, shapes, font.width_of(content)) else { return false };
-    diagram.occupied.push((bounds, None));
-    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Partition(partition.id));
-    pen.rect(bounds, 3.0, Style::fill(ColorToken::Sheet));
-    pen.text(bounds.center() + Point::new(0.0, 3.9), content, font, Style::fill(ColorToken::Danger));
-    true
-}
-
-/// Returns a free place beside `border` for a label that is `width` pixels wide.
-fn label_place(
-    diagram: &Diagram<'_>,
-    border: &[Segment],
-    shapes: &[PartitionShape],
-    width: f64,
-) -> Option<Rect> {
-    let view = diagram.scene.viewport().inset(2.0, 2.0);
-    let mut anchors = Vec::new();
-    flatten(border, |from, to| {
-        let count = (from.distance(to) / LABEL_PITCH) as u32 + 1;
-        anchors.extend((0..count).map(|index| from.lerp(to, (f64::from(index) + 0.5) / f64::from(count))));
-    });
-    // The gap keeps the label clear of the crosses of lost messages.
-    let beside = width / 2.0 + 12.0;
-    let offsets =
-        [(0.0, 18.0), (0.0, -18.0), (beside, 0.0), (-beside, 0.0), (0.0, 36.0), (0.0, -36.0), (0.0, -14.0)];
-    // A place within a panel is the last resort, because the panel's contents may need it later.
-    let mut in_panel = None;
-    for (x, y) in offsets {
-        for &anchor in &anchors {
-            let bounds = Rect::from_center(anchor + Point::new(x, y), width, 15.0).moved_into(view);
-            if !is_free_for_label(diagram, shapes, bounds) {
-                continue;
-            }
-            if !diagram.panels.iter().any(|(panel, _)| panel.intersects(bounds)) {
-                return Some(bounds);
-            }
-            in_panel.get_or_insert(bounds);
-        }
-    }
-    in_panel
-}
-
-fn is_free_for_label(diagram: &Diagram<'_>, shapes: &[PartitionShape], bounds: Rect) -> bool {
-    let scene = &diagram.scene;
-    diagram.is_free(bounds)
-        && !scene.marks().any(|mark| is_on_node(bounds, mark))
-        && !scene.layer(Layer::Links).iter().any(|mark| is_on_outline(bounds, mark))
-        && !shapes.iter().filter_map(|shape| shape.side.as_ref()).any(|side| is_on_border(bounds, side))
-        && !scene.marks().any(|mark| is_on_ring(bounds, mark))
-}
-
-fn is_on_node(bounds: Rect, mark: &Mark) -> bool {
-    match (mark.hit_target, &mark.shape) {
-        (HitTarget::Node(_), Shape::Rect { rect, .. }) => rect.intersects(bounds),
-        _ => false,
-    }
-}
-
-fn is_on_outline(bounds: Rect, mark: &Mark) -> bool {
-    let Shape::Rect { rect, .. } = mark.shape else { return false };
-    mark.style.stroke.is_some() && rect.intersects(bounds) && !rect.contains_rect(bounds)
-}
-
-/// Returns whether the border of `side` runs between the centre of `bounds` and a point on its top or bottom edge.
-fn is_on_border(bounds: Rect, side: &Side) -> bool {
-    let is_inside = side.contains(bounds.center());
-    let padded = bounds.inflated(3.0);
-    let is_across = |x: f64, y: f64| side.contains(padded.at(x, y)) != is_inside;
-    [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().any(|x| is_across(x, 0.0) || is_across(x, 1.0))
-}
-
-fn is_on_ring(bounds: Rect, mark: &Mark) -> bool {
-    let Shape::Arc { center, radius, .. } = mark.shape else { return false };
-    let reach = bounds.inflated(f64::from(mark.style.width) / 2.0);
-    let nearest = Rect::from_center(center, 0.0, 0.0).moved_into(reach).center();
-    nearest.distance(center) < radius && reach.corners().iter().any(|corner| corner.distance(center) > radius)
 }
 
 /// Draws an arrow that ends at a one-way partition, to show the blocked direction.

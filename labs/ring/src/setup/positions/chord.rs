@@ -1,32 +1,34 @@
-//! Finger tables and lookups in a Chord ring, which is stable or has just lost servers (Stoica et al., IEEE/ACM Transactions on Networking, 2003, §IV).
+//! Finger tables and lookups in a Chord ring (Stoica et al., IEEE/ACM Transactions on Networking, 2003, §IV).
+//!
+//! Finger *i* of the server at *n* is the first server at or after *n* + 2^(*i* − 1). Among the servers 8, 14, 21, 32 and
+//! 42 on a ring of 64, the fingers of 8 are 14, 14, 14, 21, 32 and 42. A lookup goes to the farthest finger that is still
+//! before the key, until it reaches the key's predecessor.
+//!
+//! After a change, all tables are up to date. After failures, they still name the failed servers, which a lookup skips.
 
-use faultscope_lab::i18n::excerpt;
 use faultscope_practice::prelude::*;
-use faultscope_practice::setup::is_among;
 
-use super::case::{Case, Key, Position, Token, tint};
-use super::{change, notation, strings};
+use super::case::{Case, Position, Token, tint};
+use super::strings;
 
-/// The greatest number of fingers that are listed one by one. Beyond it, those with the same server are merged.
-const MAX_LISTED_FINGERS: usize = 16;
-/// The greatest number of fingers that a sentence names one by one.
-const MAX_NAMED_FINGERS: usize = 10;
 /// The greatest number of rows in the table of changed fingers. The answer names every server.
 const MAX_CHANGED_ROWS: usize = 32;
 
-/// Checks that a ring has finger tables.
+/// Checks that a ring has finger tables: its size must be a power of two, and each server must have one token.
 pub(super) fn check(case: &Case) -> Result<(), Text> {
     let size = (case.size as u128).next_power_of_two() as Position;
-    match case.tokens.iter().position(|own| own.len() > 1) {
-        _ if size != case.size => Err(text!(strings::CHORD_NEEDS_SIZE, size)),
+    if size != case.size {
+        return Err(text!(strings::CHORD_NEEDS_SIZE, size));
+    }
+    match case.tokens.iter().position(|positions| positions.len() > 1) {
         Some(index) => Err(text!(strings::CHORD_NEEDS_ONE_TOKEN, node = case.names[index])),
         None => Ok(()),
     }
 }
 
 /// The servers of a ring in clockwise order, among which a finger is found by binary search.
-struct Members<'a> {
-    case: &'a Case,
+pub(super) struct Members<'a> {
+    pub(super) case: &'a Case,
     tokens: Vec<Token>,
 }
 
@@ -35,7 +37,7 @@ impl<'a> Members<'a> {
         Self { case, tokens: case.clockwise() }
     }
 
-    fn successor(&self, position: Position) -> Token {
+    pub(super) fn successor(&self, position: Position) -> Token {
         let position = self.case.wrap(position);
         self.tokens[self.tokens.partition_point(|token| token.position < position) % self.tokens.len()]
     }
@@ -48,17 +50,17 @@ impl<'a> Members<'a> {
 
 /// A ring before and after a change or failures.
 pub(super) struct Rings<'a> {
-    before: Members<'a>,
-    after: Members<'a>,
+    pub(super) before: Members<'a>,
+    pub(super) after: Members<'a>,
     /// Whether servers have failed, and the finger tables are still those of `before`.
     is_stale: bool,
 }
 
 /// One server's part in a lookup.
-struct Hop {
-    at: Token,
+pub(super) struct Hop {
+    pub(super) at: Token,
     /// The failed servers that it would otherwise have asked or named.
-    skipped: Vec<Token>,
+    pub(super) skipped: Vec<Token>,
 }
 
 impl<'a> Rings<'a> {
@@ -67,61 +69,90 @@ impl<'a> Rings<'a> {
     }
 
     /// Returns the finger table that the server at `position` has.
-    fn fingers(&self, position: Position) -> Vec<Token> {
+    pub(super) fn fingers(&self, position: Position) -> Vec<Token> {
         if self.is_stale { self.before.fingers(position) } else { self.after.fingers(position) }
     }
 
-    fn is_running(&self, token: Token) -> bool {
+    pub(super) fn is_running(&self, token: Token) -> bool {
         self.after.successor(token.position) == token
     }
 
-    fn names(&self, tokens: &[Token]) -> Vec<String> {
+    pub(super) fn names(&self, tokens: &[Token]) -> Vec<String> {
         tokens.iter().map(|token| self.after.case.name(token.server)).collect()
     }
 
     /// Returns the servers that handle a lookup. The last is the key's running predecessor, unless the first owns the key.
-    fn route(&self, from: Token, key: Position) -> Vec<Hop> {
-        let case = self.after.case;
+    pub(super) fn route(&self, from: Token, key: Position) -> Vec<Hop> {
         let owner = self.after.successor(key);
+        if from == owner {
+            return vec![Hop { at: from, skipped: Vec::new() }];
+        }
         let mut route = Vec::new();
         let mut at = from;
         while at != owner {
-            let precedes = |finger: &Token| {
-                (1..case.distance(at.position, key)).contains(&case.distance(at.position, finger.position))
-            };
-            let mut candidates: Vec<Token> =
-                self.fingers(at.position).into_iter().rev().filter(precedes).collect();
-            candidates.dedup();
-            let running = candidates.iter().position(|&finger| self.is_running(finger));
-            let next =
-                running.map_or_else(|| self.after.successor(at.position + 1), |index| candidates[index]);
-            candidates.truncate(running.unwrap_or(candidates.len()));
-            if next == owner {
+            let (next, mut skipped) = self.next_hop(at, key);
+            if next == owner && self.is_stale {
                 // The server that owned the key may have failed too.
-                let previous = self.before.successor(key);
-                if self.is_stale && previous != owner {
-                    candidates.push(previous);
+                let previous_owner = self.before.successor(key);
+                if previous_owner != owner {
+                    skipped.push(previous_owner);
                 }
-                route.push(Hop { at, skipped: candidates });
-                return route;
             }
-            route.push(Hop { at, skipped: candidates });
+            route.push(Hop { at, skipped });
             at = next;
         }
-        vec![Hop { at, skipped: Vec::new() }]
+        route
     }
 
-    fn entries(&self, Token { position, server }: Token) -> Vec<Entry> {
+    /// Returns the server to which `at` passes a lookup, and the failed fingers that it tries first.
+    ///
+    /// That is its farthest running finger before the key, or else its running successor.
+    fn next_hop(&self, at: Token, key: Position) -> (Token, Vec<Token>) {
+        let case = self.after.case;
+        let distance_to_key = case.distance(at.position, key);
+        let mut skipped = Vec::new();
+        for finger in self.fingers(at.position).into_iter().rev() {
+            let distance = case.distance(at.position, finger.position);
+            let precedes_key = 0 < distance && distance < distance_to_key;
+            if !precedes_key {
+                continue;
+            }
+            if self.is_running(finger) {
+                return (finger, skipped);
+            }
+            // Consecutive fingers often name the same server.
+            if skipped.last() != Some(&finger) {
+                skipped.push(finger);
+            }
+        }
+        (self.after.successor(at.position + 1), skipped)
+    }
+
+    /// Returns a server's finger table, with what has changed in it.
+    pub(super) fn entries(&self, token: Token) -> Vec<Entry> {
         let before = self.before.case;
         let after = self.after.case;
-        let earlier = before.tokens.get(usize::from(server.number() - 1)).and_then(|own| own.first());
-        let old = earlier.map(|&at| self.before.fingers(at)).unwrap_or_default();
-        let entry = |(number, target): (u32, Token)| {
-            let old = old.get(number as usize - 1).map(|token| token.server);
-            let old = old.filter(|&old| before.name(old) != after.name(target.server));
-            Entry { number, target, old, is_failed: !self.is_running(target) }
+        // A server that has just joined had no position, and so no fingers.
+        let old_positions = before.tokens.get(usize::from(token.server.number() - 1));
+        let old_fingers = match old_positions.and_then(|positions| positions.first()) {
+            Some(&position) => self.before.fingers(position),
+            None => Vec::new(),
         };
-        (1..).zip(self.fingers(position)).map(entry).collect()
+        let mut entries = Vec::new();
+        for (index, target) in self.fingers(token.position).into_iter().enumerate() {
+            // Names are compared, because N8 is called N9 after a move, although it keeps its ID.
+            let old = match old_fingers.get(index) {
+                Some(old) if before.name(old.server) != after.name(target.server) => Some(old.server),
+                _ => None,
+            };
+            entries.push(Entry {
+                number: index as u32 + 1,
+                target,
+                old,
+                is_failed: !self.is_running(target),
+            });
+        }
+        entries
     }
 
     /// Returns the names of the servers whose fingers a change affects, and a table of the first of those fingers.
@@ -131,11 +162,11 @@ impl<'a> Rings<'a> {
         let mut names = Vec::new();
         let mut rows = Vec::new();
         for &token in &self.after.tokens {
-            for run in self.entries(token).chunk_by(Entry::is_like).filter(|run| run[0].old.is_some()) {
+            for group in self.entries(token).chunk_by(Entry::is_like).filter(|group| group[0].old.is_some()) {
                 names.push(after.name(token.server));
                 if rows.len() < MAX_CHANGED_ROWS {
                     let server = Item::plain(after.short_name(token.server));
-                    rows.push([server, Item::plain(numbers(run)), run[0].item(before, after)]);
+                    rows.push([server, Item::plain(numbers(group)), group[0].item(before, after)]);
                 }
             }
         }
@@ -146,21 +177,23 @@ impl<'a> Rings<'a> {
 
 /// One entry of a server's finger table.
 #[derive(Clone, Copy)]
-struct Entry {
+pub(super) struct Entry {
     /// The one-based number.
-    number: u32,
-    target: Token,
+    pub(super) number: u32,
+    pub(super) target: Token,
     /// The server that it named before the change, if that differs.
-    old: Option<NodeId>,
-    is_failed: bool,
+    pub(super) old: Option<NodeId>,
+    pub(super) is_failed: bool,
 }
 
 impl Entry {
-    fn is_like(&self, other: &Self) -> bool {
+    /// Returns whether two entries can share a row of a table.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
         (self.target, self.old) == (other.target, other.old)
     }
 
-    fn item(&self, before: &Case, after: &Case) -> Item {
+    /// Returns the cell for the entry's server, such as `N14`, or `N14 → N11` if it has changed.
+    pub(super) fn item(&self, before: &Case, after: &Case) -> Item {
         let old = self.old.map(|old| format!("{} → ", before.short_name(old))).unwrap_or_default();
         Item::chip(old + &after.short_name(self.target.server), tint(self.target.server))
             .dashed(self.old.is_some())
@@ -169,193 +202,16 @@ impl Entry {
 }
 
 /// Formats the numbers of consecutive entries as `4` or `1–3`.
-fn numbers(entries: &[Entry]) -> String {
+pub(super) fn numbers(entries: &[Entry]) -> String {
     match entries {
         [first, .., last] => format!("{}–{}", first.number, last.number),
         _ => entries[0].number.to_string(),
     }
 }
 
-fn table(headings: [LocalizedText; 3], rows: Vec<[Item; 3]>) -> Table {
+pub(super) fn table(headings: [LocalizedText; 3], rows: Vec<[Item; 3]>) -> Table {
     Table {
         headings: headings.iter().map(Localize::to_text).collect(),
         rows: rows.into_iter().map(|row| row.into_iter().map(|item| vec![item]).collect()).collect(),
-    }
-}
-
-/// Returns whether a word of a question belongs to its server or its key, unlike some in `N8 looks up key 54`.
-fn is_operand(word: &str) -> bool {
-    !["-", "→"].contains(&word) && !is_among(word, strings::LOOKUP_WORDS)
-}
-
-/// A question about a server's fingers, or about its lookup of a key.
-#[derive(Clone, PartialEq, Eq)]
-pub(super) struct Query {
-    pub(super) from: Token,
-    pub(super) key: Option<Key>,
-}
-
-impl Query {
-    /// Parses a server and an optional key, such as `N8 54`, in the ring `case` that follows any change to `before`.
-    pub(super) fn parse(text: &str, before: &Case, case: &Case) -> Result<Self, Text> {
-        check(before)?;
-        check(case)?;
-        let words = change::without_nouns(before, notation::bare_words(text).filter(|word| is_operand(word)));
-        let (server, key) = match &words[..] {
-            [server] => (server, None),
-            [server, key] => (server, Some(key.as_str())),
-            _ => return Err(text!(strings::NOT_A_QUERY)),
-        };
-        let found = change::find(case, server).map_err(|unknown| match change::find(before, server) {
-            Ok(gone) => text!(strings::IS_GONE, node = before.name(gone.node)),
-            Err(_) => unknown,
-        })?;
-        let find_key = |word: &str| {
-            let typed = notation::position(word).or_else(|| notation::position_in(word, 'K')).map(Key::at);
-            let key = case.keys().into_iter().find(|key| key.name == word).or(typed);
-            key.filter(|key| case.wrap(key.position) == key.position).ok_or_else(|| {
-                text!(strings::NO_SUCH_KEY, word = excerpt(word), first = case.first, last = case.last())
-            })
-        };
-        let from = Token { position: found.position, server: found.node };
-        Ok(Self { from, key: key.map(find_key).transpose()? })
-    }
-
-    /// Returns a phrase that [`Query::parse`] accepts.
-    pub(super) fn phrase(&self, case: &Case) -> String {
-        let server = case.name(self.from.server);
-        match &self.key {
-            Some(key) => format!("{server} {}", key.name),
-            None => server,
-        }
-    }
-
-    /// Says what is asked.
-    pub(super) fn describe(&self, case: &Case) -> Text {
-        let node = case.name(self.from.server);
-        match &self.key {
-            Some(key) => text!(strings::READ_LOOKUP, node, key = key.position),
-            None => text!(strings::READ_FINGERS, node),
-        }
-    }
-
-    pub(super) fn answer(&self, rings: &Rings<'_>) -> Text {
-        match &self.key {
-            Some(key) => self.name_route(rings, key),
-            None => self.name_fingers(rings),
-        }
-    }
-
-    fn name_fingers(&self, rings: &Rings<'_>) -> Text {
-        let case = rings.after.case;
-        let mut fingers = rings.fingers(self.from.position);
-        let node = case.name(self.from.server);
-        let all = rings.names(&fingers);
-        fingers.dedup();
-        let sentence = if all.len() <= MAX_NAMED_FINGERS {
-            text!(strings::FINGERS_ARE, node, list = all)
-        } else {
-            text!(strings::DISTINCT_FINGERS_ARE, node, list = rings.names(&fingers), count = all.len())
-        };
-        fingers.retain(|&finger| !rings.is_running(finger));
-        if fingers.is_empty() {
-            sentence
-        } else {
-            text!(strings::WITH_DEAD_FINGERS, sentence, servers = rings.names(&fingers))
-        }
-    }
-
-    fn name_route(&self, rings: &Rings<'_>, Key { name: key, position }: &Key) -> Text {
-        let case = rings.after.case;
-        let hops = rings.route(self.from, *position);
-        let route: Vec<Token> = hops.iter().map(|hop| hop.at).collect();
-        let node = case.name(self.from.server);
-        let owner = case.name(case.owner(*position));
-        let template = match route.len() {
-            _ if owner == node => strings::ROUTE_IS_LOCAL,
-            1 => strings::ROUTE_IS_SUCCESSOR,
-            _ => strings::ROUTE_IS,
-        };
-        let mut sentence = text!(template, node, key, owner, route = rings.names(&route).join(" → "));
-        let skip = |hop: &Hop| {
-            text!(
-                strings::SKIPS_FINGERS,
-                node = case.name(hop.at.server),
-                servers = rings.names(&hop.skipped)
-            )
-        };
-        let skips = hops.iter().filter(|hop| !hop.skipped.is_empty()).map(skip);
-        if let Some(skips) = skips.reduce(|skips, next| text!(strings::NEXT_SKIP, skips, next)) {
-            sentence = text!(strings::WITH_SKIPPED, sentence, skips);
-        }
-        let has_finger_at_key = |token: &&Token| {
-            rings.fingers(token.position).iter().any(|&it| it.position == *position && rings.is_running(it))
-        };
-        match route[..route.len() - 1].iter().find(has_finger_at_key) {
-            Some(token) => {
-                text!(strings::WITH_FINGER_AT_KEY, sentence, owner, node = case.name(token.server))
-            }
-            None => sentence,
-        }
-    }
-
-    /// Returns the ends and label of an arrow for each distinct finger, or for each hop. The step to the owner is dashed.
-    pub(super) fn arrows(&self, rings: &Rings<'_>) -> Vec<(Token, Token, Item)> {
-        let mut arrows = Vec::new();
-        if let Some(key) = &self.key {
-            let route = rings.route(self.from, key.position);
-            let owner = rings.after.successor(key.position);
-            for (number, hop) in (1_usize..).zip(&route) {
-                let to = route.get(number).map_or(owner, |next| next.at);
-                arrows.push((hop.at, to, Item::plain(number).dashed(to == owner)));
-            }
-        } else {
-            for run in rings.entries(self.from).chunk_by(|one, next| one.target == next.target) {
-                let is_dashed = run.iter().any(|entry| entry.old.is_some() || entry.is_failed);
-                arrows.push((self.from, run[0].target, Item::plain(numbers(run)).dashed(is_dashed)));
-            }
-        }
-        arrows.retain(|(from, to, _)| from != to);
-        arrows
-    }
-
-    /// Returns the finger table, or each hop with the finger that it uses.
-    pub(super) fn table(&self, rings: &Rings<'_>) -> Table {
-        if self.key.is_some() { self.route_table(rings) } else { self.finger_table(rings) }
-    }
-
-    fn route_table(&self, rings: &Rings<'_>) -> Table {
-        let case = rings.after.case;
-        let row = |(from, to, label): (Token, Token, Item)| {
-            // The last hop, which is dashed, goes to the successor even if a finger names the same server.
-            let finger = match rings.fingers(from.position).iter().rposition(|it| *it == to) {
-                Some(index) if !label.is_dashed => (index + 1).to_text(),
-                _ => text!(strings::SUCCESSOR),
-            };
-            let hop = format!("{} → {}", case.short_name(from.server), case.short_name(to.server));
-            [label.dashed(false), Item::plain(hop), Item::plain(finger)]
-        };
-        let rows = self.arrows(rings).into_iter().map(row).collect();
-        table([strings::STEP_HEADING, strings::ROUTE_HEADING, strings::FINGER_HEADING], rows)
-    }
-
-    fn finger_table(&self, rings: &Rings<'_>) -> Table {
-        let before = rings.before.case;
-        let after = rings.after.case;
-        let all = rings.entries(self.from);
-        let position = self.from.position;
-        let is_merged = all.len() > MAX_LISTED_FINGERS;
-        let row = |run: &[Entry]| {
-            let offset: Position = 1 << (run[0].number - 1);
-            let start = match after.wrap(position + offset) {
-                start if run.len() > 1 => format!("{start} …"),
-                start if is_merged => start.to_string(),
-                start if start == position + offset => format!("{position} + {offset} = {start}"),
-                start => format!("{position} + {offset} ≡ {start}"),
-            };
-            [Item::plain(numbers(run)), Item::plain(start), run[0].item(before, after)]
-        };
-        let rows = all.chunk_by(|one, next| is_merged && one.is_like(next)).map(row).collect();
-        table([strings::FINGER_HEADING, strings::START_HEADING, strings::NODE_HEADING], rows)
     }
 }

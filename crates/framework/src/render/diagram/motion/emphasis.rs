@@ -1,10 +1,13 @@
-//! Applies playback's [`Emphasis`] to the picture. Dimming fades out again, and that of nodes also fades in.
+//! Applies playback's [`Emphasis`] to the picture: it dims some messages, hides others, and puts a *spotlight* on the node
+//! of a deciding event by dimming all other nodes.
+//!
+//! Messages are dimmed at once and recover gradually. The spotlight fades both in and out.
 
 use faultscope_core::NodeId;
 use faultscope_scene::{HitTarget, Mark};
 
 use super::track::FADE;
-use crate::render::diagram::dimming::owner_of;
+use crate::render::diagram::marks::owner_of;
 use crate::run::pacing::Emphasis;
 
 /// The opacity of a token during a deciding event. It may have stopped on the lit node's texts, which must show through.

@@ -1,8 +1,21 @@
 //! Reads nginx 1.22's `upstream` block with `hash KEY consistent`, or its lines alone.
+//!
+//! ```text
+//! upstream cache {
+//!     hash $request_uri consistent;
+//!     server 10.0.1.1:80 weight=2;
+//!     server 10.0.1.2:80 down;
+//! }
+//! ```
+//!
+//! The rest of the config is only searched for directives, such as `rewrite`, that change the key before it is hashed.
+
+mod syntax;
 
 use faultscope_practice::text;
 use faultscope_protocol::ring::placement::crc32;
 
+use self::syntax::directives;
 use crate::setup::clients::key::{KeyRule, Part};
 use crate::setup::clients::list::{Line, List, ListError, Server, select_pool};
 use crate::setup::strings;
@@ -21,6 +34,7 @@ const HARMLESS: &[&str] = &[
 const STOCK_FILES: &[&str] =
     &["fastcgi.conf", "fastcgi_params", "mime.types", "proxy_params", "scgi_params", "uwsgi_params"];
 
+/// Returns whether a line shows that a text is nginx's config.
 pub(super) fn is_own(words: &[&str]) -> bool {
     match words {
         // In a plain list, a number is the weight of a server with that name.
@@ -49,7 +63,7 @@ pub(super) fn read(list: &mut List, text: &str, pool: Option<&str>) -> Result<()
             ["server", address, ref options @ ..] if address != "{" => {
                 list.push(line.number, read_server(line, address, options)?)?;
             }
-            // Any other word is the next directive, after a missing semicolon.
+            // In `keepalive 8 ip_hash`, a semicolon is missing, and the next directive must not be skipped with this one.
             [name, _, ref rest @ ..] if HARMLESS.contains(&name) && rest.iter().all(is_argument) => {}
             _ => return Err(line.unsupported(&line.words.join(" "))),
         }
@@ -138,6 +152,7 @@ fn rewrites_key(line: &Line<'_>, part: &Part) -> bool {
     }
 }
 
+/// Reads the address and the options of a `server` directive.
 fn read_server(line: &Line<'_>, address: &str, options: &[&str]) -> Result<Server, ListError> {
     // The address is hashed as written, so a template's placeholder would give other owners.
     if address.contains(['$', '<', '%', '\\', '=', ','])
@@ -175,54 +190,4 @@ fn key_part(expression: &str) -> Option<Part> {
         _ if lowercase.contains("binary_remote_addr") || !expression.contains('$') => return None,
         _ => Part::Value(expression.to_owned()),
     })
-}
-
-/// Splits a config into directives, without quotes or comments. A brace is the last word of its directive.
-fn directives(text: &str) -> Result<Vec<Line<'_>>, ListError> {
-    let mut found = Vec::new();
-    let mut rest = text;
-    let mut line = Line { number: 1, words: Vec::new() };
-    // Lines that were typed from memory may have no semicolons at all.
-    let terminator = if text.contains(';') { ';' } else { '\n' };
-    while let Some(first) = rest.chars().next() {
-        let len =
-            token_len(rest, first).ok_or_else(|| line.error(text!(strings::LIST_MISSING, what = first)))?;
-        let token = &rest[..len];
-        match first {
-            '}' if !line.words.is_empty() => return Err(line.error(text!(strings::LIST_MISSING, what = ";"))),
-            '"' | '\'' => line.words.push(&token[1..len - 1]),
-            _ if first.is_whitespace() || matches!(first, '#' | ';') => {}
-            _ => line.words.push(token),
-        }
-        rest = &rest[len..];
-        if (rest.is_empty() || [terminator, '{', '}'].contains(&first)) && !line.words.is_empty() {
-            found.push(Line { number: line.number, words: std::mem::take(&mut line.words) });
-        }
-        line.number += token.matches('\n').count();
-    }
-    Ok(found)
-}
-
-/// Returns the length in bytes of the token at the start of `text`, or `None` if its quote is not closed.
-fn token_len(text: &str, first: char) -> Option<usize> {
-    if first.is_whitespace() || matches!(first, ';' | '{' | '}') {
-        return Some(first.len_utf8());
-    }
-    let is_quoted = matches!(first, '"' | '\'');
-    let mut previous = first;
-    for (at, ch) in text.char_indices().skip(1) {
-        let is_end = match first {
-            '#' => ch == '\n',
-            _ if previous == '\\' => false,
-            _ if is_quoted => ch == first,
-            _ => ch.is_whitespace() || ch == ';' || ch == '{' && previous != '$',
-        };
-        if is_end {
-            // A closing quote belongs to the token, whereas a separator does not.
-            return Some(if is_quoted { at + 1 } else { at });
-        }
-        // An escaped backslash does not escape the character after it.
-        previous = if previous == '\\' { ' ' } else { ch };
-    }
-    if is_quoted { None } else { Some(text.len()) }
 }
