@@ -13,6 +13,8 @@ use crate::site_content::has_static_pages;
 
 /// The topic to which a page belongs.
 pub(crate) struct Topic {
+    /// The id of its lab, unless the link names none.
+    pub(crate) lab: Option<&'static str>,
     pub(crate) title: LocalizedText,
     /// The place that the menu of topics opens.
     pub(crate) place: Place,
@@ -37,9 +39,10 @@ pub(crate) fn header(
 ) -> Html {
     let (title, place) = topic.as_ref().map_or((places::TOPICS, Place::Lessons), |it| (it.title, it.place));
     let title = title.get(lang);
+    let current_lab = topic.as_ref().and_then(|it| it.lab);
     let topics = course_labs().filter_map(|id| TITLES.iter().find(|(known, _)| *known == id));
     let topics =
-        topics.map(|(id, name)| link(place.url(id, lang), name.get(lang), None, name.get(lang) == title));
+        topics.map(|(id, name)| link(place.url(id, lang), name.get(lang), None, Some(*id) == current_lab));
     let pages =
         places::SITE_LINKS.iter().map(|(url, name)| link((*url).to_owned(), name.get(lang), None, false));
     // A phone has these in the menu.

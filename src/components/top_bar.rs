@@ -37,7 +37,7 @@ pub(crate) fn top_bar(
             |it: Place| link(url::place_url(it, &session, lang), it.title().get(lang), Some(it), it == place);
         (place.title(), Place::of(session.lab().id).map(to).collect())
     };
-    let topic = Topic { title: session.lab().title, place, place_title, links };
+    let topic = Topic { lab: Some(session.lab().id), title: session.lab().title, place, place_title, links };
     header(Some(topic), menu_items(controller, lang, on_intent), lang, theme, on_intent)
 }
 

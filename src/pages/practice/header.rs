@@ -15,7 +15,7 @@ pub(super) fn top_bar(lab: Option<&'static LabSummary>, place: Place, props: &Pa
         Some(lab) => (lab.title, place_links(lab.id, Some(place), props.lang)),
         None => (places::TOPICS, Html::default()),
     };
-    let topic = Topic { title, place, place_title: place.title(), links };
+    let topic = Topic { lab: lab.map(|lab| lab.id), title, place, place_title: place.title(), links };
     header(Some(topic), Html::default(), props.lang, props.theme, &props.on_intent)
 }
 
