@@ -11,7 +11,6 @@ use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lin
 use faultscope_lab::units::format_log_time;
 use faultscope_scene::ColorToken;
 use faultscope_sim::{IndexEntry, StepKind};
-use js_sys::JsString;
 use web_sys::HtmlElement;
 
 use super::PanelProps;
@@ -111,8 +110,7 @@ fn search_range(session: &Session) -> (u64, u64) {
 /// Returns the lines around the cursor that match a text search.
 fn search_results(session: &Session, filter: &Filter, lang: Lang) -> VisibleLines {
     let (first, last) = search_range(session);
-    let to_lowercase = |text: &str| String::from(JsString::from(text).to_lower_case());
-    let lines = search(session, filter, first..=last, session.step(), MAX_SEARCH_RESULTS, lang, to_lowercase);
+    let lines = search(session, filter, first..=last, session.step(), MAX_SEARCH_RESULTS, lang);
     VisibleLines { lines, above: 0.0, below: 0.0 }
 }
 

@@ -10,9 +10,6 @@
 //! 5. The picture is scaled to the size of the view.
 //!
 //! The result is exact for one instant. [`Motion`] animates the changes from one such picture to the next.
-//!
-//! Diagrams and panels format no float, which would add 8 KB to the download. They use `format_length`, and `max` and `min`
-//! instead of a `clamp` with variable bounds, whose panic prints them.
 
 mod board;
 mod captions;

@@ -141,7 +141,7 @@ impl Filter {
             && self.category.is_none_or(|category| category.may_match(entry))
     }
 
-    fn matches(&self, step: &Step, description: &str, to_lowercase: fn(&str) -> String) -> bool {
+    fn matches(&self, step: &Step, description: &str) -> bool {
         let type_matches = match self.category {
             Some(EventCategory::MessageType(name)) => {
                 step.body.as_ref().is_some_and(|body| body.name() == name)
@@ -149,7 +149,7 @@ impl Filter {
             _ => true,
         };
         let text = self.text.trim();
-        type_matches && (text.is_empty() || to_lowercase(description).contains(&to_lowercase(text)))
+        type_matches && (text.is_empty() || description.to_lowercase().contains(&text.to_lowercase()))
     }
 }
 
@@ -190,8 +190,6 @@ fn build_line(session: &Session, sim_state: &faultscope_sim::SimState, step: &St
 }
 
 /// Returns up to `max` matching lines within `steps`, centred on step `around`.
-///
-/// `to_lowercase` acts like [`str::to_lowercase`], whose tables would add 6 KB to the page's download.
 pub fn search(
     session: &Session,
     filter: &Filter,
@@ -199,13 +197,12 @@ pub fn search(
     around: u64,
     max: usize,
     lang: Lang,
-    to_lowercase: fn(&str) -> String,
 ) -> Vec<LogLine> {
     let mut lines = Vec::new();
     let index = session.run().index();
     session.run().replay(*steps.start(), *steps.end(), |sim_state, step| {
         let is_candidate = index.get(step.number as usize - 1).is_some_and(|entry| filter.may_match(entry));
-        if is_candidate && filter.matches(step, &session.describe_step(step, lang), to_lowercase) {
+        if is_candidate && filter.matches(step, &session.describe_step(step, lang)) {
             lines.push(build_line(session, sim_state, step, lang));
         }
     });
@@ -234,7 +231,7 @@ mod tests {
     }
 
     fn all_matches(session: &Session, filter: &Filter) -> Vec<LogLine> {
-        search(session, filter, 1..=session.len(), 1, usize::MAX, Lang::En, str::to_lowercase)
+        search(session, filter, 1..=session.len(), 1, usize::MAX, Lang::En)
     }
 
     #[test]
@@ -292,11 +289,10 @@ mod tests {
         assert_eq!(all_matches(&session, &filter).len(), 1);
         let unmatched = Filter { text: "no such words".to_owned(), ..Filter::default() };
         assert!(all_matches(&session, &unmatched).is_empty());
-        let near =
-            search(&session, &Filter::default(), 1..=session.len(), 100, 10, Lang::En, str::to_lowercase);
+        let near = search(&session, &Filter::default(), 1..=session.len(), 100, 10, Lang::En);
         assert_eq!(near.len(), 10);
         assert!(near.iter().any(|line| line.row.step == 100), "{:?}", near.first());
-        let last = search(&session, &Filter::default(), 1..=50, 50, 10, Lang::En, str::to_lowercase);
+        let last = search(&session, &Filter::default(), 1..=50, 50, 10, Lang::En);
         assert_eq!(last.last().map(|line| line.row.step), Some(50));
         assert_eq!(last.len(), 10);
     }

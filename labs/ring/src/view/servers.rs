@@ -125,8 +125,7 @@ impl NodePositions {
         let slots = (cluster.params.members as usize + 1).max(4);
         let count = cluster.world.servers().len();
         let divisions = slots * count.div_ceil(slots).next_power_of_two();
-        // `f64::sin` would add 3 KB to the download.
-        let sine = Point::default().polar(1.0, 0.5 / divisions as f64).x;
+        let sine = (std::f64::consts::PI / divisions as f64).sin();
         let largest = match cluster.params.has_server_names() && radius >= NAMED_DIAMETER + MIN_DIAMETER {
             true => NAMED_DIAMETER,
             false => (radius / 2.1).clamp(MIN_DIAMETER, 44.0),
