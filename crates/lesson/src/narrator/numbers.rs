@@ -48,11 +48,8 @@ fn shown_texts(remarks: &[Remark], made: Option<&MoveKind>, session: &Session, l
     }
     let general_moves = remarks.iter().filter(|it| it.kind == RemarkKind::Move && it.line.is_none());
     shown.extend(general_moves.map(Remark::text));
-    if let Some(MoveKind::Actions(actions, button)) = made {
+    if let Some(MoveKind::Actions(actions, _)) = made {
         shown.extend(actions.iter().map(|it| session.describe_move_in(session.world(), &it.action, lang)));
-        if let Some(button) = button {
-            shown.push(button.label.get(lang).to_owned());
-        }
     }
     for setting in session.schema() {
         let is_changed = matches!(made, Some(MoveKind::Change(key, _)) if *key == setting.key);

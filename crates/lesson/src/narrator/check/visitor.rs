@@ -85,7 +85,10 @@ impl<'a> Visitor<'a> {
     /// Records and reports the move that has led from `before` to the present.
     fn record(&mut self, before: Session, kind: MoveKind) {
         self.log.record(Some(kind.clone()), &self.session);
-        self.latest = Some((before, kind));
+        // A request that a button makes around its fault is not the user's move.
+        if !matches!(kind, MoveKind::Automatic { .. }) {
+            self.latest = Some((before, kind));
+        }
         self.story = Story::new(self.script, &self.log, &self.session, &|id| self.has_met(id));
         self.pending = Some(self.report());
     }
@@ -95,12 +98,8 @@ impl<'a> Visitor<'a> {
         self.session.go_to(planned.position, u64::MAX);
         let before = self.session.fork();
         let earlier_report = self.pending.take();
-        let earlier_move = self.latest.take();
         self.session.apply_actions(&planned.actions).map_err(LessonErrorKind::Run)?;
         self.record(before, planned.kind(&self.session));
-        if !planned.is_chosen {
-            self.latest = earlier_move;
-        }
         if let Some(report) = &mut self.pending
             && let Some(earlier) = earlier_report
         {
