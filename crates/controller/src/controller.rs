@@ -34,7 +34,7 @@ use crate::session_handle::SessionHandle;
 use crate::state::lesson::CurrentLesson;
 use crate::state::moves::PendingStart;
 use crate::state::player::AfterLoading;
-use crate::state::{SharedState, reports, views};
+use crate::state::{SharedState, views};
 use crate::view::panels::exercise::{ExerciseRules, ExerciseView};
 use crate::view_mode::ViewMode;
 
@@ -61,12 +61,8 @@ impl Controller {
         environment: Environment,
         loaded: LoadedActivities,
     ) -> (Self, Vec<Effect>) {
-        let state = SharedState::new(
-            run.clone(),
-            requested_lesson.is_some(),
-            environment,
-            Some(reports::make_report),
-        );
+        let has_reports = true;
+        let state = SharedState::new(run.clone(), requested_lesson.is_some(), environment, has_reports);
         let mut controller = Self { loaded, registrations: ACTIVITIES, ..Self::without_activity(state) };
         let effects = controller.open(run, requested_lesson);
         (controller, effects)
@@ -78,7 +74,10 @@ impl Controller {
         figure: Rc<Figure>,
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
-        let mut controller = Self::without_activity(SharedState::new(run.clone(), false, environment, None));
+        let requests_lesson = false;
+        let has_reports = false;
+        let state = SharedState::new(run.clone(), requests_lesson, environment, has_reports);
+        let mut controller = Self::without_activity(state);
         let mut effects = controller.open(run, None);
         let before = controller.snapshot();
         controller.activity = Box::new(LiveFigure::new(&mut controller.state, figure));

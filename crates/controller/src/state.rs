@@ -29,7 +29,6 @@ use self::embed::Clip;
 use self::lesson::CurrentLesson;
 use self::moves::{LabNarrator, UserMoves};
 use self::player::Player;
-use self::reports::Reporter;
 use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::highlight::Highlight;
@@ -73,8 +72,8 @@ pub struct SharedState {
     pub(crate) is_reopening: bool,
     pub(crate) notice: Option<Notice>,
     pub(crate) live_region: LiveRegion,
-    /// `None` in a figure, whose sentence takes the place of all reports, and which therefore does not download their code.
-    reporter: Option<Reporter>,
+    /// Whether [`Self::report`] does anything. It does not in a figure, whose sentence takes the place of all reports.
+    has_reports: bool,
     /// The effects of the input being handled.
     pub(crate) effects: Vec<Effect>,
 }
@@ -130,7 +129,7 @@ impl SharedState {
         run: SessionHandle,
         requests_lesson: bool,
         environment: Environment,
-        reporter: Option<Reporter>,
+        has_reports: bool,
     ) -> Self {
         let view_mode = views::initial_mode(&run.read(), requests_lesson, &environment);
         let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
@@ -154,7 +153,7 @@ impl SharedState {
             is_reopening: false,
             notice: None,
             live_region: LiveRegion::default(),
-            reporter,
+            has_reports,
             effects: Vec::new(),
         }
     }

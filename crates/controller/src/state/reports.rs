@@ -21,27 +21,21 @@ pub(crate) enum Report {
     IgnoredActions,
 }
 
-/// The type of [`make_report`].
-pub(crate) type Reporter = fn(&mut SharedState, Report);
-
 impl SharedState {
     /// Makes a report, unless the page has none.
     pub(crate) fn report(&mut self, report: Report) {
-        if let Some(reporter) = self.reporter {
-            reporter(self, report);
+        if !self.has_reports {
+            return;
         }
-    }
-}
-
-pub(crate) fn make_report(state: &mut SharedState, report: Report) {
-    let lang = state.environment.lang;
-    match report {
-        Report::Step => state.live_region.announce_step(&state.run.read(), lang),
-        Report::StepDuringPlayback(now_ms) => {
-            state.live_region.announce_throttled(&state.run.read(), now_ms, lang);
+        let lang = self.environment.lang;
+        match report {
+            Report::Step => self.live_region.announce_step(&self.run.read(), lang),
+            Report::StepDuringPlayback(now_ms) => {
+                self.live_region.announce_throttled(&self.run.read(), now_ms, lang);
+            }
+            Report::Summary => self.live_region.announce_summary(&self.run.read(), lang),
+            Report::IgnoredActions => report_ignored_actions(self),
         }
-        Report::Summary => state.live_region.announce_summary(&state.run.read(), lang),
-        Report::IgnoredActions => report_ignored_actions(state),
     }
 }
 
