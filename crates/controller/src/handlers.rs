@@ -5,5 +5,6 @@
 pub(crate) mod editing;
 pub(crate) mod gestures;
 pub(crate) mod intents;
+pub(crate) mod other_runs;
 pub(crate) mod playback;
 pub(crate) mod shortcuts;

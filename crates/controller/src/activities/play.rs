@@ -1,14 +1,17 @@
 //! *Play*: starts its quiet run, makes the moves of a press, and keeps the narrator and playback in step.
 
+mod pacing;
+mod press;
+
 use faultscope_catalogue::places::Place;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::MoveKind;
-use faultscope_framework::run::pacing::TimeLimits;
-use faultscope_framework::run::session::{CursorPosition, MAX_LINK_CURSOR};
 use faultscope_lesson::language::sentence::reading_us;
-use faultscope_lesson::narrator::{PlannedMove, RemarkKind, Script};
-use faultscope_sim::{Action, RunSpec};
+use faultscope_lesson::narrator::RemarkKind;
+use faultscope_sim::RunSpec;
 
+use self::pacing::MIN_SHARE_US;
+use self::press::Press;
 use crate::activity::{Activity, Event, FrameUse, PanelChange};
 use crate::effect::Effect;
 use crate::handlers::editing::{self, Edit};
@@ -18,21 +21,9 @@ use crate::narrator::{Advice, Narrator, Refusal};
 use crate::state::SharedState;
 use crate::state::moves::PendingStart;
 
-/// The least and the most real time from a move to its first consequence, in microseconds.
-const FIRST_STOP_US: (u64, u64) = (800_000, 2_700_000);
-/// The least and the most real time from one event to the next, or to the situation, in microseconds.
-const LATER_STOP_US: (u64, u64) = (1_500_000, 4_000_000);
-/// The real time that the stops from a move in *Play* to its result share, in microseconds.
-const RESULT_DUE_US: u64 = 5_700_000;
-/// The least share of one stop, which is the time to read a label, in microseconds.
-const MIN_SHARE_US: u64 = 750_000;
-/// The share that remains for a stop if earlier ones need more, in microseconds.
-const MIN_BORROWED_SHARE_US: u64 = 600_000;
 /// The time after a move within which another joins its burst even if the run rests, in milliseconds. The first result
 /// cannot have been read by then.
 const BURST_GAP_MS: f64 = 1_200.0;
-/// The number of stops that are expected after the last move of a press, before its story is known.
-const EXPECTED_STOPS: usize = 2;
 
 /// The state of *Play*, besides the narrator and the log of moves.
 #[derive(Default)]
@@ -57,23 +48,6 @@ pub(super) struct Play {
     labeled_us: u64,
     /// Its value when a gesture was last refused.
     refused_us: u64,
-}
-
-/// A press of a button, which may take several moves. *Crash the coordinator* starts a transfer, and crashes the coordinator
-/// only once the banks have voted.
-#[derive(Clone, Default)]
-struct Press {
-    /// The index of the button among the lab's controls.
-    button: usize,
-    /// The moves that have yet to be made.
-    plan: Vec<PlannedMove>,
-}
-
-impl Press {
-    /// Returns whether the press has started its request, but has yet to make its fault.
-    fn has_pending_fault(&self) -> bool {
-        self.plan.iter().any(|planned| planned.is_chosen)
-    }
 }
 
 impl Activity for Play {
@@ -249,81 +223,6 @@ impl Play {
         }
     }
 
-    /// Makes playback reach the next sentence, or `other_stop`, soon.
-    pub(super) fn head_for_next_stop(&mut self, state: &mut SharedState, other_stop: Option<CursorPosition>) {
-        self.plan_passage(state, other_stop);
-        // A frame for each of several stops in one instant would make the messages in flight falter.
-        while !state.waits_for_menu()
-            && state.run.handle.write(|session| state.player.playback.skip_empty_passage(session))
-        {
-            self.continue_press(state);
-            self.plan_passage(state, other_stop);
-        }
-    }
-
-    /// Sets the time that playback takes to the next stop. A user who has chosen a speed gets exactly that.
-    fn plan_passage(&self, state: &mut SharedState, other_stop: Option<CursorPosition>) {
-        let is_automatic = state.player.is_continuous() && state.player.is_paced();
-        if !is_automatic || state.player.playback.is_at_decision() {
-            return;
-        }
-        let session = state.run.read();
-        // The story ignores the later actions of a link.
-        if session.state().actions_applied() != session.run().actions().len() {
-            return;
-        }
-        let Some(story) = state.narrator.narrator.as_ref().and_then(Narrator::story) else { return };
-        let own_stop = match self.press.plan.first() {
-            Some(next) => Some(next.position),
-            None => story.next_stop(&session),
-        };
-        let stops = other_stop.into_iter().chain(own_stop);
-        let Some(stop) = stops.min_by_key(|stop| (stop.now_us, stop.step)) else { return };
-        if state.player.playback.passage_end(&session) != Some(stop) {
-            let limits_us = if story.has_told_event(&session) { LATER_STOP_US } else { FIRST_STOP_US };
-            let limits = self.time_limits(state, limits_us, story.stops_to_result(&session));
-            state.player.playback.head_for(&session, stop, &limits);
-        }
-    }
-
-    /// Narrows the least and the most real time to the next stop, so that a result that is `story_stops` stops away comes
-    /// soon, but not before the move has been read.
-    fn time_limits(
-        &self,
-        state: &SharedState,
-        (min_us, max_us): (u64, u64),
-        story_stops: usize,
-    ) -> TimeLimits {
-        if state.is_figure {
-            // Each stop has a sentence, which must be read.
-            return TimeLimits::required(min_us..=max_us);
-        }
-        let (stops, replaces_sentence) = match self.press.plan.first() {
-            Some(next) => (self.press.plan.len() + EXPECTED_STOPS, next.is_chosen),
-            None => (story_stops, story_stops == 1),
-        };
-        if stops == 0 {
-            return TimeLimits { usual_us: min_us..=max_us, ..TimeLimits::required(0..=max_us) };
-        }
-        let unread_us = match &state.narrator_view().sentence {
-            Some(sentence) if replaces_sentence => {
-                (self.waited_us + reading_us(&sentence.text())).saturating_sub(self.played_us)
-            }
-            _ => 0,
-        };
-        let share_us = RESULT_DUE_US.saturating_sub(self.played_us) / stops as u64;
-        let usual_max_us = max_us.min(share_us.max(MIN_SHARE_US).max(unread_us));
-        // A passage may borrow from the later ones rather than hurry its messages.
-        let reserved_us = (stops as u64 - 1) * MIN_BORROWED_SHARE_US;
-        let available_us = RESULT_DUE_US.saturating_sub(self.played_us + reserved_us);
-        TimeLimits {
-            usual_us: min_us.max(unread_us).min(usual_max_us)..=usual_max_us,
-            hurried_us: available_us.clamp(usual_max_us, max_us),
-            with_stop_us: (stops > 1).then_some(available_us),
-            required_us: unread_us.min(max_us)..=max_us,
-        }
-    }
-
     fn on_edit(&mut self, state: &mut SharedState, kind: Option<&MoveKind>) {
         self.begin_story(state, kind);
         match kind {
@@ -363,113 +262,6 @@ impl Play {
     /// Returns whether the input being handled follows the latest move too closely for its result to have been read.
     fn has_just_moved(&self, state: &SharedState) -> bool {
         self.moved_ms.is_some_and(|moved_ms| state.environment.input_time_ms - moved_ms < BURST_GAP_MS)
-    }
-
-    /// Presses the button at `index` among the lab's controls. A fault also makes the requests that it needs.
-    fn press(&mut self, state: &mut SharedState, index: usize) {
-        let is_repeated = self.press.has_pending_fault() && self.press.button == index;
-        self.hasten_fault(state, &[]);
-        if is_repeated {
-            // The passage that has been skipped counts as played, so that the rest comes sooner.
-            self.played_us = self.played_us.max(FIRST_STOP_US.1);
-            return state.play();
-        }
-        let omission = self.start_missing_traffic(state, index);
-        let general = Script::default();
-        let script = state.script().unwrap_or(&general);
-        let mut plan = script.plan_press(&state.run.read(), index, state.narrator_view().is_finished);
-        if plan.is_empty() {
-            return self.refuse_press(state, index);
-        }
-        editing::make_planned_move(self, state, &plan.remove(0));
-        self.press = Press { button: index, plan };
-        self.refusal = omission;
-        if let Some(narrator) = &mut state.narrator.narrator
-            && narrator.view.suggested_control == Some(index)
-        {
-            narrator.ignored_suggestions = 0;
-        }
-    }
-
-    /// Says that the button at `index` cannot act, without hiding a result that has only just appeared.
-    pub(super) fn refuse_press(&mut self, state: &mut SharedState, index: usize) {
-        if state.script().is_none() {
-            let reason = Script::default().refusal(&state.run.read(), index, state.environment.lang);
-            state.notice = reason.map(|reason| reason.text().into());
-            return;
-        }
-        self.hides_result = is_result_pending(state);
-        let has_unread_result = !self.hides_result && self.has_just_moved(state);
-        self.refusal =
-            Some(if has_unread_result { Refusal::EarlyPress(index) } else { Refusal::Press(index) });
-    }
-
-    /// Turns the traffic on if the button at `index` needs it. Returns the earlier moves that this has left out, if any.
-    fn start_missing_traffic(&mut self, state: &mut SharedState, index: usize) -> Option<Refusal> {
-        let traffic = state.script()?.missing_traffic(&state.run.read(), index)?;
-        let now_us = state.run.read().now_us();
-        state.begin_edit_group();
-        editing::edit(self, state, Edit::Setting(traffic.key, &traffic.other_value));
-        // A long run would otherwise reach the time of the press only in later frames. Without latency, it may never do so.
-        state.run.edit(|session| session.advance(now_us, MAX_LINK_CURSOR));
-        self.refusal.take()
-    }
-
-    /// Makes the moves of the latest press that the cursor has reached.
-    fn continue_press(&mut self, state: &mut SharedState) {
-        while let Some(due) = self.press.plan.first().map(|next| next.position) {
-            let now = state.run.read().cursor_position();
-            // Playback may run out of events just before the move's time.
-            let has_run_out = state.player.is_idle && !state.player.is_held;
-            if now.step < due.step || (now.now_us < due.now_us && !has_run_out) {
-                return;
-            }
-            self.make_next_move(state);
-        }
-    }
-
-    /// Makes a pending fault before the user's next move, which has `actions`, could cancel it. The cursor skips to the fault's
-    /// moment, unless the move is on a message or timer, which might be gone by then.
-    fn hasten_fault(&mut self, state: &mut SharedState, actions: &[Action]) {
-        use Action::{Delay, Deliver, Drop, Duplicate, Fire, Hold};
-        let stays =
-            matches!(actions, [Drop(_) | Hold(_) | Deliver(_) | Duplicate(_) | Delay { .. } | Fire { .. }]);
-        // A user who has gone back in time is choosing another future.
-        let is_current = state.run.read().state().actions_applied() == state.run.read().run().actions().len();
-        if !is_current || !self.press.has_pending_fault() {
-            return;
-        }
-        state.begin_edit_group();
-        self.hastened.push((state.run.read().spec_at_cursor(), self.press.clone()));
-        while self.press.has_pending_fault() {
-            if stays {
-                self.press.plan[0].position = state.run.read().cursor_position();
-            }
-            self.make_next_move(state);
-        }
-    }
-
-    /// Makes a hastened fault pending again, if an undo has returned to the moment before that.
-    fn resume_press(&mut self, state: &mut SharedState) {
-        let now = state.run.read().spec_at_cursor();
-        let Some((_, press)) = self.hastened.iter().rfind(|(run, _)| *run == now).cloned() else { return };
-        // The sentence must not say that the fault was taken back.
-        let kind = MoveKind::Undo(Vec::new(), None);
-        state.record_move(Some(kind.clone()));
-        self.begin_story(state, Some(&kind));
-        self.press = press;
-    }
-
-    /// Makes the first move of the plan, which must have one. The rest of the plan and the time played outlast that edit.
-    fn make_next_move(&mut self, state: &mut SharedState) {
-        let mut plan = std::mem::take(&mut self.press.plan);
-        let next = plan.remove(0);
-        let played_us = self.played_us;
-        let waited_us = if next.is_chosen { played_us } else { self.waited_us };
-        editing::edit(self, state, Edit::ContinuePress(&next));
-        self.press.plan = plan;
-        self.played_us = played_us;
-        self.waited_us = waited_us;
     }
 }
 

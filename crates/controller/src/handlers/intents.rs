@@ -5,8 +5,8 @@ use faultscope_framework::run::session::Session;
 use faultscope_lesson::narrator::Script;
 
 use super::editing::{self, Edit};
-use super::gestures;
 use super::playback::{self, search};
+use super::{gestures, other_runs};
 use crate::activity::Activity;
 use crate::effect::Effect;
 use crate::highlight::ResolvedHighlight;
@@ -106,9 +106,9 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         Intent::Setting(key, value) => editing::edit(activity, state, Edit::RestartWithSetting(key, &value)),
         Intent::Seed(seed) => editing::edit(activity, state, Edit::RestartWithSeed(seed)),
         Intent::AdjustSetting(key, value) => editing::edit(activity, state, Edit::Setting(key, &value)),
-        Intent::OpenAndPlay(text) => editing::open_and_play(activity, state, &text),
-        Intent::ShowRunAt(text, step) => editing::show_spec(activity, state, &text, step),
-        Intent::RunProgram(code) => editing::run_program(activity, state, code),
+        Intent::OpenAndPlay(text) => other_runs::open_and_play(activity, state, &text),
+        Intent::ShowRunAt(text, step) => other_runs::show_spec(activity, state, &text, step),
+        Intent::RunProgram(code) => other_runs::run_program(activity, state, code),
         Intent::Compare(versus) => {
             state.layout.overlay = None;
             state.notice = None;
