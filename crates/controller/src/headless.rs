@@ -228,7 +228,8 @@ impl Screen {
 
     /// Returns the options that draw a session on this screen, without the user's selection.
     pub fn options(&self, session: &Session) -> RenderOptions {
-        let ((width, height), controller) = (self.size, &self.page.controller);
+        let (width, height) = self.size;
+        let controller = &self.page.controller;
         RenderOptions {
             width,
             height,

@@ -1,4 +1,13 @@
-//! Derives panel refreshes, URL updates, renders and frame requests from the change that an input made.
+//! Decides what the page must do after an input, by comparing the state with a [`Snapshot`] from before it.
+//!
+//! There are three ways to show a change. From the cheapest to the most expensive:
+//!
+//! - A *paint* redraws the canvases.
+//! - A *render* also rebuilds the page around them.
+//! - A *refresh* also marks the session as changed, so that the panels recompute their content.
+//!
+//! The input's [`Cause`] chooses among them. For example, every frame of playback paints, but only some refresh. Besides, the URL
+//! follows edits and a cursor that has come to rest, and a frame is requested while anything moves.
 
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::CursorPosition;
@@ -95,51 +104,71 @@ impl Controller {
 
     /// Adds the effects that bring the page up to date with the state.
     pub(super) fn publish(&mut self, before: &Snapshot, cause: Cause) {
-        // A link may point anywhere.
-        let was_stopped =
-            cause != Cause::Load && !before.is_loading_link && self.state.stop_at_question(before.cursor);
-        let change = self.update_activity(matches!(cause, Cause::Frame { .. } | Cause::IdleFrame));
+        // The user may not pass a lesson's open question, but a link may point anywhere.
+        let is_following_link = cause == Cause::Load || before.is_loading_link;
+        let was_stopped = !is_following_link && self.state.stop_at_question(before.cursor);
+        let is_frame = matches!(cause, Cause::Frame { .. } | Cause::IdleFrame);
+        let change = self.update_activity(is_frame);
         let is_edited =
             std::mem::take(&mut self.state.run.is_edited) || self.linked_panels() != before.panels;
-        // Movements outlast playback only if it ends by itself.
-        let is_interrupted = before.is_moving || self.state.run.read().cursor_position() != before.cursor;
-        if matches!(cause, Cause::Request | Cause::Scrub | Cause::Load) && is_interrupted {
+        self.update_motion(before, cause, change);
+
+        let refreshes =
+            was_stopped || change != PanelChange::None || self.needs_refresh(before, cause, is_edited);
+        if refreshes {
+            self.refresh_panels();
+        }
+        if self.needs_url_update(before, cause, is_edited) {
+            self.state.store_panels();
+            self.state.effects.push(Effect::ScheduleUrlUpdate);
+        }
+        self.redraw(cause, refreshes);
+    }
+
+    /// Stops or starts the diagram's own movements, such as a node that slides to its new place.
+    fn update_motion(&mut self, before: &Snapshot, cause: Cause, change: PanelChange) {
+        // They may finish after playback has ended by itself, but not after the user has interrupted it.
+        let is_from_user = matches!(cause, Cause::Request | Cause::Scrub | Cause::Load);
+        if is_from_user && self.has_cursor_moved(before) {
             self.state.player.motion.stop();
         }
         if change == PanelChange::Move {
             self.state.player.motion.tick(0, !self.state.environment.prefers_reduced_motion);
         }
-        let refreshes = match cause {
-            _ if was_stopped || change != PanelChange::None => true,
+    }
+
+    fn needs_refresh(&self, before: &Snapshot, cause: Cause, is_edited: bool) -> bool {
+        match cause {
             Cause::Request => is_edited || self.has_come_to_rest(before),
             Cause::Refresh | Cause::Load => true,
             Cause::Frame { is_refresh_due } => is_refresh_due,
             Cause::Invisible | Cause::Scrub | Cause::IdleFrame => false,
-        };
-        if refreshes {
-            self.refresh_panels();
         }
-        let updates_url = match cause {
+    }
+
+    fn needs_url_update(&self, before: &Snapshot, cause: Cause, is_edited: bool) -> bool {
+        match cause {
             Cause::Load => false,
             Cause::Scrub => true,
             // The URL already names the cursor that a link is loading.
             Cause::Frame { .. } if before.is_loading_link => false,
             _ => is_edited || self.has_come_to_rest(before),
-        };
-        if updates_url {
-            self.state.store_panels();
-            self.state.effects.push(Effect::ScheduleUrlUpdate);
         }
+    }
+
+    /// Paints and renders as far as necessary, and requests the next frame.
+    fn redraw(&mut self, cause: Cause, has_refreshed: bool) {
         // Frames paint without waiting for a render, which may come much later on a slow device.
         let paints = matches!(cause, Cause::Scrub | Cause::Frame { .. } | Cause::IdleFrame);
-        let renders = refreshes || cause == Cause::Request;
+        let renders = has_refreshed || cause == Cause::Request;
         if renders {
             self.state.store_page_state();
         }
         if (paints || renders)
             && let Some(comparison) = &mut self.state.comparison
         {
-            comparison.follow(&self.state.run.read(), renders || cause == Cause::IdleFrame);
+            let finds_divergence = renders || cause == Cause::IdleFrame;
+            comparison.follow(&self.state.run.read(), finds_divergence);
         }
         self.schedule_frame();
         if paints {
@@ -148,8 +177,8 @@ impl Controller {
         if cause == Cause::Scrub {
             self.state.effects.push(Effect::ScheduleRefresh);
         }
-        let has_caught_up = cause == Cause::IdleFrame && !self.state.player.is_frame_pending;
-        if renders || has_caught_up {
+        let was_last_idle_frame = cause == Cause::IdleFrame && !self.state.player.is_frame_pending;
+        if renders || was_last_idle_frame {
             self.state.effects.push(Effect::Render);
         }
     }
@@ -165,10 +194,14 @@ impl Controller {
         if self.select_activity() { self.activity.update(&mut self.state, is_frame) } else { change }
     }
 
+    /// Returns whether the cursor was moving before the input, or has moved since.
+    fn has_cursor_moved(&self, before: &Snapshot) -> bool {
+        before.is_moving || self.state.run.read().cursor_position() != before.cursor
+    }
+
     /// Returns whether the cursor has moved and now stands still.
     fn has_come_to_rest(&self, before: &Snapshot) -> bool {
-        !self.state.player.playback.is_moving()
-            && (before.is_moving || self.state.run.read().cursor_position() != before.cursor)
+        !self.state.player.playback.is_moving() && self.has_cursor_moved(before)
     }
 
     /// Re-evaluates the lesson and makes the panels re-render.
@@ -190,7 +223,8 @@ impl Controller {
         if !needs_frame {
             self.state.player.clock.reset();
         }
-        if std::mem::replace(&mut self.state.player.is_frame_pending, needs_frame) != needs_frame {
+        if self.state.player.is_frame_pending != needs_frame {
+            self.state.player.is_frame_pending = needs_frame;
             self.state.effects.push(if needs_frame { Effect::RequestFrame } else { Effect::CancelFrame });
         }
     }

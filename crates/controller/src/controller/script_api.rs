@@ -48,16 +48,9 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
         "step" | "time" if controller.state.has_puzzle() => {
             return Err(strings::GAME_STANDS_STILL.get(lang).to_owned());
         }
-        // A puzzle reopens as from its link, which checks each move.
         "restore" if controller.state.has_puzzle() => {
             let (spec, _) = parse_position(argument).ok_or_else(invalid)?;
-            let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
-            session.set_panels(Vec::from_iter(controller.state.lesson.state.url_param()));
-            session.set_user_lesson(controller.state.lesson.user_text.clone());
-            controller.state.replace_run(session);
-            controller.activity.on_event(&mut controller.state, Event::RunReplaced);
-            controller.state.open_requested_lesson(None);
-            return Ok(());
+            return restore_puzzle(controller, spec);
         }
         "reset" if controller.state.lesson.is_only_exercise => Intent::Lesson(LessonIntent::Retry),
         "play" | "pause" if controller.state.player.playback.is_playing() == (verb == "play") => {
@@ -94,39 +87,12 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
         "act" => Intent::Act(
             controller.state.run.read().parse_action(argument).map_err(|error| error.message(lang))?,
         ),
-        "step" | "time" => {
-            let target = number()?;
-            let previous = controller.state.run.read().cursor_position();
-            let result = seek(controller, |session| {
-                if verb == "time" {
-                    return session.advance(target, MAX_SEEK_STEPS);
-                }
-                session.play_ahead(u64::MAX, target.saturating_sub(session.len()).min(MAX_SEEK_STEPS));
-                session.seek_step(target);
-                session.step() == target
-            });
-            let was_stopped = controller.state.stop_at_question(previous);
-            return if was_stopped { Err(strings::ANSWER_FIRST.get(lang).to_owned()) } else { result };
-        }
+        "step" | "time" => return seek_step_or_time(controller, verb, number()?),
         "restore" => {
             let (spec, position) = parse_position(argument).ok_or_else(invalid)?;
-            if controller.state.run.read().spec_without_cursor().to_string() != spec {
-                let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
-                session.set_custom_names(controller.state.run.read().custom_names().to_vec());
-                controller.state.run.edit(|current| *current = session);
-            }
-            return seek(controller, |session| session.go_to(position, u64::MAX));
+            return restore_run(controller, spec, position);
         }
-        "check-attributes" => {
-            // The lines may not say so: a link can name a lesson, and only the lab knows which ids are puzzles.
-            let kind = match controller.state.lesson.state {
-                LessonState::Puzzle(_) => BlockKind::Puzzle,
-                LessonState::Open(_) => BlockKind::Lesson,
-                _ => Block::kind(argument),
-            };
-            let result = check_attributes(argument).and_then(|()| Block::check_lines(argument, kind));
-            return result.map_err(|error| error.what.get(lang).to_owned());
-        }
+        "check-attributes" => return check_block(controller, argument),
         "clip" => return Err(strings::CLIP_NEEDS_LESSON.get(lang).to_owned()),
         "exercise" => return Err(strings::EXERCISE_NEEDS_LESSON.get(lang).to_owned()),
         "clip-time" => Intent::SeekClip(number()?),
@@ -140,6 +106,59 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
         LessonState::Failed(reason) => Err(reason.clone()),
         _ => Ok(()),
     }
+}
+
+/// Reopens a puzzle as from its link, which checks each move.
+fn restore_puzzle(controller: &mut Controller, spec: &str) -> Result<(), String> {
+    let lang = controller.state.environment.lang;
+    let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
+    let panels: Vec<String> = controller.state.lesson.state.url_param().into_iter().collect();
+    session.set_panels(panels);
+    session.set_user_lesson(controller.state.lesson.user_text.clone());
+    controller.state.replace_run(session);
+    controller.activity.on_event(&mut controller.state, Event::RunReplaced);
+    controller.state.open_requested_lesson(None);
+    Ok(())
+}
+
+/// Displays the run with this spec at a position.
+fn restore_run(controller: &mut Controller, spec: &str, position: CursorPosition) -> Result<(), String> {
+    let lang = controller.state.environment.lang;
+    if controller.state.run.read().spec_without_cursor().to_string() != spec {
+        let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
+        session.set_custom_names(controller.state.run.read().custom_names().to_vec());
+        controller.state.run.edit(|current| *current = session);
+    }
+    seek(controller, |session| session.go_to(position, u64::MAX))
+}
+
+/// Runs the command `step` or `time`. The cursor cannot pass a question that awaits its answer.
+fn seek_step_or_time(controller: &mut Controller, verb: &str, target: u64) -> Result<(), String> {
+    let lang = controller.state.environment.lang;
+    let previous = controller.state.run.read().cursor_position();
+    let result = seek(controller, |session| {
+        if verb == "time" {
+            return session.advance(target, MAX_SEEK_STEPS);
+        }
+        session.play_ahead(u64::MAX, target.saturating_sub(session.len()).min(MAX_SEEK_STEPS));
+        session.seek_step(target);
+        session.step() == target
+    });
+    let was_stopped = controller.state.stop_at_question(previous);
+    if was_stopped { Err(strings::ANSWER_FIRST.get(lang).to_owned()) } else { result }
+}
+
+/// Checks the embed's attributes, which `argument` gives as the lines of a block.
+fn check_block(controller: &Controller, argument: &str) -> Result<(), String> {
+    let lang = controller.state.environment.lang;
+    // The lines may not say so: a link can name a lesson, and only the lab knows which ids are puzzles.
+    let kind = match controller.state.lesson.state {
+        LessonState::Puzzle(_) => BlockKind::Puzzle,
+        LessonState::Open(_) => BlockKind::Lesson,
+        _ => Block::kind(argument),
+    };
+    let result = check_attributes(argument).and_then(|()| Block::check_lines(argument, kind));
+    result.map_err(|error| error.what.get(lang).to_owned())
 }
 
 /// Parses `SPEC STEP TIME`.

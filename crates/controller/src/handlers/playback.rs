@@ -1,4 +1,10 @@
 //! Playback: animating the run, and advancing it in each frame.
+//!
+//! Playback heads for a [`PlaybackTarget`], such as a link's cursor, the match of a search, or the end of an animation. Each frame
+//! calls [`advance_playback`], which moves the cursor and, once playback stops, does what follows from that kind of target.
+//!
+//! A *beat* is one sentence of a lesson with the event that it describes, and a *clip* is the part of a run or lesson that an embed
+//! plays. Beats are played as an animation.
 
 pub(crate) mod search;
 
@@ -10,7 +16,7 @@ use crate::intent::{Intent, LessonIntent};
 use crate::notice::Notice;
 use crate::speed;
 use crate::state::SharedState;
-use crate::state::player::{AfterLoading, Player};
+use crate::state::player::AfterLoading;
 use crate::state::reports::Report;
 use crate::view::violations;
 
@@ -142,83 +148,135 @@ pub(crate) fn skip_animation(activity: &mut dyn Activity, state: &mut SharedStat
     was_animating
 }
 
+/// What playback is doing. It forgets its target on reaching it, so this must be noted beforehand.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Task {
+    BeatClip,
+    Animation,
+    Search,
+    LoadLink(AfterLoading),
+    /// Seeking to a time, playing continuously, or nothing.
+    Other,
+}
+
+impl Task {
+    fn current(state: &SharedState) -> Self {
+        if state.is_in_beat_clip() {
+            return Self::BeatClip;
+        }
+        match state.player.playback.target() {
+            PlaybackTarget::Transition(_) => Self::Animation,
+            PlaybackTarget::Search(_) => Self::Search,
+            PlaybackTarget::LinkCursor => Self::LoadLink(state.player.after_loading),
+            PlaybackTarget::Time(_) | PlaybackTarget::Continuous | PlaybackTarget::Paused => Self::Other,
+        }
+    }
+}
+
 /// Advances playback by `real_us` of wall-clock time and reports the outcome to the user.
 pub(crate) fn advance_playback(
     activity: &mut dyn Activity,
     state: &mut SharedState,
     real_us: u64,
 ) -> TickOutcome {
-    let Player { speed, is_speed_chosen, .. } = state.player;
-    let was_animating = state.player.is_animating();
-    let was_searching = state.player.is_searching();
-    let was_loading = matches!(state.player.playback.target(), PlaybackTarget::LinkCursor);
-    let next = if was_loading { state.player.after_loading } else { AfterLoading::Stay };
     state.player.playback.set_lang(state.environment.lang);
-    let was_in_beat_clip = state.is_in_beat_clip();
-    let is_lesson = was_in_beat_clip || (was_animating && state.lesson.state.active().is_some());
-    let follows_speed = is_lesson && is_speed_chosen && !state.player.playback.is_reading();
-    let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
+    let task = Task::current(state);
+    let real_us = apply_speed_to_lesson(state, task, real_us);
     state.player.playback.set_paced(state.player.is_paced());
-    let rate = speed::rate(speed);
+    let rate = speed::rate(state.player.speed);
     let clip_end_us = state.upcoming_clip_end_us();
-    let watched_from =
-        (state.player.is_continuous() && stops_at_failures(state)).then(|| state.run.read().step());
+    let watches_for_failure = state.player.is_continuous() && stops_at_failures(state);
+    let step_before = state.run.read().step();
+
     let outcome = state.run.handle.write(|session| state.player.playback.advance_by(session, real_us, rate));
+
     if let Some(end_us) = clip_end_us
         && (outcome == TickOutcome::RunEnded || state.run.read().now_us() >= end_us)
     {
         return state.on_clip_end(end_us);
     }
-    if let Some(step) = watched_from.and_then(|from| failure_after(&state.run.read(), from)) {
-        state.run.edit(|session| session.seek_step(step));
-        state.player.stop();
-        state.report(Report::Summary);
+    if watches_for_failure && stop_at_failure(state, step_before) {
         return TickOutcome::ReachedTarget;
     }
     match outcome {
-        TickOutcome::ReachedTarget if was_in_beat_clip => state.on_beats_end(),
+        TickOutcome::ReachedTarget => on_target_reached(activity, state, task),
         TickOutcome::NotFound => search::on_search_end(activity, state, false),
-        TickOutcome::ReachedTarget if was_searching => search::on_search_end(activity, state, true),
-        TickOutcome::ReachedTarget if was_animating => on_animation_end(activity, state),
-        TickOutcome::ReachedTarget => on_target_reached(state, was_loading, next),
-        TickOutcome::RunEnded => {
-            state.player.is_idle = true;
-            if !state.shows_play_panel() {
-                state.report(Report::Summary);
-            }
-            // Outside manual mode, running out of events is a normal ending, and a notice would cover the
-            // result. A lesson explains manual mode itself.
-            if state.run.read().world().is_manual() && state.lesson.state.active().is_none() {
-                state.notice = Some(Notice::run_ended(state.environment.lang, &state.run.read()));
-            }
-        }
+        TickOutcome::RunEnded => on_run_end(state),
         TickOutcome::Advanced | TickOutcome::Idle => {}
     }
     outcome
 }
 
-/// Ends a seek, or the loading of a link, which `next` follows.
-fn on_target_reached(state: &mut SharedState, was_loading: bool, next: AfterLoading) {
+/// Scales a frame's time by the user's speed while a lesson plays. Its pauses for reading keep their length.
+fn apply_speed_to_lesson(state: &SharedState, task: Task, real_us: u64) -> u64 {
+    let is_lesson =
+        task == Task::BeatClip || (task == Task::Animation && state.lesson.state.active().is_some());
+    if is_lesson && state.player.is_speed_chosen && !state.player.playback.is_reading() {
+        speed::scale_animation_us(real_us, state.player.speed)
+    } else {
+        real_us
+    }
+}
+
+/// Pauses at the first violation that playback has passed since step `from`. Returns whether there is one.
+fn stop_at_failure(state: &mut SharedState, from: u64) -> bool {
+    let Some(step) = failure_after(&state.run.read(), from) else { return false };
+    state.run.edit(|session| session.seek_step(step));
+    state.player.stop();
+    state.report(Report::Summary);
+    true
+}
+
+fn on_run_end(state: &mut SharedState) {
+    state.player.is_idle = true;
+    if !state.shows_play_panel() {
+        state.report(Report::Summary);
+    }
+    // Outside manual mode, running out of events is a normal ending, and a notice would cover the
+    // result. A lesson explains manual mode itself.
+    if state.run.read().world().is_manual() && state.lesson.state.active().is_none() {
+        state.notice = Some(Notice::run_ended(state.environment.lang, &state.run.read()));
+    }
+}
+
+fn on_target_reached(activity: &mut dyn Activity, state: &mut SharedState, task: Task) {
+    match task {
+        Task::BeatClip => state.on_beats_end(),
+        Task::Animation => on_animation_end(activity, state),
+        Task::Search => search::on_search_end(activity, state, true),
+        Task::LoadLink(next) => on_link_loaded(state, next),
+        Task::Other => on_seek_end(state),
+    }
+}
+
+fn on_seek_end(state: &mut SharedState) {
     state.hide_future();
-    state.player.is_idle |= was_loading
-        && state.shows_play_panel()
-        && !state.is_inspecting()
-        && !state.environment.prefers_reduced_motion;
     if let Some(notification) = state.take_notifications() {
         state.notice = Some(notification.into());
     }
-    if was_loading && std::mem::take(&mut state.player.is_new_link) {
+}
+
+/// Does what comes `next`, now that the run has been simulated up to its link's cursor.
+fn on_link_loaded(state: &mut SharedState, next: AfterLoading) {
+    on_seek_end(state);
+    // In *Play*, the first move then starts playback.
+    if state.shows_play_panel() && !state.is_inspecting() && !state.environment.prefers_reduced_motion {
+        state.player.is_idle = true;
+    }
+    if std::mem::take(&mut state.player.is_new_link) {
         state.report(Report::IgnoredActions);
     }
-    let has_failed = stops_at_failures(state) && failure_after(&state.run.read(), 0).is_some();
-    if let AfterLoading::Seek(step) = next {
-        state.run.edit(|session| session.seek_step(step));
-    } else if next == AfterLoading::Resume
-        || (next == AfterLoading::Play
-            && !has_failed
-            && state.run.read().step() <= state.run.read().boot_steps())
-    {
-        state.play();
+    match next {
+        AfterLoading::Stay => {}
+        AfterLoading::Seek(step) => state.run.edit(|session| session.seek_step(step)),
+        AfterLoading::Resume => state.play(),
+        AfterLoading::Play => {
+            let has_failed = stops_at_failures(state) && failure_after(&state.run.read(), 0).is_some();
+            let is_at_start = state.run.read().step() <= state.run.read().boot_steps();
+            if is_at_start && !has_failed {
+                state.play();
+            }
+        }
     }
 }
 

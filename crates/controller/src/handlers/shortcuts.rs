@@ -1,4 +1,6 @@
 //! Translates keyboard shortcuts into intents.
+//!
+//! A lesson consists of steps, and a step may consist of *beats*: single sentences, each with the event that it describes.
 
 use faultscope_framework::run::session::Breakpoint;
 use faultscope_sim::Action;
@@ -17,8 +19,20 @@ pub(crate) fn on_shortcut(activity: &mut dyn Activity, state: &mut SharedState, 
         return;
     }
     let is_playing_effects = activity.exercise().is_some_and(|it| it.is_playing_effects(state));
-    // During an animation, all shortcuts but these only skip to its end.
-    let keeps_animation = match shortcut {
+    if !keeps_animation(state, shortcut, is_playing_effects) && playback::skip_animation(activity, state) {
+        return;
+    }
+    if state.is_on_call() && !shortcut.is_available_on_call() {
+        return;
+    }
+    if let Some(intent) = intent_of(state, shortcut, is_playing_effects) {
+        activity.on_intent(state, intent);
+    }
+}
+
+/// Returns whether a shortcut keeps its meaning during an animation. Any other only skips to the animation's end.
+fn keeps_animation(state: &SharedState, shortcut: Shortcut, is_playing_effects: bool) -> bool {
+    match shortcut {
         Shortcut::Presentation
         | Shortcut::Help
         | Shortcut::Slower
@@ -40,14 +54,6 @@ pub(crate) fn on_shortcut(activity: &mut dyn Activity, state: &mut SharedState, 
             has_popover || state.layout.overlay.is_some()
         }
         _ => is_playing_effects,
-    };
-    if (!keeps_animation && playback::skip_animation(activity, state))
-        || (state.is_on_call() && !shortcut.is_available_on_call())
-    {
-        return;
-    }
-    if let Some(intent) = intent_of(state, shortcut, is_playing_effects) {
-        activity.on_intent(state, intent);
     }
 }
 
@@ -149,7 +155,7 @@ fn inspected_step(state: &SharedState) -> Option<Breakpoint> {
 }
 
 fn toggle_tool(state: &SharedState, tool: Tool) -> Intent {
-    Intent::Tool(Some(tool).filter(|_| state.selection.tool != Some(tool)))
+    Intent::Tool(if state.selection.tool == Some(tool) { None } else { Some(tool) })
 }
 
 fn select_adjacent_node(state: &SharedState, forward: bool) -> Intent {
@@ -163,7 +169,7 @@ fn select_adjacent_message(state: &SharedState, forward: bool) -> Intent {
 }
 
 fn toggle_overlay(state: &SharedState, overlay: Overlay) -> Intent {
-    Intent::Overlay(Some(overlay).filter(|_| state.layout.overlay != Some(overlay)))
+    Intent::Overlay(if state.layout.overlay == Some(overlay) { None } else { Some(overlay) })
 }
 
 /// Returns the intent for Escape, which dismisses the overlay, the tool, presentation mode or the
