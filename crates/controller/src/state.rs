@@ -56,7 +56,7 @@ pub struct SharedState {
     pub(crate) layout: Layout,
     /// The part of the run that an embed plays, or `None` on the full page.
     pub(crate) clip: Option<Clip>,
-    /// The beats of a lesson that an embed plays instead, if any.
+    /// The beats of a lesson (sentences with their events) that an embed plays instead, if any.
     pub(crate) beat_clip: Option<BeatClip>,
     /// Whether the page is a figure.
     pub(crate) is_figure: bool,
@@ -64,7 +64,8 @@ pub struct SharedState {
     pub(crate) switch: Option<&'static str>,
     /// The link to a puzzle's position, which the displayed run may have left for a replay.
     pub(crate) puzzle_link: Option<String>,
-    /// The place that the link names and the run with which it opens, for as long as that plays untouched.
+    /// The section of the lab that the link names, such as *Play*, and the run with which it opens, for as long as that plays
+    /// untouched.
     pub(crate) opening: Option<(Place, RunSpec)>,
     /// Whether the next run to open replaces one that was playing, with another variant, setting or seed.
     pub(crate) resumes_playback: bool,

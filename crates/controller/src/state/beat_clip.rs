@@ -1,6 +1,6 @@
-//! A clip of a lesson's beats.
+//! A clip of a lesson's beats, which an embed plays like a video. A *beat* is one sentence with the event that it describes.
 //!
-//! The clip is one transition, which is suspended rather than ended when it pauses or reaches its end. A reader who acts
+//! The clip is one transition (a planned animation of the cursor), which is suspended rather than ended when it pauses or reaches its end. A reader who acts
 //! leaves it for an ordinary run, until the scrubber or a restart leads back.
 
 use faultscope_framework::run::focus::Focus;
@@ -47,13 +47,15 @@ impl SharedState {
     /// Returns the transition of the clip of beats, if there is one.
     pub(crate) fn beat_transition(&self) -> Option<&CursorTransition> {
         let planned = &self.beat_clip.as_ref()?.clip.transition;
-        Some(self.player.playback.transition().filter(|_| self.is_in_beat_clip()).unwrap_or(planned))
+        let playing = if self.is_in_beat_clip() { self.player.playback.transition() } else { None };
+        Some(playing.unwrap_or(planned))
     }
 
     /// Returns the latest sentence of a clip of beats, or `None` for any other page. It is empty once the reader has
     /// left the clip.
     pub fn clip_caption(&self) -> Option<Sentence> {
-        let (BeatClip { clip, told, title, .. }, lang) = (self.beat_clip.as_ref()?, self.environment.lang);
+        let BeatClip { clip, told, title, .. } = self.beat_clip.as_ref()?;
+        let lang = self.environment.lang;
         Some(match *told {
             None => Sentence::default(),
             Some(0) => {
@@ -88,7 +90,7 @@ impl SharedState {
         let clip = &self.beat_clip.as_ref()?.clip;
         let beat = clip.step_numbers.iter().position(|&step| step as u64 == number)?;
         let timings = self.plan_beats(&clip.transition).timings();
-        Some(timings.iter().take(beat).map(|it| it.read_us + it.play_us + it.hold_us).sum())
+        Some(timings.iter().take(beat).map(|timing| timing.read_us + timing.play_us + timing.hold_us).sum())
     }
 
     /// Pauses a clip of beats at the cursor, which it keeps between its ends, unless the reader has changed the run.
@@ -151,6 +153,8 @@ impl SharedState {
             }
             None => {}
         }
-        std::mem::replace(&mut shown.told, told) != told
+        let has_changed = shown.told != told;
+        shown.told = told;
+        has_changed
     }
 }

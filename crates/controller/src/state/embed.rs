@@ -1,4 +1,7 @@
 //! The clip that an embedded page plays.
+//!
+//! A *clip* is a span of a run's virtual time, which may loop. The *scrubber* is the slider that moves through it. An embed may
+//! instead play sentences of a lesson, called *beats*: see `beat_clip`.
 
 use faultscope_catalogue as catalogue;
 use faultscope_framework::run::playback::{PlaybackTarget, TickOutcome};
@@ -116,7 +119,9 @@ impl SharedState {
 
     /// Rewinds a clip that has ended, so that it plays again.
     pub(crate) fn rewind_ended_clip(&self) {
-        if let Some(clip) = self.clip.as_ref().filter(|_| self.has_clip_ended()) {
+        if let Some(clip) = &self.clip
+            && self.has_clip_ended()
+        {
             self.run.handle.write(|session| clip.rewind(session));
         }
     }

@@ -1,4 +1,6 @@
 //! Which lesson or puzzle is open. The layout and the link depend on that in every activity.
+//!
+//! A lesson consists of steps, and a step may consist of *beats*: single sentences, each with the event that it describes.
 
 use std::sync::Arc;
 
@@ -74,7 +76,9 @@ impl SharedState {
         self.lesson.user_text = None;
         self.lesson.needs_text = true;
         self.leave_play_to_teach();
-        self.layout.overlay.take_if(|overlay| *overlay == Overlay::About);
+        if self.layout.overlay == Some(Overlay::About) {
+            self.layout.overlay = None;
+        }
     }
 
     /// Returns whether the current step has begun, and is paused part-way.

@@ -13,7 +13,9 @@ impl SharedState {
             self.notice = Some(error.message(self.environment.lang).into());
         }
         self.layout.tab = tab.unwrap_or(self.layout.tab);
-        self.layout.overlay = overlay.filter(|_| !self.environment.is_embedded).or(self.layout.overlay);
+        if overlay.is_some() && !self.environment.is_embedded {
+            self.layout.overlay = overlay;
+        }
         self.layout.is_recording |= self.run.read().panels().iter().any(|panel| panel == RECORDER_PARAM);
         self.store_panels();
     }

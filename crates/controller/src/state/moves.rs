@@ -1,4 +1,7 @@
 //! The user's moves in the displayed run, and the lab's narrator, which tells them in *Play* and in exercises.
+//!
+//! A *move* is one edit by the user, such as a crash or a new setting. The narrator's *story* is its account of what follows from
+//! the latest move.
 
 use std::rc::Rc;
 
@@ -81,12 +84,15 @@ impl SharedState {
     }
 
     pub(crate) fn narrator(&self) -> Option<&Narrator> {
-        self.narrator.narrator.as_ref().filter(|_| self.narrator.lab == Some(self.run.read().lab().id))
+        let narrator = self.narrator.narrator.as_ref()?;
+        let is_for_this_lab = self.narrator.lab == Some(self.run.read().lab().id);
+        is_for_this_lab.then_some(narrator)
     }
 
     /// Returns the lab's script while *Play* shows its sentences.
     pub(crate) fn script(&self) -> Option<&Script> {
-        Some(&self.narrator().filter(|_| self.shows_play_panel())?.script)
+        let narrator = self.narrator()?;
+        self.shows_play_panel().then_some(&narrator.script)
     }
 
     pub(crate) fn set_narrator(&mut self, narrator: Narrator) {

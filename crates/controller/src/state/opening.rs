@@ -2,6 +2,9 @@
 //!
 //! The address bar keeps that link until the user pauses or changes something, so that a reload and the browser's
 //! Back button also lead to a running lab.
+//!
+//! The *opening* is the run that a lab shows first. A *place* is a section of a lab, such as *Lessons* or *Play*, and each has a
+//! short link. The *drawer* is the area of details that *Inspect* opens.
 
 use faultscope_catalogue::places::{PLAY_PREFIX, Place};
 use faultscope_framework::run::opening;
@@ -28,17 +31,19 @@ impl SharedState {
     /// Returns the place's short link while its first run plays untouched, and `None` from then on.
     pub(crate) fn opening_link(&mut self) -> Option<String> {
         let session = self.run.read();
-        let is_untouched = self.opening.as_ref().is_some_and(|(place, opening)| {
-            // The start of *Play* is quiet, so its cursor matters only in the drawer.
-            let is_as_opened =
-                if *place == Place::Play { !self.is_inspecting() } else { self.player.is_continuous() };
-            is_as_opened
-                && *opening == session.spec_without_cursor()
-                && session.panels().is_empty()
-                && session.comparison().is_none()
-        });
-        self.opening.take_if(|_| !is_untouched);
-        let (place, _) = self.opening.as_ref()?;
-        Some([if *place == Place::Play { PLAY_PREFIX } else { "" }, session.lab().id].concat())
+        let (place, opening) = self.opening.as_ref()?;
+        let is_play = *place == Place::Play;
+        // The start of *Play* is quiet, so its cursor matters only in the drawer.
+        let is_as_opened = if is_play { !self.is_inspecting() } else { self.player.is_continuous() };
+        let is_untouched = is_as_opened
+            && *opening == session.spec_without_cursor()
+            && session.panels().is_empty()
+            && session.comparison().is_none();
+        if !is_untouched {
+            self.opening = None;
+            return None;
+        }
+        let prefix = if is_play { PLAY_PREFIX } else { "" };
+        Some(format!("{prefix}{}", session.lab().id))
     }
 }

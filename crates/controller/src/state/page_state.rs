@@ -21,7 +21,7 @@ pub(crate) fn words(state: &str) -> impl Iterator<Item = (&str, Vec<u64>)> {
 
 /// Restores the undo history of `session` from the part of the state that begins with its words.
 fn restore_undo(session: &mut Session, state: &str) {
-    let fields = Vec::from_iter(state.splitn(4, '\t'));
+    let fields: Vec<&str> = state.splitn(4, '\t').collect();
     for (name, numbers) in words(fields[0]) {
         if let ("undo", &[count, step, now_us]) = (name, &numbers[..]) {
             session.restore_undo_point(count as usize, CursorPosition { step, now_us });
@@ -49,13 +49,21 @@ impl SharedState {
         }
         if let Some(lesson) = self.lesson.state.lesson() {
             for (step, choice) in lesson.choices() {
-                state += &choice
-                    .map_or_else(|| format!("choice.{step} "), |choice| format!("choice.{step}.{choice} "));
+                state += &match choice {
+                    Some(choice) => format!("choice.{step}.{choice} "),
+                    None => format!("choice.{step} "),
+                };
             }
-            state += if lesson.has_ended() { "ended" } else { "" };
+            if lesson.has_ended() {
+                state += "ended";
+            }
         } else if self.shows_play_panel() && self.opening.is_none() {
-            state += if self.moves.log.is_own_setup { "setup " } else { "" };
-            state += if self.player.is_continuous() { "playing " } else { "" };
+            if self.moves.log.is_own_setup {
+                state += "setup ";
+            }
+            if self.player.is_continuous() {
+                state += "playing ";
+            }
             for (index, run) in session.undo_sessions().enumerate() {
                 if index > 0 {
                     state += &format!("\t{}\t{}\t", run.spec_at_cursor(), run.now_us());

@@ -1,4 +1,15 @@
-//! Decides what surrounds the diagram: the view mode and the *Inspect* drawer.
+//! Decides what surrounds the diagram: the view mode, the side panel and the *drawer*, which is the area that *Inspect* opens for
+//! the timeline and the tabs of details.
+//!
+//! | [`ViewMode`] | Side panel | Timeline | Tabs |
+//! |---|---|---|---|
+//! | `Learn` | A lesson, the list of lessons, the editor or the recorder | With the last two, except on a phone | No |
+//! | `Play` | The narrator and the lab's controls | No | No |
+//! | `Inspect` | That of *Play*, unless a lesson, the recorder, the editor or a comparison is open | Yes | Yes |
+//! | `Presentation` (the projector view) | That of the previous mode | After `Inspect`, or with a comparison | No |
+//!
+//! `layout.view_mode` is the mode that the user or the link has chosen. Figures, embeds, puzzles and some exercises override it, so
+//! the page shows [`SharedState::visible_mode`].
 
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::FigurePhase;
@@ -45,13 +56,16 @@ fn mode_of_run(session: &Session) -> ViewMode {
     if is_editing || is_default || is_opening(session) { ViewMode::Learn } else { ViewMode::Play }
 }
 
-/// Returns whether a run is the opening scenario, which plays beside the list of lessons.
+/// Returns whether a run is the lab's opening scenario, which plays beside the list of lessons when a link names only the lab.
 fn is_opening(session: &Session) -> bool {
     let lab = session.lab();
-    let spec = lab.opening.parse::<RunSpec>().ok().filter(|_| moves::is_stock_run(session));
+    let Ok(spec) = lab.opening.parse::<RunSpec>() else { return false };
+    if !moves::is_stock_run(session) {
+        return false;
+    }
     // Only a session gives the spec in its canonical form.
-    let opening = spec.and_then(|spec| Session::at_start(lab, &spec).ok());
-    opening.is_some_and(|opening| opening.spec_without_cursor() == session.spec_without_cursor())
+    let Ok(opening) = Session::at_start(lab, &spec) else { return false };
+    opening.spec_without_cursor() == session.spec_without_cursor()
 }
 
 /// Returns whether a run is at the beginning of its variant's default, as after a link such as `ring:range`.
@@ -66,17 +80,17 @@ fn names_panels(session: &Session) -> bool {
     session.panels().iter().any(|panel| Some(panel) != lesson_token && panel != RECORDER_PARAM)
 }
 
-/// Returns whether a link leaves all of a manual run to the user, who can then only go step by step.
+/// Returns whether a link has a run in manual mode, and no actions. Nothing happens by itself in that mode, so the user can
+/// only go step by step.
 fn is_unplayed_manual_run(session: &Session) -> bool {
     let is_unplayed = session.run().config().manual && session.run().actions().is_empty();
     is_unplayed && session.panels().is_empty() && session.user_lesson().is_none()
 }
 
 impl SharedState {
-    /// Opens the view to which the displayed run's link belongs. The projector view stays, and so does the drawer unless
-    /// the link names only a place. `switch` is the id of the activity that the link switches on, if any.
+    /// Opens the view to which the displayed run's link belongs. `switch` is the id of the activity that the link switches on
+    /// in place of *Play*, if any.
     pub(crate) fn open_view_for_link(&mut self, mut switch: Option<&'static str>) {
-        let is_presenting = self.layout.view_mode == ViewMode::Presentation;
         let is_reopened = std::mem::take(&mut self.is_reopening);
         if is_unplayed_manual_run(&self.run.read()) {
             switch = Some(STEPS_PARAM);
@@ -85,33 +99,43 @@ impl SharedState {
             && !self.environment.is_embedded
         {
             self.switch_activity(switch);
-            if self.run.read().panels().iter().any(|panel| panel != id) {
+            let names_other_panels = self.run.read().panels().iter().any(|panel| panel != id);
+            if names_other_panels {
                 self.layout.view_mode = ViewMode::Inspect;
             }
-        } else if self.environment.is_play_link && is_presenting {
-            self.layout.view_before_presentation = ViewMode::Play;
+        } else if self.layout.view_mode == ViewMode::Presentation {
+            // The projector view stays, so a link can change only its side panel.
+            if self.environment.is_play_link {
+                self.layout.view_before_presentation = ViewMode::Play;
+            }
         } else if self.environment.is_play_link {
-            self.layout.view_mode = ViewMode::Play;
-            self.layout.tab = Tab::default();
-        } else if names_panels(&self.run.read()) && !is_presenting {
+            self.close_drawer_to(ViewMode::Play);
+        } else if names_panels(&self.run.read()) {
             self.layout.view_mode = ViewMode::Inspect;
-        } else if self.environment.is_lab_link && !is_presenting {
-            self.layout.view_mode = ViewMode::Learn;
-            self.layout.tab = Tab::default();
-        } else if !is_reopened && matches!(self.layout.view_mode, ViewMode::Learn | ViewMode::Play) {
+        } else if self.environment.is_lab_link {
+            self.close_drawer_to(ViewMode::Learn);
+        } else if !is_reopened && self.layout.view_mode != ViewMode::Inspect {
             self.layout.view_mode = mode_of_run(&self.run.read());
         }
     }
 
-    /// Returns the effective view mode. An embed has no drawer, and an on-call exercise closes it, since its panels
-    /// would reveal the fault.
+    fn close_drawer_to(&mut self, view_mode: ViewMode) {
+        self.layout.view_mode = view_mode;
+        self.layout.tab = Tab::default();
+    }
+
+    /// Returns the mode that the page shows. Embeds and puzzles have no drawer. Nor has an on-call exercise, in which the
+    /// learner must find a fault from a dashboard alone.
     pub fn visible_mode(&self) -> ViewMode {
-        match self.layout.view_mode {
-            _ if self.is_figure => ViewMode::Play,
-            ViewMode::Presentation => ViewMode::Presentation,
-            _ if self.clip.is_some() || self.is_on_call() || self.has_puzzle() => ViewMode::Learn,
-            view_mode => view_mode,
+        if self.is_figure {
+            return ViewMode::Play;
         }
+        let is_embed = self.clip.is_some();
+        let forbids_drawer = is_embed || self.is_on_call() || self.has_puzzle();
+        if forbids_drawer && self.layout.view_mode != ViewMode::Presentation {
+            return ViewMode::Learn;
+        }
+        self.layout.view_mode
     }
 
     /// Returns the mode that remains when the drawer is closed, whose tab the header marks.
@@ -136,8 +160,11 @@ impl SharedState {
             view_mode => view_mode,
         };
         let has_other_panel = self.comparison.is_some() || self.run.read().traits().has_editor;
-        !self.is_teaching()
-            && (view_mode == ViewMode::Play || (view_mode == ViewMode::Inspect && !has_other_panel))
+        match view_mode {
+            ViewMode::Play => !self.is_teaching(),
+            ViewMode::Inspect => !self.is_teaching() && !has_other_panel,
+            ViewMode::Learn | ViewMode::Presentation => false,
+        }
     }
 
     /// Returns whether stepping, the clock and the timeline are shown. An embed leaves them to the lab.
@@ -187,18 +214,7 @@ impl SharedState {
             self.layout.view_before_presentation = self.layout.view_mode;
         }
         if view_mode == ViewMode::Play {
-            // The drawer and the projector view show the run that *Play* had, unless the lab has just been opened.
-            let is_from_learn = self.layout.view_mode == ViewMode::Learn || self.environment.is_lab_link;
-            let is_stock = is_from_learn && moves::is_stock_run(&self.run.read());
-            let has_lesson = self.lesson.state != LessonState::About;
-            self.moves.pending_start = is_stock.then_some(PendingStart::Push);
-            if has_lesson {
-                // The lesson keeps its history entry, which must be written before the lesson closes.
-                let entry = HistoryEntry::new(&self.run.read());
-                self.effects.push(Effect::ReplaceUrl(entry.clone()));
-                self.effects.push(Effect::PushUrl(entry));
-                self.moves.pending_start = Some(PendingStart::Replace);
-            }
+            self.prepare_play_start();
         }
         self.layout.view_mode = view_mode;
         self.layout.shows_more_controls = false;
@@ -210,11 +226,29 @@ impl SharedState {
         }
     }
 
+    /// Decides whether *Play*, which is about to open, keeps the displayed run or replaces it by its own start.
+    fn prepare_play_start(&mut self) {
+        if self.lesson.state != LessonState::About {
+            // The lesson keeps its history entry, which must be written before the lesson closes.
+            let entry = HistoryEntry::new(&self.run.read());
+            self.effects.push(Effect::ReplaceUrl(entry.clone()));
+            self.effects.push(Effect::PushUrl(entry));
+            self.moves.pending_start = Some(PendingStart::Replace);
+            return;
+        }
+        // The drawer and the projector view show the run that *Play* had, unless the lab has just been opened.
+        let is_from_learn = self.layout.view_mode == ViewMode::Learn || self.environment.is_lab_link;
+        let replaces_run = is_from_learn && moves::is_stock_run(&self.run.read());
+        self.moves.pending_start = replaces_run.then_some(PendingStart::Push);
+    }
+
     /// Selects a tab, and opens the drawer that has it.
     pub(crate) fn open_tab(&mut self, tab: Tab) {
         self.layout.tab = tab;
         // On a phone, these controls take the tab's place.
-        self.layout.shows_more_controls &= !self.environment.is_phone;
+        if self.environment.is_phone {
+            self.layout.shows_more_controls = false;
+        }
         if matches!(self.layout.view_mode, ViewMode::Learn | ViewMode::Play) && self.clip.is_none() {
             self.set_view_mode(ViewMode::Inspect);
         }
@@ -234,8 +268,7 @@ impl SharedState {
     pub(crate) fn switch_activity(&mut self, id: Option<&'static str>) {
         self.switch = id;
         if id.is_some() {
-            self.layout.view_mode = ViewMode::Play;
-            self.layout.tab = Tab::default();
+            self.close_drawer_to(ViewMode::Play);
             self.layout.overlay = None;
             self.player.stop();
         }
