@@ -1,4 +1,7 @@
 //! Lessons with their exercises: admits only the moves that one allows, and plays each to the next stop of the attempt.
+//!
+//! An *attempt* is the learner's try at an exercise's goal. A *stop* is a position at which playback pauses, because they may act
+//! again or the attempt is over. Finding it takes a simulation, which may be spread over several frames (*planning*).
 
 use std::cell::OnceCell;
 use std::rc::Rc;

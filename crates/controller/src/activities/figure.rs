@@ -1,5 +1,8 @@
 //! A figure: *Play* with only its author's controls, which moves only while it has something to show.
 //!
+//! After a move, playback runs until the narrator's *story* of it has been told, and a little longer. It then comes to rest. A
+//! *stop* is a position at which there is a new sentence or a planned move.
+//!
 //! Of two runs side by side, the second is independent and shares only the clock. A button makes its own moves in each,
 //! and gestures and settings are repeated in it.
 
@@ -172,23 +175,34 @@ impl LiveFigure {
         let has_traffic = state.narrator_view().traffic.as_ref().is_some_and(|traffic| traffic.is_on);
         let now_us = state.run.read().now_us();
         self.make_planned_moves(state, now_us);
+        self.age_sentence(state, real_us, has_said_all);
+        self.rest_or_play_on(state, has_traffic);
+    }
+
+    /// Counts the time for which the sentence has been shown, and decides whether it must stay.
+    fn age_sentence(&mut self, state: &mut SharedState, real_us: u64, has_said_all: bool) {
         let progress = &mut self.progress;
         progress.silence_us = if has_said_all { progress.silence_us + real_us } else { 0 };
         progress.sentence_us += real_us;
         let is_unread = progress.sentence_us.max(progress.silence_us) < MIN_FINAL_PLAYBACK_US;
         let keeps_event = !has_said_all || (progress.keeps_event && is_unread);
-        // The sentence depends on that, and at rest on an outcome that may come after the narrator's last.
+        // This makes the view update. Even at rest, an outcome may come after the narrator's last sentence.
         if keeps_event != progress.keeps_event || state.player.is_idle {
             state.run.is_edited = true;
         }
         progress.keeps_event = keeps_event;
+    }
+
+    /// Stops playback some time after the last sentence. That takes longer while messages are still being sent.
+    fn rest_or_play_on(&self, state: &mut SharedState, has_traffic: bool) {
+        let progress = &self.progress;
         let is_quiet = !has_traffic
             && has_nothing_to_send(&state.run.read())
             && state.comparison.iter().all(|comparison| has_nothing_to_send(&comparison.handle.read()));
         let final_us = if is_quiet { MIN_FINAL_PLAYBACK_US } else { MAX_FINAL_PLAYBACK_US };
         if progress.silence_us < final_us {
             // The main run may have no events left.
-            if state.player.is_idle && (keeps_event || !is_quiet) {
+            if state.player.is_idle && (progress.keeps_event || !is_quiet) {
                 state.play();
             }
         } else if !progress.keeps_playing && state.player.is_continuous() {

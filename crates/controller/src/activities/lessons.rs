@@ -2,6 +2,8 @@
 //!
 //! A lab draws its diagram before the code of the exercises has loaded. Until then [`Lessons`] is open, and afterwards the
 //! activity in `exercises`, which uses the functions of this module for everything else.
+//!
+//! A lesson consists of steps, and a step may consist of *beats*: single sentences, each with the event that it describes.
 
 mod loading;
 mod navigation;
@@ -192,7 +194,8 @@ pub(crate) fn follow_beats(state: &mut SharedState) -> bool {
     let Some(lesson) = state.lesson.state.active() else { return false };
     state.run.handle.write(|session| lesson.update_focus(session));
     let playback = &state.player.playback;
-    let shown = (lesson.beat_position().0, lesson.played_beats());
+    let (shown_beat, _) = lesson.beat_position();
+    let shown = (shown_beat, lesson.played_beats());
     let new_beat = playback.beat().zip(playback.told_beats()).filter(|&now| now != shown);
     if let Some((beat, told)) = new_beat
         && let Some(lesson) = state.lesson.state.lesson_mut()

@@ -1,4 +1,8 @@
 //! *Play*: starts its quiet run, makes the moves of a press, and keeps the narrator and playback in step.
+//!
+//! The user makes *moves*, such as crashing a server. After each, the run is simulated ahead to make a *story*: the events that the
+//! narrator will tell, up to the result. A *stop* is a position at which it has something new to say. Moves that follow each other
+//! too quickly for their results to be read are a *burst*.
 
 mod pacing;
 mod press;
@@ -165,7 +169,9 @@ impl Play {
         }
         let is_playing = state.player.playback.is_playing();
         let now = (session.step(), is_playing);
-        if self.narrated.replace(now) == Some(now) && is_frame && narrator.story().is_some() {
+        let is_unchanged = self.narrated == Some(now);
+        self.narrated = Some(now);
+        if is_unchanged && is_frame && narrator.story().is_some() {
             return false;
         }
         let has_come_to_rest = is_frame

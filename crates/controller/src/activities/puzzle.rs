@@ -1,6 +1,7 @@
 //! Puzzles, and *Step by step* in *Play*: time stands still, and the user makes each move.
 //!
-//! A [`Game`] makes those moves, goes back among them, and keeps the hints and what follows a win.
+//! A [`Game`] makes those moves, goes back among them, and keeps the hints and what follows a win. A *playout* is the series of
+//! moves that the page then makes by itself.
 
 mod ending;
 mod hints;
@@ -201,6 +202,7 @@ impl Game {
         self.playout.as_ref().is_some_and(|playout| playout.next_move_us.is_some())
     }
 
+    /// Goes to the position after `count` moves at the user's request, which interrupts a playout.
     fn go_to(&mut self, state: &mut SharedState, count: usize) {
         self.toggle = None;
         match &mut self.playout {
@@ -226,6 +228,7 @@ impl Game {
         state.run.edit(|session| session.seek_step(step.unwrap_or(session.step())));
     }
 
+    /// Ends a playout or the resumed clock, and displays the user's run again.
     fn show_own_run(&mut self, state: &mut SharedState) {
         self.playout = None;
         if let Some(own) = self.own_run.take() {
@@ -270,6 +273,7 @@ impl Game {
         }
     }
 
+    /// Advances a playout, continues a new win to its result, and rebuilds the panel if it is out of date.
     fn refresh(&mut self, state: &mut SharedState) {
         let lang = state.environment.lang;
         self.advance_playout(state);

@@ -25,12 +25,20 @@ pub(super) struct SecondRun {
     /// Its actions after the latest move in the log.
     actions: Vec<ScheduledAction>,
     story: Option<(StoryKey, Story)>,
-    /// The latest sentence, and the step, language and [`MoveProgress::keeps_event`] for which it was chosen.
-    sentence: Option<((u64, Lang, bool), String)>,
+    /// The latest sentence, which stays until its key changes.
+    sentence: Option<(SentenceKey, String)>,
     /// Why the reader's latest move did not apply to it, if so.
     pub(super) refusal: Option<String>,
     /// The next position of the main run at which the second has a move to make, or more to say.
     pub(super) stop: Option<CursorPosition>,
+}
+
+/// What the choice of a sentence depends on.
+#[derive(Clone, Copy, PartialEq)]
+struct SentenceKey {
+    step: u64,
+    lang: Lang,
+    keeps_event: bool,
 }
 
 impl SecondRun {
@@ -90,6 +98,7 @@ impl LiveFigure {
             .get_or_insert_with(|| (key, Story::new(&figure.script, &second.log, &session, &|_| true)));
         let next_move = progress.second.plan.first().map(|next| next.position);
         let stop_us = story.next_stop(&session).into_iter().chain(next_move).map(|stop| stop.now_us).min();
+        // Playback follows the main run, so the stop must be a position in that.
         second.stop = stop_us.map(|now_us| {
             state.run.handle.write(|main| {
                 main.play_ahead(now_us, MAX_SEEK_STEPS);
@@ -97,7 +106,7 @@ impl LiveFigure {
             })
         });
         let lang = state.environment.lang;
-        let now = (session.step(), lang, progress.keeps_event);
+        let now = SentenceKey { step: session.step(), lang, keeps_event: progress.keeps_event };
         second.sentence.take_if(|(chosen_for, _)| *chosen_for != now);
         let (_, sentence) = second.sentence.get_or_insert_with(|| {
             let shown = view.other_sentence.as_deref().unwrap_or_default();

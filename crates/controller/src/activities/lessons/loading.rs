@@ -1,4 +1,6 @@
 //! Fetches a lesson's text and starts it: at its beginning, at a link's step, or in part for an embed.
+//!
+//! Such a part is either one exercise or a *clip*, which plays some of the lesson's steps like a video.
 
 use std::rc::Rc;
 

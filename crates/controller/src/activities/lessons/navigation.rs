@@ -1,4 +1,6 @@
 //! Moves through the steps and beats of the open lesson.
+//!
+//! A lesson consists of steps, and a step may consist of *beats*: single sentences, each with the event that it describes.
 
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
@@ -137,7 +139,8 @@ fn return_to_beat(state: &mut SharedState, index: usize) {
 /// Tells a screen reader where *Next* has led, when it changed only the picture.
 fn announce_position(state: &mut SharedState, template: LocalizedText) {
     let Some(lesson) = state.lesson.state.active() else { return };
-    let ((beat, count), lang) = (lesson.beat_position(), state.environment.lang);
+    let (beat, count) = lesson.beat_position();
+    let lang = state.environment.lang;
     let beat = state.player.playback.beat().unwrap_or(beat);
     state.live_region.announce(fill!(template, lang, step = lesson.position() + 1, beat = beat + 1, count));
 }

@@ -5,6 +5,8 @@
 //! that time: with three stops left and 3 s already played, the next usually takes at most (5.7 s − 3 s) / 3 = 0.9 s. It takes
 //! longer if the stop would replace a sentence that cannot have been read yet.
 
+use std::ops::RangeInclusive;
+
 use faultscope_framework::run::pacing::TimeLimits;
 use faultscope_framework::run::session::CursorPosition;
 use faultscope_lesson::language::sentence::reading_us;
@@ -14,9 +16,9 @@ use crate::narrator::Narrator;
 use crate::state::SharedState;
 
 /// The least and the most real time from a move to its first consequence, in microseconds.
-pub(super) const FIRST_STOP_US: (u64, u64) = (800_000, 2_700_000);
+pub(super) const FIRST_STOP_US: RangeInclusive<u64> = 800_000..=2_700_000;
 /// The least and the most real time from one event to the next, or to the situation, in microseconds.
-const LATER_STOP_US: (u64, u64) = (1_500_000, 4_000_000);
+const LATER_STOP_US: RangeInclusive<u64> = 1_500_000..=4_000_000;
 /// The real time that the stops from a move in *Play* to its result share, in microseconds.
 const RESULT_DUE_US: u64 = 5_700_000;
 /// The least share of one stop, which is the time to read a label, in microseconds.
@@ -69,9 +71,10 @@ impl Play {
     fn time_limits(
         &self,
         state: &SharedState,
-        (min_us, max_us): (u64, u64),
+        limits_us: RangeInclusive<u64>,
         story_stops: usize,
     ) -> TimeLimits {
+        let (min_us, max_us) = limits_us.into_inner();
         if state.is_figure {
             // Each stop has a sentence, which must be read.
             return TimeLimits::required(min_us..=max_us);
@@ -83,6 +86,7 @@ impl Play {
         if stops == 0 {
             return TimeLimits { usual_us: min_us..=max_us, ..TimeLimits::required(0..=max_us) };
         }
+        // The time that the current sentence still needs to be read, if the next stop replaces it.
         let unread_us = match &state.narrator_view().sentence {
             Some(sentence) if replaces_sentence => {
                 (self.waited_us + reading_us(&sentence.text())).saturating_sub(self.played_us)

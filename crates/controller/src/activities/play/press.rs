@@ -41,7 +41,7 @@ impl Play {
         self.hasten_fault(state, &[]);
         if is_repeated {
             // The passage that has been skipped counts as played, so that the rest comes sooner.
-            self.played_us = self.played_us.max(FIRST_STOP_US.1);
+            self.played_us = self.played_us.max(*FIRST_STOP_US.end());
             return state.play();
         }
         let omission = self.start_missing_traffic(state, index);

@@ -90,7 +90,10 @@ impl Game {
     pub(super) fn toggle_replay(&mut self, state: &mut SharedState) {
         let is_wanted = !self.is_replay() && self.is_won();
         self.show_own_run(state);
-        let Some(puzzle) = self.puzzle.as_ref().filter(|_| is_wanted) else { return };
+        if !is_wanted {
+            return;
+        }
+        let Some(puzzle) = &self.puzzle else { return };
         let replay = Playout::with_real_rule(puzzle, &state.run.read());
         if let Some((playout, session)) = replay {
             self.start_playout(state, playout, session, 0);

@@ -33,18 +33,20 @@ impl Game {
         self.toggle = None;
         // An open envelope could cover what the hint lights.
         state.selection.select(Selection::Nothing, false);
-        let request = (self.followed_moves() < self.position && !self.should_go_back()).then(|| {
-            let request = Request::Hint {
-                run: puzzle.spec(&state.run.read()).to_string(),
-                puzzle: self.source.clone(),
-            };
-            serde_json::to_string(&request).expect("two strings should serialise")
-        });
-        self.hint = if std::mem::replace(&mut self.has_seen_idea, true) {
+        let has_left_line = self.followed_moves() < self.position;
+        let request = if has_left_line && !self.should_go_back() {
+            let run = puzzle.spec(&state.run.read()).to_string();
+            let request = Request::Hint { run, puzzle: self.source.clone() };
+            Some(serde_json::to_string(&request).expect("two strings should serialise"))
+        } else {
+            None
+        };
+        self.hint = if self.has_seen_idea {
             request.map_or(HintState::Shown, HintState::Searching)
         } else {
             HintState::Idea(request)
         };
+        self.has_seen_idea = true;
     }
 
     /// Takes the worker's answer, unless the user has moved on.

@@ -28,16 +28,7 @@ impl Game {
             }
             Intent::Act(action) => self.make_move(state, std::slice::from_ref(action)),
             Intent::ActAndPlay(actions) => self.make_move(state, actions),
-            Intent::Press(index) => {
-                let session = state.run.read();
-                let actions = buttons::actions(&session, session.state(), *index);
-                self.refusal =
-                    state.script().and_then(|it| it.refusal(&session, *index, lang)).map(|it| it.text());
-                drop(session);
-                if !actions.is_empty() {
-                    self.make_move(state, &actions);
-                }
-            }
+            Intent::Press(index) => self.press(state, *index),
             Intent::Undo if self.playout.as_ref().is_some_and(|playout| !playout.is_replay) => {
                 let own_moves = self.standing.as_ref().map_or(0, |standing| standing.move_count);
                 self.go_to(state, own_moves.saturating_sub(1));
@@ -48,14 +39,7 @@ impl Game {
             }
             Intent::Undo | Intent::StepBack => self.go_to(state, self.position.saturating_sub(1)),
             Intent::Redo | Intent::StepForward => self.go_to(state, self.position + 1),
-            Intent::Restart | Intent::StartOver => {
-                if self.puzzle.is_some() && self.position > 0 {
-                    self.abandoned_run = Some(self.own_run.as_ref().unwrap_or(&state.run.read()).fork());
-                }
-                self.go_to(state, 0);
-                self.own_run = self.puzzle.as_ref().map(Puzzle::start);
-                self.show_own_run(state);
-            }
+            Intent::Restart | Intent::StartOver => self.start_over(state),
             Intent::Puzzle(PuzzleIntent::GoTo(count)) => self.go_to(state, *count),
             Intent::Puzzle(PuzzleIntent::Hint) => self.give_hint(state),
             Intent::Puzzle(PuzzleIntent::Tap(target)) => self.tap(state, *target),
@@ -110,6 +94,32 @@ impl Game {
         true
     }
 
+    /// Makes the move of the button at `index` among the lab's controls, or says why it has none.
+    fn press(&mut self, state: &mut SharedState, index: usize) {
+        let lang = state.environment.lang;
+        let session = state.run.read();
+        let actions = buttons::actions(&session, session.state(), index);
+        self.refusal = state
+            .script()
+            .and_then(|script| script.refusal(&session, index, lang))
+            .map(|reason| reason.text());
+        drop(session);
+        if !actions.is_empty() {
+            self.make_move(state, &actions);
+        }
+    }
+
+    /// Returns to the start. A puzzle keeps the abandoned run, so that *Undo* can restore it.
+    fn start_over(&mut self, state: &mut SharedState) {
+        if self.puzzle.is_some() && self.position > 0 {
+            self.abandoned_run = Some(self.own_run.as_ref().unwrap_or(&state.run.read()).fork());
+        }
+        self.go_to(state, 0);
+        self.own_run = self.puzzle.as_ref().map(Puzzle::start);
+        self.show_own_run(state);
+    }
+
+    /// Delivers, drops or duplicates a tapped message, or selects a tapped node.
     fn tap(&mut self, state: &mut SharedState, target: Selection) {
         let toggle = self.toggle.take();
         let was_selected = state.selection.item == target;

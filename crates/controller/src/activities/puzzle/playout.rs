@@ -1,4 +1,7 @@
 //! The moves that the page makes by itself after a win: on to the result, or all over again under the real rule.
+//!
+//! A puzzle may change one rule of the protocol, so that it can be broken. The *replay* repeats the player's moves with the real
+//! rule, and *parts* from their run at the first move that goes otherwise.
 
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::LocalizedString;
@@ -8,11 +11,13 @@ use faultscope_lesson::puzzle::{Divergence, Puzzle};
 
 /// The real time for which a move is shown that the player has already seen, in microseconds.
 const QUICK_US: u64 = 500_000;
-/// The least and the greatest for a new move, which stays while its line is read.
-const READING_US: (u64, u64) = (1_500_000, 4_000_000);
-/// That for the move before the runs part.
+/// The least real time for which a new move is shown, in microseconds. It stays while its line is read.
+const MIN_READING_US: u64 = 1_500_000;
+/// The most real time for which a new move is shown, in microseconds.
+const MAX_READING_US: u64 = 4_000_000;
+/// The real time for the last move before a replay differs from the player's run, in microseconds.
 const PAUSE_US: u64 = 2_000_000;
-/// That for the winning move, and for the move at which the runs part, whose note compares them.
+/// The real time for the winning move, and for the move at which a replay first differs, in microseconds.
 const SLOW_US: u64 = 5_000_000;
 
 /// A run with further moves, which are shown one at a time.
@@ -79,7 +84,7 @@ impl Playout {
 
     /// Sets when the position after `position` moves, which is shown from `now_us` with its `line`, gives way to the next.
     pub(super) fn schedule(&mut self, position: usize, line: &str, now_us: u64) {
-        let line_us = reading_us(line).clamp(READING_US.0, READING_US.1);
+        let line_us = reading_us(line).clamp(MIN_READING_US, MAX_READING_US);
         let parting = self.parting_position().unwrap_or(self.own_moves);
         let shown_us = if !self.is_replay {
             if position == self.own_moves { SLOW_US } else { line_us }

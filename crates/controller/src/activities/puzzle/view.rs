@@ -1,4 +1,7 @@
 //! What the panel and the diagram show of a game.
+//!
+//! The *board* is what the diagram adds while time stands still, such as buttons beside the nodes. A move is *lit* if a hint points
+//! at it. A *playout* is the series of moves that the page makes by itself after a win.
 
 mod buttons;
 mod notes;
@@ -9,6 +12,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_lesson::puzzle::move_line::message_of;
 use faultscope_lesson::puzzle::stepping::{self, MOVE_INTERVAL_US, Move};
+use faultscope_lesson::puzzle::{Puzzle, Standing};
 use faultscope_sim::Action;
 
 use super::Game;
@@ -21,93 +25,39 @@ use crate::strings;
 /// Returns the content of the panel and, unless the clock has resumed, the diagram's board.
 pub(super) fn describe(game: &Game, state: &SharedState) -> (PuzzleView, Option<Board>) {
     let session = state.run.read();
-    let lang = state.environment.lang;
-    let is_on_line = game.hint == HintState::Shown && game.followed_moves() == game.position;
-    let lit = game.winning_line.get(game.position).filter(|_| is_on_line);
-    let presenter = Presenter { game, session: &session, lit, lang };
-    let time_us = |step| session.position_after(step).now_us;
-    let listed_moves = if game.is_playing() { game.position } else { game.made.len() };
-    let own_moves = game.playout.as_ref().map_or(game.position, |playout| playout.own_moves);
-    let mut view = PuzzleView {
-        title: presenter.text(strings::GAME_STEP_BY_STEP),
-        instruction: presenter.instruction(),
-        // A line that has yet to be played would give its move away.
-        lines: game.made[..listed_moves].iter().map(|(_, line)| line.clone()).collect(),
-        position: game.position,
-        own_moves,
-        can_undo: game.position > 0 || game.abandoned_run.is_some(),
-        parting_line: game.playout.as_ref().and_then(Playout::parting_position),
-        count: match own_moves {
-            1 => presenter.text(strings::GAME_ONE_MOVE),
-            count => fill!(strings::GAME_MOVES, lang, count),
-        },
-        note: game.refusal.clone().or_else(|| presenter.note()),
-        is_won: game.is_won(),
-        result: presenter.result(),
-        is_replay: game.is_replay(),
-        is_playing: game.is_playing(),
-        buttons: presenter.buttons(),
-        offers: Vec::from_iter(presenter.offer()),
-        moves: presenter.moves().map(|it| presenter.move_button(it)).collect(),
-        link: session.displayed_link(),
-        window: TimeWindow {
-            from_us: game
-                .made
-                .first()
-                .map_or(0, |(it, _)| time_us(it.first_step))
-                .saturating_sub(MOVE_INTERVAL_US),
-            until_us: game.own_run.as_ref().unwrap_or(&session).now_us() + MOVE_INTERVAL_US,
-        },
-        ..PuzzleView::default()
-    };
-    if let Some((puzzle, standing)) = game.puzzle.as_ref().zip(game.standing.as_ref()) {
+    let hints_at_move = game.hint == HintState::Shown && game.followed_moves() == game.position;
+    let lit = if hints_at_move { game.winning_line.get(game.position) } else { None };
+    let presenter = Presenter { game, session: &session, lit, lang: state.environment.lang };
+    let mut view = presenter.common_view();
+    if let (Some(puzzle), Some(standing)) = (&game.puzzle, &game.standing) {
         view.user_text.clone_from(&state.lesson.user_text);
-        view.is_puzzle = true;
-        view.can_hint = !view.is_won;
-        view.title = puzzle.title.get(lang).to_owned();
-        view.intro = puzzle.introduction.get(lang).to_owned();
-        view.rule = puzzle
-            .rule
-            .as_ref()
-            .map(|it| (it.original.get(lang).to_owned(), it.changed.get(lang).to_owned()));
-        let best = puzzle.solution().len().min(if view.is_won { standing.move_count } else { usize::MAX });
-        view.count = fill!(strings::GAME_BEST, lang, moves = view.count, best);
-        view.budget
-            .extend(standing.progress.as_ref().filter(|_| !view.is_replay).map(|it| it.get(lang).to_owned()));
-        for budget in standing.budgets.iter().filter(|_| !game.is_won()) {
-            view.budget.push(fill!(
-                strings::GAME_BUDGET,
-                lang,
-                label = budget.label.get(lang),
-                left = budget.left
-            ));
-        }
+        presenter.add_puzzle(&mut view, puzzle, standing);
     }
     if let HintState::Searching(request) | HintState::Idea(Some(request)) = &game.hint {
         view.hint_request = Some(request.clone());
     }
-    let mut board = session.world().is_manual().then(|| presenter.board(state.selection.item, &view.buttons));
-    if let Some(board) = &mut board {
-        if let Some(previous) = &game.panel.board {
-            board.continue_from(previous);
-        }
-        if view.is_won {
-            // Messages that will never be delivered would hide the result.
-            let later = game.made[game.position..].iter().flat_map(|(made, _)| &made.actions);
-            let subjects = later.filter_map(|action| message_of(action, session.world()));
-            board.shown_messages = Some(subjects.map(|message| message.id).collect());
-        } else {
-            let ignored = session
-                .world()
-                .messages_in_flight()
-                .filter(|it| stepping::is_ignored(session.world(), it.message_id()));
-            board.ignored_messages = ignored.map(|message| message.id).collect();
-            if !board.ignored_messages.is_empty() && game.toggle.is_none() {
-                view.instruction = presenter.text(strings::GAME_IGNORED_MESSAGES);
-            }
+    if !session.world().is_manual() {
+        return (view, None);
+    }
+    let mut board = presenter.board(state.selection.item, &view.buttons);
+    if let Some(previous) = &game.panel.board {
+        board.continue_from(previous);
+    }
+    let world = session.world();
+    if view.is_won {
+        // Messages that will never be delivered would hide the result.
+        let later_actions = game.made[game.position..].iter().flat_map(|(made, _)| &made.actions);
+        let later_messages = later_actions.filter_map(|action| message_of(action, world));
+        board.shown_messages = Some(later_messages.map(|message| message.id).collect());
+    } else {
+        let ignored =
+            world.messages_in_flight().filter(|message| stepping::is_ignored(world, message.message_id()));
+        board.ignored_messages = ignored.map(|message| message.id).collect();
+        if !board.ignored_messages.is_empty() && game.toggle.is_none() {
+            view.instruction = presenter.text(strings::GAME_IGNORED_MESSAGES);
         }
     }
-    (view, board)
+    (view, Some(board))
 }
 
 /// A game at the displayed position.
@@ -121,11 +71,84 @@ struct Presenter<'a> {
 }
 
 impl Presenter<'_> {
+    /// Returns the parts of the view that puzzles and *Step by step* share.
+    fn common_view(&self) -> PuzzleView {
+        let Self { game, session, lang, .. } = *self;
+        // A line that has yet to be played would give its move away.
+        let listed_moves = if game.is_playing() { game.position } else { game.made.len() };
+        let own_moves = game.playout.as_ref().map_or(game.position, |playout| playout.own_moves);
+        PuzzleView {
+            title: self.text(strings::GAME_STEP_BY_STEP),
+            instruction: self.instruction(),
+            lines: game.made[..listed_moves].iter().map(|(_, line)| line.clone()).collect(),
+            position: game.position,
+            own_moves,
+            can_undo: game.position > 0 || game.abandoned_run.is_some(),
+            parting_line: game.playout.as_ref().and_then(Playout::parting_position),
+            count: match own_moves {
+                1 => self.text(strings::GAME_ONE_MOVE),
+                count => fill!(strings::GAME_MOVES, lang, count),
+            },
+            note: game.refusal.clone().or_else(|| self.note()),
+            is_won: game.is_won(),
+            result: self.result(),
+            is_replay: game.is_replay(),
+            is_playing: game.is_playing(),
+            buttons: self.buttons(),
+            offers: self.offer().into_iter().collect(),
+            moves: self.moves().map(|actions| self.move_button(actions)).collect(),
+            link: session.displayed_link(),
+            window: self.time_window(),
+            ..PuzzleView::default()
+        }
+    }
+
+    /// Returns the time from just before the first move until just after the user's position.
+    fn time_window(&self) -> TimeWindow {
+        let Self { game, session, .. } = *self;
+        let first_move_us =
+            game.made.first().map_or(0, |(made, _)| session.position_after(made.first_step).now_us);
+        let own_run = game.own_run.as_ref().unwrap_or(session);
+        TimeWindow {
+            from_us: first_move_us.saturating_sub(MOVE_INTERVAL_US),
+            until_us: own_run.now_us() + MOVE_INTERVAL_US,
+        }
+    }
+
+    /// Adds what only a puzzle has: its texts, the best known number of moves, and the budgets.
+    fn add_puzzle(&self, view: &mut PuzzleView, puzzle: &Puzzle, standing: &Standing) {
+        let lang = self.lang;
+        view.is_puzzle = true;
+        view.can_hint = !view.is_won;
+        view.title = puzzle.title.get(lang).to_owned();
+        view.intro = puzzle.introduction.get(lang).to_owned();
+        if let Some(rule) = &puzzle.rule {
+            view.rule = Some((rule.original.get(lang).to_owned(), rule.changed.get(lang).to_owned()));
+        }
+        let mut best = puzzle.solution().len();
+        if view.is_won {
+            best = best.min(standing.move_count);
+        }
+        view.count = fill!(strings::GAME_BEST, lang, moves = view.count, best);
+        if let Some(progress) = &standing.progress
+            && !view.is_replay
+        {
+            view.budget.push(progress.get(lang).to_owned());
+        }
+        if !view.is_won {
+            for budget in &standing.budgets {
+                let label = budget.label.get(lang);
+                view.budget.push(fill!(strings::GAME_BUDGET, lang, label, left = budget.left));
+            }
+        }
+    }
+
     fn text(&self, text: LocalizedText) -> String {
         text.get(self.lang).to_owned()
     }
 
-    /// Returns the legal moves. The position of a token is among them only if a hint has given it.
+    /// Returns the legal moves. A command or partition that the puzzle does not offer is among them only if a hint
+    /// has given it.
     fn moves(&self) -> impl Iterator<Item = &Move> {
         self.game.legal.iter().chain(self.lit.filter(|it| !self.game.legal.contains(it)))
     }

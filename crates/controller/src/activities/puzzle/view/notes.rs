@@ -51,7 +51,7 @@ impl Presenter<'_> {
             (_, Some(lit)) => {
                 let number = game.position + 1;
                 let total = game.winning_line.len();
-                let what = self.labels(lit).1;
+                let what = self.labels(lit).long;
                 if total - game.position > puzzle.solution().len() {
                     fill!(strings::GAME_TRY_DETOUR, lang, what, total)
                 } else {
