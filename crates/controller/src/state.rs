@@ -29,7 +29,6 @@ use self::embed::Clip;
 use self::lesson::CurrentLesson;
 use self::moves::{LabNarrator, UserMoves};
 use self::player::Player;
-use self::reports::Reporter;
 use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::highlight::Highlight;
@@ -57,7 +56,7 @@ pub struct SharedState {
     pub(crate) layout: Layout,
     /// The part of the run that an embed plays, or `None` on the full page.
     pub(crate) clip: Option<Clip>,
-    /// The beats of a lesson that an embed plays instead, if any.
+    /// The beats of a lesson (sentences with their events) that an embed plays instead, if any.
     pub(crate) beat_clip: Option<BeatClip>,
     /// Whether the page is a figure.
     pub(crate) is_figure: bool,
@@ -65,7 +64,8 @@ pub struct SharedState {
     pub(crate) switch: Option<&'static str>,
     /// The link to a puzzle's position, which the displayed run may have left for a replay.
     pub(crate) puzzle_link: Option<String>,
-    /// The place that the link names and the run with which it opens, for as long as that plays untouched.
+    /// The section of the lab that the link names, such as *Play*, and the run with which it opens, for as long as that plays
+    /// untouched.
     pub(crate) opening: Option<(Place, RunSpec)>,
     /// Whether the next run to open replaces one that was playing, with another variant, setting or seed.
     pub(crate) resumes_playback: bool,
@@ -73,8 +73,8 @@ pub struct SharedState {
     pub(crate) is_reopening: bool,
     pub(crate) notice: Option<Notice>,
     pub(crate) live_region: LiveRegion,
-    /// `None` in a figure, whose sentence takes the place of all reports, and which therefore does not download their code.
-    reporter: Option<Reporter>,
+    /// Whether [`Self::report`] does anything. It does not in a figure, whose sentence takes the place of all reports.
+    has_reports: bool,
     /// The effects of the input being handled.
     pub(crate) effects: Vec<Effect>,
 }
@@ -130,7 +130,7 @@ impl SharedState {
         run: SessionHandle,
         requests_lesson: bool,
         environment: Environment,
-        reporter: Option<Reporter>,
+        has_reports: bool,
     ) -> Self {
         let view_mode = views::initial_mode(&run.read(), requests_lesson, &environment);
         let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
@@ -154,7 +154,7 @@ impl SharedState {
             is_reopening: false,
             notice: None,
             live_region: LiveRegion::default(),
-            reporter,
+            has_reports,
             effects: Vec::new(),
         }
     }
