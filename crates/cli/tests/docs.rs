@@ -89,7 +89,7 @@ fn documented_commands_work() {
 
 #[test]
 fn recipes_for_authors_open() {
-    for name in ["docs/authors.md", "README.md", "README.zh-CN.md"] {
+    for name in ["docs/authors.md", "docs/reference/embeds.md", "README.md", "README.zh-CN.md"] {
         let output = faultscope(&["lesson", name], root());
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     }

@@ -182,9 +182,10 @@ pub(crate) fn show_recap(state: &mut SharedState) {
 
 /// Records the open lesson as completed, if it is one of the lab's own.
 pub(crate) fn record_completion(state: &mut SharedState) {
-    let Some(lesson) = state.lesson.state.lesson().filter(|_| state.lesson.user_text.is_none()) else {
+    let Some(lesson) = state.lesson.state.lesson() else { return };
+    if state.lesson.user_text.is_some() {
         return;
-    };
+    }
     let lab = state.run.read().lab();
     let source = lab.lessons.iter().find(|source| source.id == lesson.lesson().id);
     if let Some(source) = source {

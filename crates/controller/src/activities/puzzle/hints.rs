@@ -28,7 +28,10 @@ pub(super) enum HintState {
 
 impl Game {
     pub(super) fn give_hint(&mut self, state: &mut SharedState) {
-        let Some(puzzle) = self.puzzle.as_ref().filter(|_| !self.is_won()) else { return };
+        let Some(puzzle) = &self.puzzle else { return };
+        if self.is_won() {
+            return;
+        }
         self.refusal = None;
         self.toggle = None;
         // An open envelope could cover what the hint lights.

@@ -84,7 +84,9 @@ impl Presenter<'_> {
         let Self { game, lang, .. } = *self;
         let own = game.own_run.as_ref()?;
         let playout = game.playout.as_ref()?;
-        if let Some(result) = playout.result.as_ref().filter(|_| self.is_at_end()) {
+        if self.is_at_end()
+            && let Some(result) = &playout.result
+        {
             return Some(result.get(lang).to_owned());
         }
         if playout.parting_position() != Some(game.position) {
