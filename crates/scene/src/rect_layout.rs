@@ -7,8 +7,8 @@ impl Rect {
     /// Removes up to `height` pixels from the top and returns them.
     pub fn take_top(&mut self, height: f64) -> Self {
         let taken = Self { height: height.min(self.height).max(0.0), ..*self };
-        self.y = self.y + taken.height;
-        self.height = self.height - taken.height;
+        self.y += taken.height;
+        self.height -= taken.height;
         taken
     }
 
@@ -22,8 +22,8 @@ impl Rect {
     /// Removes up to `width` pixels from the left and returns them.
     pub fn take_left(&mut self, width: f64) -> Self {
         let taken = Self { width: width.min(self.width).max(0.0), ..*self };
-        self.x = self.x + taken.width;
-        self.width = self.width - taken.width;
+        self.x += taken.width;
+        self.width -= taken.width;
         taken
     }
 

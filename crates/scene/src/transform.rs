@@ -28,8 +28,8 @@ impl Mark {
             }
             Shape::Arrowhead { tip, length, width, .. } => {
                 map(tip);
-                *length = *length * factor;
-                *width = *width * factor;
+                *length *= factor;
+                *width *= factor;
             }
             Shape::Path(segments) => {
                 for segment in segments {

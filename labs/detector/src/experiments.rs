@@ -120,7 +120,7 @@ fn false_suspicions(overrides: &[Preset], seed: u64) -> (u32, u64) {
             match note {
                 Note::Suspects { .. } => *since_us = step.at_us,
                 Note::Trusts { .. } => {
-                    count = count + 1;
+                    count += 1;
                     total_us = total_us + step.at_us - *since_us;
                 }
                 _ => {}

@@ -78,8 +78,8 @@ fn decode_leb128(bytes: &[u8], mut offset: usize) -> Result<(usize, usize)> {
     loop {
         let byte = *bytes.get(offset).filter(|_| shift < 32).context(MALFORMED)?;
         number |= usize::from(byte & 0x7f) << shift;
-        offset = offset + 1;
-        shift = shift + 7;
+        offset += 1;
+        shift += 7;
         if byte & 0x80 == 0 {
             return Ok((number, offset));
         }

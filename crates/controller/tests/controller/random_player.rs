@@ -58,8 +58,8 @@ fn check_lab(lab: &'static Lab) -> Vec<String> {
     let (mut made, mut followed, mut general) = (0, 0, Vec::new());
     for seed in seeds() {
         let outcome = Game::play(lab, seed, &draw_moves(seed, MOVES_PER_GAME));
-        made = made + outcome.made;
-        followed = followed + outcome.followed;
+        made += outcome.made;
+        followed += outcome.followed;
         general.extend(outcome.general);
         for problem in outcome.problems {
             if examples.get(&problem.kind()).is_none_or(|(_, known)| problem.moves.len() < known.moves.len())

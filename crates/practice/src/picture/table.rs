@@ -107,7 +107,7 @@ pub(super) fn draw(painter: &mut Painter, table: &Table, area: Rect) -> f64 {
     let write = |painter: &mut Painter, mut block: Block, mut at: Point, column: usize, color| {
         if !centered[column] {
             block.font = block.font.anchored(Anchor::Start);
-            at.x = at.x - block.width / 2.0;
+            at.x -= block.width / 2.0;
         }
         painter.write(&block, at, Style::fill(color));
     };

@@ -165,7 +165,7 @@ impl Client {
             return;
         }
         let Some((op, command)) = self.queue.pop_front() else { return };
-        self.requests = self.requests + 1;
+        self.requests += 1;
         self.missed = None;
         // The boot count keeps request IDs unique across restarts.
         let request = (self.stable.boots << 32) + self.requests;

@@ -70,7 +70,7 @@ impl SearchTree {
         while self.path.get(level).is_none_or(|(known, _)| *known != index) {
             missing.push(index);
             index = self.edge(index).parent;
-            level = level - 1;
+            level -= 1;
         }
         self.path.truncate(level + 1);
         for index in missing.into_iter().rev() {

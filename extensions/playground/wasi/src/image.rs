@@ -43,7 +43,7 @@ impl Image {
             let offset = address % PAGE_LEN;
             let len = bytes.len().min(PAGE_LEN - offset);
             Arc::make_mut(page)[offset..offset + len].copy_from_slice(&bytes[..len]);
-            address = address + len;
+            address += len;
             bytes = &bytes[len..];
         }
     }

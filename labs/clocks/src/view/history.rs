@@ -74,7 +74,7 @@ impl History<Process> for EventHistory {
             None | Some(Action::Command { .. }) => {}
             Some(Action::Restore) => self.faults -= u64::from(self.last_fault_us.take() == Some(step.at_us)),
             Some(_) => {
-                self.faults = self.faults + 1;
+                self.faults += 1;
                 self.last_fault_us = Some(step.at_us);
             }
         }

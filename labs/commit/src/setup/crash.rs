@@ -85,7 +85,7 @@ fn read_names(spec: &RunSpec, choices: &Choices) -> Vec<String> {
     for node in choices.nodes() {
         match name_in(spec, node) {
             Some(name) if node == COORDINATOR || name.chars().count() <= MAX_BANK_NAME_CHARS => {
-                names.push(name)
+                names.push(name);
             }
             _ => break,
         }

@@ -276,8 +276,8 @@ fn informed_operator_beats_random_actions() {
                 schedule.next_if(|(after_us, _)| start_us + after_us <= now_us).map(|(_, action)| action)
             };
             let (_, failed, open_polls) = run_scenario(session.fork(), random_policy);
-            all_failed = all_failed + failed;
-            all_open = all_open + open_polls;
+            all_failed += failed;
+            all_open += open_polls;
         }
         let informed = (failed * random_trials as u32, open_polls * random_trials as u32);
         assert!(

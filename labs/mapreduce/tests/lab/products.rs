@@ -39,7 +39,7 @@ fn run_job(spec: &str, kills: u32) -> JobOutcome {
             && killed < kills
             && task.attempts > seen_attempts
         {
-            killed = killed + 1;
+            killed += 1;
             seen_attempts = task.attempts;
             run.schedule_actions(vec![
                 at(now_us, Action::crash(attempt.worker)),

@@ -205,7 +205,7 @@ impl Model {
 
     fn start_election(&mut self, now_us: u64, server: usize) {
         let node = &mut self.nodes[server];
-        node.term = node.term + 1;
+        node.term += 1;
         node.voted = Some(server);
         node.votes = 1;
         node.leader = None;

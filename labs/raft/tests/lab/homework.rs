@@ -321,7 +321,7 @@ fn first_winner(timeouts: &[u64], delay: &dyn Fn(usize, usize) -> u64) -> Option
         let mut restarts = false;
         match input {
             Input::Timeout if now == deadlines[server] => {
-                terms[server] = terms[server] + 1;
+                terms[server] += 1;
                 has_voted[server] = true;
                 votes[server] = 1;
                 let request =

@@ -291,7 +291,7 @@ fn draw_legend(scene: &mut Scene, report: &Report, lang: Lang) -> f64 {
         let ends = x + 12.0 + label_width(label);
         if ends > scene.width - SIDE_MARGIN && x > SIDE_MARGIN + 8.0 {
             x = SIDE_MARGIN + 8.0;
-            y = y + LEGEND_ROW_HEIGHT;
+            y += LEGEND_ROW_HEIGHT;
         }
         match item {
             LegendItem::Statistic(marker) => marker.draw(scene, x, y),

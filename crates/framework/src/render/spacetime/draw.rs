@@ -151,7 +151,7 @@ impl Legend {
             let extent = Self::SAMPLE_LENGTH + 6.0 + Self::FONT.width_of(name) + 18.0;
             if x > LEFT_MARGIN && x + extent - 18.0 > width - RIGHT_MARGIN {
                 x = LEFT_MARGIN;
-                row = row + 1;
+                row += 1;
             }
             entries.push((name, color, is_reply, x, row));
             x += extent;

@@ -65,7 +65,7 @@ pub(super) fn find_series(cues: &[Cue]) -> (VecMap<u64, Series>, Vec<u32>) {
         if series.latest.since_us < series.latest.start.now_us {
             series.latest = *cue;
         } else if cue.start > series.latest.end {
-            series.rounds = series.rounds + 1;
+            series.rounds += 1;
             series.latest = *cue;
         }
         series.rounds

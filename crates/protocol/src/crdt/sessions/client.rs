@@ -181,7 +181,7 @@ impl Client {
             _ => return,
         };
         self.pending = None;
-        self.completed = self.completed + 1;
+        self.completed += 1;
         fx.cancel_timer(Timer::Retry);
         fx.persist_forced(Some(Sessions::Client(self.clone())));
         fx.note(note);

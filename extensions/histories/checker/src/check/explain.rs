@@ -80,7 +80,7 @@ impl<'a> Explainer<'a> {
             (Status::Running, _) => self.current = Some((probe, search)),
             (Status::Ordered, SearchQuery::Prefix(length)) => {
                 self.ordered = length;
-                self.stride = self.stride * 2;
+                self.stride *= 2;
             }
             (Status::Refuted, SearchQuery::Prefix(length)) => self.record_refutation(length, &search),
             (Status::Ordered, SearchQuery::Read(state)) => {

@@ -431,7 +431,7 @@ impl Search {
         if self.expansions - self.stalled_since < stall_limit {
             return;
         }
-        self.backjumps = self.backjumps + 1;
+        self.backjumps += 1;
         self.stalled_since = self.expansions;
         self.strategy = self.strategy.wrapping_add(1);
         let target = u64::from(self.reached).saturating_sub(distance / 2);
