@@ -101,7 +101,7 @@ impl Teacher {
     fn add(&mut self, ctx: &Context<Self>, mut files: Vec<File>) {
         // A folder includes the hidden files of its file manager.
         files.retain(|file| !file.name().starts_with('.'));
-        self.unread = self.unread + files.len();
+        self.unread += files.len();
         self.is_stopped = false;
         // New rows change the numbers by which the URL names a student.
         route::navigate(&AssignmentRoute::teacher(&self.book.list.assignment, &[]));
