@@ -256,6 +256,7 @@ const RULES: &[CrateRule] = &[
             "catalogue",
             "core",
             "devserver",
+            "editor",
             "export",
             "framework",
             "lab",

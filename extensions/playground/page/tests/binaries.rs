@@ -1,6 +1,7 @@
 //! Compiled programs: dropping one, links that name it, its storage, and checking it in a worker.
 
-use faultscope_catalogue::{self as catalogue, binary};
+use faultscope_catalogue as catalogue;
+use faultscope_editor::binary;
 use faultscope_testing::modules::{self, Behavior};
 
 use super::lab_page::final_hash;
