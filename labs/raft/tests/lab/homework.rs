@@ -197,6 +197,16 @@ fn race(timeouts: &str, delays: &str) -> Box<dyn Setup> {
 }
 
 #[test]
+fn too_many_unnamed_timeouts_are_refused_for_their_number() {
+    let setup = race("150 200 250", "10");
+    for count in [10, 11, 40] {
+        let edit = Edit { key: "timeouts", text: join(150..150 + count, " ") };
+        let Err(error) = setup.edit(&edit) else { panic!("{count} timeouts were accepted") };
+        assert!(format!("{error:?}").contains("List 1 to 9 servers"), "{count}: {error:?}");
+    }
+}
+
+#[test]
 fn timeouts_and_delays_give_the_winner() {
     for (timeout, expected) in [
         (179, "C wins term 1 at 239 ms."),

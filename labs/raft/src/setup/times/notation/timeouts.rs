@@ -120,8 +120,8 @@ fn bare_value<'a>(value: &'a [Token<'a>], entry: &str) -> &'a [Token<'a>] {
     if is_number_list { value } else { inner }
 }
 
-/// Returns whether a text lists only timeouts, without names. `words` and `entries` are that text, split at any separator and
-/// only at commas and line breaks.
+/// Returns whether a text lists only timeouts, without names. `words` is that text split at every separator, and `entries`
+/// is the same text without the splits at spaces.
 fn has_no_names(text: &str, words: &[String], entries: &[String]) -> bool {
     let is_value = |word: &String| {
         is_among(word, strings::TIMEOUT_DOWN)
@@ -146,7 +146,10 @@ impl Servers {
             let malformed = || unreadable(entry, strings::TIMEOUTS_HELP);
             let all = tokens(entry, &KEYWORDS);
             let (name, value) = if is_bare {
-                (server_at(row.min(InitialState::MAX_SERVERS)).to_string(), &all[..])
+                if row == InitialState::MAX_SERVERS {
+                    return Err(text!(strings::SERVER_COUNT));
+                }
+                (server_at(row).to_string(), &all[..])
             } else {
                 read_name(&all).ok_or_else(malformed)?
             };
