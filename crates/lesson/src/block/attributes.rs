@@ -23,8 +23,7 @@ pub fn check_attributes(text: &str) -> Result<(), BlockError> {
     for line in &lines {
         check_value(*line)?;
     }
-    let find =
-        |keyword: &str| lines.iter().rfind(|it| it.keyword == keyword).filter(|it| it.value != "false");
+    let find = |keyword: &str| lines.iter().rfind(|it| it.keyword == keyword);
     let Some(end) = find("end") else { return Ok(()) };
     let start_us = find("start").and_then(|start| parse_time_us(start.value)).unwrap_or(0);
     if parse_time_us(end.value).is_some_and(|end_us| end_us <= start_us) {
