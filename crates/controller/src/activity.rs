@@ -38,7 +38,8 @@ pub trait Activity {
     /// Handles an intent. Pass any that the activity does not treat specially to `handlers::intents::handle`.
     fn on_intent(&mut self, state: &mut SharedState, intent: Intent);
 
-    /// Sees any other input first, such as a tap. Returns whether it needs no further handling.
+    /// Sees any other input first, such as a tap, except for a [frame](Self::begin_frame). Returns whether it needs no further
+    /// handling.
     fn on_input(&mut self, _state: &mut SharedState, _input: &Input) -> bool {
         false
     }

@@ -4,6 +4,25 @@
 //! n3 wins the election." [`Story::answer`] first tries to tell two results, as after a fault during a request.
 //! Otherwise a [`Composer`] tells one. Parts are left out where the rest implies them, or where the sentence would not
 //! fit on a phone.
+//!
+//! # Terms
+//!
+//! - The *cause* is the move in the few words that precede a result. The *action* is the move as a sentence of its own, which
+//!   may give a reason.
+//! - An *outcome* is an event that the script marks as ending something, such as a won election.
+//! - The *situation* is how things stand once the run rests.
+//! - The *result* is the one of these that answers the move.
+//!
+//! # Choosing the result
+//!
+//! [`Composer::at_rest`] takes the first case that applies:
+//!
+//! 1. The run has since come to another situation: that situation.
+//! 2. The move has led to a violation, or else to an outcome: that event.
+//! 3. The move is its own outcome, as a lookup is: the action.
+//! 4. The situation has changed: the new one.
+//! 5. The move has caused any event: the latest, and then the situation.
+//! 6. Otherwise: the action, and "As before" with the situation.
 
 use std::cmp::Reverse;
 

@@ -75,7 +75,7 @@ fn message_moves(session: &Session) -> Vec<Action> {
     ids.flat_map(|id| [Action::Drop(id), Action::Drop(id), Action::Hold(id), Action::Duplicate(id)]).collect()
 }
 
-/// Returns the partition between the first servers and all other nodes, for each number of them.
+/// Returns the partition between the first servers and all other nodes, for each number of them from two to all but one.
 fn partitions(session: &Session) -> Vec<Action> {
     let servers: Vec<_> = session.world().servers().map(|node| node.id).collect();
     let cut = |count| Action::Partition { from: servers[..count].to_vec(), to: Vec::new(), one_way: false };

@@ -1,4 +1,14 @@
 //! How far the reader's latest move has played in a figure: the moves still to make, and what the choice of sentence depends on.
+//!
+//! One press of an author's button can make several moves, but the narrator describes only the latest. The flags of
+//! [`RunProgress`] say when its words would mislead, and what the figure shows instead:
+//!
+//! | The press | Flag | The figure |
+//! |---|---|---|
+//! | Crashes a server and sends a read at once | `is_combined` | Names the button until the first event |
+//! | Sends three writes, one after another | `is_series`, and `keeps_sentence` after each write | Keeps its sentence until that write's first event |
+//! | Runs a load test, and stops the load at its end | `has_steps` | Ends on the situation, without "You stopped the load" |
+//! | Starts a transfer, so that it can crash the coordinator | `is_automatic` | Does not keep the transfer's sentence as if the reader had chosen it |
 
 use faultscope_lesson::narrator::PlannedMove;
 use faultscope_sim::Action;
@@ -10,9 +20,10 @@ pub(super) struct MoveProgress {
     pub(super) second: RunProgress,
     /// The index of the button that was pressed.
     pub(super) pressed: usize,
-    /// The real time since the last sentence, in microseconds.
+    /// The real time since the narrator has had nothing left to say, in microseconds. It decides when playback stops.
     pub(super) silence_us: u64,
-    /// The real time for which the current sentences have been shown, in microseconds.
+    /// The real time for which the current sentences have been shown, in microseconds. It decides whether they
+    /// have been read.
     pub(super) sentence_us: u64,
     /// Whether the latest event is still shown, since the situation would otherwise replace it unread.
     pub(super) keeps_event: bool,
@@ -27,7 +38,7 @@ pub(super) struct RunProgress {
     pub(super) plan: Vec<PlannedMove>,
     /// Whether the latest move was a request that the reader did not choose.
     pub(super) is_automatic: bool,
-    /// Whether it has just begun with several moves, of which the narrator would name only the last.
+    /// Whether it has just begun, either with several moves at once or with the first command of a series.
     pub(super) is_combined: bool,
     /// Whether it makes moves at several times, such as the steps of a load test.
     pub(super) has_steps: bool,

@@ -251,6 +251,7 @@ impl Motion {
     fn absorb(&mut self, old_tokens: &[TokenTrack], arrived: &[MessagePart], earlier_journeys: usize) {
         for token in old_tokens {
             let Some(part) = arrived.iter().find(|part| part.message == token.message()) else { continue };
+            // A datum goes on either to the recipient, or to shared data, which has no owner.
             let continues = |journey: &Journey| [part.recipient, HitTarget::None].contains(&journey.owner);
             if !self.journeys[earlier_journeys..].iter().any(continues)
                 && let Some(absorption) = token.absorb()
@@ -261,6 +262,10 @@ impl Motion {
     }
 
     /// Pairs the latest frame with the previous one, and starts the entrances and departures of what differs.
+    ///
+    /// Each stage takes marks out of `pairing` as it explains them, so the most specific explanation comes first: a datum
+    /// that a message has brought, then one that crosses to another node, then a mark that only looks like an old one.
+    /// What is still unexplained appears in place, or departs.
     fn continue_from(&mut self, old: TrackedFrame, arrived: &[MessagePart], change: Change) {
         let new = &mut self.frame;
         let mut pairing = Pairing::by_identity(&old, new, change);

@@ -111,7 +111,8 @@ impl Space {
             && self.nodes.iter().all(suits_node)
     }
 
-    /// Returns the free place nearest to the wish that is within reach of `node` and of no other. It lies on the node only if it must.
+    /// Returns the free place nearest to the wish that is within reach of `node` and of no other. It lies on a
+    /// box only if it must, but may overlap the bounds of a round or roofed node, whose corners are empty.
     pub(super) fn beside(&self, node: &NodePlacement, wish: Wish) -> Option<Rect> {
         let Rect { width, height, .. } = node.bounds.inflated(REACH - 1.0);
         let area = Rect::from_center(
