@@ -183,6 +183,7 @@ fn exercises_are_read_as_printed() {
         ("h(A) = 10, h(B) = 50", "30", "", "belongs to B"),
         ("{(A, 10), (B, 50)}", "30", "", "belongs to B"),
         ("B: 5, 50", "x:7", "join 9", "only key x moves, from B"),
+        ("B: 5, 50", "α:7", "join 9", "only key α moves, from B"),
     ] {
         let setup = edited("nodes=3", &[("servers", servers), ("keys", keys), ("change", change)]).unwrap();
         let panel = setup.panel();

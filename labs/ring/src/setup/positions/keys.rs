@@ -8,7 +8,16 @@
 //! words     = alice bob  |  user:42  |  10.0.0.1      (hashed exactly as typed)
 //! ```
 //!
-//! Each entry is tried in those three forms, in that order. Text that could mean two different lists is refused.
+//! Each entry is tried in those three forms, in that order. Text that could mean two different lists is refused:
+//!
+//! | Text | Could be |
+//! |---|---|
+//! | `K1 15` | Two keys, or the key K1 at 15 |
+//! | `1 15, 2 60` | Four keys, or two with their positions |
+//! | `Tim Lee, Bob` | Three keys or two |
+//! | `5 keys` | A count, or a key at 5 |
+//! | `10-15` | A range, or a word to hash |
+//! | `key10` | A position, or a word to hash. It is accepted once a hash has been chosen |
 
 use faultscope_lab::i18n::excerpt;
 use faultscope_practice::prelude::*;
@@ -22,6 +31,9 @@ use super::notation::{
 };
 use super::servers::is_separator;
 use super::strings;
+
+/// The characters of [`BRACKETS`] that may occur within a word, as in `O’Neil` or `/page?id`.
+const INNER_PUNCTUATION: [char; 2] = ['’', '?'];
 
 /// Reads a position that is written as `10` or `K10`.
 fn position_of(term: &str) -> Option<Position> {
@@ -61,7 +73,7 @@ fn read_name<'a>(all: &'a [Token<'a>]) -> Option<(&'a str, &'a [Token<'a>])> {
         // As in `h(x) = 10`.
         [Token::Word(_), Token::Open, Token::Word(name) | Token::Quoted(name), Token::Close, rest @ ..]
         | [Token::Word(name) | Token::Quoted(name), rest @ ..] => (name, rest),
-        // `0 to 7` would be a range.
+        // A number is a name only before a colon or an arrow. With a word as the separator, `0 to 7` would be a range.
         [Token::Number(name), rest @ ..] if matches!(rest, [Token::Colon | Token::Arrow, ..]) => (name, rest),
         _ => return None,
     };
@@ -95,17 +107,20 @@ fn read_named(all: &[Token<'_>]) -> Result<Option<Vec<Key>>, Text> {
     Ok(Some(keys))
 }
 
-/// Returns whether a colon joins the parts of one word, as in `user:42`, rather than a short name and its position, as in `x:10`.
+/// Returns whether a colon or `@` joins the parts of one word, as in `user:42`. After a single letter or a name such as `K1`,
+/// it introduces a position instead, as in `x:10`.
 fn has_compound_word(phrase: &str) -> bool {
     let mut pairs = phrase.split_whitespace().filter_map(|word| word.split_once([':', '@']));
-    pairs.any(|(name, rest)| !rest.is_empty() && name.len() > 1 && position_in(name, 'K').is_none())
+    pairs.any(|(name, rest)| !rest.is_empty() && name.chars().count() > 1 && position_in(name, 'K').is_none())
 }
 
 /// Returns whether a term is a range such as `10-15` or `K10-K15`, or a part of one.
 fn is_range(term: &str) -> bool {
     let is_address = term.matches('.').count() == 3;
-    !is_address && !term.contains(char::is_alphabetic)
-        || term.split(MINUS_SIGNS).all(|end| position_in(end, 'K').is_some())
+    // Plain numbers have been dealt with, so what has no letters is a range such as `10-15`, or its dash.
+    let is_numeric_range = !is_address && !term.contains(char::is_alphabetic);
+    let is_named_range = term.split(MINUS_SIGNS).all(|end| position_in(end, 'K').is_some());
+    is_numeric_range || is_named_range
 }
 
 /// Reads an entry of the form `words`, or says why it has none of the forms.
@@ -115,8 +130,9 @@ fn read_words(phrase: &str) -> Result<Vec<&str>, Text> {
     if words.first().is_some_and(|word| is_noun(word)) {
         words.remove(0);
     }
-    // `5 keys` is a count.
-    if words.iter().any(|word| is_noun(word) || word.contains(['=', '→']) || word.ends_with(':')) {
+    // A later noun belongs to a count, as in `5 keys`. A separator belongs to a `named` entry that could not be read.
+    let has_separator = |word: &str| word.contains(['=', '→']) || word.ends_with(':');
+    if words.iter().any(|word| is_noun(word) || has_separator(word)) {
         return Err(unreadable(phrase, strings::KEYS_HELP));
     }
     for word in &words {
@@ -126,7 +142,8 @@ fn read_words(phrase: &str) -> Result<Vec<&str>, Text> {
         if is_numeric(word) || word.strip_prefix(['K', 'k']).is_some_and(looks_binary) {
             return Err(not_a_position(word));
         }
-        if is_range(word) || word.contains(|ch| BRACKETS.contains(ch) && !"’?".contains(ch)) {
+        let has_bracket = word.contains(|ch| BRACKETS.contains(ch) && !INNER_PUNCTUATION.contains(&ch));
+        if is_range(word) || has_bracket {
             return Err(text!(strings::NOT_ONE_ITEM, word = excerpt(word)));
         }
     }
@@ -172,7 +189,8 @@ pub(super) fn read_keys(text: &str, case: &mut Case) -> Result<(), Text> {
     Ok(())
 }
 
-/// Refuses a word that may be meant as a position, such as `key10` or any beside numbers, unless a hash was chosen.
+/// Refuses a word that may not be meant for hashing, unless a hash was chosen. That is a word that ends in a digit, such as
+/// `key10`, and any word in a list whose other keys have positions.
 pub(super) fn check_words(case: &Case) -> Result<(), Text> {
     let is_unclear = |word: &&String| !case.placed_keys.is_empty() || word.ends_with(char::is_numeric);
     match case.key_words.iter().find(is_unclear) {
