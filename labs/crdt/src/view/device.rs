@@ -189,7 +189,9 @@ impl Screen<'_> {
         if diagram.evidence(add_wins::VALUE) != Some(&strings::value_text(&self.state.value(), Lang::En)) {
             return Vec::new();
         }
-        let is_expected = |item: &Item| expected.contains(&strings::item_name(item, Lang::En));
+        // Whole names are compared, because one item's name could be a part of another's.
+        let names: Vec<&str> = expected.trim_matches(['[', ']']).split(", ").collect();
+        let is_expected = |item: &Item| names.contains(&strings::item_name(item, Lang::En).as_str());
         Item::ALL.into_iter().filter(|item| is_expected(item) != self.state.contains(*item)).collect()
     }
 
