@@ -152,7 +152,8 @@ pub(super) fn boot(lab: &'static Lab, case: &Case) -> Result<Simulation<Raft>, R
 /// Returns the variant whose votes are shown. With leases, a server that has just booted refuses every vote. Later it
 /// votes as in basic Raft.
 pub(super) fn voting_variant(lab: &'static Lab, case: &Case) -> &'static dyn Variant {
-    if case.variant.info().id == "lease" { lab.variants[0] } else { case.variant }
+    let basic = lab.variants[0];
+    if case.variant.info().id == "lease" { basic } else { case.variant }
 }
 
 /// Returns whether the answers depend on a setting. Who can win depends on the rules, but not on delays or lost messages.

@@ -25,7 +25,7 @@ const MAX_TRIMMED_SHARE: f64 = 0.5;
 const QUEUE_GAP_PX: f64 = 4.0;
 /// The shortest way on which a token is seen to move towards a cut, in pixels.
 const MIN_WAY_PX: f64 = 12.0;
-/// The fraction of its flight after which the simulator drops a message.
+/// The progress at which the simulator drops a message, which is halfway through its flight.
 const DROP_PROGRESS: f64 = 0.5;
 
 /// A message's position among those that would otherwise be drawn in the same place.
@@ -87,7 +87,7 @@ pub(super) struct Course {
     barrier: Option<Barrier>,
 }
 
-/// Returns the fraction of a message's flight that has passed at `now_us`, from 0 to 1.
+/// Returns the progress of a message at `now_us`, from 0 to 1.
 pub(super) fn progress_at(message: &InFlightMessage, now_us: u64) -> f64 {
     let flight_us = message.arrives_us.saturating_sub(message.sent_us).max(1);
     now_us.saturating_sub(message.sent_us).min(flight_us) as f64 / flight_us as f64
@@ -145,7 +145,9 @@ impl Course {
         };
         // To be seen to move, the token goes at least halfway to the cut, and at least the shortest way.
         let end = way_to_cut.end.max(start.midpoint(cut)).max(start + MIN_WAY_PX);
-        if end > cut || start_progress >= DROP_PROGRESS {
+        let has_room = end <= cut;
+        let has_time = start_progress < DROP_PROGRESS;
+        if !has_room || !has_time {
             return None;
         }
         let share = ((progress - start_progress) / (DROP_PROGRESS - start_progress)).clamp(0.0, 1.0);

@@ -10,6 +10,7 @@ pub(super) fn add(scene: &mut Scene) {
         return;
     }
     let halos: Vec<Option<ColorToken>> = scene.marks().map(|mark| halo_of(scene, mark, &edges)).collect();
+    // `retain_mut` visits the marks in the same order as `marks`.
     let mut halos = halos.into_iter();
     // A text in the layer of the links moves up, or else a line could be painted over its halo.
     let mut raised = Vec::new();

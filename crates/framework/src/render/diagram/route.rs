@@ -21,6 +21,12 @@ const LOOP_REACH: f64 = 30.0;
 const DETOUR_REACH: f64 = 44.0;
 /// The vertical gap between two nodes from which a vertical route is preferred, whatever the horizontal gap, in pixels.
 const ROOMY_VERTICAL_GAP: f64 = 36.0;
+/// The largest sideways shift of a straight route, as a share of the narrower node's width.
+const MAX_STRAIGHT_SHIFT_SHARE: f64 = 0.28;
+/// The largest sideways shift of a curved route, in pixels.
+const MAX_CURVED_SHIFT: f64 = 8.0;
+/// The height above which a box is taken to hold lanes, in pixels.
+const TALL_BOX_HEIGHT: f64 = 250.0;
 
 const UP: Point = Point::new(0.0, -1.0);
 const RIGHT: Point = Point::new(1.0, 0.0);
@@ -51,7 +57,8 @@ impl Route {
             let index = diagram.placements.binary_search_by_key(&id, |placement| placement.id).ok()?;
             diagram.placements.get(index).copied()
         };
-        // Both directions get the same curve, because it is always planned from the node with the lower id.
+        // Unless the lab has a route for each direction, both get the same curve. It is therefore always planned from the node
+        // with the lower id.
         let one = find(from.min(to))?;
         let other = find(from.max(to))?;
         let directed = |wanted| diagram.routes.iter().find(|(ends, _)| *ends == wanted);
@@ -92,7 +99,11 @@ impl Route {
 
     /// Moves the route sideways by up to `offset` pixels, so that it is apart from that in the opposite direction.
     pub(super) fn lane(self, offset: f64) -> Self {
-        let limit = if self.is_straight { 0.28 * self.ends[0].width.min(self.ends[1].width) } else { 8.0 };
+        let limit = if self.is_straight {
+            MAX_STRAIGHT_SHIFT_SHARE * self.ends[0].width.min(self.ends[1].width)
+        } else {
+            MAX_CURVED_SHIFT
+        };
         let shift = self.side() * offset.min(limit);
         Self { points: self.points.map(|point| point + shift), ..self }
     }
@@ -115,13 +126,13 @@ impl Route {
     }
 
     /// Returns the point at a fraction of the route.
-    pub(super) fn at(&self, progress: f64) -> Point {
-        blossom(self.points, [progress; 3])
+    pub(super) fn at(&self, fraction: f64) -> Point {
+        blossom(self.points, [fraction; 3])
     }
 
     /// Returns the unit vector along the route at a fraction of it.
-    pub(super) fn heading(&self, progress: f64) -> Point {
-        self.at(progress - 0.01).direction(self.at(progress + 0.01))
+    pub(super) fn heading(&self, fraction: f64) -> Point {
+        self.at(fraction - 0.01).direction(self.at(fraction + 0.01))
     }
 
     /// Returns the straight distance between the ends, in pixels.
@@ -289,7 +300,7 @@ fn port(placement: NodePlacement, direction: Point, target: Point) -> Point {
     let offset = target - middle;
     if direction.x == 0.0 {
         middle + Point::new(shift(offset.x, bounds.width), 0.0)
-    } else if bounds.height > 250.0 && offset.y.abs() < bounds.height / 2.0 - 8.0 {
+    } else if bounds.height > TALL_BOX_HEIGHT && offset.y.abs() < bounds.height / 2.0 - 8.0 {
         // A box this tall holds lanes, so a route enters it level with the other node.
         middle + Point::new(0.0, offset.y)
     } else {

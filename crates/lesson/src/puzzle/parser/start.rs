@@ -56,18 +56,21 @@ fn play_step(step: Block<'_>, session: &mut Session, goal: &Goal) -> Result<(), 
     };
     let mut scope = Scope::of(session);
     let mut bindings = Vec::new();
-    for entry in step.entries.iter().filter(|entry| entry.keyword != "goal" && !entry.keyword.ends_with(':'))
-    {
-        let is_manual = session.world().is_manual();
+    for entry in step.entries {
+        // The goal has been read already, and a keyword such as `en:` introduces a text.
+        if entry.keyword == "goal" || entry.keyword.ends_with(':') {
+            continue;
+        }
+        let was_clock_stopped = session.world().is_manual();
         // The first move on a message or timer stops the clock, after which nothing can be waited for.
-        if is_manual || matches!(entry.keyword, "deliver" | "duplicate" | "fire") {
+        if was_clock_stopped || matches!(entry.keyword, "deliver" | "duplicate" | "fire") {
             stepping::begin_with(session, follow_up);
             check_not_endless(session)?;
         }
-        if is_manual && matches!(entry.keyword, "until" | "wait") {
+        if was_clock_stopped && matches!(entry.keyword, "until" | "wait") {
             return Err(entry.unknown_keyword(&["do", "deliver", "drop", "duplicate", "fire", "assert"]));
         }
-        if (!is_manual || entry.keyword == "assert")
+        if (!was_clock_stopped || entry.keyword == "assert")
             && let Some(instruction) = Instruction::parse_entry(entry, &mut scope)?
         {
             instruction.validate(session, &[])?;

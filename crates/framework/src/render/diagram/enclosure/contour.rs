@@ -8,7 +8,7 @@ use faultscope_scene::{Point, Segment, edge_distance};
 
 use super::grid::Grid;
 
-/// The distance from a straight line within which a point of the contour is left out, in pixels.
+/// A point of the contour is left out if it is this close to the line from the last corner to the next point, in pixels.
 const TOLERANCE: f64 = 0.15;
 
 /// The line around the samples with a positive depth.

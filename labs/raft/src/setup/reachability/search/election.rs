@@ -41,7 +41,8 @@ impl Outcomes {
 }
 
 impl Search<'_> {
-    /// Tries each leader and each majority, and continues with the next term.
+    /// Tries each leader and each majority, and continues with the next term. The [parent module](super) explains `sets`,
+    /// `extras` and the result.
     pub(super) async fn elect(
         &mut self,
         leadership: Leadership,
