@@ -77,11 +77,22 @@ pub(super) fn find<'tree>(tree: &'tree SourceTree, folder: &str) -> Vec<Import<'
     imports
 }
 
-/// Returns the absolute module path of a file under `src/`.
+/// Returns the absolute module path of a file under `src/`, or of one that an extension adds to the page or the command.
 fn module_path(file: &str) -> Option<Path<'_>> {
-    let (package, relative) = file.strip_suffix(".rs")?.split_once("src/")?;
-    let is_root = matches!(relative, "lib" | "main");
-    Some([package].into_iter().chain(relative.split('/').filter(|name| !is_root && *name != "mod")).collect())
+    let file = file.strip_suffix(".rs")?;
+    let (mut path, relative) = match file.splitn(4, '/').collect::<Vec<_>>()[..] {
+        ["extensions", _, "page" | "cli", relative] if relative.starts_with("tests/") => return None,
+        ["extensions", name, "page", relative] => (vec!["", "extensions", name], relative),
+        ["extensions", name, "cli", relative] => (vec!["crates/cli/", "extensions", name], relative),
+        _ => {
+            let (package, relative) = file.split_once("src/")?;
+            (vec![package], relative)
+        }
+    };
+    if !matches!(relative, "lib" | "main") {
+        path.extend(relative.split('/').filter(|name| *name != "mod"));
+    }
+    Some(path)
 }
 
 impl<'tree> Modules<'tree> {

@@ -147,6 +147,18 @@ mod tests {
     }
 
     #[test]
+    fn detects_a_cycle_within_an_extension() {
+        for folder in ["page", "cli"] {
+            let found = messages(&[
+                (&format!("extensions/x/{folder}/mod.rs"), ""),
+                (&format!("extensions/x/{folder}/a.rs"), "use super::b::B;"),
+                (&format!("extensions/x/{folder}/b.rs"), "use super::a::A;"),
+            ]);
+            assert_eq!(found.len(), 2, "{folder}: {found:?}");
+        }
+    }
+
+    #[test]
     fn detects_import_from_higher_layer() {
         let page = |state, pages| messages(&[("src/state.rs", state), ("src/pages.rs", pages)]);
         assert_eq!(page("", "use crate::state::A;"), [""; 0]);

@@ -1,5 +1,7 @@
 //! Checks that the simulator, the web app and the CLI do not refer to any specific protocol.
 
+use faultscope_site_shared::paths::PLAYGROUND;
+
 use super::Finding;
 use super::crate_deps::EXTENSION_LISTS;
 use super::labs::{LABS_DIR, lab_names};
@@ -7,7 +9,18 @@ use super::tokens::{Token, split_words, starts_with_pattern};
 use super::tree::SourceTree;
 
 /// Directories whose code must work with any lab.
-const GENERIC_DIRS: [&str; 4] = ["crates/sim/src/", "crates/controller/src/", "src/", "crates/cli/src/"];
+const GENERIC_DIRS: [&str; 10] = [
+    "crates/sim/src/",
+    "crates/controller/src/",
+    "src/",
+    "crates/cli/src/",
+    "extensions/assignments/cli/",
+    "extensions/assignments/page/",
+    "extensions/histories/cli/",
+    "extensions/histories/page/",
+    "extensions/playground/cli/",
+    "extensions/playground/page/",
+];
 
 /// Lab names that are also common programming terms. They are flagged only in module paths (`ring::`,
 /// `use a::ring;`), whereas other lab names are flagged in any identifier, such as `RaftView` or
@@ -41,12 +54,16 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let labs = lab_names(tree);
     let mut findings = Vec::new();
     for file in GENERIC_DIRS.iter().flat_map(|dir| tree.rust_files_in(dir)) {
-        if EXTENSION_LISTS.contains(&file.path) {
+        if EXTENSION_LISTS.contains(&file.path) || file.path.contains("/tests/") {
             continue;
         }
+        // The playground is an extension as well as a lab, and other extensions may build on it.
+        let is_extension = file.path.starts_with("extensions/");
+        let forbidden: Vec<&str> =
+            labs.iter().copied().filter(|lab| !is_extension || *lab != PLAYGROUND).collect();
         let tokens = file.non_test_tokens();
         for (index, token) in tokens.iter().enumerate() {
-            if let Some(lab) = labs.iter().find(|lab| refers_to_lab(tokens, index, lab)) {
+            if let Some(lab) = forbidden.iter().find(|lab| refers_to_lab(tokens, index, lab)) {
                 let message =
                     format!("reference to the lab `{lab}`; lab-specific code belongs in {LABS_DIR}{lab}");
                 findings.push(Finding::new(file.path, token.line, message));
@@ -129,5 +146,6 @@ mod tests {
         );
         assert_eq!(flagged_lines("crates/catalogue/src/lib.rs", "raft::LAB"), [0; 0]);
         assert_eq!(flagged_lines("crates/sim/src/a.rs", "raft::A"), [1]);
+        assert_eq!(flagged_lines("extensions/histories/page/a.rs", "raft::A"), [1]);
     }
 }
