@@ -92,7 +92,10 @@ impl SourceStamps {
 fn is_source(file: &Path) -> bool {
     // Editors keep locks and swap files in hidden files, some of which are dangling links.
     let is_hidden = file.file_name().unwrap_or_default().to_string_lossy().starts_with('.');
+    // Like `src`, an extension's part of the page is not compiled into the generator.
+    let is_page = file.iter().nth(1).is_some_and(|name| name == "page");
     !is_hidden
+        && !is_page
         && (file.ends_with(CHAPTER_CHECKS_FILE) || file.iter().skip(1).take(2).all(|name| name != "tests"))
 }
 
@@ -144,6 +147,7 @@ mod tests {
             ("labs/a/tests/lab/main.rs", [false; 3]),
             ("crates/catalogue/tests/a.rs", [false; 3]),
             ("extensions/playground/lab/src/lib.rs", [false; 3]),
+            ("extensions/histories/page/dialog.rs", [false; 3]),
         ] {
             let before = read();
             write(file, "", 1);
