@@ -33,7 +33,9 @@ impl ExtensionCommand for HistoryArgs {
 
     fn option_rules(&self) -> Vec<Rule> {
         vec![
-            (&["variant", "set", "node", "seed", "until"], self.run, "without --run".to_owned()),
+            (&["variant", "set", "seed", "until"], self.run, "without --run".to_owned()),
+            #[cfg(feature = "playground")]
+            (&["node"], self.run, "without --run".to_owned()),
             (&["theme"], self.svg.is_some(), "without --svg".to_owned()),
         ]
     }
