@@ -73,8 +73,8 @@ thread_local! {
     static IS_UNAVAILABLE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Exposes `window.faultscope_request(request) -> Promise<string>`, which takes a [`Request`] as an object. If the
-/// request fails, the promise is rejected with the reason.
+/// Exposes `window.faultscope_request(request) -> Promise<string>`, which takes a [`Request`], or one of an extension,
+/// as an object. If the request fails, the promise is rejected with the reason.
 pub(crate) fn expose_api() {
     let callback =
         Closure::<dyn FnMut(JsValue) -> Promise>::new(|request: JsValue| match JSON::stringify(&request) {

@@ -23,7 +23,7 @@ pub(super) fn find_old_release() -> Result<PathBuf> {
     })
 }
 
-/// Runs `tests/browser/go.rs` with `browser_tests`.
+/// Runs the tests in `extensions/playground/page/tests/go` with `browser_tests`.
 pub(super) fn test(runner: &Runner, mut browser_tests: Command) -> Result<()> {
     let programs = workspace::root().join("target").join("programs");
     let new_version = build_go(runner, Path::new("go"), &programs.join("new"))?;

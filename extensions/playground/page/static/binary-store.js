@@ -1,4 +1,4 @@
-// Keeps the user's compiled programs by digest, for `src/platform/binary_store.rs` and for workers. The most recently
+// Keeps the user's compiled programs by digest, for `../binary_store.rs` and for workers. The most recently
 // used ones are also stored in IndexedDB, except by an embed, which stores nothing. Without storage, they last until the
 // page is closed. The build appends this to the editor's script.
 

@@ -1,4 +1,4 @@
-// Wraps CodeMirror, which the build prepends, for `src/components/panels/code.rs`.
+// Wraps CodeMirror, which the build prepends, for `../code_panel.rs`.
 
 globalThis.faultscopeEditor = (parent, onInput) => {
   const run = () => onInput(undefined);
