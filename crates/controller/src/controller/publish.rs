@@ -64,6 +64,7 @@ struct LinkedPanels {
     overlay: Option<Overlay>,
     is_recording: bool,
     lesson: LessonState,
+    switched_activity: Option<&'static str>,
 }
 
 impl Controller {
@@ -99,6 +100,7 @@ impl Controller {
             overlay: self.state.layout.overlay,
             is_recording: self.state.layout.is_recording,
             lesson: self.state.lesson.state.clone(),
+            switched_activity: self.state.switch,
         }
     }
 

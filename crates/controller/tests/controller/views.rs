@@ -187,3 +187,14 @@ fn link_warns_of_actions_without_effect_until_it_is_corrected() {
         assert_eq!(page.controller.state.notice().map(|it| it.message().to_owned()).as_deref(), expected);
     }
 }
+
+#[test]
+fn address_follows_an_activity_that_does_not_edit_the_run() {
+    let mut page = super::narrator::play("commit");
+    page.listen(30);
+    for id in [Some("other"), None] {
+        page.flush_url();
+        page.send(Intent::SwitchActivity(id));
+        assert!(page.is_url_update_pending(), "{id:?}");
+    }
+}
