@@ -84,11 +84,11 @@ impl LabPage {
         let session = self.controller.state.session().read();
         let highlight = ResolvedHighlight::resolve(self.controller.state.selection().highlight, &session);
         let is_on_call = self.controller.state.is_on_call();
+        let state = &self.controller.state;
+        let is_narrated =
+            state.shows_play_panel() && !state.has_puzzle() && state.switched_activity().is_none();
         // The simulator's steps would talk over the narrator.
-        let announces_steps = !is_on_call
-            && (!self.controller.state.shows_play_panel()
-                || self.controller.state.shows_timeline()
-                || self.controller.state.is_step_by_step());
+        let announces_steps = !is_on_call && (!is_narrated || state.shows_timeline());
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}

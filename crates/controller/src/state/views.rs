@@ -260,7 +260,7 @@ impl SharedState {
     }
 
     /// Returns the id of the activity that takes the place of *Play*, if one is switched on and *Play* would be shown.
-    pub(crate) fn switched_activity(&self) -> Option<&'static str> {
+    pub fn switched_activity(&self) -> Option<&'static str> {
         if self.shows_play_panel() { self.switch } else { None }
     }
 
