@@ -8,11 +8,14 @@
 //! # Writing one
 //!
 //! - Read the run with `state.run.read()`. To add to it, call `handlers::editing::edit`. To move its cursor, send an intent such
-//!   as [`Intent::StepForward`] to `handlers::intents::handle`, or use `state.run.edit`.
+//!   as [`Intent::StepForward`] to `handlers::intents::handle`, or use `state.run.edit`. Both jump. To animate the
+//!   way, pass a `CursorTransition` to `handlers::playback::play_animation`.
 //! - Define a type for what the panel's buttons ask. The page wraps it with [`Intent::for_activity`], and
 //!   [`Activity::on_intent`] finds it with [`Intent::activity_request`].
 //! - Define a type for what the panel shows. Compute it in [`Activity::update`], and return it from [`Activity::panel`].
-//! - List the activity in [`activities`](crate::activities).
+//! - List the activity in [`activities`](crate::activities). Declare its module `pub` there, so that the page can name those two types.
+//! - If it opens from *Play*, playback stops. Its panel leaves with `Intent::SwitchActivity(None)`, and it calls `state.play()`
+//!   if the run should then go on.
 
 use std::any::Any;
 use std::rc::Rc;

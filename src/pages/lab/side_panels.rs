@@ -1,7 +1,16 @@
 //! The side panel of each [activity](faultscope_controller::activity).
 //!
-//! To add one, write a module in this file's folder that defines a [`SidePanel`], and list it in [`SIDE_PANELS`].
-//! [`play`] is a short example.
+//! To add one, write a module in the folder `side_panels` that defines a [`SidePanel`], and list it in [`SIDE_PANELS`].
+//! Its view has this shape, where `Panel` and `Request` are the activity's own types:
+//!
+//! ```text
+//! let Some(panel) = page.controller.panel::<Panel>() else { return Html::default() };
+//! let onclick = on_intent.reform(|_: MouseEvent| Intent::for_activity(Request::Next));
+//! html! { <section class="lesson-pane"><button class="btn" {onclick}>{ &panel.label }</button></section> }
+//! ```
+//!
+//! The class `lesson-pane` gives it the side panel's place in the page. Its texts go in a file in `locales`, and its styles in
+//! `static/css`.
 
 mod lessons;
 mod play;
