@@ -106,7 +106,9 @@ impl PuzzleView {
         }
         news.extend(self.result.clone().filter(|_| self.result != earlier.result));
         news.extend(self.note.clone().filter(|_| self.note != earlier.note));
-        (!news.is_empty()).then(|| news.join(". "))
+        // A result is a whole sentence, but a line has no full stop.
+        let clauses: Vec<&str> = news.iter().map(|text| text.trim_end_matches(['.', '。'])).collect();
+        (!clauses.is_empty()).then(|| clauses.join(". "))
     }
 }
 
