@@ -185,7 +185,9 @@ pub(super) fn draw_consumer(
             (strings::BATCH_STALLED.get(lang), ColorToken::Warn)
         }
         None if batch.is_some() => (strings::PROCESSING.get(lang), ColorToken::Ink),
-        None if is_starved => (strings::NOTHING_POLLED.get(lang), ColorToken::Ink),
+        None if is_starved && processed.is_empty() => (strings::NOTHING_POLLED.get(lang), ColorToken::Ink),
+        // The caption stands above the records of earlier polls.
+        None if is_starved => (strings::NOTHING_NEW.get(lang), ColorToken::Ink),
         None => (strings::PROCESSED.get(lang), ColorToken::InkSoft),
     };
     let mut chips: Vec<Chip> = processed.iter().map(chip).collect();
