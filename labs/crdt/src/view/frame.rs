@@ -1,7 +1,7 @@
 //! What all parts of one frame read from the run.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::crdt::{Command, Params, REPLICAS, Replica, Tag};
+use faultscope_protocol::crdt::{Command, Item, Params, REPLICAS, Replica, Tag};
 
 use super::history::Edits;
 use crate::World;
@@ -66,6 +66,26 @@ impl<'a> Frame<'a> {
     pub(super) fn has_concurrent_edits(&self) -> bool {
         let [a, b, c] = self.replicas.map(|replica| replica.state.version);
         [(a, b), (b, c), (a, c)].into_iter().any(|(one, other)| !one.covers(other) && !other.covers(one))
+    }
+
+    /// Returns an item whose latest edit is a remove, but which is on the list of a replica that has applied that remove.
+    pub(super) fn revived_item(&self) -> Option<Item> {
+        Item::ALL.into_iter().find(|&item| {
+            let is_edit_of_item = |command| command == Command::Add(item) || command == Command::Remove(item);
+            let latest = self.edits.0.iter().rfind(|(_, command)| is_edit_of_item(*command));
+            let Some(&(tag, Command::Remove(_))) = latest else { return false };
+            self.replicas
+                .iter()
+                .any(|replica| replica.state.version.contains(tag) && replica.state.contains(item))
+        })
+    }
+
+    /// Returns the item that `id` has removed with its latest edit, if some replica lacks that edit.
+    pub(super) fn unsynced_remove(&self, id: NodeId) -> Option<Item> {
+        match self.unsynced_edits().into_iter().rfind(|(tag, _)| tag.replica == id) {
+            Some((_, Command::Remove(item))) => Some(item),
+            _ => None,
+        }
     }
 
     /// Returns the recent edits that some replica lacks, the oldest first.

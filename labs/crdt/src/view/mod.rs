@@ -91,6 +91,8 @@ impl LabView for CrdtModel {
             let [n1, n2, n3] = frame.replicas.map(|it| strings::value_in_sentence(&it.state.value(), lang));
             json!({ "n1": n1, "n2": n2, "n3": n3 })
         };
+        let revived = |lang| frame.revived_item().map(|item| strings::item_name(&item, lang));
+        let [n1, n2, n3] = REPLICAS.map(|id| frame.unsynced_remove(id));
         let figures = json!({
             "value_en": values(Lang::En),
             "value_zh": values(Lang::Zh),
@@ -102,6 +104,9 @@ impl LabView for CrdtModel {
             "conflict": frame.has_concurrent_edits(),
             "automatic": frame.replicas.iter().any(|replica| replica.is_automatic(params)),
             "most_values": sizes.into_iter().max(),
+            "revived_en": revived(Lang::En),
+            "revived_zh": revived(Lang::Zh),
+            "unsynced_removes": { "n1": n1, "n2": n2, "n3": n3 },
             "overrides_remove": verdict::overrides_remove(&frame),
         });
         figures.as_object().cloned().unwrap_or_default()
