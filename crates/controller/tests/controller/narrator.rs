@@ -821,7 +821,7 @@ fn assert_says(sentence: &str, parts: &[&str]) {
 #[test]
 fn three_quick_joins_are_told_together() {
     let result = result_of(&mut play("ring"), &vec![Intent::Press(ADD_SERVER); 3]);
-    assert_says(&result, &["You chose “Add server” 3 times.", "That gives the 3 new servers 6."]);
+    assert_says(&result, &["You chose “Add server” 3 times.", "The 3 added servers own 6 keys in all."]);
 }
 
 #[test]
@@ -917,7 +917,7 @@ fn burst_of_two_requests_tells_both_results() {
     let result = result_of(&mut page, &[Intent::Press(WRITE), Intent::Press(READ)]);
     assert_says(
         &result,
-        &["Client c2 reads", "while the write was still under way", "The write by Client c1 times out"],
+        &["Client c2 reads", "while the write was still under way", "the write by Client c1 times out"],
     );
 }
 
@@ -984,7 +984,8 @@ fn index_of(lab: &str, id: &str) -> usize {
 fn two_joins_and_a_leave_name_the_server_that_stays() {
     let moves = [ADD_SERVER, ADD_SERVER, REMOVE_SERVER].map(Intent::Press);
     let result = result_of(&mut play("ring"), &moves);
-    assert_says(&result, &["cache-5 has joined", "Then: cache-5 has left", "cache-4 stays, with 3 keys"]);
+    assert_says(&result, &["cache-5 has joined", "Then: cache-5 has left"]);
+    assert_says(&result, &["That leaves cache-1, cache-2, cache-3 and cache-4."]);
 }
 
 #[test]
@@ -1010,7 +1011,7 @@ fn heal_that_deposes_a_leader_names_the_new_one() {
     let mut page = play("raft");
     result_of(&mut page, &[Intent::Press(PARTITION)]);
     let result = result_of(&mut page, &[Intent::Press(HEAL)]);
-    assert_says(&result, &["The partition is healed.", "steps down", "n5 has won term 2, and leads"]);
+    assert_says(&result, &["The partition is healed.", "steps down", "for the new leader, n5"]);
 }
 
 #[test]
@@ -1138,4 +1139,27 @@ fn crash_during_a_write_tells_that_the_write_succeeds() {
     let write = Intent::Press(index_of("quorum", "write"));
     let result = result_of(&mut play("quorum"), &[write, fault("crash.n2")]);
     assert_says(&result, &["The write of 2 by Client c1 succeeds", "Without Replica n2"]);
+}
+
+#[test]
+fn fault_that_follows_its_requests_reply_is_not_said_to_interrupt_it() {
+    let result = result_of(&mut play("queue"), &[Intent::Press(index_of("queue", "crash-leader"))]);
+    assert_says(&result, &["You crashed Broker n2 just after a new request was answered."]);
+}
+
+#[test]
+fn replay_tells_a_read_that_returns_another_value() {
+    let mut page = play("quorum");
+    let set = |key, value: &str| Intent::AdjustSetting(key, value.to_owned());
+    let press = |id| Intent::Press(index_of("quorum", id));
+    result_of(&mut page, &[set("write_quorum", "5")]);
+    // The reader can reach n5, which the writer and the other replicas cannot. Those answer the reader slowly.
+    result_of(&mut page, &[fault("cut.n5.n1_n2_n3_n4_c1")]);
+    result_of(&mut page, &[press("write")]);
+    for replica in 1..=4 {
+        result_of(&mut page, &[fault(&format!("processor.n{replica}.20000-20000"))]);
+    }
+    assert_says(&result_of(&mut page, &[press("read")]), &["c2 reads 2"]);
+    let result = result_of(&mut page, &[set("read_quorum", "1")]);
+    assert_says(&result, &["Your moves were replayed.", "c2 reads 1"]);
 }

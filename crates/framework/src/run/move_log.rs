@@ -17,6 +17,8 @@ pub const VARIANT_KEY: &str = "variant";
 pub const MAX_MOVES: usize = 64;
 /// The number of latest steps in which requests are compared. A slider replays them many times a second.
 const COMPARED_STEPS: u64 = 5_000;
+/// The number of steps after the cursor, at its instant, in which a reply is looked for.
+const MAX_SIMULTANEOUS_STEPS: u64 = 100;
 
 /// A command among a run's actions, and how it ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,13 +32,28 @@ pub struct Request {
     pub step: u64,
     /// The step that answered it, if any.
     pub reply_step: Option<u64>,
-    outcome: Option<&'static str>,
+    outcome: Option<Ending>,
+}
+
+/// What is compared of the reply to a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Ending {
+    /// Whether the reply says that the request has succeeded or failed, rather than that this is unknown.
+    is_definite: bool,
+    /// The hash of the reply. Two reads that succeed with different values have ended differently.
+    reply_hash: u64,
+}
+
+impl Ending {
+    fn of(reply: &Payload) -> Self {
+        Self { is_definite: reply.name() != "info", reply_hash: reply.content_hash() }
+    }
 }
 
 impl Request {
     /// Returns whether the request is known to have succeeded or failed.
     pub fn is_answered(&self) -> bool {
-        self.outcome.is_some_and(|outcome| outcome != "info")
+        self.outcome.is_some_and(|outcome| outcome.is_definite)
     }
 
     /// Returns the recent requests before the session's cursor, apart from its first `skipped` actions.
@@ -64,7 +81,7 @@ impl Request {
                 && let Some(request) = requests.iter_mut().find(|it| it.op == op)
             {
                 request.reply_step = Some(step.number);
-                request.outcome = step.body.as_ref().map(Payload::name);
+                request.outcome = step.body.as_ref().map(Ending::of);
             }
         });
         requests
@@ -81,7 +98,7 @@ pub struct Baseline {
 
 impl Baseline {
     /// Returns the outcomes that the same request had.
-    fn outcomes(&self, request: &Request) -> impl Iterator<Item = Option<&'static str>> {
+    fn outcomes(&self, request: &Request) -> impl Iterator<Item = Option<Ending>> {
         let key = (request.at_us, request.ordinal, &request.action);
         self.answered.iter().filter(move |it| (it.at_us, it.ordinal, &it.action) == key).map(|it| it.outcome)
     }
@@ -148,7 +165,10 @@ impl MoveKind {
     /// Creates the change of a setting, or of [`VARIANT_KEY`], in the run `before`.
     pub fn change(key: &'static str, before: &Session) -> Self {
         let violated = before.state().properties.iter().filter(|property| property.is_violated());
-        let mut answered = Request::recent(before, 0);
+        // Playback may rest at the step that decides a request, although the reply is a later step at the same instant.
+        let mut settled = before.fork();
+        settled.advance(before.now_us().saturating_add(1), MAX_SIMULTANEOUS_STEPS);
+        let mut answered = Request::recent(&settled, 0);
         answered.retain(|request| request.outcome.is_some());
         Self::Change(key, Baseline { violated: violated.map(|property| property.id).collect(), answered })
     }

@@ -4,9 +4,9 @@
 //! words in several lengths, which an [`Acknowledgement`] keeps together with the facts about the move that decide how
 //! it is answered.
 
-use faultscope_framework::run::move_log::{Move, MoveKind, VARIANT_KEY};
+use faultscope_framework::run::move_log::{Move, MoveKind, Request, VARIANT_KEY};
 use faultscope_framework::run::session::Session;
-use faultscope_lab::i18n::{LocalizedString, fill};
+use faultscope_lab::i18n::{LocalizedString, LocalizedText, fill};
 use faultscope_sim::Action;
 
 use super::condition::{Context, Line, Role};
@@ -51,6 +51,8 @@ pub(super) struct Acknowledgement {
     pub(super) is_linked: bool,
     /// Whether it changed a setting or the variant, and so replayed the run.
     pub(super) is_replayed: bool,
+    /// Whether a request has ended differently in that replay.
+    pub(super) has_changed_request: bool,
     /// Whether it switched the variant.
     pub(super) is_switch: bool,
     /// Whether it crashed or froze one node.
@@ -63,13 +65,20 @@ pub(super) struct Acknowledgement {
     pub(super) is_burst: bool,
 }
 
-/// Returns whether the forecast's move is a fault for which its button has first made a request.
-fn follows_own_request(forecast: &Forecast<'_>) -> bool {
-    match forecast.moves {
-        [fault, Move { kind: MoveKind::Automatic { follows_fault: false, .. }, .. }, ..] => {
-            fault.actions().iter().any(|it| forecast::is_fault(&it.action))
-        }
-        _ => false,
+/// Returns the template that mentions a request, if the forecast's move is a fault for which its button has first made one.
+fn own_request_template(forecast: &Forecast<'_>) -> Option<LocalizedText> {
+    let [fault, request, ..] = forecast.moves else { return None };
+    let is_own = matches!(request.kind, MoveKind::Automatic { follows_fault: false, .. });
+    if !is_own || !fault.actions().iter().any(|it| forecast::is_fault(&it.action)) {
+        return None;
+    }
+    // A button may wait for the reply, as one that crashes a leader after its acknowledgement does.
+    let skipped = request.history.len() - request.actions().len();
+    let reply_step = Request::recent(forecast.session(), skipped).first().and_then(|it| it.reply_step);
+    if reply_step.is_some_and(|step| step <= forecast.before().world.steps()) {
+        Some(strings::NARRATOR_AFTER_REQUEST)
+    } else {
+        Some(strings::NARRATOR_DURING_REQUEST)
     }
 }
 
@@ -141,11 +150,14 @@ pub(super) fn acknowledge(
     let short = if is_brief(&own) { &own } else { &name };
     let brief = if is_outcome || is_linked || general::has_command(made.actions()) { &own } else { short };
     let cause = match made.kind {
-        MoveKind::Change(..) => name.clone(),
+        // Otherwise the results of earlier moves would change in the picture for no stated reason.
+        MoveKind::Change(..) => general::mention_replay(name.clone(), script, forecast.session(), made, 0),
         // The result may be that of a request that the user does not know about.
-        _ if *short == name && follows_own_request(forecast) => LocalizedString::from_fn(&|lang| {
-            fill!(strings::NARRATOR_DURING_REQUEST, lang, action = name.get(lang))
-        }),
+        _ if *short == name
+            && let Some(template) = own_request_template(forecast) =>
+        {
+            LocalizedString::from_fn(&|lang| fill!(template, lang, action = name.get(lang)))
+        }
         _ => general::describe_repair(forecast, made).unwrap_or_else(|| short.clone()),
     };
     let stops_node = match made.actions() {
@@ -167,6 +179,7 @@ pub(super) fn acknowledge(
         has_fault: burst_actions().any(|it| forecast::is_fault(&it.action)),
         is_burst: forecast.burst().len() > 1,
         is_replayed: matches!(made.kind, MoveKind::Change(..)),
+        has_changed_request: changed_requests > 0,
         is_switch: matches!(made.kind, MoveKind::Change(VARIANT_KEY, _)),
     };
     acknowledgement.cover_burst(script, forecast);

@@ -23,6 +23,8 @@
 //! 4. The situation has changed: the new one.
 //! 5. The move has caused any event: the latest, and then the situation.
 //! 6. Otherwise: the action, and "As before" with the situation.
+//!
+//! If a replay has changed how the latest request ends, that follows the move, unless the result is a violation.
 
 use std::cmp::Reverse;
 
@@ -344,11 +346,25 @@ impl Composer<'_> {
             return Some(self.introduce(situation?));
         }
         if let Some(event) = result_event(&self.story.events) {
-            return Some(self.introduce(&reached_result(event, self.voice)?));
+            let result = reached_result(event, self.voice)?;
+            let with_request = if event.is_violation { None } else { self.after_changed_request(&result) };
+            return Some(with_request.unwrap_or_else(|| self.introduce(&result)));
         }
         let action = self.action();
         if self.made.is_outcome {
-            return Some(action);
+            let both = self.changed_request().map(|request| action.followed_by(&request, self.voice.lang));
+            return Some(both.filter(Remark::fits_answer).unwrap_or(action));
+        }
+        if let Some(both) = situation.and_then(|situation| self.after_changed_request(situation)) {
+            return Some(both);
+        }
+        // There is room for only one of them. The sentence must still agree with the picture's headline.
+        let Voice { script, session, .. } = self.voice;
+        let rest_line = script.line(condition::Role::Situation, self.story.rest_line, session);
+        if let Some(request) = self.changed_request()
+            && !rest_line.is_some_and(|line| line.is_outcome)
+        {
+            return Some(self.introduce(&request));
         }
         Some(match (situation, self.last_consequence()) {
             (Some(situation), _) if self.story.is_situation_new => self.new_situation(situation, &action),
@@ -376,10 +392,10 @@ impl Composer<'_> {
     /// Returns the sentence about the move itself.
     fn action(&self) -> Remark {
         let mut action = self.made.remark(&self.made.own, self.voice);
-        // After a press of *Heal*, for example, only the cause says which nodes are back.
+        // Only the cause says that the run was replayed or, after a press of *Heal*, which nodes are back.
         if let Some(cause) = self.cause
             && !self.made.has_reason
-            && action.names_nodes_of(cause) == Some(false)
+            && (self.made.is_replayed || action.names_nodes_of(cause) == Some(false))
         {
             action.clone_from(cause);
         }
@@ -399,6 +415,22 @@ impl Composer<'_> {
     fn last_consequence(&self) -> Option<Remark> {
         let consequences = self.story.events.iter().filter(|it| !it.is_routine);
         reached_result(consequences.max_by_key(|it| (it.step(), Reverse(it.line)))?, self.voice)
+    }
+
+    /// Returns how the latest request ends in the replay, if the move has changed that. A read that returns another value is the
+    /// largest change in the picture, but no situation mentions it. A figure has no room for it.
+    fn changed_request(&self) -> Option<Remark> {
+        if !self.made.has_changed_request || self.cause.is_none() {
+            return None;
+        }
+        let event = self.story.events.iter().rfind(|it| it.is_replayed() && !it.is_routine)?;
+        reached_result(event, self.voice)
+    }
+
+    /// Tells the move, the [changed request](Self::changed_request) and then `result`, if there is such a request and all fit.
+    fn after_changed_request(&self, result: &Remark) -> Option<Remark> {
+        let all = result.joined_after(&self.introduce(&self.changed_request()?), self.voice.lang);
+        all.fits_answer().then_some(all)
     }
 
     /// Tells a situation that the move has brought about. Without events, the run rests before the user can have read the

@@ -111,6 +111,11 @@ impl Event {
         others.iter().any(|it| it.line == self.line && it.position.now_us == self.position.now_us)
     }
 
+    /// Returns whether it happened before the move, in the replay of a request that the picture still shows.
+    pub(super) fn is_replayed(&self) -> bool {
+        self.prefix == Some(Prefix::Replay)
+    }
+
     /// Returns whether its node has done more by `step`.
     pub(super) fn is_superseded_at(&self, step: u64) -> bool {
         self.superseded_step.is_some_and(|superseded| superseded <= step)

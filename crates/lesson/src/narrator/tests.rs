@@ -301,16 +301,17 @@ fn large_sentence_is_the_result_of_the_latest_move() {
         ("event lost Ball\n  outcome\n  en: Lost\n", "do crash.n3", "You crashed n3. Lost."),
         ("move made crash\n  outcome\n  en: Gone\n", "do crash.n3", "Gone."),
         (
-            "event lost Ball\n  en: Lost\n",
-            "do crash.n3; do crash.n2",
+            "event becomes n2.status = down\n  en: Lost\n",
+            "do crash.n3; wait; do crash.n2",
             "You crashed n2. Lost. Somebody is down.",
         ),
         (
             "event note caught\n  en: Caught\n",
-            "do crash.n3; do disk.n2.9000-9000",
+            "do crash.n3; wait; do disk.n2.9000-9000",
             "You made the disk writes of n2 take up to 9\u{a0}ms, which shows only when it next waits for its disk. As before: Somebody is down.",
         ),
-        ("", "do crash.n3; do crash.n2", "You crashed n2. As before: Somebody is down."),
+        ("", "do crash.n3; wait; do crash.n2", "You crashed n2. As before: Somebody is down."),
+        ("", "do crash.n3; do crash.n2", "You crashed n3, then crashed n2. Somebody is down."),
     ] {
         let report = last_report(&format!("lab ball\nstart s1;players=3\n{lines}{DOWN}"), "again", moves);
         assert_eq!(report.is_unchanged(), expected.starts_with("You crashed n2. As before"));
@@ -335,6 +336,6 @@ fn number_must_be_drawn_or_lead_to_its_setting() {
 fn long_result_still_refers_to_its_move() {
     let long = "X".repeat(215);
     let script = format!("lab ball\nstart s1;players=3\nsituation not any.status = down\n  en: {long}\n");
-    let answer = last_report(&script, "again", "do crash.n3; do restart.n3").answer.unwrap();
+    let answer = last_report(&script, "again", "do crash.n3; wait; do restart.n3").answer.unwrap();
     assert_eq!(answer.text(), format!("After your moves: {long}."));
 }

@@ -40,6 +40,8 @@ pub(super) struct Visitor<'a> {
     story: Story,
     /// The session just before the latest move, and that move.
     latest: Option<(Session, MoveKind)>,
+    /// Whether the user has waited since the latest move. There is no need to before the first.
+    has_waited: bool,
     /// The report on the current instruction, once it has made a move or been refused.
     pending: Option<Report>,
 }
@@ -65,6 +67,7 @@ impl<'a> Visitor<'a> {
             met: Vec::new(),
             story,
             latest: None,
+            has_waited: true,
             pending: None,
         })
     }
@@ -85,6 +88,11 @@ impl<'a> Visitor<'a> {
     /// Records and reports the move that has led from `before` to the present.
     fn record(&mut self, before: Session, kind: MoveKind) {
         self.log.record(Some(kind.clone()), &self.session);
+        // As on the page, a move that does not wait for the previous one's result forms a burst with it.
+        if !self.has_waited || before.step() < self.story.result.step {
+            self.log.mark_early();
+        }
+        self.has_waited = false;
         // A request that a button makes around its fault is not the user's move.
         if !matches!(kind, MoveKind::Automatic { .. }) {
             self.latest = Some((before, kind));
@@ -95,6 +103,8 @@ impl<'a> Visitor<'a> {
 
     /// Makes one of the moves of a press, whose reports are joined into one.
     fn make_planned_move(&mut self, planned: &PlannedMove) -> Result<(), LessonErrorKind> {
+        // The page makes the later moves of a press only once the earlier ones have been told.
+        self.has_waited |= self.pending.is_some();
         self.session.go_to(planned.position, u64::MAX);
         let before = self.session.fork();
         let earlier_report = self.pending.take();
@@ -246,6 +256,7 @@ impl Actor for Visitor<'_> {
     }
 
     fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
+        self.has_waited = true;
         self.session.play_until(predicate)
     }
 
@@ -288,6 +299,7 @@ impl Actor for Visitor<'_> {
     }
 
     fn wait_for_rest(&mut self) -> Result<(), LessonErrorKind> {
+        self.has_waited = true;
         play_to(&mut self.session, self.story.last_step());
         Ok(())
     }
