@@ -1,7 +1,8 @@
 // Runs first in every document under test, and defines `harness` with the page's virtual clock.
 //
 // Timers, idle callbacks and animation frames run only when the test asks for them, so what a test sees does not
-// depend on the machine's speed. `Date.now` and `performance.now` stay real: the app uses them only to measure work.
+// depend on the machine's speed. `Date.now` stays real, because the app uses it only to measure work. `performance.now`
+// adds the virtual time to the real time, because the app also uses it to tell a burst of moves from moves with a pause.
 
 {
   // The longest frame that the app plays in full.
@@ -9,6 +10,7 @@
   // The real time between two looks at a page that waits for the browser, a worker or a frame.
   const POLL_MS = 10;
   const { requestAnimationFrame, setTimeout, clearTimeout } = window;
+  const realNowMs = performance.now.bind(performance);
   const frames = new Map(),
     timers = new Map();
   // Virtual ids start far above the browser's own.
@@ -77,6 +79,7 @@
   };
 
   const install = () => {
+    performance.now = () => realNowMs() + nowMs;
     window.requestAnimationFrame = (callback) => {
       frames.set(++lastId, callback);
       return lastId;
@@ -156,7 +159,7 @@
     // `fastForward` is set. Resolves to true if the condition holds, and otherwise to the number of checks during which
     // the document was loaded and no worker was busy. The condition may return a promise, and may throw.
     async poll(condition, sliceMs, fastForward) {
-      const deadline = performance.now() + sliceMs;
+      const deadline = realNowMs() + sliceMs;
       let attempts = 0;
       do {
         if (tasks.size > 0) {
@@ -177,7 +180,7 @@
           await runFrames();
           await new Promise((resolve) => setTimeout(resolve, POLL_MS));
         }
-      } while (performance.now() < deadline);
+      } while (realNowMs() < deadline);
       return attempts;
     },
 
