@@ -182,12 +182,21 @@ impl LabView for QueueModel {
         let running = |role| world.clients().find(|node| node.role() == role && node.status == Status::Up);
         let (producer, consumer) =
             (running(PRODUCER).map(|node| node.id), running(CONSUMER).map(|node| node.id));
-        let partitions = world.params().into_iter().flat_map(Params::all_partitions);
+        let partitions = || world.params().into_iter().flat_map(Params::all_partitions);
         let leaders: Vec<_> =
-            partitions.filter_map(|partition| query::leader_replica(world, partition)).collect();
-        let newest =
-            leaders.iter().filter_map(|it| it.log.iter_from(0).rfind(|(_, record)| record.is_data()));
-        let value = newest.map(|(_, record)| u64::from(record.value)).max().unwrap_or(0) % MAX_VALUE + 1;
+            partitions().filter_map(|partition| query::leader_replica(world, partition)).collect();
+        // Every broker counts, because a partition may have no leader.
+        let logs = partitions().flat_map(|partition| {
+            world.servers().filter_map(move |node| query::stored_log(world, node.id, partition))
+        });
+        let newest = logs.filter_map(|(log, _)| log.iter_from(0).rfind(|(_, record)| record.is_data()));
+        // The records of an earlier press may not have reached a leader yet.
+        let pending = world.pending_commands().filter_map(|(_, command)| match *command.body {
+            Command::Send { value, count } => Some((u64::from(value) + u64::from(count)).saturating_sub(1)),
+            _ => None,
+        });
+        let values = newest.map(|(_, record)| u64::from(record.value)).chain(pending);
+        let value = values.max().unwrap_or(0) % MAX_VALUE + 1;
         vec![
             Control::command("send", strings::SEND_RECORD, &world, producer, &format!("send.{value}.1")),
             // Without a workload, consumers poll only on command.

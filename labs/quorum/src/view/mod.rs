@@ -171,9 +171,14 @@ impl LabView for QuorumModel {
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
         let client = |number| world.node(NodeId::client(number)).map(|node| node.id);
-        // A value above every stored one makes the new write distinguishable.
+        // A value above every stored or pending one makes the new write distinguishable.
         let stored = world.servers().filter_map(|node| storage(node)?.0.get(&1)).flatten();
-        let highest = stored.flat_map(|record| &record.items).max().map_or(0, |&item| u64::from(item));
+        let pending = world.pending_commands().filter_map(|(_, command)| match *command.body {
+            Command::Write { key: 1, value } => Some(value),
+            _ => None,
+        });
+        let values = stored.flat_map(|record| &record.items).copied().chain(pending);
+        let highest = values.max().map_or(0, u64::from);
         let sizes = 1..=u64::from(settings.read(setting::REPLICAS));
         vec![
             Control::command(

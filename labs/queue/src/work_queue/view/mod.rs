@@ -7,7 +7,7 @@ mod history;
 
 use faultscope_lab::diagram::layout::Tier;
 use faultscope_lab::prelude::*;
-use faultscope_protocol::queue::work_queue::{BROKER, Message, Stable, WORKER, WorkQueueNode};
+use faultscope_protocol::queue::work_queue::{BROKER, Command, Message, Stable, WORKER, WorkQueueNode};
 
 use self::fields::state;
 use self::history::WorkQueueHistory;
@@ -136,7 +136,13 @@ impl LabView for WorkQueueModel {
         let broker = world.servers().next();
         let worker = world.servers().find(|node| node.role() == WORKER && node.status == Status::Up);
         let newest = broker.and_then(queued_messages).and_then(|items| items.values().next_back());
-        let value = newest.map_or(0, |item| u64::from(item.value)) % MAX_VALUE + 1;
+        // The messages of an earlier press may not have reached the broker yet.
+        let pending = world.pending_commands().map(|(_, command)| {
+            let Command::Publish { value, count } = *command.body;
+            (u64::from(value) + u64::from(count)).saturating_sub(1)
+        });
+        let values = newest.map(|item| u64::from(item.value)).into_iter().chain(pending);
+        let value = values.max().unwrap_or(0) % MAX_VALUE + 1;
         let publisher = world.clients().next().map(|node| node.id);
         vec![
             Control::command("send", strings::PUBLISH_FIVE, &world, publisher, &format!("publish.{value}.5")),
