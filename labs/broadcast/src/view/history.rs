@@ -86,6 +86,12 @@ impl Chat {
         &self.members[process_index(process)].bubbles
     }
 
+    /// Returns whether two processes have recently delivered some pair of messages in opposite orders.
+    pub(super) fn has_swap(&self, one: NodeId, other: NodeId) -> bool {
+        let position = |bubble: &Bubble| self.bubbles(other).iter().position(|it| it.id == bubble.id);
+        !self.bubbles(one).iter().filter_map(position).is_sorted()
+    }
+
     /// Returns the content of a message, if it is recent.
     pub(super) fn content(&self, id: BroadcastId) -> Option<Content> {
         self.contents.iter().find(|(other, _)| *other == id).map(|&(_, content)| content)

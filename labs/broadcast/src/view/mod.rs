@@ -27,11 +27,16 @@ impl LabView for BroadcastModel {
     const PARTS: &'static [&'static str] = &["queues", "counters", "composers"];
     const ANSWER_PARTS: &'static [&'static str] = &["swaps", "hint", "anomalies", "drafts", "reasons"];
 
-    /// Lists the processes that are `behind` with their deliveries and those whose history was `erased`, and counts the messages
-    /// that are `held`. Unlike the monitors, this reads memory, which outlives a lost disk.
+    /// Lists the processes that are `behind` with their deliveries, those whose latest deliveries are `misordered`, and those
+    /// whose history was `erased`. Counts the messages that are `held`, and says whether two chats have `swapped` messages.
+    /// Unlike the monitors, this reads memory, which outlives a lost disk.
     fn summary(&self, world: World<'_>, chat: &Chat, _: &Settings) -> Map<String, Value> {
+        let is_misordered = |id: &NodeId| chat.bubbles(*id).iter().any(|bubble| bubble.overtaken.is_some());
+        let misordered: Vec<NodeId> = world.servers().map(|node| node.id).filter(is_misordered).collect();
         merge_fields([json!({
             "behind": behind(world),
+            "misordered": misordered,
+            "swapped": world.servers().any(|one| world.servers().any(|other| chat.has_swap(one.id, other.id))),
             "erased": chat.erased.iter().copied().collect::<Vec<_>>(),
             "held": world.messages_in_flight().filter(|message| message.held).count() as u64,
         })])

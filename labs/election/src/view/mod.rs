@@ -37,6 +37,7 @@ impl LabView for ElectionModel {
 
     /// Returns the numbers of messages sent in the latest election, and:
     ///
+    /// - `highest`: the participant with the highest ID.
     /// - `unheard`: the nodes that are not running, or whose messages are blocked to every other node.
     /// - `has_service`: whether a ZooKeeper server can exchange messages with a majority of them.
     /// - `unserved`: the running participants that cannot exchange messages with such a server.
@@ -56,6 +57,7 @@ impl LabView for ElectionModel {
             "elections": history.elections,
             "oks": history.oks,
             "announcements": history.announcements,
+            "highest": participants(world).map(|node| node.id).max(),
             "unheard": unheard.map(|node| node.id).collect::<Vec<_>>(),
             "has_service": !serving.is_empty(),
             "unserved": unserved.map(|node| node.id).collect::<Vec<_>>(),
