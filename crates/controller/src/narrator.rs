@@ -89,6 +89,8 @@ pub(crate) enum Refusal {
     Press(usize),
     /// Such a press, made before the user could read the result of the previous move. That result stays in view.
     EarlyPress(usize),
+    /// Such a press, just before the latest move. Its reason may no longer hold.
+    PressInBurst(usize),
     /// A gesture, with its reason.
     Gesture(String),
     /// Earlier moves that another variant or setting has left out, with the sentence that says so.
@@ -98,13 +100,16 @@ pub(crate) enum Refusal {
 impl Refusal {
     /// Returns whether it is mentioned below the large sentence, instead of replacing it.
     const fn is_aside(&self) -> bool {
-        matches!(self, Self::Omission(_) | Self::EarlyPress(_))
+        matches!(self, Self::Omission(_) | Self::EarlyPress(_) | Self::PressInBurst(_))
     }
 
     fn describe(&self, script: &Script, session: &Session, lang: Lang) -> Option<String> {
         match self {
             Self::Press(index) | Self::EarlyPress(index) => {
                 describe_refused_press(script, session, *index, lang)
+            }
+            Self::PressInBurst(index) => {
+                Some(fill!(strings::PRESSED_IN_VAIN, lang, label = control_label(session, *index, lang)?))
             }
             Self::Gesture(reason) | Self::Omission(reason) => Some(reason.clone()),
         }
@@ -284,9 +289,12 @@ fn describe_refused_press(script: &Script, session: &Session, index: usize, lang
     if let Some(reason) = script.refusal(session, index, lang) {
         return Some(reason.text());
     }
+    Some(fill!(strings::PRESSED_TOO_EARLY, lang, label = control_label(session, index, lang)?))
+}
+
+fn control_label(session: &Session, index: usize, lang: Lang) -> Option<String> {
     let control = session.variant().controls(session.world(), session.settings()).into_iter().nth(index)?;
-    let label = session.with_custom_names(control.label.get(lang), lang);
-    Some(fill!(strings::PRESSED_TOO_EARLY, lang, label))
+    Some(session.with_custom_names(control.label.get(lang), lang))
 }
 
 /// Returns the variant that the lab lists after the session's, if any.

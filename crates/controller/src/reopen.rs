@@ -11,16 +11,13 @@ use std::mem::discriminant;
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
 use faultscope_framework::run::{link_recovery, opening};
-use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, fill};
+use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
 use faultscope_lesson::narrator::{Script, retargeted_spec};
 use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 use crate::strings;
-
-/// The number of omitted moves that are named in a long list.
-const NAMED_MOVES: usize = 2;
 
 /// The result of reopening a run.
 pub struct ReopenedRun {
@@ -46,8 +43,8 @@ fn drops_setup(old: &Session, new: &Session) -> bool {
     old.variant().info().id != new.variant().info().id && has_setup(old) && !has_setup(new)
 }
 
-/// Says what `new` lacks of the user's setup and moves in `old`, if anything. A figure has no *Undo* button to
-/// refer to.
+/// Says what `new` lacks of the user's setup and moves in `old`, if anything. A figure has not said that the run
+/// was replayed, so its sentence does.
 pub(crate) fn describe_omissions(
     script: &Script,
     old: &Session,
@@ -66,24 +63,18 @@ pub(crate) fn describe_omissions(
     (!sentences.is_empty()).then(|| sentences.join(separator))
 }
 
-/// Returns a sentence that names the user's moves in `old` that `new` lacks, if there are any.
+/// Returns a sentence about the user's moves in `old` that `new` lacks, if there are any. A phone has room to name only one.
 fn describe_omitted_moves(script: &Script, old: &Session, new: &Session, lang: Lang) -> Option<String> {
-    let omitted = omitted_moves(script, old, new);
-    if omitted.is_empty() {
-        return None;
-    }
     // If the diagram no longer labels a node `n2`, "crash n2" would point at nothing, or at another node.
     let shows_id = |run: &Session, node: NodeId| run.node_name(node, lang).contains(&node.to_string());
-    let mut nodes = omitted.iter().flat_map(|made| made.action.nodes());
-    if nodes.any(|node| shows_id(old, node) && !shows_id(new, node)) {
-        return Some(strings::SOME_MOVES_OMITTED.get(lang).to_owned());
+    let is_renamed = |node: NodeId| shows_id(old, node) && !shows_id(new, node);
+    match &omitted_moves(script, old, new)[..] {
+        [] => None,
+        [only] if !only.action.nodes().into_iter().any(is_renamed) => {
+            Some(fill!(strings::MOVE_OMITTED, lang, action = old.describe_move(&only.action, lang)))
+        }
+        _ => Some(strings::SOME_MOVES_OMITTED.get(lang).to_owned()),
     }
-    let mut moves: Vec<String> = omitted.iter().map(|made| old.describe_move(&made.action, lang)).collect();
-    if moves.len() > NAMED_MOVES + 1 {
-        moves.truncate(NAMED_MOVES);
-        moves.push(fill!(strings::MORE_MOVES, lang, count = omitted.len() - NAMED_MOVES));
-    }
-    Some(fill!(strings::MOVES_OMITTED, lang, moves = moves.join(LIST_SEPARATOR.get(lang))))
 }
 
 /// Returns the user's moves in `old` that have no counterpart in `new`.

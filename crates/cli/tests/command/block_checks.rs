@@ -155,7 +155,7 @@ fn checks_have_the_moves_and_conditions_of_buttons_and_lessons() {
 
 #[test]
 fn poll_during_a_failover_is_explained() {
-    let check = "check press crash-leader; until any.status = down; press poll; says wait for its next poll";
+    let check = "check press crash-leader; until any.status = down; press poll; says must poll again";
     assert_checked(
         "poll.md",
         &format!("lab queue|variant acks-all|control crash-leader|control poll|{check}"),

@@ -44,6 +44,8 @@ pub(super) struct Play {
     narrated: Option<(u64, bool)>,
     /// The time of the input that made the latest move, in milliseconds.
     moved_ms: Option<f64>,
+    /// That of the latest press that was refused.
+    refused_press_ms: f64,
     /// The real time for which the latest move or press has played, in microseconds.
     played_us: u64,
     /// The part of that time before the press made its fault, and the sentence named it.
@@ -262,7 +264,17 @@ impl Play {
         self.played_us = 0;
         self.waited_us = 0;
         self.press.plan.clear();
-        self.refusal = None;
+        // The user may not have noticed that a press just before this move was refused, and would look for its result.
+        let is_move = matches!(kind, Some(MoveKind::Actions(..) | MoveKind::Automatic { .. }));
+        let is_unread = state.environment.input_time_ms - self.refused_press_ms < BURST_GAP_MS;
+        self.refusal = match self.refusal {
+            Some(Refusal::Press(index) | Refusal::EarlyPress(index) | Refusal::PressInBurst(index))
+                if is_move && is_unread && !state.is_figure =>
+            {
+                Some(Refusal::PressInBurst(index))
+            }
+            _ => None,
+        };
     }
 
     /// Returns whether the input being handled follows the latest move too closely for its result to have been read.

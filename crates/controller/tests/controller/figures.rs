@@ -267,7 +267,7 @@ fn each_side_plays_to_its_own_end() {
         ),
         (
             "lab ring|variant ring, mod-n|control add-server",
-            [("run.moved_keys = 3", "3 of 12"), ("run.needless_moves = 7", "7 keys move needlessly")],
+            [("run.moved_keys = 3", "3 of 12"), ("run.needless_moves = 7", "between servers that stay")],
         ),
         ("lab raft|variant basic, prevote|control crash-leader", [elected; 2]),
         ("raft:basic;r1;s3;servers=5&vs=servers=3|control crash-leader", [elected; 2]),
@@ -317,7 +317,7 @@ fn the_last_sentence_says_what_the_move_achieved() {
         ("lab crdt|control tombstones", "switched off the tombstones"),
         ("lab incident|control hang-stock", "restart"),
         // The fault lasts, but the result of the press is not replaced by the situation.
-        ("lab mapreduce|control crash-worker", "was run again"),
+        ("lab mapreduce|control crash-worker", "were run again"),
     ] {
         let mut page = open(block);
         play(&mut page, 0);

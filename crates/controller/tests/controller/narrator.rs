@@ -513,7 +513,7 @@ fn another_variant_omits_the_commands_that_it_lacks() {
     page.send(Intent::Act(Action::command(NodeId::server(1), "add.n4.10")));
     page.send(Intent::Variant("jump"));
     assert!(!page.url().contains("move.") && !page.url().contains("n4"), "{}", page.url());
-    assert!(page.refusal().unwrap().starts_with("Left out, because"));
+    assert_eq!(page.refusal().unwrap(), "Moves that do not apply here were left out.");
 }
 
 #[test]
@@ -855,7 +855,7 @@ fn returning_follower_is_named_as_the_cause_of_an_election() {
     result_of(&mut page, &[fault("cut.n3")]);
     page.listen(8);
     let result = result_of(&mut page, &[Intent::Press(HEAL)]);
-    assert_says(&result, &["n3 raised its term while cut off, which deposes the healthy leader n1."]);
+    assert_says(&result, &["n3 raised its term while cut off, which forces the leader n1 to step down."]);
     assert_says(&result_of(&mut page, &[Intent::Press(CRASH_LEADER)]), &["times out, and wins term"]);
 }
 
@@ -944,7 +944,7 @@ fn long_result_of_a_burst_still_names_its_faults() {
     let result = result_of(&mut play("election"), &[fault("crash.n5"), fault("cut.n1_n2")]);
     assert_says(&result, &["You crashed n5", "n1 and n2", "n2 and n4 each believe that they lead"]);
     let result = result_of(&mut play("replication"), &[Intent::Press(0), fault("crash.n1")]);
-    assert_says(&result, &["With n1 down, n2 takes over", "n2 acknowledges"]);
+    assert_says(&result, &["With n1 down, the manager promotes n2", "n2 acknowledges"]);
 }
 
 #[test]
@@ -1019,7 +1019,7 @@ fn increment_beside_a_crashed_client_names_the_other() {
     let mut page = play("lock");
     result_of(&mut page, &[fault("crash.c1")]);
     let result = result_of(&mut page, &[Intent::Press(index_of("lock", "increment"))]);
-    assert_says(&result, &["Client c2 took the lock and raised the counter to 2"]);
+    assert_says(&result, &["Client c1 is down", "Client c2 raised the counter to 2"]);
 }
 
 #[test]
@@ -1162,4 +1162,31 @@ fn replay_tells_a_read_that_returns_another_value() {
     assert_says(&result_of(&mut page, &[press("read")]), &["c2 reads 2"]);
     let result = result_of(&mut page, &[set("read_quorum", "1")]);
     assert_says(&result, &["Your moves were replayed.", "c2 reads 1"]);
+}
+
+#[test]
+fn two_quick_presses_send_different_values() {
+    for (lab, variant, button) in
+        [("queue", None, "send"), ("queue", Some("work-queue"), "send"), ("quorum", None, "write")]
+    {
+        let mut page = play(lab);
+        let press = Intent::Press(index_of(lab, button));
+        if let Some(variant) = variant {
+            page.send(Intent::Variant(variant));
+        }
+        page.send(press.clone());
+        page.send(press);
+        let session = page.controller.state.session().read();
+        let [.., first, second] = session.run().actions() else { panic!("{lab}: a press was refused") };
+        assert_ne!(first.action, second.action, "{lab}");
+    }
+}
+
+#[test]
+fn press_that_is_refused_at_the_start_of_a_burst_is_still_mentioned_after_it() {
+    let mut page = play("recovery");
+    let press = |id| Intent::Press(index_of("recovery", id));
+    result_of(&mut page, &[press("transfer")]);
+    result_of(&mut page, &[press("transfer"), press("checkpoint")]);
+    assert_eq!(page.refusal().unwrap(), "“Transfer $20” was not possible at the time, and did nothing.");
 }

@@ -4,6 +4,7 @@
 //! Each move remembers the actions that had been applied when it was complete. It counts only while the run still starts
 //! with these and the cursor is past it, so undo, branches and time travel need no bookkeeping.
 
+use faultscope_core::NodeId;
 use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{LocalizedString, LocalizedText};
 use faultscope_sim::{Action, Payload, ScheduledAction, StepKind};
@@ -17,8 +18,8 @@ pub const VARIANT_KEY: &str = "variant";
 pub const MAX_MOVES: usize = 64;
 /// The number of latest steps in which requests are compared. A slider replays them many times a second.
 const COMPARED_STEPS: u64 = 5_000;
-/// The number of steps after the cursor, at its instant, in which a reply is looked for.
-const MAX_SIMULTANEOUS_STEPS: u64 = 100;
+/// The number of steps after the cursor in which a reply that is on its way is looked for.
+const MAX_REPLY_STEPS: u64 = 100;
 
 /// A command among a run's actions, and how it ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,22 +39,23 @@ pub struct Request {
 /// What is compared of the reply to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Ending {
-    /// Whether the reply says that the request has succeeded or failed, rather than that this is unknown.
-    is_definite: bool,
-    /// The hash of the reply. Two reads that succeed with different values have ended differently.
-    reply_hash: u64,
+    /// `ok`, `fail`, or `info` if it is unknown whether the request has succeeded.
+    status: &'static str,
+    /// The hash of a client's reply, because two reads that return different values have ended differently. A server's reply
+    /// has none, because its details, such as an epoch, change with any earlier difference.
+    reply_hash: Option<u64>,
 }
 
 impl Ending {
-    fn of(reply: &Payload) -> Self {
-        Self { is_definite: reply.name() != "info", reply_hash: reply.content_hash() }
+    fn of(reply: &Payload, is_from_client: bool) -> Self {
+        Self { status: reply.name(), reply_hash: is_from_client.then(|| reply.content_hash()) }
     }
 }
 
 impl Request {
     /// Returns whether the request is known to have succeeded or failed.
     pub fn is_answered(&self) -> bool {
-        self.outcome.is_some_and(|outcome| outcome.is_definite)
+        self.outcome.is_some_and(|outcome| outcome.status != "info")
     }
 
     /// Returns the recent requests before the session's cursor, apart from its first `skipped` actions.
@@ -81,7 +83,8 @@ impl Request {
                 && let Some(request) = requests.iter_mut().find(|it| it.op == op)
             {
                 request.reply_step = Some(step.number);
-                request.outcome = step.body.as_ref().map(Ending::of);
+                let is_from_client = step.node.is_some_and(NodeId::is_client);
+                request.outcome = step.body.as_ref().map(|reply| Ending::of(reply, is_from_client));
             }
         });
         requests
@@ -165,9 +168,10 @@ impl MoveKind {
     /// Creates the change of a setting, or of [`VARIANT_KEY`], in the run `before`.
     pub fn change(key: &'static str, before: &Session) -> Self {
         let violated = before.state().properties.iter().filter(|property| property.is_violated());
-        // Playback may rest at the step that decides a request, although the reply is a later step at the same instant.
+        // Playback may rest at the step that decides a request, while the news is still on its way to the node that replies.
+        let latency_us = before.world().network().latency.range_us.end;
         let mut settled = before.fork();
-        settled.advance(before.now_us().saturating_add(1), MAX_SIMULTANEOUS_STEPS);
+        settled.advance(before.now_us().saturating_add(latency_us).saturating_add(1), MAX_REPLY_STEPS);
         let mut answered = Request::recent(&settled, 0);
         answered.retain(|request| request.outcome.is_some());
         Self::Change(key, Baseline { violated: violated.map(|property| property.id).collect(), answered })

@@ -51,12 +51,16 @@ pub(super) struct Acknowledgement {
     pub(super) is_linked: bool,
     /// Whether it changed a setting or the variant, and so replayed the run.
     pub(super) is_replayed: bool,
+    /// Whether that replay included earlier moves of the user.
+    pub(super) has_replayed_moves: bool,
     /// Whether a request has ended differently in that replay.
     pub(super) has_changed_request: bool,
     /// Whether it switched the variant.
     pub(super) is_switch: bool,
     /// Whether it crashed or froze one node.
     pub(super) stops_node: bool,
+    /// Whether it gives a node a command.
+    pub(super) is_request: bool,
     /// Whether it, or a move of its burst, gives a node a command, or its button does.
     pub(super) has_request: bool,
     /// Whether it, or a move of its burst, is a fault.
@@ -145,7 +149,10 @@ pub(super) fn acknowledge(
         }
         None => (general::describe_move(script, forecast, made, has_events), None),
     };
-    let is_outcome = line.is_some_and(|it| it.is_outcome);
+    let is_switch = matches!(made.kind, MoveKind::Change(VARIANT_KEY, _));
+    let has_replayed_moves = general::replays_moves(script, forecast.session(), made);
+    // The idea of a variant does not say what the earlier moves have led to in it.
+    let is_outcome = line.is_some_and(|it| it.is_outcome) && !(is_switch && has_replayed_moves);
     let name = LocalizedString::from_fn(&|lang| general::describe_kind(script, forecast, &made.kind, lang));
     let short = if is_brief(&own) { &own } else { &name };
     let brief = if is_outcome || is_linked || general::has_command(made.actions()) { &own } else { short };
@@ -175,12 +182,14 @@ pub(super) fn acknowledge(
         is_outcome,
         is_linked,
         stops_node,
+        is_request: general::has_command(made.actions()),
         has_request: burst_actions().any(general::is_command),
         has_fault: burst_actions().any(|it| forecast::is_fault(&it.action)),
         is_burst: forecast.burst().len() > 1,
         is_replayed: matches!(made.kind, MoveKind::Change(..)),
         has_changed_request: changed_requests > 0,
-        is_switch: matches!(made.kind, MoveKind::Change(VARIANT_KEY, _)),
+        has_replayed_moves,
+        is_switch,
     };
     acknowledgement.cover_burst(script, forecast);
     acknowledgement

@@ -124,6 +124,11 @@ impl Acknowledgement {
         is_about_node && is_same_fact && !self.is_burst
     }
 
+    /// Returns whether the user's moves have been replayed in another variant, and every request has ended as before.
+    const fn is_switch_without_effect(&self) -> bool {
+        self.is_switch && self.has_replayed_moves && !self.has_changed_request
+    }
+
     pub(super) fn remark(&self, clause: &LocalizedString, voice: Voice<'_>) -> Remark {
         Remark::new(RemarkKind::Move, self.line, clause.get(voice.lang), voice)
     }
@@ -255,7 +260,11 @@ impl Story {
         {
             return Some(main.followed_by(situation, lang));
         }
-        let second = second?;
+        let Some(second) = second else {
+            // The outcome of the last move, a fault, need not say what has become of the request before it.
+            let is_request_untold = made.is_burst && !made.is_request && self.has_unanswered_request;
+            return is_request_untold.then(|| main.with_prefix(strings::NARRATOR_UNANSWERED, lang));
+        };
         let is_main_first = self.second_outcome.as_ref().is_some_and(|it| event.step() <= it.step());
         Some(if is_main_first { in_turn(&main, &second) } else { in_turn(&second, &main) })
     }
@@ -369,8 +378,11 @@ impl Composer<'_> {
         Some(match (situation, self.last_consequence()) {
             (Some(situation), _) if self.story.is_situation_new => self.new_situation(situation, &action),
             (None, Some(event)) => self.introduce(&event),
-            (Some(situation), Some(event)) => self.event_and_situation(&event, situation),
-            (Some(situation), None) => self.unchanged_situation(situation, action),
+            // An event of the replay would pass for the effect of the switch.
+            (Some(situation), Some(event)) if !self.made.is_switch_without_effect() => {
+                self.event_and_situation(&event, situation)
+            }
+            (Some(situation), _) => self.unchanged_situation(situation, action),
             (None, None) => remarks.last()?.after(&action, self.voice.lang).unwrap_or(action),
         })
     }
@@ -461,7 +473,7 @@ impl Composer<'_> {
         let made = self.made;
         let lang = self.voice.lang;
         // "As before" could be untrue after a replay, which may have changed what the situation does not mention.
-        let old = if made.is_replayed {
+        let old = if made.is_replayed && !made.is_switch_without_effect() {
             situation.clone()
         } else {
             Remark { kind: RemarkKind::Unchanged, ..situation.with_prefix(strings::NARRATOR_AS_BEFORE, lang) }
@@ -475,8 +487,8 @@ impl Composer<'_> {
         match (has_room, made.has_reason) {
             (true, true) => Remark { text: both.text, ..action },
             (true, false) => both,
-            (false, true) => action,
-            (false, false) => self.introduce(&old),
+            (false, true) if !made.has_replayed_moves || self.cause.is_none() => action,
+            (false, _) => self.introduce(&old),
         }
     }
 }

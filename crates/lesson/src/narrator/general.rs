@@ -407,9 +407,17 @@ pub(super) fn describe_value(setting: &Setting, value: SettingValue, lang: Lang)
     })
 }
 
-/// Adds to the `clause` about a change of a setting or the variant that it also applies to the user's earlier moves, if there
-/// are any. A typed text is the subject of its own sentence.
-/// Then adds the number of `changed_requests`, whose outcome differs.
+/// Returns whether a move changes a setting or the variant, and so replays earlier moves of the user. A typed text does not
+/// count, because it is the subject of its own sentence.
+pub(super) fn replays_moves(script: &Script, session: &Session, made: &Move) -> bool {
+    let MoveKind::Change(key, _) = made.kind else { return false };
+    let controls = session.variant().controls(session.world(), session.settings());
+    let is_typed = controls.iter().any(|it| it.kind == ControlKind::TextField(key));
+    !is_typed && made.history.len() > script.start_actions(session)
+}
+
+/// Adds to the `clause` about a move that it [has replayed earlier ones](replays_moves), if it has. Then adds the number of
+/// `changed_requests`, whose outcome differs.
 pub(super) fn mention_replay(
     clause: LocalizedString,
     script: &Script,
@@ -417,13 +425,7 @@ pub(super) fn mention_replay(
     made: &Move,
     changed_requests: usize,
 ) -> LocalizedString {
-    let MoveKind::Change(key, _) = made.kind else { return clause };
-    let is_explained = session
-        .variant()
-        .controls(session.world(), session.settings())
-        .iter()
-        .any(|it| it.kind == ControlKind::TextField(key));
-    let needs_mention = !is_explained && made.history.len() > script.start_actions(session);
+    let needs_mention = replays_moves(script, session, made);
     LocalizedString::from_fn(&|lang| {
         let mut action = clause.get(lang).to_owned();
         if needs_mention {

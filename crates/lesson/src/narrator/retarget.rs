@@ -1,17 +1,21 @@
 //! Keeps the meaning of the user's moves when they are replayed with another variant or setting.
 //!
 //! An action names a timer by its position and a message by its number on a link. In another run, those may be something
-//! else, or nothing. Likewise, another variant may have another leader, or lock holder.
+//! else, or nothing. Likewise, another variant may have another leader, or lock holder. And a button that had to wait for the
+//! previous move to end may have to wait longer.
 
 use std::mem::discriminant;
 
 use faultscope_framework::run::move_log::applied_actions;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::control::ControlKind;
-use faultscope_sim::{Action, Run, RunSpec, ScheduledAction, World};
+use faultscope_sim::{Action, ActionTime, Run, RunSpec, ScheduledAction, World};
 
 use super::control::lab_controls;
 use crate::MAX_UNTIL_STEPS;
+
+/// The number of steps for which a replayed command may wait for its button.
+const MAX_POSTPONED_STEPS: u64 = 200;
 
 /// The repair of a fault that has been retargeted. If a crash of n1 has become one of n2, so must the restart.
 struct PendingRepair {
@@ -28,8 +32,12 @@ struct PendingRepair {
 pub fn retargeted_spec(old: &Session, new: &Session) -> RunSpec {
     let mut spec = new.spec_without_cursor();
     let mut retargeter = Retargeter { old, new, kept: Vec::new(), repairs: Vec::new() };
-    for scheduled in std::mem::take(&mut spec.actions) {
-        if let Some(converted) = retargeter.convert(scheduled) {
+    let mut actions = std::mem::take(&mut spec.actions).into_iter().peekable();
+    while let Some(scheduled) = actions.next() {
+        let next_us = actions.peek().map_or(u64::MAX, |next| next.time.at_us);
+        if let Some(time) = retargeter.postponed_time(&scheduled, next_us.min(old.now_us())) {
+            retargeter.kept.push(ScheduledAction { time, ..scheduled });
+        } else if let Some(converted) = retargeter.convert(scheduled) {
             retargeter.kept.push(converted);
         }
     }
@@ -48,8 +56,7 @@ struct Retargeter<'a> {
 impl Retargeter<'_> {
     /// Returns the counterpart of the next action, or `None` if it must be omitted.
     fn convert(&mut self, mut scheduled: ScheduledAction) -> Option<ScheduledAction> {
-        let applied = applied_actions(self.old);
-        let applied_index = applied.iter().position(|it| *it == scheduled);
+        let applied_index = applied_actions(self.old).iter().position(|it| *it == scheduled);
         if let Some(position) = self.repairs.iter().position(|it| it.old == scheduled.action) {
             scheduled.action = self.repairs.remove(position).new?;
         }
@@ -69,7 +76,7 @@ impl Retargeter<'_> {
             return Some(scheduled);
         }
 
-        let old_world = self.old.run().state_after(self.old.run().common_prefix_len(&applied[..index])).world;
+        let old_world = self.old_world_before(index);
         let new_world = self.new_world_before(&scheduled);
         if follows_button {
             let fault = self.corresponding_fault(&scheduled.action, &old_world, &new_world);
@@ -81,6 +88,39 @@ impl Retargeter<'_> {
             retarget(&mut scheduled.action, &old_world, &new_world)?;
         }
         Some(scheduled)
+    }
+
+    /// Returns a later time, before `limit_us`, for a server's command that a button made in the old run but offers only then in
+    /// the new one. A server can leave only once it has joined, for example, and a join may now have more keys to copy.
+    fn postponed_time(&self, scheduled: &ScheduledAction, limit_us: u64) -> Option<ActionTime> {
+        // A client queues its requests, and a run may have too many of them to test.
+        if !matches!(scheduled.action, Action::Command { node, .. } if !node.is_client()) {
+            return None;
+        }
+        let index = applied_actions(self.old).iter().position(|it| it == scheduled)?;
+        let button = ControlKind::Button(vec![scheduled.action.clone()]);
+        let is_offered =
+            |session, world: &World| lab_controls(session, world).iter().any(|it| it.kind == button);
+        if !is_offered(self.old, &self.old_world_before(index))
+            || is_offered(self.new, &self.new_world_before(scheduled))
+        {
+            return None;
+        }
+        let mut run = Run::new(self.new.run().config().clone(), self.kept.clone());
+        run.play_until(scheduled.time.at_us.checked_sub(1)?, MAX_UNTIL_STEPS);
+        let last_step = run.len() + MAX_POSTPONED_STEPS;
+        let search = run.play_until_found(limit_us, |state, step| {
+            let found = is_offered(self.new, &state.world).then_some(step.at_us + 1);
+            (found.is_some() || step.number >= last_step).then_some(found)
+        });
+        let at_us = search.flatten().filter(|&at_us| at_us < limit_us)?;
+        Some(ActionTime { at_us, after_steps: 0 })
+    }
+
+    /// Returns the world of the old run just before its action at `index`.
+    fn old_world_before(&self, index: usize) -> World {
+        let run = self.old.run();
+        run.state_after(run.common_prefix_len(&applied_actions(self.old)[..index])).world
     }
 
     /// Simulates the new run with the actions so far, and returns its world just before `next`.

@@ -53,7 +53,9 @@ impl Play {
         }
         editing::make_planned_move(self, state, &plan.remove(0));
         self.press = Press { button: index, plan };
-        self.refusal = omission;
+        if omission.is_some() {
+            self.refusal = omission;
+        }
         if let Some(narrator) = &mut state.narrator.narrator
             && narrator.view.suggested_control == Some(index)
         {
@@ -68,6 +70,7 @@ impl Play {
             state.notice = reason.map(|reason| reason.text().into());
             return;
         }
+        self.refused_press_ms = state.environment.input_time_ms;
         self.hides_result = is_result_pending(state);
         let has_unread_result = !self.hides_result && self.has_just_moved(state);
         self.refusal =
