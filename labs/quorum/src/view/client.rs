@@ -173,10 +173,7 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &LatestOperation, params:
 /// Returns whether `request` is a read that another client's write of the same key has since overtaken.
 fn is_outdated(history: &QuorumHistory, request: &LatestOperation) -> bool {
     let Some(Reply::Value { key, .. }) = &request.reply else { return false };
-    history.requests.values().any(|other| {
-        matches!(&other.reply, Some(Reply::Written { key: written, .. }) if written == key)
-            && other.replied_us > request.replied_us
-    })
+    history.written_us.get(key).copied() > request.replied_us
 }
 
 /// Returns the value that a stale read should have returned.

@@ -51,6 +51,8 @@ pub(crate) struct QuorumHistory {
     pub(super) requests: VecMap<NodeId, LatestOperation>,
     /// The newest acknowledged versions of each key.
     pub(super) acknowledged: VecMap<u8, Records>,
+    /// The time at which a write of each key last succeeded.
+    pub(super) written_us: VecMap<u8, u64>,
     /// The quorum of the latest write.
     pub(super) write: Option<QuorumSet>,
     /// The quorum of the latest read, unless another operation has begun since.
@@ -68,6 +70,9 @@ impl QuorumHistory {
             if let Some(reply) = step.reply().filter(|_| step.op == Some(request.operation.op)) {
                 request.reply = Some(reply.clone());
                 request.replied_us = Some(step.at_us);
+                if let Reply::Written { key, .. } = reply {
+                    self.written_us.insert(*key, step.at_us);
+                }
             }
             let operation = &request.operation;
             let is_write = !matches!(operation.command, Command::Read { .. });

@@ -119,4 +119,7 @@ fn read_that_a_write_has_overtaken_is_shown_as_past() {
     for (at_us, caption) in [(390_000, "newest wins"), (600_000, "before the latest write")] {
         assert_shows(&session_at(&LAB, spec, at_us), NodeId::client(2), caption);
     }
+    // A later write that fails does not make it current again.
+    let failing = format!("{spec};@700000cut.c1;@710000do.c1.write.1.8");
+    assert_shows(&session_at(&LAB, &failing, 3_000_000), NodeId::client(2), "before the latest write");
 }
