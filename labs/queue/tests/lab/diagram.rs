@@ -172,7 +172,7 @@ fn events_that_change_no_log_leave_a_mark() {
     let late = "queue:joins-late;r1;s1;sends=0;@50000do.c1.send.10.1;@200000do.c2.poll";
     assert_shows(&session_at(&LAB, late, 400_000), NodeId::client(2), "polled nothing");
     let drained = "queue:acks-all;r1;s1;sends=0;think_us=60000-100000;@50000do.c1.send.10.1;@400000do.c2.poll;@1000000do.c2.poll";
-    assert_shows(&session_at(&LAB, drained, 1_600_000), NodeId::client(2), "no new records since");
+    assert_shows(&session_at(&LAB, drained, 1_600_000), NodeId::client(2), "got nothing after");
 
     let slow =
         "queue:eligible-leader-replicas;r1;s1;sends=0;work_us=300000;@50000do.c1.send.10.1;@200000do.c2.poll";
