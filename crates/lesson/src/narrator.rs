@@ -65,7 +65,9 @@ use self::remark::Voice;
 pub use self::remark::{Remark, RemarkKind};
 pub use self::retarget::retargeted_spec;
 pub use self::script::{Challenge, Script};
-use self::situation::{Situation, Situations, demote_undone_outcomes, earlier_situation};
+use self::situation::{
+    Situation, Situations, demote_undone_outcomes, earlier_situation, mark_past_violations,
+};
 pub use self::start::Traffic;
 pub(super) use self::start::open_leniently;
 
@@ -184,8 +186,11 @@ impl Story {
 
         let is_rest_outcome =
             script.line(Role::Situation, rest_line, ended).is_some_and(|line| line.is_outcome);
-        // A replay may reach the same words in another way.
         let is_replayed = acknowledgement.as_ref().is_some_and(|it| it.is_replayed);
+        if is_replayed {
+            mark_past_violations(&mut selection.events, &situations, at_rest.as_ref(), forecast);
+        }
+        // A replay may reach the same words in another way.
         let is_situation_new = (is_rest_outcome && is_replayed)
             || own_move.and_then(|made| earlier_situation(script, forecast, made)) != at_rest;
         if is_situation_new && is_rest_outcome {

@@ -19,6 +19,7 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_list};
 
 use self::candidates::{Candidates, main_outcome};
+pub(super) use self::replay::step_before_last_action;
 use self::replay::{explain, replayed_events};
 use self::scan::{Scan, TESTED_STEPS, merged_us, scan, scan_with_replaced, violation};
 use super::condition::{EVENT_NODES, Line, Role};
@@ -58,6 +59,8 @@ enum Prefix {
     Replay,
     /// Likewise, and the user has made another request since.
     ReplacedRequest,
+    /// Likewise, and it is a violation whose state has not lasted.
+    PastViolation,
 }
 
 /// Something that happened at one step, or equally at several that are close together.
@@ -116,6 +119,11 @@ impl Event {
         self.prefix == Some(Prefix::Replay)
     }
 
+    /// Makes the clause of a violation say that it came earlier in the replay, even as a move's result.
+    pub(super) fn mark_as_past(&mut self) {
+        self.prefix.get_or_insert(Prefix::PastViolation);
+    }
+
     /// Returns whether its node has done more by `step`.
     pub(super) fn is_superseded_at(&self, step: u64) -> bool {
         self.superseded_step.is_some_and(|superseded| superseded <= step)
@@ -128,7 +136,7 @@ impl Event {
             Some(Prefix::Scope(scope)) => {
                 fill!(strings::NARRATOR_SCOPED, lang, scope = scope.get(lang), event)
             }
-            Some(Prefix::Replay) => fill!(strings::NARRATOR_EARLIER, lang, event),
+            Some(Prefix::Replay | Prefix::PastViolation) => fill!(strings::NARRATOR_EARLIER, lang, event),
             Some(Prefix::ReplacedRequest) => fill!(strings::NARRATOR_EARLIER_REQUEST, lang, event),
             None => event.to_owned(),
         };

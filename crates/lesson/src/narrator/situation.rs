@@ -10,7 +10,7 @@ use faultscope_sim::SimState;
 
 use super::condition::{Context, Role};
 use super::evaluator::Evaluator;
-use super::event::Event;
+use super::event::{Event, step_before_last_action};
 use super::forecast::Forecast;
 use super::script::Script;
 use super::working_copy;
@@ -102,6 +102,22 @@ pub(super) fn demote_undone_outcomes(events: &mut [Event], situations: &Situatio
         if is_named(event.step()) && !is_named(last_step) {
             event.is_outcome = false;
             event.is_routine = true;
+        }
+    }
+}
+
+/// Marks the violations of a replay that came before the run's last action, and in another situation than `at_rest`. Their
+/// words, such as "Both sites are active", would otherwise contradict the picture.
+pub(super) fn mark_past_violations(
+    events: &mut [Event],
+    situations: &Situations<'_>,
+    at_rest: Option<&Situation>,
+    forecast: &Forecast<'_>,
+) {
+    let last_step = step_before_last_action(forecast);
+    for event in events.iter_mut().filter(|it| it.is_violation && it.step() <= last_step) {
+        if situations.after(event.step()).as_ref() != at_rest {
+            event.mark_as_past();
         }
     }
 }

@@ -34,9 +34,16 @@ impl LabView for GeneralsModel {
             Some(situation.generals().filter(|&id| situation.decision(id) == Some(order)).count() as u64)
         };
         let (attacking, retreating) = (count(Order::Attack), count(Order::Retreat));
-        merge_fields([
-            json!({ "messages": attempts.messages, "attacking": attacking, "retreating": retreating }),
-        ])
+        // A crash erases the record of what a traitor said.
+        let is_truthful = Situation::new(world).is_some_and(|it| {
+            it.params.traitors.iter().all(|&id| it.instance(id).is_some() && !it.has_lied(id))
+        });
+        merge_fields([json!({
+            "messages": attempts.messages,
+            "attacking": attacking,
+            "retreating": retreating,
+            "is_truthful": is_truthful,
+        })])
     }
 
     fn command_obstacle(&self, _: World<'_>, node: Node<'_>, command: &Command) -> Option<LocalizedText> {

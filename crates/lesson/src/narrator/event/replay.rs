@@ -65,7 +65,7 @@ pub(super) fn explain(forecast: &Forecast<'_>, lines: &[&Line], request: &Reques
 
 /// Returns the step before the run's last action. The picture shows what followed that, so nothing earlier in a replay is its
 /// result.
-pub(super) fn step_before_last_action(forecast: &Forecast<'_>) -> u64 {
+pub(in crate::narrator) fn step_before_last_action(forecast: &Forecast<'_>) -> u64 {
     let earlier = forecast.made().and_then(|made| made.history.split_last());
     earlier.map_or(0, |(_, earlier)| forecast.session().run().common_prefix_len(earlier))
 }
