@@ -253,7 +253,8 @@ async function readTexts(url, { isRouterReady, hydrates }, loader) {
       if (hydrates && loader === 'first' && !request.url().includes('/faultscope/')) await waitForEmbed();
       return route.continue();
     });
-    await page.goto(url, { waitUntil: 'networkidle' });
+    // Only hydration outlasts the load. Playwright may never report an idle network once a frame has changed its own address.
+    await page.goto(url, { waitUntil: hydrates ? 'networkidle' : 'load' });
     await waitForHost();
     if (loader !== 'absent') await waitForEmbed();
     texts = await textsOf(page);
