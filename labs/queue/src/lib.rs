@@ -29,6 +29,12 @@ type Step<'a> = TypedStep<'a, Queue>;
 /// The largest value that a command accepts.
 const MAX_VALUE: u64 = 999_999;
 
+/// Returns a value above those in `batches`, each of which is a first value and a count. After [`MAX_VALUE`] comes 1.
+fn next_value(batches: impl Iterator<Item = (u32, u32)>) -> u64 {
+    let last_values = batches.map(|(first, count)| (u64::from(first) + u64::from(count)).saturating_sub(1));
+    last_values.max().unwrap_or(0) % MAX_VALUE + 1
+}
+
 /// The message queue lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

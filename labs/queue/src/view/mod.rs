@@ -21,7 +21,7 @@ use self::history::QueueHistory;
 use self::partition::{FOOTER_HEIGHT, HEADER_HEIGHT, PartitionView};
 use super::model::QueueModel;
 use super::strings::{self, command, command_name, setting};
-use super::{MAX_VALUE, Node, World, query};
+use super::{Node, World, next_value, query};
 
 /// The width from which clients are drawn beside the brokers, in pixels.
 pub(super) const MIN_FLOW_WIDTH: f64 = 490.0;
@@ -190,13 +190,13 @@ impl LabView for QueueModel {
             world.servers().filter_map(move |node| query::stored_log(world, node.id, partition))
         });
         let newest = logs.filter_map(|(log, _)| log.iter_from(0).rfind(|(_, record)| record.is_data()));
+        let stored = newest.map(|(_, record)| (record.value, 1));
         // The records of an earlier press may not have reached a leader yet.
         let pending = world.pending_commands().filter_map(|(_, command)| match *command.body {
-            Command::Send { value, count } => Some((u64::from(value) + u64::from(count)).saturating_sub(1)),
+            Command::Send { value, count } => Some((value, count)),
             _ => None,
         });
-        let values = newest.map(|(_, record)| u64::from(record.value)).chain(pending);
-        let value = values.max().unwrap_or(0) % MAX_VALUE + 1;
+        let value = next_value(stored.chain(pending));
         vec![
             Control::command("send", strings::SEND_RECORD, &world, producer, &format!("send.{value}.1")),
             // Without a workload, consumers poll only on command.

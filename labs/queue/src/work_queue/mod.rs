@@ -20,8 +20,6 @@ type World<'a> = TypedWorld<'a, WorkQueueNode>;
 type Node<'a> = TypedNode<'a, WorkQueueNode>;
 type Step<'a> = TypedStep<'a, WorkQueueNode>;
 
-/// The largest value that a command accepts.
-const MAX_VALUE: u64 = 999_999;
 /// The most messages that one command publishes.
 const MAX_COUNT: u64 = 50;
 

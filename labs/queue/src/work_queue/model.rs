@@ -4,9 +4,10 @@ use faultscope_lab::prelude::*;
 use faultscope_lab::schema::with_presets;
 use faultscope_protocol::queue::work_queue::{BROKER, Command, Params, Rule, WORKER, WorkQueueNode};
 
+use super::World;
 use super::properties::all;
 use super::strings::{command, setting, stall};
-use super::{MAX_VALUE, World};
+use crate::MAX_VALUE;
 
 pub(crate) struct WorkQueueModel {
     pub(super) setting_constraints: &'static [SettingConstraint],

@@ -14,7 +14,8 @@ use self::history::WorkQueueHistory;
 use super::model::WorkQueueModel;
 use super::query::queued_messages;
 use super::strings::{self, command};
-use super::{MAX_VALUE, Node, World};
+use super::{Node, World};
+use crate::next_value;
 use crate::strings::{ACK, timer_name};
 use crate::view::{MIN_FLOW_WIDTH, draw_headline, work_progress};
 
@@ -139,10 +140,9 @@ impl LabView for WorkQueueModel {
         // The messages of an earlier press may not have reached the broker yet.
         let pending = world.pending_commands().map(|(_, command)| {
             let Command::Publish { value, count } = *command.body;
-            (u64::from(value) + u64::from(count)).saturating_sub(1)
+            (value, count)
         });
-        let values = newest.map(|item| u64::from(item.value)).into_iter().chain(pending);
-        let value = values.max().unwrap_or(0) % MAX_VALUE + 1;
+        let value = next_value(pending.chain(newest.map(|item| (item.value, 1))));
         let publisher = world.clients().next().map(|node| node.id);
         vec![
             Control::command("send", strings::PUBLISH_FIVE, &world, publisher, &format!("publish.{value}.5")),
