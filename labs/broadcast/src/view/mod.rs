@@ -127,20 +127,29 @@ impl LabView for BroadcastModel {
         sort_by_key(&mut traveling, |message| (message.held, message.arrives_us, message.id));
         let slowest = traveling.last().map(|message| Action::Drop(message.message_id()));
         traveling.retain(|message| !message.held);
-        // Mirroring the arrival times about the last one reverses their order.
-        let last_us = traveling.last().map_or(0, |message| message.arrives_us);
-        let reversal =
-            traveling.iter().filter(|message| message.arrives_us < last_us).map(|message| Action::Delay {
-                message: message.message_id(),
-                by_us: (last_us - message.arrives_us).saturating_mul(2),
-            });
         vec![
             Control::switch("order", strings::CONTROL_ORDER, orders),
-            Control::button("reverse-arrivals", strings::CONTROL_REVERSE, reversal),
+            Control::button("reverse-arrivals", strings::CONTROL_REVERSE, reverse_arrivals(&traveling)),
             Control::button("lose-message", strings::CONTROL_LOSE, slowest),
             Control::heal(&world),
         ]
     }
+}
+
+/// Returns the delays after which `messages`, which are sorted by their time of arrival, arrive in the reverse order of sending.
+fn reverse_arrivals(messages: &[InFlight<'_, Message>]) -> Vec<Action> {
+    let [first, .., last] = messages else { return Vec::new() };
+    // The arrivals take about as long as they would have. A message cannot be made faster, so they begin with the last.
+    let gap_us = ((last.arrives_us - first.arrives_us) / (messages.len() as u64 - 1)).max(1);
+    let mut delays = Vec::new();
+    for message in messages {
+        let sent_later = messages.iter().filter(|other| other.id > message.id).count() as u64;
+        let by_us = (last.arrives_us - message.arrives_us).saturating_add(gap_us.saturating_mul(sent_later));
+        if by_us > 0 {
+            delays.push(Action::Delay { message: message.message_id(), by_us });
+        }
+    }
+    delays
 }
 
 /// Returns the processes that have not delivered every message that was sent.

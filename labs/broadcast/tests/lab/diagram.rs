@@ -127,6 +127,22 @@ fn button_reverses_the_arrivals() {
 }
 
 #[test]
+fn reversed_messages_arrive_in_the_reverse_order_of_sending() {
+    for seed in 1..=10 {
+        let sends = "@1000do.n1.broadcast;".repeat(3);
+        let spec = format!("broadcast:best-effort;r1;s{seed};automatic=off;relay=off;{sends}");
+        let mut session = Page::open(&LAB, spec.trim_end_matches(';'), 1_900, LAPTOP_SCREEN).session;
+        let control = session.variant().controls(session.world(), session.settings()).remove(1);
+        let ControlKind::Button(actions) = control.kind else { panic!("{control:?}") };
+        session.apply_actions(&actions).expect("the actions should apply");
+        let mut arrivals: Vec<_> =
+            session.world().messages_in_flight().map(|it| (it.id, it.arrives_us)).collect();
+        arrivals.sort_unstable();
+        assert!(arrivals.len() >= 4 && arrivals.is_sorted_by(|a, b| a.1 > b.1), "seed {seed}: {arrivals:?}");
+    }
+}
+
+#[test]
 fn hint_suggests_only_moves_of_the_exercise() {
     let mut page = conversation("causal");
     let mut mark_count = |verb: &str| {
