@@ -28,8 +28,9 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, di
     }
     let mut right =
         if has_lanes { area.centered(area.width, 56.0 + 150.0 * peers.len() as f64) } else { area };
-    let mut left =
-        right.take_left(if diagram.is_wide() { (0.36 * right.width).min(300.0) } else { 0.3 * right.width });
+    // On a shorter way to the observer, a message would cover its sender's name.
+    let left_width = if diagram.is_wide() { (0.36 * right.width).min(300.0) } else { 0.42 * right.width };
+    let mut left = right.take_left(left_width);
     for (column, title) in [(&mut left, strings::ACTUAL_STATE), (&mut right, strings::OBSERVER_VIEW)] {
         let (row, title) = (column.take_top(20.0), &wording.text(title));
         diagram.widgets(None).text(

@@ -8,7 +8,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::units::format_duration;
 use faultscope_protocol::detector::monitor::{self, MonitoringNode, SampleStatus};
 use faultscope_protocol::detector::{Member, Message, PeerStatus};
-use faultscope_scene::{HitTarget, Layer, Shape};
+use faultscope_scene::{HitTarget, Layer, Mark, Shape};
 use faultscope_sim::StepKind;
 use lab_detector::LAB;
 
@@ -137,4 +137,27 @@ fn probe_ends_at_a_partition() {
         }
     }
     assert!(probes > 0);
+}
+
+#[test]
+fn heartbeat_leaves_its_senders_name_in_view_on_a_phone() {
+    let mut session = session_at(&LAB, "detector:heartbeat;r1;s1", 0);
+    let mut tokens = 0;
+    for now_us in (1_000..600_000).step_by(1_000) {
+        session.advance(now_us, 10_000);
+        let scene = diagram_at(&session, (390.0, 400.0));
+        let bounds_of = |words: &'static [&str]| {
+            let is_match = |mark: &&Mark| words.contains(&texts_of([*mark].into_iter()).concat().as_str());
+            scene.marks().filter(is_match).map(Mark::bounds).collect::<Vec<_>>()
+        };
+        for label in bounds_of(&["Heartbeat"]) {
+            // The token extends 6 px beyond its label.
+            assert!(
+                bounds_of(&["n2", "n3", "n4"]).iter().all(|name| name.right() <= label.x - 6.0),
+                "{now_us} µs"
+            );
+            tokens += 1;
+        }
+    }
+    assert!(tokens > 0);
 }
