@@ -79,9 +79,12 @@ fn draw_machine(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: Node
         true => (verdicts[2], ColorToken::Danger),
         false => (diagram.localize(strings::BLOCKS), ColorToken::Quiet),
     };
-    let held = held_blocks(node).map(|(block, _)| block);
-    let blocks: Vec<String> =
-        held.filter(|block| matches!(block, BlockId::Text(_))).map(BlockId::to_string).collect();
+    let blocks: Vec<u16> = held_blocks(node)
+        .filter_map(|(block, _)| match block {
+            BlockId::Text(index) => Some(index + 1),
+            BlockId::Output { .. } => None,
+        })
+        .collect();
     let has_label = inside.width >= font::CAPTION.width_of(label) + 17.0 * blocks.len() as f64;
     let mut widgets = diagram.widgets(node.id);
     if is_presumed_dead && (blocks.is_empty() || !has_label) {
@@ -95,17 +98,35 @@ fn draw_machine(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: Node
         return;
     }
     if inside.width < MIN_BLOCK_WIDTH * blocks.len() as f64 {
-        widgets.first_fitting(inside, &[&blocks.join(" "), &blocks.join("")], font::CAPTION, ColorToken::Ink);
+        let choices = shortened_lists(&blocks);
+        let choices: Vec<&str> = choices.iter().map(String::as_str).collect();
+        widgets.first_fitting(inside, &choices, font::CAPTION, ColorToken::Ink);
         return;
     }
     if has_label {
         let used = widgets.text(inside, label, font::CAPTION, label_color);
         inside.take_left(used);
     }
-    let chips: Vec<Chip> = blocks.into_iter().map(|block| Chip::new(block, Tint::Neutral)).collect();
+    let chips: Vec<Chip> =
+        blocks.into_iter().map(|block| Chip::new(block.to_string(), Tint::Neutral)).collect();
     let row =
         Rect { width: inside.width.min(19.0 * chips.len() as f64), ..inside.centered(inside.width, 17.0) };
     for (index, chip) in chips.iter().enumerate() {
         widgets.chip(row.column(index, chips.len(), 2.0), chip);
     }
+}
+
+/// Returns ways to write ascending numbers of blocks, best first: "1 2 3", "1–3" if there is no gap, "1 2…" and "1…".
+fn shortened_lists(blocks: &[u16]) -> Vec<String> {
+    let numbers: Vec<String> = blocks.iter().map(u16::to_string).collect();
+    let mut lists = vec![numbers.join(" ")];
+    if let [first, .., last] = blocks
+        && usize::from(last - first) + 1 == blocks.len()
+    {
+        lists.push(format!("{first}–{last}"));
+    }
+    for count in (1..numbers.len()).rev() {
+        lists.push(format!("{}…", numbers[..count].join(" ")));
+    }
+    lists
 }

@@ -105,6 +105,13 @@ fn master_names_every_missing_block() {
 }
 
 #[test]
+fn numbers_of_blocks_stay_apart_on_a_phone() {
+    let session = session_at(&LAB, "mapreduce:mapreduce;r1;s1;jobs=1;replicas=5;blocks=4", 3_000_000);
+    let texts = texts_at(&session, (360.0, 400.0));
+    assert!(texts.contains(&"1–4".to_owned()) && !texts.contains(&"1234".to_owned()), "{texts:?}");
+}
+
+#[test]
 fn count_keeps_the_start_of_a_long_word() {
     let spec = "mapreduce:mapreduce;r1;s1;jobs=1;text=dog+dog+internationalization+cat";
     let texts = texts_at(&session_at(&LAB, spec, 1_500_000), (760.0, 520.0));
