@@ -32,6 +32,10 @@ pub(crate) enum Tag<'a> {
     Icon {
         file: &'a str,
     },
+    /// Requests a style sheet before the parser reaches its link.
+    StylePreload {
+        file: &'a str,
+    },
     /// A file that `static/js/shell.js` preloads if the URL needs one of the `chunks`.
     Chunk {
         url: &'a str,

@@ -25,6 +25,10 @@ pub(crate) fn bundle(site: &Path, page: &str) -> Result<String> {
     fs::write(site.join(FILE_NAME), joined)?;
     let link = Tag::Link { relation: "stylesheet", file: FILE_NAME }.render()?;
     let page = html::insert(page, Position::Instead, LINKS, &link)?;
+    // The first picture waits for the styles, whose link follows several kilobytes of scripts. It cannot precede those, because
+    // they would then wait too.
+    let preload = Tag::StylePreload { file: FILE_NAME }.render()?;
+    let page = html::insert(&page, Position::After, "meta[name=viewport]", &preload)?;
     html::remove(&page, &format!("{LINKS}:not([href='./{FILE_NAME}'])"))
 }
 
@@ -59,12 +63,13 @@ mod tests {
         let site = folder.path();
         fs::write(site.join("b.css"), "b { c: d; }").unwrap();
         fs::write(site.join("a.css"), "a { c: d; }").unwrap();
-        let page = "<link rel=\"icon\" href=\"./i\">\n<link rel=\"stylesheet\" href=\"./b.css\"/>\n<link rel=\"stylesheet\" href=\"./a.css\"/>\n</head>";
+        let page = "<meta name=viewport><link rel=\"icon\" href=\"./i\">\n<link rel=\"stylesheet\" href=\"./b.css\"/>\n<link rel=\"stylesheet\" href=\"./a.css\"/>\n</head>";
         let joined = bundle(site, page).unwrap();
         assert_eq!(
             joined,
             format!(
-                "<link rel=\"icon\" href=\"./i\">\n<link rel=\"stylesheet\" href=\"./{FILE_NAME}\">\n\n</head>"
+                "<meta name=viewport><link rel=\"preload\" href=\"./{FILE_NAME}\" as=\"style\">\
+                <link rel=\"icon\" href=\"./i\">\n<link rel=\"stylesheet\" href=\"./{FILE_NAME}\">\n\n</head>"
             )
         );
         assert_eq!(fs::read_to_string(site.join(FILE_NAME)).unwrap(), "b{c:d}a{c:d}");
