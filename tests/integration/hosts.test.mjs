@@ -236,6 +236,31 @@ function textsOf(page) {
   return page.locator('h1, h2, h3, p, li, pre').allTextContents();
 }
 
+/**
+ * Opens `url`, and waits until no request has been open for half a second. Playwright's own `networkidle` may never come once
+ * a frame has changed its address.
+ */
+async function gotoUntilIdle(page, url) {
+  const open = new Set();
+  let endedMs = 0;
+  const onEnd = (request) => {
+    open.delete(request);
+    endedMs = Date.now();
+  };
+  page.on('request', (request) => open.add(request));
+  page.on('requestfinished', onEnd);
+  page.on('requestfailed', onEnd);
+  await page.goto(url);
+  const deadlineMs = Date.now() + 60_000;
+  while (open.size > 0 || Date.now() - endedMs < 500) {
+    assert.ok(
+      Date.now() < deadlineMs,
+      `${url} is still loading ${[...open].map((request) => request.url())}`,
+    );
+    await page.waitForTimeout(50);
+  }
+}
+
 /** Returns the texts of a page once its scripts have run. `loader` says whether the embeds' is `absent`, `first` or `last`. */
 async function readTexts(url, { isRouterReady, hydrates }, loader) {
   let texts;
@@ -253,8 +278,7 @@ async function readTexts(url, { isRouterReady, hydrates }, loader) {
       if (hydrates && loader === 'first' && !request.url().includes('/faultscope/')) await waitForEmbed();
       return route.continue();
     });
-    // Only hydration outlasts the load. Playwright may never report an idle network once a frame has changed its own address.
-    await page.goto(url, { waitUntil: hydrates ? 'networkidle' : 'load' });
+    await gotoUntilIdle(page, url);
     await waitForHost();
     if (loader !== 'absent') await waitForEmbed();
     texts = await textsOf(page);
