@@ -267,7 +267,10 @@ fn each_side_plays_to_its_own_end() {
         ),
         (
             "lab ring|variant ring, mod-n|control add-server",
-            [("run.moved_keys = 3", "3 of 12"), ("run.needless_moves = 7", "between servers that stay")],
+            [
+                ("run.moved_keys = 3", "3 of 12"),
+                ("run.needless_moves = 7", "10 of 12 keys moved, 7 of them between the old servers"),
+            ],
         ),
         ("lab raft|variant basic, prevote|control crash-leader", [elected; 2]),
         ("raft:basic;r1;s3;servers=5&vs=servers=3|control crash-leader", [elected; 2]),

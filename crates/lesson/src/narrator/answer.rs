@@ -355,7 +355,7 @@ impl Composer<'_> {
             return Some(self.introduce(situation?));
         }
         if let Some(event) = result_event(&self.story.events) {
-            let result = reached_result(event, self.voice)?;
+            let result = reached_result(self.lasting_result(event), self.voice)?;
             let with_request = if event.is_violation { None } else { self.after_changed_request(&result) };
             return Some(with_request.unwrap_or_else(|| self.introduce(&result)));
         }
@@ -385,6 +385,15 @@ impl Composer<'_> {
             (Some(situation), _) => self.unchanged_situation(situation, action),
             (None, None) => remarks.last()?.after(&action, self.voice.lang).unwrap_or(action),
         })
+    }
+
+    /// Returns the event on which the sentence rests, given the `result`. A figure has no room for the situation after a transient
+    /// result, and so rests on the outcome that follows it, if there is one.
+    fn lasting_result<'e>(&'e self, result: &'e Event) -> &'e Event {
+        if self.cause.is_some() || !self.story.is_result_transient {
+            return result;
+        }
+        self.story.events.iter().rfind(|it| it.is_outcome && it.step() > result.step()).unwrap_or(result)
     }
 
     /// Puts the cause before a result, unless the result implies it. If both do not fit, a few general words replace the cause.
