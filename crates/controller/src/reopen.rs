@@ -11,13 +11,16 @@ use std::mem::discriminant;
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::{NodeRoles, Session, SessionEvent};
 use faultscope_framework::run::{link_recovery, opening};
-use faultscope_lab::i18n::{Lang, fill};
+use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lab::schema::SettingValue;
 use faultscope_lesson::narrator::{Script, retargeted_spec};
 use faultscope_sim::{Action, RunSpec, ScheduledAction};
 
 use crate::strings;
+
+/// The number of omitted moves that are named in a long list.
+const NAMED_MOVES: usize = 2;
 
 /// The result of reopening a run.
 pub struct ReopenedRun {
@@ -63,17 +66,24 @@ pub(crate) fn describe_omissions(
     (!sentences.is_empty()).then(|| sentences.join(separator))
 }
 
-/// Returns a sentence about the user's moves in `old` that `new` lacks, if there are any. A phone has room to name only one.
+/// Returns a sentence that names the user's moves in `old` that `new` lacks, if there are any.
 fn describe_omitted_moves(script: &Script, old: &Session, new: &Session, lang: Lang) -> Option<String> {
     // If the diagram no longer labels a node `n2`, "crash n2" would point at nothing, or at another node.
     let shows_id = |run: &Session, node: NodeId| run.node_name(node, lang).contains(&node.to_string());
     let is_renamed = |node: NodeId| shows_id(old, node) && !shows_id(new, node);
-    match &omitted_moves(script, old, new)[..] {
+    let omitted = omitted_moves(script, old, new);
+    if omitted.iter().flat_map(|made| made.action.nodes()).any(is_renamed) {
+        return Some(strings::SOME_MOVES_OMITTED.get(lang).to_owned());
+    }
+    let mut moves: Vec<String> = omitted.iter().map(|made| old.describe_move(&made.action, lang)).collect();
+    if moves.len() > NAMED_MOVES + 1 {
+        moves.truncate(NAMED_MOVES);
+        moves.push(fill!(strings::MORE_MOVES, lang, count = omitted.len() - NAMED_MOVES));
+    }
+    match &moves[..] {
         [] => None,
-        [only] if !only.action.nodes().into_iter().any(is_renamed) => {
-            Some(fill!(strings::MOVE_OMITTED, lang, action = old.describe_move(&only.action, lang)))
-        }
-        _ => Some(strings::SOME_MOVES_OMITTED.get(lang).to_owned()),
+        [action] => Some(fill!(strings::MOVE_OMITTED, lang, action)),
+        _ => Some(fill!(strings::MOVES_OMITTED, lang, actions = moves.join(LIST_SEPARATOR.get(lang)))),
     }
 }
 

@@ -513,7 +513,10 @@ fn another_variant_omits_the_commands_that_it_lacks() {
     page.send(Intent::Act(Action::command(NodeId::server(1), "add.n4.10")));
     page.send(Intent::Variant("jump"));
     assert!(!page.url().contains("move.") && !page.url().contains("n4"), "{}", page.url());
-    assert_eq!(page.refusal().unwrap(), "Moves that do not apply here were left out.");
+    assert_says(
+        &page.refusal().unwrap(),
+        &["Left out, because they", "move cache-2 to 50", "added cache-4", "add cache-4"],
+    );
 }
 
 #[test]
