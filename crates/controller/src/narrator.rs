@@ -85,33 +85,40 @@ pub enum Advice {
 /// A move that was impossible.
 #[derive(Clone, Debug)]
 pub(crate) enum Refusal {
-    /// A press of the lab's control with this index.
-    Press(usize),
-    /// Such a press, made before the user could read the result of the previous move. That result stays in view.
-    EarlyPress(usize),
-    /// Such a press, just before the latest move. Its reason may no longer hold.
-    PressInBurst(usize),
+    /// A press of one of the lab's controls. Its reason is found anew as the run goes on.
+    Press {
+        /// The control's index.
+        index: usize,
+        /// Whether the result of the previous move stays in view, because the user cannot have read it yet.
+        is_aside: bool,
+    },
     /// A gesture, with its reason.
     Gesture(String),
-    /// Earlier moves that another variant or setting has left out, with the sentence that says so.
-    Omission(String),
+    /// The sentence about an earlier move, which a replay has left out or whose reason may no longer hold.
+    Earlier(String),
 }
 
 impl Refusal {
     /// Returns whether it is mentioned below the large sentence, instead of replacing it.
     const fn is_aside(&self) -> bool {
-        matches!(self, Self::Omission(_) | Self::EarlyPress(_) | Self::PressInBurst(_))
+        matches!(self, Self::Press { is_aside: true, .. } | Self::Earlier(_))
+    }
+
+    /// Returns it in words that stay true whatever happens next, or `None` if its control is gone.
+    pub(crate) fn into_earlier(self, session: &Session, lang: Lang) -> Option<Self> {
+        Some(Self::Earlier(match self {
+            Self::Press { index, .. } => {
+                fill!(strings::PRESSED_IN_VAIN, lang, label = control_label(session, index, lang)?)
+            }
+            Self::Gesture(reason) => fill!(strings::GESTURE_IN_VAIN, lang, reason),
+            Self::Earlier(sentence) => sentence,
+        }))
     }
 
     fn describe(&self, script: &Script, session: &Session, lang: Lang) -> Option<String> {
         match self {
-            Self::Press(index) | Self::EarlyPress(index) => {
-                describe_refused_press(script, session, *index, lang)
-            }
-            Self::PressInBurst(index) => {
-                Some(fill!(strings::PRESSED_IN_VAIN, lang, label = control_label(session, *index, lang)?))
-            }
-            Self::Gesture(reason) | Self::Omission(reason) => Some(reason.clone()),
+            Self::Press { index, .. } => describe_refused_press(script, session, *index, lang),
+            Self::Gesture(sentence) | Self::Earlier(sentence) => Some(sentence.clone()),
         }
     }
 }

@@ -129,7 +129,7 @@ impl LiveFigure {
         state.notice = None;
         state.layout.overlay = None;
         if let Err(error) = self.open_second_run(state) {
-            self.play.refusal = Some(Refusal::Omission(error.message(state.environment.lang)));
+            self.play.refusal = Some(Refusal::Earlier(error.message(state.environment.lang)));
         }
         state.player.is_idle = true;
     }

@@ -10,6 +10,8 @@ mod press;
 use faultscope_catalogue::places::Place;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::MoveKind;
+use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::Lang;
 use faultscope_lesson::language::sentence::reading_us;
 use faultscope_lesson::narrator::RemarkKind;
 use faultscope_sim::RunSpec;
@@ -44,8 +46,8 @@ pub(super) struct Play {
     narrated: Option<(u64, bool)>,
     /// The time of the input that made the latest move, in milliseconds.
     moved_ms: Option<f64>,
-    /// That of the latest press that was refused.
-    refused_press_ms: f64,
+    /// That of the latest move that was refused.
+    refused_ms: f64,
     /// The real time for which the latest move or press has played, in microseconds.
     played_us: u64,
     /// The part of that time before the press made its fault, and the sentence named it.
@@ -80,6 +82,7 @@ impl Activity for Play {
             return;
         }
         self.refusal = Some(Refusal::Gesture(reason));
+        self.refused_ms = state.environment.input_time_ms;
         self.refused_us = self.played_us;
         self.narrated = None;
         state.close_menu();
@@ -179,7 +182,7 @@ impl Play {
         let has_come_to_rest = is_frame
             && !narrator.view.is_finished
             && narrator.story().is_some_and(|story| story.next_stop(&session).is_none());
-        self.age_refusal(has_come_to_rest, state.is_figure);
+        self.age_refusal(has_come_to_rest, state.is_figure, &session, state.environment.lang);
         let met = narrator.met.clone();
         let has_changed = narrator.update(
             &session,
@@ -196,13 +199,16 @@ impl Play {
     }
 
     /// Makes a refusal give way to the result of the move before it.
-    fn age_refusal(&mut self, has_come_to_rest: bool, is_figure: bool) {
+    fn age_refusal(&mut self, has_come_to_rest: bool, is_figure: bool, session: &Session, lang: Lang) {
         let shown_us = self.played_us.saturating_sub(self.refused_us);
         self.refusal = match self.refusal.take() {
-            Some(Refusal::Press(index)) if has_come_to_rest && self.hides_result => {
-                Some(Refusal::EarlyPress(index))
+            Some(Refusal::Press { index, .. }) if has_come_to_rest && self.hides_result => {
+                Some(Refusal::Press { index, is_aside: true })
             }
-            Some(Refusal::Gesture(_)) if has_come_to_rest => None,
+            Some(Refusal::Gesture(reason)) if has_come_to_rest => {
+                let is_unread = !is_figure && shown_us < reading_us(&reason);
+                if is_unread { Refusal::Gesture(reason).into_earlier(session, lang) } else { None }
+            }
             // The reason for refusing a gesture cannot be tested again, and may have passed.
             Some(Refusal::Gesture(reason)) if !is_figure && shown_us > 2 * reading_us(&reason) => None,
             refusal => refusal,
@@ -238,7 +244,7 @@ impl Play {
             // A notice about the moves that the change has left out would cover the picture.
             Some(MoveKind::Change(..)) if state.script().is_some() => {
                 self.refusal =
-                    state.notice.take().map(|notice| Refusal::Omission(notice.message().to_owned()));
+                    state.notice.take().map(|notice| Refusal::Earlier(notice.message().to_owned()));
             }
             _ => {}
         }
@@ -264,14 +270,12 @@ impl Play {
         self.played_us = 0;
         self.waited_us = 0;
         self.press.plan.clear();
-        // The user may not have noticed that a press just before this move was refused, and would look for its result.
+        // The user may not have noticed that an attempt just before this move was refused, and would look for its result.
         let is_move = matches!(kind, Some(MoveKind::Actions(..) | MoveKind::Automatic { .. }));
-        let is_unread = state.environment.input_time_ms - self.refused_press_ms < BURST_GAP_MS;
-        self.refusal = match self.refusal {
-            Some(Refusal::Press(index) | Refusal::EarlyPress(index) | Refusal::PressInBurst(index))
-                if is_move && is_unread && !state.is_figure =>
-            {
-                Some(Refusal::PressInBurst(index))
+        let is_unread = state.environment.input_time_ms - self.refused_ms < BURST_GAP_MS;
+        self.refusal = match self.refusal.take() {
+            Some(refusal) if is_move && is_unread && !state.is_figure => {
+                refusal.into_earlier(&state.run.read(), state.environment.lang)
             }
             _ => None,
         };

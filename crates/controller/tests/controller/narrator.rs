@@ -1193,3 +1193,15 @@ fn press_that_is_refused_at_the_start_of_a_burst_is_still_mentioned_after_it() {
     result_of(&mut page, &[press("transfer"), press("checkpoint")]);
     assert_eq!(page.refusal().unwrap(), "“Transfer $20” was not possible at the time, and did nothing.");
 }
+
+#[test]
+fn gesture_that_is_refused_in_a_burst_is_still_mentioned_after_it() {
+    let interaction = faultscope_lab::interaction::Interaction::Refuse("Alice is still waiting.".to_owned());
+    let tap = Intent::Interact { interaction, keeps_selection: false };
+    let next = fault("do.c1.next");
+    for moves in [[tap.clone(), next.clone()], [next, tap]] {
+        let mut page = play("isolation");
+        assert_says(&result_of(&mut page, &moves), &["Alice", "off call"]);
+        assert_eq!(page.refusal().unwrap(), "One move did nothing. At the time: Alice is still waiting.");
+    }
+}

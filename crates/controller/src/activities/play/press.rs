@@ -70,11 +70,10 @@ impl Play {
             state.notice = reason.map(|reason| reason.text().into());
             return;
         }
-        self.refused_press_ms = state.environment.input_time_ms;
+        self.refused_ms = state.environment.input_time_ms;
         self.hides_result = is_result_pending(state);
         let has_unread_result = !self.hides_result && self.has_just_moved(state);
-        self.refusal =
-            Some(if has_unread_result { Refusal::EarlyPress(index) } else { Refusal::Press(index) });
+        self.refusal = Some(Refusal::Press { index, is_aside: has_unread_result });
     }
 
     /// Turns the traffic on if the button at `index` needs it. Returns the earlier moves that this has left out, if any.
