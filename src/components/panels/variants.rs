@@ -1,6 +1,8 @@
 //! The picker for a lab's correct and flawed variants.
 
+use faultscope_controller::view::panels::rules::with_rules_enabled;
 use faultscope_framework::analysis::assumptions;
+use faultscope_lab::schema::DISABLED_RULES_KEY;
 use faultscope_lab::{Correctness, Variant};
 
 use super::PanelProps;
@@ -22,6 +24,10 @@ pub(super) fn variant_button(panel: &PanelProps) -> Html {
     let repeats_lab = info.title.get(lang) == session.lab().title.get(lang);
     let title = if repeats_lab { strings::STANDARD_VARIANT } else { info.title };
     let onclick = panel.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Variants)));
+    // A rule stays disabled in another variant, which may have no switch for it.
+    let value = with_rules_enabled(&session, &disabled_rules);
+    let enable_rules =
+        panel.on_intent.reform(move |_: MouseEvent| Intent::Setting(DISABLED_RULES_KEY, value.clone()));
     html! {
         <>
             <button type="button" class="variant-chip" {onclick} aria-haspopup="dialog" title={strings::VARIANTS.get(lang)}>
@@ -29,9 +35,10 @@ pub(super) fn variant_button(panel: &PanelProps) -> Html {
                 <span>{ title.get(lang) }</span>{ icon(Icon::ChevronDown) }
             </button>
             if !disabled_rules.is_empty() {
-                <span class="disabled-rules" title={fill!(strings::WITHOUT_RULES, lang, rules = disabled_rules.join(", "))}>
-                    { fill!(strings::DISABLED_RULE_COUNT, lang, count = disabled_rules.len()) }
-                </span>
+                <button type="button" class="disabled-rules" onclick={enable_rules}
+                    title={fill!(strings::ENABLE_RULES, lang, rules = disabled_rules.join(", "))}>
+                    { fill!(strings::DISABLED_RULE_COUNT, lang, count = disabled_rules.len()) }{ icon(Icon::Close) }
+                </button>
             }
         </>
     }

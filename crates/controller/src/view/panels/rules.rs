@@ -11,6 +11,16 @@ pub fn toggled_rules(session: &Session, rule: &'static str, is_disabled: bool) -
     if is_disabled {
         disabled.push(rule);
     }
+    setting_value(&disabled)
+}
+
+/// Returns the value of the setting of disabled rules after all of `rules` have been enabled.
+pub fn with_rules_enabled(session: &Session, rules: &[&str]) -> String {
+    let disabled: Vec<&str> = session.settings().disabled_rules().filter(|id| !rules.contains(id)).collect();
+    setting_value(&disabled)
+}
+
+fn setting_value(disabled: &[&str]) -> String {
     if disabled.is_empty() { "none".to_owned() } else { disabled.join("+") }
 }
 
