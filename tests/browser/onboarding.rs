@@ -10,6 +10,9 @@ checks![
     Once(question_takes_the_focus_and_keeps_its_answer),
     Once(tabs_stay_in_place),
     Once(play_leaves_the_tools_to_inspect),
+    Once(only_quick_presses_form_a_burst),
+    Once(disabled_rule_can_be_enabled_without_its_switch),
+    Once(note_on_omitted_moves_is_in_view_on_a_phone),
     Once(drawer_is_persisted_and_reversible),
     Once(page_keys_drive_lesson_in_presentation_mode),
     Once(first_question_fits_smallest_phone),
@@ -152,6 +155,71 @@ fn play_leaves_the_tools_to_inspect() {
         wait_for_step(&mut page, step - 1);
         page.click(".inspect-handle");
         page.wait_for("!document.querySelector('.time-pane')");
+        page.finish();
+    }
+}
+
+/// Opens *Play* as a first-time visitor, and waits for the narrator.
+fn open_play(run: &str, view: View) -> Page {
+    let mut page = Page::open_with_script(&format!("#{run}"), view, FIRST_VISIT_JS);
+    page.wait_for("document.querySelector('.play-panel :is(.challenges, .challenges-menu)')");
+    page
+}
+
+/// Plays until the large sentence has its result, and returns it.
+fn result_sentence(page: &mut Page) -> String {
+    page.advance(100);
+    page.fast_forward_until("document.querySelector('.narrator .narration:not(.unfinished)')");
+    text_content(page, ".narrator .narration")
+}
+
+fn only_quick_presses_form_a_burst() {
+    for (pause_ms, is_burst) in [(200, true), (20_000, false)] {
+        let mut page = open_play("play:ring", View::DESKTOP);
+        // One script makes both presses, so that hardly any real time passes between them.
+        page.eval(&format!(
+            "(async () => {{
+                const press = () => document.querySelector('.play-panel .direct-controls .btn').click();
+                press();
+                await harness.advance({pause_ms});
+                press();
+            }})()"
+        ));
+        let sentence = result_sentence(&mut page);
+        assert_eq!(sentence.contains("twice"), is_burst, "{sentence}");
+        page.finish();
+    }
+}
+
+fn disabled_rule_can_be_enabled_without_its_switch() {
+    let mut page = open_play("clocks:hybrid;r1;s1;without=maximum", View::DESKTOP);
+    page.click(".play-panel .disabled-rules");
+    wait_for_url(&mut page, "without=", false);
+    page.wait_for("!document.querySelector('.disabled-rules')");
+    page.finish();
+}
+
+fn note_on_omitted_moves_is_in_view_on_a_phone() {
+    // Mod N violates a property, whose line then has no room for the note.
+    for variant in ["Jump", "Hash mod N"] {
+        let moves = "@1000do.n1.move.n2.0.50;@200000join.n4;@200000do.n1.add.n4.1;@900000do.n1.move.n3.0.20";
+        let view = View { width: 390, height: 664, ..View::PHONE };
+        let mut page = open_play(&format!("ring:ring;r1;s1;{moves};t200"), view);
+        page.eval("document.querySelector('.more-controls .menu-trigger').click()");
+        page.click(".play-panel .variant-chip");
+        page.wait_for("document.querySelector('.choice')");
+        page.eval(&format!(
+            "[...document.querySelectorAll('.choice b')].find(it => it.textContent.startsWith('{variant}')).click()"
+        ));
+        result_sentence(&mut page);
+        page.advance(10_000);
+        page.wait_for(
+            "(() => {
+                const note = document.querySelector('.commentary .refusal');
+                const panel = note.parentElement;
+                return note.scrollHeight <= note.clientHeight + 1 && panel.scrollHeight <= panel.clientHeight + 1;
+            })()",
+        );
         page.finish();
     }
 }
