@@ -1057,7 +1057,10 @@ fn second_partition_is_the_result_of_a_burst_that_heals_the_first() {
 #[test]
 fn burst_says_that_a_crash_has_cut_its_request_short() {
     let moves = ["increment", "crash-holder"].map(|id| Intent::Press(index_of("lock", id)));
-    assert_says(&result_of(&mut play("lock"), &moves), &["The request has not completed.", "stands at 1"]);
+    assert_says(
+        &result_of(&mut play("lock"), &moves),
+        &["The last request has not completed.", "stands at 1"],
+    );
 }
 
 #[test]
@@ -1191,7 +1194,10 @@ fn press_that_is_refused_at_the_start_of_a_burst_is_still_mentioned_after_it() {
     let press = |id| Intent::Press(index_of("recovery", id));
     result_of(&mut page, &[press("transfer")]);
     result_of(&mut page, &[press("transfer"), press("checkpoint")]);
-    assert_eq!(page.refusal().unwrap(), "“Transfer $20” was not possible at the time, and did nothing.");
+    assert_eq!(
+        page.refusal().unwrap(),
+        "One press of “Transfer $20” was not possible at the time, and did nothing."
+    );
 }
 
 #[test]
