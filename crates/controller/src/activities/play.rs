@@ -12,6 +12,7 @@ use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
+use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::language::sentence::reading_us;
 use faultscope_lesson::narrator::RemarkKind;
 use faultscope_sim::RunSpec;
@@ -46,8 +47,9 @@ pub(super) struct Play {
     narrated: Option<(u64, bool)>,
     /// The time of the input that made the latest move, in milliseconds.
     moved_ms: Option<f64>,
-    /// That of the latest move that was refused.
-    refused_ms: f64,
+    /// That of the refusal, if the run did not allow a press or a tap. A drag that misses has none, because the advice on how to
+    /// drag is of no use after the next move.
+    refused_ms: Option<f64>,
     /// The real time for which the latest move or press has played, in microseconds.
     played_us: u64,
     /// The part of that time before the press made its fault, and the sentence named it.
@@ -70,7 +72,11 @@ impl Activity for Play {
             Intent::RunTo(_) | Intent::RunUntil(_) => self.refusal = None,
             _ => {}
         }
+        let is_refused_tap = matches!(intent, Intent::Interact { interaction: Interaction::Refuse(_), .. });
         intents::apply(self, state, intent);
+        if is_refused_tap {
+            self.refused_ms = Some(state.environment.input_time_ms);
+        }
     }
 
     fn refuse(&mut self, state: &mut SharedState, reason: String) {
@@ -82,7 +88,7 @@ impl Activity for Play {
             return;
         }
         self.refusal = Some(Refusal::Gesture(reason));
-        self.refused_ms = state.environment.input_time_ms;
+        self.refused_ms = None;
         self.refused_us = self.played_us;
         self.narrated = None;
         state.close_menu();
@@ -206,7 +212,7 @@ impl Play {
                 Some(Refusal::Press { index, is_aside: true })
             }
             Some(Refusal::Gesture(reason)) if has_come_to_rest => {
-                let is_unread = !is_figure && shown_us < reading_us(&reason);
+                let is_unread = !is_figure && self.refused_ms.is_some() && shown_us < reading_us(&reason);
                 if is_unread { Refusal::Gesture(reason).into_earlier(session, lang) } else { None }
             }
             // The reason for refusing a gesture cannot be tested again, and may have passed.
@@ -272,7 +278,9 @@ impl Play {
         self.press.plan.clear();
         // The user may not have noticed that an attempt just before this move was refused, and would look for its result.
         let is_move = matches!(kind, Some(MoveKind::Actions(..) | MoveKind::Automatic { .. }));
-        let is_unread = state.environment.input_time_ms - self.refused_ms < BURST_GAP_MS;
+        let is_unread = self
+            .refused_ms
+            .is_some_and(|refused_ms| state.environment.input_time_ms - refused_ms < BURST_GAP_MS);
         self.refusal = match self.refusal.take() {
             Some(refusal) if is_move && is_unread && !state.is_figure => {
                 refusal.into_earlier(&state.run.read(), state.environment.lang)

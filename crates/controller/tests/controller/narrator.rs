@@ -1211,3 +1211,13 @@ fn gesture_that_is_refused_in_a_burst_is_still_mentioned_after_it() {
         assert_eq!(page.refusal().unwrap(), "One move did nothing. At the time: Alice is still waiting.");
     }
 }
+
+#[test]
+fn advice_on_a_drag_passes_with_the_next_move() {
+    let mut page = play("raft");
+    for is_far in [false, true] {
+        page.input(Input::DragNode { node: NodeId::server(2), is_far });
+    }
+    assert_says(&result_of(&mut page, &[]), &["n2"]);
+    assert_eq!(page.refusal(), None);
+}

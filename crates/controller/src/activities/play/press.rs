@@ -70,7 +70,7 @@ impl Play {
             state.notice = reason.map(|reason| reason.text().into());
             return;
         }
-        self.refused_ms = state.environment.input_time_ms;
+        self.refused_ms = Some(state.environment.input_time_ms);
         self.hides_result = is_result_pending(state);
         let has_unread_result = !self.hides_result && self.has_just_moved(state);
         self.refusal = Some(Refusal::Press { index, is_aside: has_unread_result });
