@@ -212,8 +212,9 @@ impl Narrator {
         let reason = refusal.and_then(|refusal| refusal.describe(&self.script, session, lang));
         view.is_finished = !has_next_move && story.next_stop(session).is_none();
         view.remarks = story.remarks(&self.script, session, lang);
+        let is_aside = refusal.is_some_and(Refusal::is_aside);
         view.sentence = if let Some(reason) = &reason
-            && !refusal.is_some_and(Refusal::is_aside)
+            && !is_aside
         {
             Some(Remark::refusal(reason))
         } else if has_next_move {
@@ -221,10 +222,12 @@ impl Narrator {
         } else {
             story.answer(&view.remarks, &self.script, session, lang)
         };
+        if reason.is_none() || is_aside {
+            view.achievement = self.describe_achievement(&story, session, lang);
+        }
         if let Some(reason) = reason {
             view.advice = Some(Advice::Refusal(reason));
         } else {
-            view.achievement = self.describe_achievement(&story, session, lang);
             self.add_suggestion(&mut view, &story, session, is_playing, lang);
         }
         self.story = Some((key, story));

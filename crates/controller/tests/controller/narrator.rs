@@ -1221,3 +1221,12 @@ fn advice_on_a_drag_passes_with_the_next_move() {
     assert_says(&result_of(&mut page, &[]), &["n2"]);
     assert_eq!(page.refusal(), None);
 }
+
+#[test]
+fn challenge_is_announced_beside_an_earlier_refusal() {
+    let mut page = play("raft");
+    result_of(&mut page, &[Intent::Press(HEAL), Intent::Press(CRASH_LEADER)]);
+    page.wait_until(|page| page.met().contains(&true));
+    assert!(page.refusal().is_some());
+    assert!(page.controller.state.narrator_view().achievement.is_some());
+}
