@@ -1,14 +1,19 @@
 //! Serves a folder over HTTP on the loopback interface.
 
-use std::io::{self, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Component, Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
-use std::thread::JoinHandle;
-use std::{fs, thread};
 
+use axum::Router;
+use axum::extract::State;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
+use axum::http::{StatusCode, Uri};
+use axum::response::{IntoResponse, Response};
 use percent_encoding::percent_decode_str;
-use tiny_http::{Method, Request};
+use tokio::net::TcpListener;
+use tokio::runtime::{self, Runtime};
+use tokio::sync::Notify;
 
 /// Path, relative to the site, of the server-sent event stream that announces rebuilds.
 const RELOAD_PATH: &str = "live-reload";
@@ -30,12 +35,12 @@ impl Default for Config {
     }
 }
 
-/// A running server, which stops when dropped.
+/// A running server. Dropping it closes the port and every connection, so that requests fail as they do offline.
 pub struct Server {
     address: SocketAddr,
-    http: Arc<tiny_http::Server>,
-    handler: Arc<Handler>,
-    dispatcher: Option<JoinHandle<()>>,
+    site: Arc<Site>,
+    /// Owns the tasks, and through them the sockets.
+    _runtime: Runtime,
 }
 
 impl Server {
@@ -44,27 +49,18 @@ impl Server {
     /// # Errors
     /// Fails if the port cannot be bound.
     pub fn start(root: impl Into<PathBuf>, config: Config) -> io::Result<Self> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, config.port))?;
+        let runtime = runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
+        let listener = runtime.block_on(TcpListener::bind((Ipv4Addr::LOCALHOST, config.port)))?;
         let address = listener.local_addr()?;
-        let http = Arc::new(tiny_http::Server::from_listener(listener, None).map_err(io::Error::other)?);
-        let handler = Arc::new(Handler {
+        let site = Arc::new(Site {
             root: root.into(),
             config,
             placeholder: Mutex::default(),
-            subscribers: Mutex::default(),
+            rebuilt: Notify::new(),
         });
-        let dispatcher = thread::spawn({
-            let (http, handler) = (Arc::clone(&http), Arc::clone(&handler));
-            move || {
-                for request in http.incoming_requests() {
-                    let handler = Arc::clone(&handler);
-                    // A browser may leave one response unread until it has read another. Writing fails only if
-                    // it disconnects, which needs no handling.
-                    thread::spawn(move || handler.handle(request));
-                }
-            }
-        });
-        Ok(Self { address, http, handler, dispatcher: Some(dispatcher) })
+        let router = Router::new().fallback(respond).with_state(Arc::clone(&site));
+        runtime.spawn(axum::serve(listener, router).into_future());
+        Ok(Self { address, site, _runtime: runtime })
     }
 
     /// Returns the TCP port.
@@ -74,7 +70,7 @@ impl Server {
 
     /// Serves another folder in place of the site, with its `index.html` for every page. `None` restores the site.
     pub fn set_placeholder(&self, folder: Option<PathBuf>) {
-        *self.handler.placeholder.lock().unwrap_or_else(PoisonError::into_inner) = folder;
+        *self.site.placeholder.lock().unwrap_or_else(PoisonError::into_inner) = folder;
     }
 
     /// Returns the scheme, host and port.
@@ -84,64 +80,51 @@ impl Server {
 
     /// Returns the URL of the home page.
     pub fn url(&self) -> String {
-        format!("{}{}", self.origin(), self.handler.config.base_path)
+        format!("{}{}", self.origin(), self.site.config.base_path)
     }
 
     /// Sends an event to every page that listens for one, as `static/js/live-reload.js` does.
     pub fn notify_rebuilt(&self) {
-        for request in self.handler.subscribers.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
-            // The page may have been closed.
-            let _ = respond(request, "200 OK", &[("Content-Type", "text/event-stream")], b"data: built\n\n");
-        }
+        self.site.rebuilt.notify_waiters();
     }
 }
 
-impl Drop for Server {
-    fn drop(&mut self) {
-        self.http.unblock();
-        if let Some(dispatcher) = self.dispatcher.take() {
-            // A panic in that thread has already been printed.
-            let _ = dispatcher.join();
-        }
-    }
-}
-
-struct Handler {
+/// What the server shares with the tasks that answer requests.
+struct Site {
     root: PathBuf,
     config: Config,
     /// The folder that is served in place of `root`.
     placeholder: Mutex<Option<PathBuf>>,
-    /// Requests that wait for the next rebuild.
-    subscribers: Mutex<Vec<Request>>,
+    /// Wakes the requests that wait for the next rebuild.
+    rebuilt: Notify,
 }
 
-impl Handler {
-    fn handle(&self, request: Request) -> io::Result<()> {
-        let (path, query) = request.url().split_once('?').unwrap_or((request.url(), ""));
-        let relative = path.strip_prefix(self.config.base_path);
-        if relative == Some(RELOAD_PATH) {
-            self.subscribers.lock().unwrap_or_else(PoisonError::into_inner).push(request);
-            return Ok(());
-        }
-        let plain_text = [("Content-Type", "text/plain; charset=utf-8")];
-        let placeholder = self.placeholder.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let file = relative.and_then(|relative| match &placeholder {
-            Some(folder) => resolve(folder, if relative.ends_with(".html") { "" } else { relative }),
-            None => resolve(&self.root, relative),
-        });
-        let Some(file) = file else {
-            return respond(request, "404 Not Found", &plain_text, b"not found");
-        };
-        let is_page = file.extension().is_some_and(|extension| extension == "html");
-        let is_immutable = self.config.cache_versioned && query.starts_with("v=") && !is_page;
-        let cache_control = if is_immutable { "public, max-age=31536000, immutable" } else { "no-cache" };
-        let headers = [("Content-Type", media_type(&file)), ("Cache-Control", cache_control)];
-        match fs::read(&file) {
-            Ok(body) => respond(request, "200 OK", &headers, &body),
-            Err(error) => {
-                respond(request, "500 Internal Server Error", &plain_text, error.to_string().as_bytes())
-            }
-        }
+async fn respond(State(site): State<Arc<Site>>, uri: Uri) -> Response {
+    let relative = uri.path().strip_prefix(site.config.base_path);
+    if relative == Some(RELOAD_PATH) {
+        site.rebuilt.notified().await;
+        return ([(CONTENT_TYPE, "text/event-stream")], "data: built\n\n").into_response();
+    }
+    let placeholder = site.placeholder.lock().unwrap_or_else(PoisonError::into_inner).clone();
+    let file = relative.and_then(|relative| match &placeholder {
+        Some(folder) => resolve(folder, if relative.ends_with(".html") { "" } else { relative }),
+        None => resolve(&site.root, relative),
+    });
+    let Some(file) = file else {
+        return (StatusCode::NOT_FOUND, "not found").into_response();
+    };
+    let is_page = file.extension().is_some_and(|extension| extension == "html");
+    let is_versioned = uri.query().is_some_and(|query| query.starts_with("v="));
+    let is_immutable = site.config.cache_versioned && is_versioned && !is_page;
+    let cache_control = if is_immutable { "public, max-age=31536000, immutable" } else { "no-cache" };
+    let headers = [
+        (CONTENT_TYPE, media_type(&file)),
+        (CACHE_CONTROL, cache_control),
+        (X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    ];
+    match tokio::fs::read(&file).await {
+        Ok(body) => (headers, body).into_response(),
+        Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
     }
 }
 
@@ -158,25 +141,6 @@ fn resolve(root: &Path, url_path: &str) -> Option<PathBuf> {
         file.push("index.html");
     }
     file.is_file().then_some(file)
-}
-
-/// Sends a response and asks the client to close the connection.
-///
-/// `tiny_http::Response` cannot carry `Connection: close`. Without it, a burst of keep-alive connections can
-/// occupy every thread of tiny_http's pool and leave the remaining connections queued indefinitely.
-fn respond(request: Request, status: &str, headers: &[(&str, &str)], body: &[u8]) -> io::Result<()> {
-    let mut response = Vec::new();
-    write!(response, "HTTP/1.1 {status}\r\nContent-Length: {}\r\n", body.len())?;
-    for (name, value) in headers {
-        write!(response, "{name}: {value}\r\n")?;
-    }
-    response.extend(b"X-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n");
-    if *request.method() != Method::Head {
-        response.extend_from_slice(body);
-    }
-    let mut writer = request.into_writer();
-    writer.write_all(&response)?;
-    writer.flush()
 }
 
 fn media_type(file: &Path) -> &'static str {
@@ -196,8 +160,10 @@ fn media_type(file: &Path) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use std::io::Read;
+    use std::io::{Read, Write};
     use std::net::TcpStream;
+    use std::time::Duration;
+    use std::{fs, thread};
 
     use super::*;
 
@@ -257,6 +223,19 @@ mod tests {
             assert!(response.contains(expected), "{response}");
         }
         assert!(site.get("/a%20b.css").contains("no-cache") && site.get("/?v=1").contains("no-cache"));
+    }
+
+    /// Browsers open connections before they need them. One that outlived the server would make a page hang.
+    #[test]
+    fn stopping_closes_idle_connections() {
+        let site = Fixture::new(Config::default());
+        let mut idle = TcpStream::connect(site.server.address).unwrap();
+        // Connections are accepted in order, so the server has the idle one once it has answered the next.
+        site.get("/");
+        drop(site);
+        // The timeout only keeps a failure from hanging.
+        idle.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
+        assert_eq!(idle.read(&mut [0]).map_err(|error| error.kind()), Ok(0));
     }
 
     #[test]
