@@ -2,10 +2,11 @@
 
 use faultscope_conformance::skills::numbers;
 use faultscope_conformance::testing::{
-    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, node_labels, session_at, state_of, texts_of,
-    visit_forwards_and_backwards,
+    DESKTOP, assert_shows, counterexample, diagram_at, marks_of, node_labels, render_options, session_at,
+    state_of, texts_of, visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
+use faultscope_framework::render::diagram::TextView;
 use faultscope_scene::{ColorToken, Icon, Shape, Style};
 use lab_paxos::LAB;
 
@@ -115,6 +116,15 @@ fn chosen_value_is_solid_only_where_it_has_been_learned() {
     let is_marked_chosen = |style: &Style| style.stroke == Some(ColorToken::Ok);
     assert!(!has(30_000, 3, is_marked_chosen) && has(40_000, 3, is_marked_chosen));
     assert!(has(40_000, 1, is_dashed) && !has(50_000, 1, is_dashed) && has(50_000, 3, is_dashed));
+}
+
+#[test]
+fn text_view_says_why_a_chosen_value_is_pending_at_an_acceptor() {
+    let spec = "paxos:single;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;@5000do.n1.propose.1.7";
+    let session = session_at(&LAB, spec, 50_000);
+    let view = TextView::new(&session, render_options(&session, DESKTOP));
+    let line = view.nodes.get(&NodeId::server(3)).unwrap();
+    assert!(line.contains("pending") && line.contains("holds a chosen value without knowing it"), "{line}");
 }
 
 #[test]
