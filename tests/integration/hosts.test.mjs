@@ -168,12 +168,6 @@ function prepareFolders(t) {
   return folder;
 }
 
-/**
- * What Chromium logs if a frame is removed while it downloads a file with an integrity digest, as when a host hydrates its page.
- * A network or digest failure also logs an error with a reason.
- */
-const CANCELLED_FETCH = /^Fetch API cannot load \S+\. ?$/;
-
 /** Opens `url` and calls `use` with the page. Fails on any exception or console error other than `expectedError`. */
 async function withPage(url, use, expectedError) {
   const page = await browser.newPage();
@@ -181,7 +175,6 @@ async function withPage(url, use, expectedError) {
   const errors = [];
   page.on('pageerror', (error) => errors.push(error.stack));
   page.on('console', (message) => {
-    if (CANCELLED_FETCH.test(message.text())) return;
     const source = message.location().url;
     const text = `${source}: ${message.text()}`;
     if (message.type() === 'error' && !source.endsWith('/favicon.ico') && !expectedError?.test(text))
