@@ -20,6 +20,15 @@ const sharedScope = (() => {
 // The list and its promises belong to that window, because a frame can be removed at any time.
 sharedScope.faultscopeModules ??= new sharedScope.Map();
 
+// A removed frame still runs its microtasks. A download that it listed then would never end, and other frames would wait for it.
+let isPageHidden = false;
+addEventListener('pagehide', () => {
+  isPageHidden = true;
+});
+addEventListener('pageshow', () => {
+  isPageHidden = false;
+});
+
 // Leaving a page cancels its downloads, which looks like a network failure. Such a page runs no further task.
 /** @param {unknown} reason @returns {Promise<never>} */
 const rejectUnlessUnloading = (reason) => new Promise((_, reject) => setTimeout(reject, 0, reason));
@@ -36,6 +45,7 @@ const compileOnce = async (key, download) => {
     console.debug('failed to share a module:', reason);
   }
   const compiled = download().then(compilePacked, rejectUnlessUnloading);
+  if (isPageHidden) return compiled;
   modules.set(
     key,
     new sharedScope.Promise((resolve) => {

@@ -22,6 +22,7 @@ checks![
     Once(figures_load_only_their_own_code_and_only_once),
     Once(puzzles_do_not_load_the_panels),
     Once(embed_starts_although_the_one_that_was_loading_is_removed),
+    Once(embed_starts_after_the_one_that_was_loading_is_removed),
     Once(home_loads_one_lab_when_idle)
 ];
 
@@ -223,20 +224,41 @@ fn puzzles_do_not_load_the_panels() {
     assert_no_panels(page);
 }
 
-fn embed_starts_although_the_one_that_was_loading_is_removed() {
-    let fixture = EmbedFixture::new();
+/// Opens a page with the embeds `first`, whose downloads never end, and `second`. Neither has started to load.
+fn open_with_stalled_embed(fixture: &EmbedFixture) -> Page {
     let html = "<fault-scope id=first lab=raft></fault-scope><fault-scope id=second lab=raft></fault-scope>";
     let mut page = fixture.open_cards(html, View::DESKTOP);
     let stall =
         "if (frameElement?.getRootNode().host.id === 'first') window.fetch = () => new Promise(() => {})";
     page.call("Page.addScriptToEvaluateOnNewDocument", json!({ "source": stall }));
-    for id in ["first", "second"] {
-        page.eval(&format!("{id}.play().catch(() => {{}}), true"));
-        page.wait_for(&format!(
-            "inside('#{id}')?.querySelector('#loading') && inside('#{id}').readyState === 'complete'"
-        ));
-    }
+    page
+}
+
+/// Plays an embed, and waits until it is waiting for a download.
+fn start_loading(page: &mut Page, id: &str) {
+    page.eval(&format!("{id}.play().catch(() => {{}}), true"));
+    page.wait_for(&format!(
+        "inside('#{id}')?.querySelector('#loading') && inside('#{id}').readyState === 'complete'"
+    ));
+}
+
+fn embed_starts_although_the_one_that_was_loading_is_removed() {
+    let fixture = EmbedFixture::new();
+    let mut page = open_with_stalled_embed(&fixture);
+    start_loading(&mut page, "first");
+    start_loading(&mut page, "second");
     page.eval("first.remove(), true");
+    page.wait_for("inside('#second').querySelector('canvas[data-painted]')");
+    page.finish();
+}
+
+/// Hydration removes an embed's frame, and only then creates another.
+fn embed_starts_after_the_one_that_was_loading_is_removed() {
+    let fixture = EmbedFixture::new();
+    let mut page = open_with_stalled_embed(&fixture);
+    start_loading(&mut page, "first");
+    page.eval("first.remove(), true");
+    page.eval("second.play().catch(() => {}), true");
     page.wait_for("inside('#second').querySelector('canvas[data-painted]')");
     page.finish();
 }
