@@ -265,7 +265,8 @@ async function gotoUntilIdle(page, url) {
 async function readTexts(url, { isRouterReady, hydrates }, loader) {
   let texts;
   await withPage('about:blank', async (page) => {
-    const waitForHost = () => isRouterReady && page.waitForFunction(isRouterReady);
+    let hostReady;
+    const waitForHost = () => (hostReady ??= isRouterReady && page.waitForFunction(isRouterReady));
     // An embed that an author wrote as an element is there from the start.
     const waitForEmbed = () =>
       page.locator('fault-scope[data-from-block]').first().waitFor({ state: 'attached' });
@@ -278,6 +279,13 @@ async function readTexts(url, { isRouterReady, hydrates }, loader) {
       if (hydrates && loader === 'first' && !request.url().includes('/faultscope/')) await waitForEmbed();
       return route.continue();
     });
+    // Hydration removes the frames, and Chromium logs an error for each response that they have only partly read.
+    if (hydrates && loader === 'first') {
+      await page.route('**/*.wasm*', async (route) => {
+        await waitForHost();
+        return route.continue();
+      });
+    }
     await gotoUntilIdle(page, url);
     await waitForHost();
     if (loader !== 'absent') await waitForEmbed();
