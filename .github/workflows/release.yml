@@ -40,7 +40,24 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
-      - run: cargo build --locked --profile dist --package faultscope-cli --features wasmtime
+      - if: runner.os != 'Linux'
+        run: cargo build --locked --profile dist --package faultscope-cli --features wasmtime
+      # The runner's own linker would require its glibc, which is newer than that of most servers and autograders.
+      - name: Build for glibc 2.17
+        if: runner.os == 'Linux'
+        run: |
+          python3 -m venv "$RUNNER_TEMP/zig"
+          "$RUNNER_TEMP/zig/bin/pip" install cargo-zigbuild==0.25.1 ziglang==0.17.1
+          target=$(rustc --print host-tuple)
+          PATH="$RUNNER_TEMP/zig/bin:$PATH" cargo zigbuild --locked --profile dist --package faultscope-cli --features wasmtime --target "$target.2.17"
+          mkdir -p target/dist
+          cp "target/$target/dist/faultscope" target/dist
+      - name: Run it with glibc 2.17
+        if: runner.os == 'Linux'
+        run: |
+          for lab in raft playground; do
+            docker run --rm --volume "$PWD/target/dist:/release:ro" centos:7 /release/faultscope run "$lab" --until 1s --format link
+          done
       - name: Package
         shell: bash
         env:
@@ -95,10 +112,16 @@ jobs:
           sha256sum faultscope* > SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --verify-tag --prerelease="$IS_PRE_RELEASE" --generate-notes faultscope* SHA256SUMS
 
+  # Pages ignores a tag's deployment of a commit that it has deployed before, and reports success
+  # (https://github.com/actions/deploy-pages/issues/383). The site is therefore deployed from the default branch.
   pages:
     needs: publish
+    runs-on: ubuntu-latest
     permissions:
-      contents: read
-      pages: write
-      id-token: write
-    uses: ./.github/workflows/pages.yml
+      actions: write
+    steps:
+      - env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+          BRANCH: ${{ github.event.repository.default_branch }}
+        run: gh workflow run pages.yml --ref "$BRANCH"
