@@ -1,14 +1,17 @@
 #!/usr/bin/env node
 // `faultscope copy DIR`: copies the player into a folder that a site generator publishes unchanged.
 
-import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
+import { hasCopy, replaceCopy } from './folder.js';
+
 const USAGE = `usage: faultscope copy DIR [--labs LAB,... [--with EXTRA,...]] [--site URL] [--full]
 
 Copies the player into DIR, such as public/faultscope. It replaces an earlier copy, so name every lab that you use.
+Files that you have added or changed stay.
 
   --labs  only these labs' figures, runs and lessons (default: all labs and extras)
   --with  also these extras: chart (experiments), frames (of built-in lessons), practice (and setups), puzzle
@@ -59,47 +62,39 @@ function readArguments() {
 /** @param {ReturnType<typeof readArguments>} request */
 function copy({ folder, parts, site, isFull }) {
   // The site has an index.html, which must not replace the author's.
-  if (
-    existsSync(folder) &&
-    readdirSync(folder).length > 0 &&
-    !existsSync(join(folder, 'faultscope-page.js'))
-  ) {
+  if (existsSync(folder) && readdirSync(folder).length > 0 && !hasCopy(folder)) {
     throw new Error(
       `${folder} contains other files: use a new folder, such as ${join(folder, 'faultscope')}`,
     );
   }
-  removeCopy(SITE, folder);
-  // An earlier version's chunks have other names.
-  rmSync(join(folder, 'chunks'), { recursive: true, force: true });
   const filesOf = (name) =>
     PARTS[name].filter((path) => name !== 'frames' || parts.includes(path.split('/')[2]));
-  const paths = isFull ? ['.'] : new Set(PLAYER.concat(...parts.map(filesOf)));
-  for (const path of paths) cpSync(join(SITE, path), join(folder, path), { recursive: true });
+  const paths = isFull ? listSite('') : PLAYER.concat(...parts.map(filesOf));
+  const files = new Map([...new Set(paths)].sort().map((path) => [path, readFileSync(join(SITE, path))]));
   if (!isFull) {
-    const [page, omitted] = [
-      join(folder, 'embed.html'),
-      Object.keys(PARTS).filter((name) => !parts.includes(name)),
-    ];
-    writeFileSync(
-      page,
-      readFileSync(page, 'utf8').replace(
-        '<html',
-        () => `<html data-site="${site}" data-omitted="${omitted.join(' ')}"`,
-      ),
-    );
+    const omitted = Object.keys(PARTS).filter((name) => !parts.includes(name));
+    const root = `<html data-site="${site}" data-omitted="${omitted.join(' ')}"`;
+    const page = String(files.get('embed.html')).replace('<html', () => root);
+    files.set('embed.html', Buffer.from(page));
   }
+  for (const path of replaceCopy(folder, files))
+    console.error(
+      `Kept your version of ${join(folder, path)}. To get the package's, delete it and copy again.`,
+    );
   console.log(
     `Copied the ${isFull ? 'site' : 'player'}. Load ${join(folder, 'fault-scope.js')} in your pages.`,
   );
 }
 
-// Removes the files of `folder` that `original` also has.
-/** @param {string} original @param {string} folder */
-function removeCopy(original, folder) {
-  for (const entry of readdirSync(original, { withFileTypes: true })) {
-    if (entry.isDirectory()) removeCopy(join(original, entry.name), join(folder, entry.name));
-    else rmSync(join(folder, entry.name), { force: true });
-  }
+/**
+ * Returns the paths of the site's files that start with `prefix`, which is empty or ends in a slash.
+ * @param {string} prefix
+ * @returns {string[]}
+ */
+function listSite(prefix) {
+  return readdirSync(join(SITE, prefix), { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? listSite(`${prefix}${entry.name}/`) : [prefix + entry.name],
+  );
 }
 
 if (process.argv.includes('--help') || process.argv.includes('-h')) {

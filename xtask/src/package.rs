@@ -6,6 +6,7 @@
 mod archive;
 pub(crate) mod pages;
 mod parts;
+mod record;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -152,9 +153,12 @@ fn take_text(files: &mut Files, path: &str) -> Result<String> {
     String::from_utf8(content).with_context(|| format!("{path} is not valid UTF-8"))
 }
 
-/// Returns the site in a folder whose name has no version, so that a host's configuration survives updates.
+/// Returns the site in a folder whose name has no version, so that a host's configuration survives updates. With its
+/// record, a `copy` command can update that folder.
 fn site_archive(site: &Files) -> Files {
-    nest("faultscope", site)
+    let mut files = site.clone();
+    files.insert(record::FILE_NAME.to_owned(), record::of(site).into_bytes());
+    nest("faultscope", &files)
 }
 
 fn npm_tarball(site: &Files) -> Result<Vec<u8>> {
@@ -166,6 +170,7 @@ fn npm_tarball(site: &Files) -> Result<Vec<u8>> {
     files.insert("package.json".to_owned(), serde_json::to_vec_pretty(&manifest)?);
     files.extend(license_files(site));
     files.extend(nest("site", site));
+    files.extend(record::of_unrecorded_copies()?);
     archive::tar_gz(&nest("package", &files))
 }
 
@@ -197,6 +202,7 @@ fn wheel(site: &Files) -> Result<Files> {
     let info_folder = format!("{PYTHON_NAME}-{version}.dist-info");
     files.extend(nest(&info_folder, &info));
     files.extend(nest(&format!("{PYTHON_NAME}/site"), site));
+    files.extend(nest(PYTHON_NAME, &record::of_unrecorded_copies()?));
 
     let record_path = format!("{info_folder}/RECORD");
     let mut record = String::new();
@@ -253,7 +259,8 @@ mod tests {
     #[test]
     fn site_archive_has_one_folder() {
         let files = site_archive(&small_site());
-        assert_eq!(files.len(), small_site().len());
+        assert_eq!(files.len(), small_site().len() + 1);
+        assert!(files.contains_key("faultscope/faultscope-files.txt"));
         assert_eq!(files["faultscope/chunks/raft.wasm"], b"chunks/raft.wasm");
     }
 

@@ -170,11 +170,15 @@ mod tests {
     }
 
     #[test]
-    fn only_exhaustive_steps_need_external_tools() {
-        assert!(check_external_tools(&select(&[]), |_| false).is_ok());
+    fn only_the_packages_and_exhaustive_steps_need_external_tools() {
+        assert!(check_external_tools(&select(&["--skip=packages"]), |_| false).is_ok());
+        assert!(select(&["--tier=1"]).contains(&Step::Packages));
         let is_installed = |tool: &str| !["python3", "mdbook", "trunk"].contains(&tool);
         let error = check_external_tools(Step::value_variants(), is_installed).unwrap_err().to_string();
-        assert!(error.ends_with("\n  hosts needs python3, mdbook\n  trunk needs trunk"), "{error}");
+        assert!(
+            error.ends_with("\n  packages needs python3\n  hosts needs python3, mdbook\n  trunk needs trunk"),
+            "{error}"
+        );
     }
 
     #[test]

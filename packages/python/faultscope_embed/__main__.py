@@ -4,7 +4,8 @@ import argparse
 import sys
 from pathlib import Path
 
-from ._site import APP_SCRIPT, PARTS, SCRIPT, copy_site
+from ._folder import has_copy
+from ._site import PARTS, SCRIPT, copy_site
 
 
 def copy(args):
@@ -14,14 +15,18 @@ def copy(args):
     if args.extras and not args.labs:
         raise ValueError("--with has no effect without --labs")
     # The site has an index.html, which must not replace the author's.
-    if folder.exists() and any(folder.iterdir()) and not (folder / APP_SCRIPT).exists():
+    if folder.exists() and any(folder.iterdir()) and not has_copy(folder):
         raise FileExistsError(f"{folder} contains other files: use a new folder, such as {folder / 'faultscope'}")
-    copy_site(folder, args.labs + args.extras or PARTS, args.site, args.full)
+    for message in copy_site(folder, args.labs + args.extras or PARTS, args.site, args.full):
+        print(f"{message} To get the package's, delete it and copy again.", file=sys.stderr)
     print(f"Copied the {'site' if args.full else 'player'}. Load {folder / SCRIPT} in your pages.")
 
 
 if __name__ == "__main__":
-    description = "Copies the player into DIR. It replaces an earlier copy, so name every lab that you use."
+    description = (
+        "Copies the player into DIR. It replaces an earlier copy, so name every lab that you use. "
+        "Files that you have added or changed stay."
+    )
     parser = argparse.ArgumentParser("python -m faultscope_embed", description=description)
     names = {"action": "extend", "default": [], "type": lambda text: [name.strip() for name in text.split(",")]}
     parser.add_argument("command", choices=["copy"])

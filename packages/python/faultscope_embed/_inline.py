@@ -6,7 +6,8 @@ import hashlib
 import json
 import re
 
-from ._site import APP_SCRIPT, EMBED_PAGE, SCRIPT, player_files
+from ._folder import APP_SCRIPT, EMBED_PAGE
+from ._site import SCRIPT, player_files
 
 # Answers every request of the page and its workers. `%s` maps file names to gzipped contents in base64.
 _FETCH = """{

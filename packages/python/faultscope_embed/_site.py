@@ -5,10 +5,10 @@ import re
 import shutil
 from pathlib import Path
 
+from ._folder import EMBED_PAGE, replace_copy
+
 SITE = Path(__file__).parent / "site"
 SCRIPT = "fault-scope.js"
-APP_SCRIPT = "faultscope-page.js"
-EMBED_PAGE = "embed.html"
 # The folder that `faultscope stills` writes. It is published beside the player's.
 STILLS = "faultscope-stills"
 
@@ -40,20 +40,18 @@ def player_files(parts, site=""):
 
 
 def copy_site(folder, parts, site="", full=False):
-    """Replaces any earlier copy in `folder` with the `player_files`, or with the `full` site."""
+    """Replaces any earlier copy in `folder` with the `player_files`, or with the `full` site.
+
+    Returns a message for each file of which the author's version stays. Raises the errors of `player_files` and `replace_copy`.
+    """
     if full and site:
         raise ValueError('"site" has no effect with "full"')
-    paths = [path.relative_to(SITE) for path in SITE.rglob("*") if path.is_file()]
+    paths = (path.relative_to(SITE).as_posix() for path in SITE.rglob("*") if path.is_file())
     files = {path: (SITE / path).read_bytes() for path in paths} if full else player_files(parts, site)
-    # An earlier version's chunks have other names.
-    for path in [*(folder / path for path in paths), *folder.glob("chunks/*.wasm")]:
-        path.unlink(missing_ok=True)
-    for path, content in files.items():
-        (folder / path).parent.mkdir(parents=True, exist_ok=True)
-        (folder / path).write_bytes(content)
+    return [f"Kept your version of {folder / path}." for path in replace_copy(folder, files)]
 
 
 def copy_stills(documents, folder):
     """Copies the stills of a folder of documents, if it has any, into `folder`."""
     if (documents / STILLS).is_dir():
-        shutil.copytree(documents / STILLS, folder / STILLS, dirs_exist_ok=True)
+        shutil.copytree(documents / STILLS, folder / STILLS, ignore=shutil.ignore_patterns(".*"), dirs_exist_ok=True)

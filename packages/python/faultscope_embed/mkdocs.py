@@ -32,22 +32,25 @@ class FaultscopePlugin(BasePlugin):
         ("site", config_options.Type(str, default="")),
         ("full", config_options.Type(bool, default=False)),
     )
-    _is_dirty = False
+    # What the pages of all of this command's builds need. `mkdocs-static-i18n` builds each language into the same site.
+    _parts: frozenset[str] = frozenset()
 
     def on_startup(self, *, command, dirty):
-        self._is_dirty = dirty
+        # A dirty build does not read the pages that are unchanged.
+        self._parts = frozenset(PARTS if dirty else ())
 
     def on_config(self, config):
-        # A dirty build does not read the pages that are unchanged.
-        self._parts = set(PARTS if self._is_dirty else self.config["include"])
-        config.extra_javascript.append(f"{_FOLDER}/{SCRIPT}")
+        # Those builds also share one configuration.
+        if f"{_FOLDER}/{SCRIPT}" not in map(str, config.extra_javascript):
+            config.extra_javascript.append(f"{_FOLDER}/{SCRIPT}")
         # SuperFences omits the language from its output, except for a custom fence.
         for name in {"pymdownx.superfences", "pymdownx.extra"}.intersection(config.markdown_extensions):
             options = config.mdx_configs.setdefault(name, {})
             if name == "pymdownx.extra":
                 options = options.setdefault("pymdownx.superfences", {})
             fence = {"name": "faultscope", "class": "faultscope", "format": _format_fence}
-            options.setdefault("custom_fences", []).append(fence)
+            if fence not in options.setdefault("custom_fences", []):
+                options["custom_fences"].append(fence)
 
     def on_files(self, files, *, config):
         stills = [file for file in files if file.src_uri.startswith(f"{STILLS}/")]
@@ -84,7 +87,8 @@ class FaultscopePlugin(BasePlugin):
         offline = config.plugins.get("material/offline")
         is_full = self.config["full"] or bool(offline and offline.config["enabled"])
         try:
-            copy_site(folder, self._parts, self.config["site"], is_full)
-        except ValueError as error:
+            for message in copy_site(folder, self._parts.union(self.config["include"]), self.config["site"], is_full):
+                _log.info(message)
+        except (ValueError, FileExistsError) as error:
             raise PluginError(f"faultscope: {error}") from error
         copy_stills(Path(config.docs_dir), folder.parent)

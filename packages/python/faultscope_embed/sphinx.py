@@ -48,8 +48,9 @@ def _add_site(app, exception):
     used = (metadata.get("faultscope_parts", "").split() for metadata in app.env.metadata.values())
     parts = set(config.faultscope_include).union(*used)
     try:
-        copy_site(static / "faultscope", parts, config.faultscope_site, config.faultscope_full)
-    except ValueError as error:
+        for message in copy_site(static / "faultscope", parts, config.faultscope_site, config.faultscope_full):
+            _log.info("faultscope: %s", message)
+    except (ValueError, FileExistsError) as error:
         raise ConfigError(f"faultscope: {error}") from error
     copy_stills(Path(app.srcdir), static)
 
@@ -60,7 +61,7 @@ def _collect_parts(app, doctree):
 
     def read(path):
         file = Path(env.relfn2path(path, env.docname)[1])
-        return file.read_text(encoding="utf-8") if file.is_file() else None
+        return file.read_text(encoding="utf-8-sig") if file.is_file() else None
 
     for node, _ in _embeds(doctree):
         parts |= (parts_of_markup if isinstance(node, nodes.raw) else parts_of_block)(node.astext(), read)

@@ -1,4 +1,4 @@
-//! Runs the Node tests in `tests/integration`, which use real site generators and browser engines.
+//! Runs the tests in `tests/packages` and `tests/integration`, which use real site generators and browser engines.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -12,6 +12,29 @@ use crate::{chromium, package, programs, workspace};
 
 /// The sub-path that the projects in `examples/` are configured for.
 const BASE_PATH: &str = "/handbook/";
+
+/// Runs the packages' `copy` commands and plugins. Their dependencies stay installed in `target/`.
+pub(super) fn test_packages(runner: &Runner) -> Result<()> {
+    let packages = package::write_all()?;
+    let tests = workspace::root().join("tests").join("packages");
+    let environment = workspace::root().join("target").join("python");
+    let python = environment.join(if cfg!(windows) { "Scripts" } else { "bin" }).join("python");
+    runner.run(Command::new("python3").args(["-m", "venv"]).arg(&environment))?;
+    runner.run(
+        Command::new(&python)
+            .args(["-m", "pip", "install", "--quiet", "--requirement", "requirements.txt"])
+            .current_dir(&tests),
+    )?;
+    runner.run(
+        // `-B` keeps Python's caches out of the source tree.
+        Command::new(&python)
+            .args(["-B", "-m", "unittest", "--verbose"])
+            .current_dir(&tests)
+            .env("FAULTSCOPE_PLAYER_ARCHIVE", packages.player)
+            .env("FAULTSCOPE_NPM_TARBALL", packages.npm)
+            .env("FAULTSCOPE_WHEEL", packages.wheel),
+    )
+}
 
 /// Installs the packages into copies of the example projects, and plays their embeds in Chromium.
 pub(super) fn test_hosts(runner: &Runner) -> Result<()> {

@@ -83,6 +83,8 @@ pub(super) enum Step {
     Sizes,
     /// Run every end-to-end test of dist/ in Chromium
     Browser,
+    /// Test the `copy` commands and the MkDocs and Sphinx plugins in the packages of dist/
+    Packages,
     /// Install the packages of dist/ into the example projects and play their embeds (exhaustive)
     Hosts,
     /// Open dist/ in Firefox and WebKit and compare fingerprints with the CLI (exhaustive)
@@ -119,7 +121,8 @@ impl Step {
             | Self::Slow
             | Self::Dist
             | Self::Sizes
-            | Self::Browser => Some(CiTier::First),
+            | Self::Browser
+            | Self::Packages => Some(CiTier::First),
             Self::SlowLabs
             | Self::Docs
             | Self::Site
@@ -143,9 +146,13 @@ impl Step {
         match self {
             Self::Site | Self::MainPaths => Some(Self::Site),
             Self::LabSubset | Self::NoExtensions => Some(self),
-            Self::Dist | Self::Browser | Self::Sizes | Self::Hosts | Self::Engines | Self::Go => {
-                Some(Self::Dist)
-            }
+            Self::Dist
+            | Self::Browser
+            | Self::Sizes
+            | Self::Packages
+            | Self::Hosts
+            | Self::Engines
+            | Self::Go => Some(Self::Dist),
             _ => None,
         }
     }
@@ -153,6 +160,7 @@ impl Step {
     /// Returns the programs that the user must install for this step.
     pub(super) fn external_tools(self) -> &'static [&'static str] {
         match self {
+            Self::Packages => &["node", "python3"],
             Self::Hosts => &["node", "npm", "python3", "mdbook", "quarto"],
             Self::Engines => &["node", "npm", "firefox", "geckodriver", "WebKitWebDriver", "xvfb-run"],
             Self::Go => &["go"],
@@ -210,6 +218,7 @@ impl Step {
                     .env("FAULTSCOPE_DARK_READER", faultscope_npm::DARK_READER.ensure_installed()?)
                     .env("FAULTSCOPE_AXE", faultscope_npm::AXE.ensure_installed()?),
             ),
+            Self::Packages => integration::test_packages(runner),
             Self::Hosts => integration::test_hosts(runner),
             Self::Engines => integration::test_engines(runner),
             Self::Go => go::test(runner, browser_test_command()?),
