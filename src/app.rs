@@ -8,6 +8,7 @@ use yew::html::Scope;
 
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::import::{ImportSource, SharedRunError};
+use crate::components::storage_warning::StorageWarning;
 use crate::hooks::{DialogProps, LazyDialog, LazyPage, ProgramCardProps, ProgramRequest};
 use crate::page_context::{PageContext, PageProps, SharedRun};
 use crate::pages::lazy_runs;
@@ -16,7 +17,7 @@ use crate::platform::lazy_code::Load;
 use crate::platform::route::UrlWriter;
 use crate::platform::{embed, panic_screen};
 use crate::prelude::*;
-use crate::state::preferences;
+use crate::state::{preferences, work};
 use crate::{extensions, lazy};
 
 /// The page being displayed.
@@ -49,6 +50,8 @@ pub(crate) enum Msg {
     Retry,
     /// The home page chunk has loaded.
     HomeLoaded,
+    /// The stored work has changed, or whether it will last.
+    WorkChanged,
 }
 
 /// Properties of [`App`].
@@ -157,7 +160,7 @@ impl Component for App {
                 let Some((_, msg)) = self.failed_load.take() else { return false };
                 ctx.link().send_message(msg);
             }
-            Msg::HomeLoaded => {}
+            Msg::HomeLoaded | Msg::WorkChanged => {}
         }
         true
     }
@@ -176,6 +179,8 @@ impl Component for App {
             (None, Some(error_card)) => error_card.card(lang, dismiss),
             (None, None) => self.program_card(&on_intent, dismiss).unwrap_or_default(),
         };
+        let warning = work::risk().map(|risk| html! { <StorageWarning {risk} {lang} /> });
+        let error_card = html! { <>{ error_card }{ warning.unwrap_or_default() }</> };
         let dialog = self.view_dialog(&on_intent);
         let page = match &self.page {
             Page::Home => match lazy::HOME.get() {
@@ -324,6 +329,15 @@ impl App {
         }
     }
 
+    /// Brings the URL up to date at once, unless it names a page that is loading or could not be opened.
+    fn update_url(&self) {
+        match &self.page {
+            Page::Lab(_) if self.url_writer.is_suspended() || self.open_error.is_some() => {}
+            Page::Lab(run) => run.0.flush_url(&self.url_writer),
+            Page::Home | Page::Lazy(..) => self.url_writer.finish(),
+        }
+    }
+
     /// Displays another run and pushes a history entry for it.
     fn show_run(&mut self, run: SharedRun) {
         self.url_writer.reset();
@@ -416,7 +430,15 @@ fn window_listeners(ctx: &Context<App>) -> Vec<EventListener> {
     listeners.push(EventListener::new(&window, "hashchange", move |_| on_url_change.emit(())));
     let retry = ctx.link().callback(|()| Msg::Retry);
     listeners.push(EventListener::new(&window, "online", move |_| retry.emit(())));
+    listeners.extend(work::listen(&ctx.link().callback(|()| Msg::WorkChanged)));
     listeners.push(link_listener(&window, ctx.link().clone()));
+    // The window loses the focus when the user turns to the address bar, perhaps while the run plays on.
+    let app = ctx.link().clone();
+    listeners.push(EventListener::new(&window, "blur", move |_| {
+        if let Some(app) = app.get_component().filter(|_| !host::is_embedded()) {
+            app.update_url();
+        }
+    }));
     listeners.push(embed::listen(&window, ctx.link().callback(Msg::Intent)));
     listeners.extend(file_drop_listeners(&window, ctx.link().callback(Msg::Import)));
     for query in [preferences::DARK_QUERY, preferences::FORCED_COLORS_QUERY] {
@@ -428,7 +450,7 @@ fn window_listeners(ctx: &Context<App>) -> Vec<EventListener> {
     listeners
 }
 
-/// Writes the displayed run to its history entry before a link is followed, so that Back returns to this moment.
+/// Writes the displayed page to its history entry before a link is followed, so that Back returns to this moment.
 fn link_listener(window: &web_sys::Window, app: Scope<App>) -> EventListener {
     EventListener::new_with_options(
         window,
@@ -440,10 +462,8 @@ fn link_listener(window: &web_sys::Window, app: Scope<App>) -> EventListener {
             if let Some(Ok(Some(_))) =
                 target.map(|target| target.closest("a[href]:not([download], [target])"))
                 && let Some(app) = app.get_component()
-                && let Page::Lab(run) = &app.page
-                && !app.url_writer.is_suspended()
             {
-                run.0.flush_url(&app.url_writer);
+                app.update_url();
             }
         },
     )

@@ -13,8 +13,9 @@ mod histories;
 mod playground;
 
 use faultscope_controller::worker::handlers::Service;
+use faultscope_store::Registration;
 
-use crate::hooks::{FileImporter, LazyDialog, LazyPage, ProgramSupport, Slot, SlotFiller};
+use crate::hooks::{FileImporter, LazyDialog, LazyPage, ProgramSupport, Slot, SlotFiller, WorkReader};
 use crate::page_context::PanelRenderer;
 use crate::platform::lazy_code::LazyCode;
 use crate::prelude::*;
@@ -49,6 +50,24 @@ pub(crate) static FILE_IMPORTERS: &[FileImporter] = &[
     playground::import_file,
     #[cfg(feature = "histories")]
     histories::import_file,
+];
+
+/// The kinds of work that are stored, besides [the core's](crate::state::kinds).
+pub(crate) static WORK_KINDS: &[Registration] = &[
+    #[cfg(feature = "playground")]
+    playground::PROGRAM.registration(),
+    #[cfg(feature = "playground")]
+    playground::OWN_RUNS.registration(),
+    #[cfg(feature = "assignments")]
+    assignments::SAVED.registration(),
+    #[cfg(feature = "assignments")]
+    assignments::DRAFT.registration(),
+];
+
+/// The kinds of file that can be imported besides a progress file.
+pub(crate) static WORK_READERS: &[WorkReader] = &[
+    #[cfg(feature = "assignments")]
+    assignments::read_hand_in,
 ];
 
 /// The requests that the web worker handles.

@@ -1,6 +1,7 @@
 //! The ways in which an extension adds to the page. [`crate::extensions`] lists those that are built.
 
 use faultscope_controller::intent::ErasedValue;
+use faultscope_store::ProgressFile;
 use web_sys::File;
 
 use crate::page_context::{PageRenderer, SharedRun};
@@ -37,6 +38,10 @@ pub(crate) struct DialogProps {
 
 /// Returns the intent that opens a chosen or dropped file, given its first bytes, or `None` if it is of another kind.
 pub(crate) type FileImporter = fn(&File, &[u8]) -> Option<Intent>;
+
+/// Reads a file other than a progress file as stored work and a sentence on whose it is, or says why it cannot. Returns `None` if
+/// it is of another kind.
+pub(crate) type WorkReader = fn(&[u8], Lang) -> Option<Result<(ProgressFile, String), String>>;
 
 /// What lets the user write or load the program that a lab's servers run.
 pub(crate) trait ProgramSupport: Sync {

@@ -27,6 +27,7 @@ use crate::pages::home::Home;
 use crate::pages::lazy_figure::load_figure_chunk;
 use crate::pages::lazy_practice::load_practice_chunk;
 use crate::pages::programmers::ProgrammersPage;
+use crate::pages::progress::ProgressPage;
 use crate::pages::search::SearchPage;
 use crate::platform::lazy_code::LazyCode;
 
@@ -34,10 +35,11 @@ use crate::platform::lazy_code::LazyCode;
 pub(crate) static HOME: LazyCode<PageRenderer> = LazyCode::new(|| Box::pin(load_home_chunk()));
 
 /// The core's other pages, apart from the lab page.
-static PAGES: [LazyPage; 5] = [
+static PAGES: [LazyPage; 6] = [
     LazyPage { prefixes: &["bench:diagram"], code: LazyCode::new(|| Box::pin(load_bench_chunk())) },
     LazyPage { prefixes: &[SEARCH_FRAGMENT], code: LazyCode::new(|| Box::pin(load_search_chunk())) },
     LazyPage { prefixes: &["programmers"], code: LazyCode::new(|| Box::pin(load_programmers_chunk())) },
+    LazyPage { prefixes: &["progress"], code: LazyCode::new(|| Box::pin(load_progress_chunk())) },
     LazyPage {
         prefixes: &[PracticeLink::PREFIX, setup::LINK_PREFIX],
         code: LazyCode::new(|| Box::pin(load_practice_chunk())),
@@ -64,6 +66,11 @@ fn load_bench_chunk() -> Result<PageRenderer, ChunkLoadError> {
 #[wasm_split(search, fallible)]
 fn load_search_chunk() -> Result<PageRenderer, ChunkLoadError> {
     Ok(|props| html! { <SearchPage key={props.fragment.clone()} ..props.clone() /> })
+}
+
+#[wasm_split(progress, fallible)]
+fn load_progress_chunk() -> Result<PageRenderer, ChunkLoadError> {
+    Ok(|props| html! { <ProgressPage ..props /> })
 }
 
 #[wasm_split(programmers, fallible)]

@@ -8,4 +8,5 @@ pub(crate) mod lazy_practice;
 pub(crate) mod lazy_runs;
 pub(crate) mod practice;
 pub(crate) mod programmers;
+pub(crate) mod progress;
 pub(crate) mod search;

@@ -1,15 +1,14 @@
 //! The sidebar's collapsible panes, whose state is persisted on the device.
 
 use faultscope_controller::panes::{CollapsedPanes, Pane};
+use faultscope_store::Preference;
 
 use crate::platform::storage;
 use crate::prelude::*;
 
-const STORAGE_KEY: &str = "faultscope.panes";
-
 thread_local! {
     static COLLAPSED: RefCell<CollapsedPanes> =
-        RefCell::new(storage::get_item(STORAGE_KEY).as_deref().map(CollapsedPanes::parse).unwrap_or_default());
+        RefCell::new(storage::preference(Preference::Panes).as_deref().map(CollapsedPanes::parse).unwrap_or_default());
 }
 
 pub(crate) fn is_collapsed(pane: Pane) -> bool {
@@ -19,7 +18,7 @@ pub(crate) fn is_collapsed(pane: Pane) -> bool {
 /// Collapses or expands a sidebar pane and persists the change.
 pub(crate) fn toggle(pane: Pane) {
     COLLAPSED.with_borrow_mut(|collapsed| collapsed.toggle(pane));
-    storage::set_item(STORAGE_KEY, COLLAPSED.with_borrow(CollapsedPanes::serialize));
+    storage::set_preference(Preference::Panes, &COLLAPSED.with_borrow(CollapsedPanes::serialize));
 }
 
 /// Returns the CSS classes of a sidebar pane.

@@ -69,9 +69,7 @@ impl Component for PracticePage {
                 self.content = Err(Unopened::LoadFailed(failure));
             }
             (Msg::Check(response), Ok((_, round))) => {
-                let mut streaks = progress::streaks();
-                round.check(response, &mut streaks);
-                progress::store_streaks(&streaks);
+                progress::edit_streaks(|streaks| round.check(response, streaks));
             }
             (Msg::Command(command), Ok((_, round))) => {
                 let result = round.follow_command(&command);

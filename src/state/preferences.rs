@@ -6,13 +6,11 @@ use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::view::theme::{parse_theme, theme_name};
 use faultscope_lab::i18n::Lang;
 use faultscope_scene::Theme;
-use web_sys::{Document, MediaQueryList, Storage};
+use faultscope_store::Preference;
+use web_sys::{Document, MediaQueryList};
 
-use crate::platform::host;
+use crate::platform::storage;
 
-// `static/js/pre-paint.js` reads these keys too.
-const LANG_KEY: &str = "faultscope.language";
-const THEME_KEY: &str = "faultscope.theme";
 /// Matches when the system uses a dark colour scheme.
 pub(crate) const DARK_QUERY: &str = "(prefers-color-scheme: dark)";
 
@@ -40,12 +38,12 @@ fn root_attribute(attribute: &str) -> String {
 
 /// Persists the language, if storage is available.
 pub(crate) fn save_language(lang: Lang) {
-    save(LANG_KEY, lang.code());
+    storage::set_preference(Preference::Language, lang.code());
 }
 
 /// Persists the theme, if storage is available.
 pub(crate) fn save_theme(theme: ThemeChoice) {
-    save(THEME_KEY, theme_name(theme));
+    storage::set_preference(Preference::Theme, theme_name(theme));
 }
 
 /// Returns the preference that applies. Forced colours set the background, so the theme must follow the system.
@@ -128,18 +126,4 @@ fn set_theme_color(document: &Document, theme: ThemeChoice) {
             web_sys::console::warn_1(&"failed to set the theme-color meta tag".into());
         }
     }
-}
-
-/// Returns `localStorage`, unless a sandbox or the user blocks it.
-fn storage() -> Option<Storage> {
-    web_sys::window()?.local_storage().ok().flatten()
-}
-
-fn save(key: &str, value: &str) {
-    if host::is_embedded() {
-        // In an embed, the host page chooses these, which must not override the user's own preferences.
-        return;
-    }
-    // If storage is unavailable or full, the choice still lasts for this visit.
-    let _ = storage().map(|storage| storage.set_item(key, value));
 }

@@ -45,19 +45,19 @@
       if (link) Object.assign(link, { onload: resolve, onerror: resolve, rel: 'stylesheet' });
       else resolve(undefined);
     });
-  const styled = loadStyles(dataset.figureLab === undefined ? 'player' : 'figure').then(
-    faultscopeHost.waitForShell,
-  );
+  const styled = faultscopeHost
+    .waitForPageFile(loadStyles(dataset.figureLab === undefined ? 'player' : 'figure'))
+    .then(faultscopeHost.waitForShell);
   faultscopeHost.waitForShell = () => styled;
   addEventListener('hashchange', () => loadStyles('player'));
 
   const linkedChunks = () => {
-    if (lab === 'search' || lab === 'programmers') return [];
+    if (['search', 'programmers', 'progress'].includes(lab)) return [];
     if (block) return ['figure', blockLab];
     return location.hash.length > 1 ? ['runs', lab] : ['home'];
   };
 
-  // Prefetch this URL's chunks while the main module downloads. `static/js/chunk-loader.js` consumes the responses.
+  // Prefetch this URL's chunks while the main module downloads. `static/js/chunk-loader.js` consumes them.
   const neededChunks = linkedChunks();
   if (dataset.embed !== undefined) neededChunks.push('embed');
   // The embed page leaves that to the loader, which knows what other frames have loaded.
@@ -65,9 +65,8 @@
   globalThis.faultscopePrefetched = new Map();
   for (const link of document.querySelectorAll('link[rel=chunk]')) {
     if (!link.dataset.for.split(' ').some((chunk) => neededChunks.includes(chunk))) continue;
-    const response = fetch(link.href, { integrity: link.integrity });
-    // The chunk loader handles any error.
-    response.catch(() => {});
-    faultscopePrefetched.set(link.getAttribute('href'), response);
+    // After a failure, the chunk loader tries again and reports it.
+    const content = faultscopeHost.download(link.href, link.integrity).catch(/** @returns {undefined} */ () => {});
+    faultscopePrefetched.set(link.getAttribute('href'), content);
   }
 }

@@ -45,9 +45,10 @@ pub(crate) const BINARY_CHUNK: &str = "binary";
 pub(crate) const EXPERIMENTS_SUFFIX: &str = "_experiments";
 
 /// The UI chunks. Every other chunk is a lab or its experiments.
-const UI_CHUNKS: [&str; 21] = [
+const UI_CHUNKS: [&str; 22] = [
     "home",
     "programmers",
+    "progress",
     "runs",
     "panels",
     "sheets",
@@ -73,8 +74,19 @@ const PRELOADED_CHUNKS: [&str; 5] = ["home", "runs", "panels", "embed", "figure"
 
 /// UI chunks that, like the labs, have their own copy of the code that they share with any chunk but `runs`. Each is
 /// needed for some first picture or tap, and a file shared with other chunks would mostly hold code that it does not use.
-const SELF_CONTAINED_CHUNKS: [&str; 10] =
-    ["home", "programmers", "embed", "figure", "menu", "chart", "importer", "search", "zlib", BINARY_CHUNK];
+const SELF_CONTAINED_CHUNKS: [&str; 11] = [
+    "home",
+    "programmers",
+    "progress",
+    "embed",
+    "figure",
+    "menu",
+    "chart",
+    "importer",
+    "search",
+    "zlib",
+    BINARY_CHUNK,
+];
 
 /// UI chunks that generate questions. What both need is in one file that no other chunk loads, and like the labs they
 /// have their own copy of other shared code.

@@ -28,8 +28,9 @@ pub const OTHER_LANGUAGE: LocalizedText = strings::OTHER_LANGUAGE;
 pub const THEMES: [LocalizedText; 3] = [strings::THEME_SYSTEM, strings::THEME_LIGHT, strings::THEME_DARK];
 
 /// The URL and the label of each page in the last menu.
-pub const SITE_LINKS: [(&str, LocalizedText); 4] = [
+pub const SITE_LINKS: [(&str, LocalizedText); 5] = [
     ("glossary.html", strings::GLOSSARY),
+    ("#progress", strings::PROGRESS),
     ("teachers.html", strings::TEACHERS),
     ("authors.html", strings::AUTHORS),
     ("#programmers", strings::PROGRAMMERS),

@@ -1,6 +1,7 @@
 //! The record of completed lessons, and that of the challenges met in *Play*.
 
 use faultscope_lab::{Lab, LessonSource};
+use faultscope_store::{Format, Stored};
 
 /// A set of lessons, or of challenges, in its stored form: `LAB/ID` entries, separated by spaces.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,6 +33,20 @@ impl CompletedLessons {
     /// Returns the lesson that a lab's introduction offers: the first uncompleted one, or else the first.
     pub fn suggestion(&self, lab: &'static Lab) -> Option<&'static LessonSource> {
         lab.lessons.iter().find(|lesson| !self.contains(lab, lesson.id)).or(lab.lessons.first())
+    }
+}
+
+impl Format for CompletedLessons {
+    fn decode(stored: &Stored) -> Self {
+        Self(stored.text().to_owned())
+    }
+
+    fn encode(&self) -> Stored {
+        Stored::new(self.0.clone())
+    }
+
+    fn merge(&mut self, other: &Self) {
+        Self::merge(self, other);
     }
 }
 

@@ -2,10 +2,13 @@
 
 mod pages;
 
+use faultscope_assignment::{Error, SavedAssignments};
 use faultscope_catalogue::ChunkLoadError;
+use faultscope_store::{Kind, ProgressFile};
 use wasm_split_helpers::wasm_split;
 
 use self::pages::AssignmentsPage;
+pub(super) use self::pages::DRAFT;
 use crate::hooks::{LazyPage, Slot};
 use crate::page_context::PageRenderer;
 use crate::platform::lazy_code::LazyCode;
@@ -17,6 +20,19 @@ pub(super) static PAGE: LazyPage =
 #[wasm_split(assignments, fallible)]
 fn load_assignments_chunk() -> Result<PageRenderer, ChunkLoadError> {
     Ok(|props| html! { <AssignmentsPage ..props /> })
+}
+
+pub(super) const SAVED: Kind<SavedAssignments> = SavedAssignments::KIND;
+
+pub(super) fn read_hand_in(bytes: &[u8], lang: Lang) -> Option<Result<(ProgressFile, String), String>> {
+    match SavedAssignments::progress_in_hand_in(bytes) {
+        Err(Error::NotHandIn | Error::Binary | Error::TooLarge) => None,
+        Err(error) => Some(Err(error.message(lang))),
+        Ok((file, work)) => Some(Ok((
+            file,
+            fill!(strings::HAND_IN_IMPORTED, lang, name = work.name, title = work.assignment.title()),
+        ))),
+    }
 }
 
 pub(super) fn fill_slot(slot: Slot<'_>, lang: Lang) -> Option<Html> {

@@ -22,6 +22,7 @@ use std::sync::Arc;
 
 use faultscope_assignment::{AssignmentRoute, TaskList};
 
+pub(crate) use self::builder::DRAFT;
 use self::index::Index;
 use self::student::Student;
 use self::teacher::Teacher;

@@ -16,14 +16,17 @@ use faultscope_lab::i18n::describe_action_with_node;
 use faultscope_lab::schema::SettingValue;
 use faultscope_lab::units::format_duration;
 use faultscope_sim::RunSpec;
+use gloo::events::EventListener;
 use wasm_bindgen::prelude::*;
 
 use self::check::{Check, Progress};
 use self::draft::Draft;
-pub(crate) use self::draft::set_draft_owner;
+pub(crate) use self::draft::{OWN_RUNS, PROGRAM, keep_program, set_draft_owner};
+use crate::components::earlier_versions::earlier_versions;
 use crate::components::icons::icon;
 use crate::page_context::PanelProps;
 use crate::prelude::*;
+use crate::state::work;
 
 #[wasm_bindgen]
 extern "C" {
@@ -64,6 +67,8 @@ pub(crate) enum Msg {
     Checked,
     /// The layout has changed, and the report belongs in this element, or else in the panel.
     MoveReport(Option<Element>),
+    /// Another tab or an import may have changed the program.
+    WorkChanged,
 }
 
 /// The editor panel.
@@ -71,6 +76,9 @@ pub(crate) struct CodePanel {
     parent: NodeRef,
     editor: Option<Editor>,
     on_input: Closure<dyn Fn(Option<String>)>,
+    /// The text in the editor, to which the next edit applies.
+    shown: String,
+    _work_listeners: [EventListener; 2],
     is_too_large: bool,
     /// Whether a check has just started or ended. On a phone, its report is below the visible part of the panel.
     reveals_report: bool,
@@ -147,6 +155,8 @@ impl Component for CodePanel {
             parent: NodeRef::default(),
             editor: None,
             on_input,
+            shown: String::new(),
+            _work_listeners: work::listen(&ctx.link().callback(|()| Msg::WorkChanged)),
             is_too_large: false,
             reveals_report: false,
             report_host: None,
@@ -162,7 +172,8 @@ impl Component for CodePanel {
             }
         };
         match msg {
-            Msg::Edited(text) => contents.draft.save(text),
+            Msg::Edited(text) => contents.draft.save(&std::mem::replace(&mut self.shown, text.clone()), text),
+            Msg::WorkChanged => {}
             Msg::Replace(text) => {
                 run(self.encode_own_program(&text));
                 contents.draft.replace(text, contents.task.starter);
@@ -299,6 +310,7 @@ impl Component for CodePanel {
         let editor = self.editor.get_or_insert_with(|| create_editor(&parent, &self.on_input));
         let label = strings::CODE_EDITOR_HELP.get(ctx.props().lang);
         editor.update(&contents.text, label, contents.read_only_code.is_some(), line.unwrap_or(0), is_error);
+        self.shown = contents.text;
     }
 }
 
@@ -348,7 +360,6 @@ fn source_bar(ctx: &Context<CodePanel>, contents: &EditorContents) -> Html {
         html! { <button type="button" class={classes!("text-btn", class)} {onclick}>{ label.get(lang) }</button> }
     };
     let Some(value) = contents.read_only_code else {
-        let previous = contents.draft.previous().filter(|previous| *previous != contents.text);
         let title = match contents.is_running {
             true if contents.text == task.starter => strings::CODE_STARTER,
             true => strings::CODE_OWN,
@@ -357,7 +368,7 @@ fn source_bar(ctx: &Context<CodePanel>, contents: &EditorContents) -> Html {
         return html! {
             <>
                 <b>{ title.get(lang) }</b>
-                { previous.map(|text| replace("code-restore", strings::CODE_RESTORE, text)).unwrap_or_default() }
+                { earlier_versions(&contents.draft.earlier(), lang, &ctx.link().callback(Msg::Replace)) }
                 if contents.text != task.starter { { replace("code-reset", strings::CODE_RESET, task.starter.to_owned()) } }
                 <button type="button" class="text-btn code-solution" onclick={ctx.link().callback(|_| Msg::ShowSolution)}>{ strings::CODE_SHOW_SOLUTION.get(lang) }</button>
             </>

@@ -14,8 +14,9 @@ use web_sys::File;
 
 use self::binary_card::BinaryCard;
 use self::code_panel::CodePanel;
+pub(super) use self::code_panel::{OWN_RUNS, PROGRAM};
 #[cfg_attr(not(feature = "assignments"), expect(unused_imports))]
-pub(super) use self::code_panel::{claim_editor_text, set_draft_owner};
+pub(super) use self::code_panel::{claim_editor_text, keep_program, set_draft_owner};
 use crate::components::chunk_loader::ChunkLoader;
 use crate::hooks::{ProgramCardProps, ProgramSupport, Slot};
 use crate::page_context::PanelRenderer;

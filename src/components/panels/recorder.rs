@@ -5,22 +5,29 @@
 use faultscope_controller::url;
 use faultscope_framework::run::lesson_link;
 use faultscope_lesson::{Caption, Draft, Lesson};
+use faultscope_store::{Document, Version};
 
 use super::PanelProps;
 use super::copy_field::CopyField;
 use super::downloads::LessonDownloads;
 use super::share::fenced_block;
+use crate::components::earlier_versions::earlier_versions;
 use crate::components::icons::icon;
-use crate::platform::{storage, styles};
+use crate::platform::styles;
 use crate::prelude::*;
+use crate::state::kinds::{RECORDING, UNDATED_RECORDINGS};
+use crate::state::work;
 
-const STORAGE_KEY: &str = "faultscope.drafts";
 /// The maximum number of nodes that have a field for their name.
 const MAX_NAMED_NODES: usize = 16;
 
-/// Returns the stored drafts and their labs' ids.
-fn stored_drafts() -> Vec<(String, Draft)> {
-    storage::get_item(STORAGE_KEY).and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default()
+/// Returns a lab's stored draft, as JSON, with its earlier versions.
+fn stored_versions(lab: &str) -> Document {
+    let mut document = work::read(&RECORDING, &format!(".{lab}"));
+    for (_, draft) in work::read(&UNDATED_RECORDINGS, "").0.into_iter().filter(|(id, _)| id == lab) {
+        document.insert(Version { saved_ms: 0, text: draft.to_string() });
+    }
+    document
 }
 
 /// A handle for editing one lab's stored draft.
@@ -33,24 +40,26 @@ struct Editor {
 
 impl Editor {
     fn draft(&self) -> Draft {
-        stored_drafts()
-            .into_iter()
-            .find(|(lab, _)| lab == self.lab)
-            .map(|(_, draft)| draft)
-            .unwrap_or_default()
+        let document = stored_versions(self.lab);
+        document.text().and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default()
     }
 
     /// Changes and stores the draft, and re-renders the recorder.
     fn edit(&self, change: &mut dyn FnMut(&mut Draft)) {
         let mut draft = self.draft();
-        let mut drafts = stored_drafts();
         let before = draft.clone();
         change(&mut draft);
-        self.before_deletion.set((draft.captions.len() < before.captions.len()).then_some(before));
-        drafts.retain(|(lab, _)| lab != self.lab);
-        drafts.push((self.lab.to_owned(), draft));
         // Strings and integers always serialise.
-        storage::set_item(STORAGE_KEY, serde_json::to_string(&drafts).unwrap_or_default());
+        let [base, json] = [&before, &draft].map(|it| serde_json::to_string(it).unwrap_or_default());
+        work::edit(&RECORDING, &format!(".{}", self.lab), |it| it.edit(&base, json, work::now_ms()));
+        self.before_deletion.set((draft.captions.len() < before.captions.len()).then_some(before));
+    }
+
+    fn on_restore(&self) -> Callback<String> {
+        callback!([editor = self.clone()], move |json| {
+            work::edit(&RECORDING, &format!(".{}", editor.lab), |it| it.replace(json, work::now_ms()));
+            editor.before_deletion.set(None);
+        })
     }
 
     fn on_click(&self, change: impl Fn(&mut Draft) + 'static) -> Callback<MouseEvent> {
@@ -69,6 +78,7 @@ impl Editor {
 #[component]
 pub(crate) fn Recorder(props: &PanelProps) -> Html {
     styles::adopt("recorder", include_str!("../../../static/css/recorder.css"));
+    work::use_changes();
     let session = props.handle.read();
     let lang = props.lang;
     let editor = Editor { lab: session.lab().id, before_deletion: use_state(|| None) };
@@ -113,13 +123,16 @@ pub(crate) fn Recorder(props: &PanelProps) -> Html {
     };
     let emit = |intent: Intent| props.on_intent.reform(move |_: MouseEvent| intent.clone());
     let text = draft.lesson_text();
+    let saved = work::risk().is_none().then_some(strings::DRAFT_SAVED);
+    let note = if draft.captions.is_empty() { Some(strings::RECORDER_HELP) } else { saved };
     html! {
         <section class="lesson recorder" ref={container} aria-label={strings::RECORD_LESSON.get(lang)}>
             <div class="recorder-header">
                 <h2 tabindex="-1">{ strings::RECORD_LESSON.get(lang) }</h2>
                 <button type="button" class="leave" onclick={emit(Intent::Record(false))}>{ strings::CLOSE.get(lang) }</button>
             </div>
-            <p class="note">{ if draft.captions.is_empty() { strings::RECORDER_HELP } else { strings::DRAFT_SAVED }.get(lang) }</p>
+            <p class="note">{ note.map(|note| note.get(lang)) }</p>
+            { earlier_versions(stored_versions(editor.lab).earlier(), lang, &editor.on_restore()) }
             if let Some(run) = draft.diverging_run(&session) {
                 <p class="note diverging">
                     { strings::RUN_DIFFERS.get(lang) }{ " " }

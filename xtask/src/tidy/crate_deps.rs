@@ -51,6 +51,7 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/derive/", allowed: &["core"] },
     CrateRule { folder: "crates/core/", allowed: &["derive"] },
     CrateRule { folder: "crates/scene/", allowed: &[] },
+    CrateRule { folder: "crates/store/", allowed: &[] },
     CrateRule { folder: "crates/npm/", allowed: &[] },
     CrateRule { folder: "extensions/playground/quickjs/", allowed: &["npm"] },
     CrateRule { folder: "extensions/playground/wasi/", allowed: &[] },
@@ -126,6 +127,7 @@ const RULES: &[CrateRule] = &[
             "program-check",
             "scene",
             "sim",
+            "store",
         ],
     },
     CrateRule {
@@ -225,6 +227,7 @@ const RULES: &[CrateRule] = &[
             "scene",
             "search",
             "sim",
+            "store",
         ],
     },
     CrateRule {
@@ -247,6 +250,7 @@ const RULES: &[CrateRule] = &[
             "scene",
             "search",
             "sim",
+            "store",
         ],
     },
     CrateRule {

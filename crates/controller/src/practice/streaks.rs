@@ -3,6 +3,7 @@
 use std::fmt;
 
 use faultscope_practice::{STREAK_TO_COMPLETE, Skill};
+use faultscope_store::{Format, Stored};
 
 /// The number of answered seeds that are remembered per skill. It bounds the storage used.
 const MAX_SEEDS: usize = 500;
@@ -39,6 +40,11 @@ impl Entry {
         let streak = Streak { count, is_complete: is_complete.parse().ok()? };
         let seeds = seeds.split(',').map(|seed| seed.parse().ok()).collect::<Option<_>>()?;
         Some(Self { key: key.to_owned(), streak, seeds })
+    }
+
+    /// Returns whether the latest question of `other` is among those answered here.
+    fn continues(&self, other: &Self) -> bool {
+        other.seeds.last().is_none_or(|seed| self.seeds.contains(seed))
     }
 
     /// Adds a seed. Returns whether it is new.
@@ -89,18 +95,6 @@ impl Streaks {
         is_new
     }
 
-    /// Adds the progress from another device, keeping the longer streak of each skill.
-    pub fn merge(&mut self, other: &Self) {
-        for added in &other.0 {
-            let entry = self.entry_mut(&added.key);
-            entry.streak.count = entry.streak.count.max(added.streak.count);
-            entry.streak.is_complete |= added.streak.is_complete;
-            for seed in &added.seeds {
-                entry.insert(*seed);
-            }
-        }
-    }
-
     fn entry(&self, lab: &str, skill: &str) -> Option<&Entry> {
         self.0.iter().find(|entry| entry.key.split_once('/') == Some((lab, skill)))
     }
@@ -111,6 +105,34 @@ impl Streaks {
             self.0.len() - 1
         });
         &mut self.0[index]
+    }
+}
+
+impl Format for Streaks {
+    fn decode(stored: &Stored) -> Self {
+        Self::parse(stored.text())
+    }
+
+    fn encode(&self) -> Stored {
+        Stored::new(self.to_string())
+    }
+
+    /// Takes each skill's streak from the copy that continues the other, or else the longer one.
+    fn merge(&mut self, other: &Self) {
+        for added in &other.0 {
+            let entry = self.entry_mut(&added.key);
+            entry.streak.count = match (entry.continues(added), added.continues(entry)) {
+                (true, false) => entry.streak.count,
+                (false, true) => added.streak.count,
+                _ => entry.streak.count.max(added.streak.count),
+            };
+            entry.streak.is_complete |= added.streak.is_complete;
+            if !entry.continues(added) {
+                for seed in &added.seeds {
+                    entry.insert(*seed);
+                }
+            }
+        }
     }
 }
 

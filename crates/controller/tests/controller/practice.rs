@@ -66,7 +66,10 @@ fn only_the_first_answer_to_a_seed_counts() {
 #[test]
 fn merging_keeps_the_progress_of_both_and_skips_damaged_entries() {
     let mut streaks = Streaks::parse("a/x:2:false:1,2");
-    streaks.merge(&Streaks::parse("a/x:0:true:2,3 junk a/z:255:true:1 a/y:1:false:9"));
+    faultscope_store::Format::merge(
+        &mut streaks,
+        &Streaks::parse("a/x:0:true:2,3 junk a/z:255:true:1 a/y:1:false:9"),
+    );
     assert_eq!(streaks.to_string(), "a/x:2:true:1,2,3 a/y:1:false:9");
 }
 

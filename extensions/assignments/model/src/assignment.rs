@@ -43,6 +43,8 @@ pub enum ItemKind {
     Skill(u8),
     /// Writes a program that passes every fault level up to this one.
     Challenge(FaultLevel),
+    /// Something that only another version knows. The item's id is its whole text.
+    Unknown,
 }
 
 impl Assignment {
@@ -73,7 +75,7 @@ impl Assignment {
     /// Parses a fragment or a whole URL. The items are not looked up.
     ///
     /// # Errors
-    /// Returns [`Error`] if the link is incomplete, was edited, or has an unknown kind of item.
+    /// Returns [`Error`] if the link is incomplete or was edited.
     pub fn parse(link: &str) -> Result<Self, Error> {
         let link = decode_fragment(link);
         let (_, fields) = link.rsplit_once(Self::PREFIX).ok_or(Error::Link)?;
@@ -83,9 +85,9 @@ impl Assignment {
         let [id, title, items @ ..] = &Vec::from_iter(body.split(';'))[..] else { return Err(Error::Link) };
         let id = u32::from_str_radix(id, 16).map_err(|_| Error::Link)?;
         let title = Base64UrlUnpadded::decode_vec(title).map_err(|_| Error::Link)?;
-        let items =
-            items.iter().map(|&item| Item::parse(item).ok_or_else(|| Error::UnknownItem(item.into())));
-        Self::new(id, &String::from_utf8_lossy(&title), items.collect::<Result<_, _>>()?)
+        let unknown = |text: &str| Item { lab: String::new(), id: text.to_owned(), kind: ItemKind::Unknown };
+        let items = items.iter().map(|&text| Item::parse(text).unwrap_or_else(|| unknown(text)));
+        Self::new(id, &String::from_utf8_lossy(&title), items.collect())
     }
 
     /// Returns the random id.
@@ -159,6 +161,7 @@ impl fmt::Display for Item {
             ItemKind::Puzzle => write!(f, "puzzle.{lab}.{id}"),
             ItemKind::Skill(count) => write!(f, "skill.{lab}.{id}.{count}"),
             ItemKind::Challenge(level) => write!(f, "challenge.{lab}.{id}.{}", level.id()),
+            ItemKind::Unknown => f.write_str(id),
         }
     }
 }

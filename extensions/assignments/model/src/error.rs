@@ -15,8 +15,6 @@ pub enum Error {
     Link,
     /// The assignment is empty or too long, or repeats an item.
     Size,
-    /// This version does not have the item.
-    UnknownItem(String),
     /// The name has no letter or digit, or is too long.
     Name,
     /// The file cannot be read, for this reason.
@@ -41,6 +39,9 @@ pub enum Error {
     Duplicate(String, String),
     /// Another file continues this one's work. Holds the student's name and the other file's.
     Superseded(String, String),
+    /// The file and another continue the same work differently, and are graded together. Holds the student's name and the
+    /// other file's.
+    Combined(String, String),
 }
 
 impl Error {
@@ -51,7 +52,6 @@ impl Error {
             Self::Size => {
                 text!(strings::BAD_SIZE, items = MAX_ITEMS, questions = MAX_QUESTIONS)
             }
-            Self::UnknownItem(item) => text!(strings::UNKNOWN_ITEM, item = excerpt(item)),
             Self::Name => text!(strings::BAD_NAME, max = MAX_NAME_CHARS),
             Self::Unreadable(reason) => text!(strings::UNREADABLE, reason),
             Self::TooLarge => text!(strings::TOO_LARGE, max = MAX_FILE_BYTES / 1_000_000),
@@ -64,6 +64,7 @@ impl Error {
             Self::Foreign(title) => text!(strings::FOREIGN, title),
             Self::Duplicate(name, file) => text!(strings::DUPLICATE, name, file),
             Self::Superseded(name, file) => text!(strings::SUPERSEDED, name, file),
+            Self::Combined(name, file) => text!(strings::COMBINED, name, file),
         };
         printable(&message.localize(lang))
     }

@@ -77,27 +77,37 @@ impl Gradebook {
     /// Of two files with the same work, keeps the one that is named after its author, so that the author does not appear
     /// to have copied. On failure, `file` is the name of the refused one.
     fn accept(&mut self, file: &mut String, work: Work) -> Result<(), Error> {
-        let card = Scorecard::new(self.list.clone(), work)?;
-        let work = card.work();
+        let mut card = Scorecard::new(self.list.clone(), work)?;
         let name = card.work().name.to_string();
-        if let Some(row) = self.rows.iter_mut().find(|row| row.card.work().continues(work)) {
-            if !work.continues(row.card.work()) {
+        if let Some(row) = self.rows.iter_mut().find(|row| is_later_copy(row.card.work(), card.work())) {
+            if !is_later_copy(card.work(), row.card.work()) {
                 return Err(Error::Superseded(name, row.file.clone()));
             }
-            if work.name.mentions_in(file) > work.name.mentions_in(&row.file) {
-                redirect(&mut self.refused, row, file);
-                std::mem::swap(&mut row.file, file);
+            if row.card.work() == card.work() {
+                if card.work().name.mentions_in(file) > card.work().name.mentions_in(&row.file) {
+                    redirect(&mut self.refused, row, file);
+                    std::mem::swap(&mut row.file, file);
+                }
+                if row.file != *file && !row.copies.contains(file) {
+                    row.copies.push(file.clone());
+                }
+                return Err(Error::Duplicate(name, row.file.clone()));
             }
-            if row.file != *file && !row.copies.contains(file) {
-                row.copies.push(file.clone());
-            }
-            return Err(Error::Duplicate(name, row.file.clone()));
         }
-        for row in self.rows.extract_if(.., |row| work.continues(row.card.work())) {
+        let is_related = |old: &Work, new: &Work| is_later_copy(new, old) || new.has_common_origin(old);
+        while let Some(index) = self.rows.iter().position(|row| is_related(row.card.work(), card.work())) {
+            let row = self.rows.remove(index);
+            let old = row.card.work();
+            let error = if is_later_copy(card.work(), old) && !is_later_copy(old, card.work()) {
+                Error::Superseded(name.clone(), file.clone())
+            } else {
+                card.merge(old);
+                Error::Combined(name.clone(), file.clone())
+            };
             redirect(&mut self.refused, &row, file);
-            self.refused
-                .push(RefusedFile { file: row.file, error: Error::Superseded(name.clone(), file.clone()) });
+            self.refused.push(RefusedFile { file: row.file, error });
         }
+        let work = card.work();
         let programs = Vec::from_iter(work.attempts.iter().filter_map(|attempt| match &attempt.answer {
             Answer::Program(source) => Some((attempt.task, program_hash(source))),
             _ => None,
@@ -120,7 +130,7 @@ impl Gradebook {
     /// Returns up to `limit` items that someone missed, starting with the one that most students did.
     pub fn most_missed(&self, limit: usize) -> Vec<MissedItem> {
         let mut counts: Vec<(usize, usize, &LoadedItem, Option<&Task>)> = Vec::new();
-        for item in &self.list.items {
+        for item in self.list.items.iter().filter(|item| !item.tasks.is_empty()) {
             // A skill's questions differ between students, so they count together.
             let is_lesson = matches!(self.list.tasks[item.tasks.start].kind, TaskKind::LessonQuestion(..));
             let width = if is_lesson { 1 } else { item.tasks.len() };
@@ -150,17 +160,25 @@ impl Gradebook {
     pub fn notes(&self, row: &Row) -> Vec<Text> {
         let card = &row.card;
         let tasks = &self.list.tasks;
-        let is_unverified = |id: &TaskId| match tasks.iter().position(|task| task.id == *id) {
-            Some(task) => card.mark(task).is_some_and(|mark| mark.status == Status::Unverified),
-            None => true,
-        };
-        let mut unverified = Vec::new();
-        for id in card.work().attempts.iter().map(|attempt| attempt.task).filter(is_unverified) {
-            unverified.extend(Some(id.to_string()).filter(|id| !unverified.contains(id)));
+        let mut attempted = Vec::from_iter(card.work().attempts.iter().map(|attempt| attempt.task));
+        attempted.dedup();
+        let (mut unknown, mut unverified, mut conflicts) = (Vec::new(), Vec::new(), Vec::new());
+        for id in attempted {
+            let item = usize::from(id.0).checked_sub(1).and_then(|index| self.list.items.get(index));
+            match tasks.iter().position(|task| task.id == id) {
+                None if item.is_some_and(|item| item.lab.is_none()) => unknown.push(id.0.to_string()),
+                Some(task) if card.mark(task).is_none_or(|mark| mark.status != Status::Unverified) => {
+                    conflicts.extend(card.has_conflict(task).then(|| id.to_string()));
+                }
+                _ => unverified.push(id.to_string()),
+            }
         }
+        unknown.dedup();
         let namesakes = self.others(row).filter(|other| other.card.work().name == card.work().name);
         let lists = [
+            (strings::NOTE_UNKNOWN, unknown),
             (strings::NOTE_UNVERIFIED, unverified),
+            (strings::NOTE_CONFLICT, conflicts),
             (strings::NOTE_SAME_NAME, namesakes.map(|other| other.file.clone()).take(MAX_NAMED).collect()),
             (strings::NOTE_COPIES, row.copies.iter().take(MAX_NAMED).cloned().collect()),
         ];
@@ -173,7 +191,7 @@ impl Gradebook {
     /// programs can be equal by chance.
     fn program_note(&self, row: &Row, task: &Task) -> Option<Text> {
         let TaskKind::Challenge(variant, _) = task.kind else { return None };
-        let program = row.programs.iter().find(|(id, _)| *id == task.id)?;
+        let program = row.programs.iter().rfind(|(id, _)| *id == task.id)?;
         if program.1 == program_hash(solution(variant)?) {
             return Some(text!(strings::NOTE_REFERENCE, item = task.id.0));
         }
@@ -189,10 +207,19 @@ impl Gradebook {
     }
 }
 
+/// Returns whether `later` has all of `earlier`. Without an answer, only a name's spelling shows whose file it is: "Lin A" and
+/// "Li Na" are equal names.
+fn is_later_copy(later: &Work, earlier: &Work) -> bool {
+    let [spelling, earlier_spelling] = [later, earlier].map(|work| work.name.to_string().to_lowercase());
+    later.continues(earlier) && (!earlier.attempts.is_empty() || spelling == earlier_spelling)
+}
+
 /// Makes the reasons that refer to `row`'s file refer to `file`, which is graded in its place.
 fn redirect(refused: &mut [RefusedFile], row: &Row, file: &str) {
     for refused in refused {
-        if let Error::Duplicate(name, graded) | Error::Superseded(name, graded) = &mut refused.error
+        if let Error::Duplicate(name, graded)
+        | Error::Superseded(name, graded)
+        | Error::Combined(name, graded) = &mut refused.error
             && *graded == row.file
             && Name::new(name).is_ok_and(|name| name == row.card.work().name)
         {

@@ -1,21 +1,24 @@
 //! The stored forms of a student's work: the hand-in file, and a compact text for learning platforms.
 
+use std::collections::BTreeMap;
+
 use base64ct::{Base64UrlUnpadded, Encoding};
 use faultscope_sim::hash_text;
+use faultscope_store::ProgressFile;
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::limits::MAX_FILE_BYTES;
-use crate::{Answer, Assignment, Attempt, Error, Name, Work};
+use crate::{Answer, Assignment, Attempt, Error, Name, TaskId, Work};
 
 const FORMAT: &str = "faultscope-hand-in";
-/// The format of a progress file, which students may hand in by mistake.
-pub(crate) const PROGRESS_FORMAT: &str = "faultscope-progress";
-const VERSION: u32 = 1;
-/// More attempts than the longest assignment allows.
-const MAX_ATTEMPTS: usize = 500;
+const VERSION: u32 = 2;
+/// The version whose attempts have no time and no round, and a hash of the question's English text that is ignored.
+const UNDATED_VERSION: u32 = 1;
+/// More attempts than a student can make at the longest assignment, even on several devices.
+const MAX_ATTEMPTS: usize = 2_000;
 const BEST_COMPRESSION: u8 = 9;
 
 /// Work as a short ASCII text.
@@ -63,13 +66,14 @@ impl Work {
     }
 
     pub(crate) fn from_json(mut file: Value) -> Result<Self, Error> {
-        if file["format"] == PROGRESS_FORMAT {
+        // Students may hand this in by mistake.
+        if file["format"] == ProgressFile::FORMAT {
             return Err(Error::ProgressFile);
         }
         if file["format"] != FORMAT {
             return Err(Error::NotHandIn);
         }
-        if file["version"] != VERSION {
+        if file["version"] != VERSION && !is_undated(&file) {
             return Err(Error::Version);
         }
         let stored = file.as_object_mut().and_then(|fields| fields.shift_remove("checksum"));
@@ -78,12 +82,25 @@ impl Work {
             return Err(Error::Edited(name.to_owned()));
         }
         let assignment = file["assignment"].as_str().and_then(|link| Assignment::parse(link).ok());
-        assignment.and_then(|it| Self::from_parts(it, name, &file["attempts"])).ok_or(Error::Damaged)
+        let mut attempts = Vec::deserialize(&file["attempts"]).map_err(|_| Error::Damaged)?;
+        if is_undated(&file) {
+            attempts = with_rounds(attempts);
+        }
+        assignment.and_then(|it| Self::from_parts(it, name, attempts)).ok_or(Error::Damaged)
     }
 
-    fn from_parts(assignment: Assignment, name: &str, attempts: &Value) -> Option<Self> {
-        let attempts = Vec::deserialize(attempts).ok().filter(|attempts| attempts.len() <= MAX_ATTEMPTS)?;
-        Some(Self { assignment, name: Name::new(name).ok()?, attempts })
+    /// Returns empty work of the student and the assignment that a hand-in names, without checking the rest.
+    pub(crate) fn owner_in(file: &Value) -> Option<Self> {
+        let assignment = Assignment::parse(file["assignment"].as_str()?).ok()?;
+        Some(Self::new(assignment, Name::new(file["name"].as_str()?).ok()?))
+    }
+
+    fn from_parts(assignment: Assignment, name: &str, attempts: Vec<Attempt>) -> Option<Self> {
+        let mut work = Self::new(assignment, Name::new(name).ok()?);
+        for attempt in Some(attempts).filter(|attempts| attempts.len() <= MAX_ATTEMPTS)? {
+            work.insert(attempt);
+        }
+        Some(work)
     }
 
     /// Compresses the work, omitting unfinished puzzles and then the longest programs and runs while it exceeds `max_chars`.
@@ -96,8 +113,8 @@ impl Work {
             _ => None,
         };
         loop {
-            let attempts = Vec::from_iter(kept.iter().map(|it| json!([it.task, it.fingerprint, it.answer])));
-            let json = json!([link_hash(&self.assignment), self.name.to_string(), attempts]).to_string();
+            let json =
+                json!([link_hash(&self.assignment), self.name.to_string(), Columns::new(&kept)]).to_string();
             let text =
                 Base64UrlUnpadded::encode_string(&compress_to_vec_zlib(json.as_bytes(), BEST_COMPRESSION));
             match kept.iter().enumerate().filter_map(length).max() {
@@ -116,8 +133,70 @@ impl Work {
         let bytes = decompress_to_vec_zlib_with_limit(&bytes, MAX_FILE_BYTES).map_err(|_| Error::Damaged)?;
         let json = read_json(&bytes).map_err(|_| Error::Damaged)?;
         let name = json[1].as_str().filter(|_| json[0] == link_hash(assignment));
-        name.and_then(|name| Self::from_parts(assignment.clone(), name, &json[2])).ok_or(Error::Damaged)
+        let attempts = match Vec::<(TaskId, u32, Answer)>::deserialize(&json[2]) {
+            Ok(undated) => {
+                with_rounds(undated.into_iter().map(|(task, _, it)| undated_attempt(task, it)).collect())
+            }
+            Err(_) => Columns::deserialize(&json[2]).map_err(|_| Error::Damaged)?.into_attempts(),
+        };
+        name.and_then(|name| Self::from_parts(assignment.clone(), name, attempts)).ok_or(Error::Damaged)
     }
+}
+
+/// The attempts of the compact text, with one list per field, which compresses better than one object per attempt.
+#[derive(Default, Serialize, Deserialize)]
+struct Columns {
+    tasks: Vec<(TaskId, u8)>,
+    /// The difference of each attempt's time from the previous one's, in seconds.
+    delays_s: Vec<i32>,
+    key_hashes: Vec<Option<u16>>,
+    answers: Vec<(Answer, Vec<u32>)>,
+}
+
+impl Columns {
+    fn new(attempts: &[&Attempt]) -> Self {
+        let mut columns = Self::default();
+        let mut previous_s = 0;
+        for attempt in attempts {
+            columns.tasks.push((attempt.task, attempt.round));
+            columns.delays_s.push(attempt.time_s.wrapping_sub(previous_s).cast_signed());
+            columns.key_hashes.push(attempt.key_hash);
+            columns.answers.push((attempt.answer.clone(), attempt.replaces.clone()));
+            previous_s = attempt.time_s;
+        }
+        columns
+    }
+
+    fn into_attempts(self) -> Vec<Attempt> {
+        let mut attempts = Vec::new();
+        let mut time_s = 0_u32;
+        let rows = self.tasks.into_iter().zip(self.delays_s).zip(self.key_hashes).zip(self.answers);
+        for ((((task, round), delay_s), key_hash), (answer, replaces)) in rows {
+            time_s = time_s.wrapping_add_signed(delay_s);
+            attempts.push(Attempt { task, round, time_s, key_hash, answer, replaces });
+        }
+        attempts
+    }
+}
+
+/// Returns whether a hand-in has the version of the format that records no times.
+pub(crate) fn is_undated(file: &Value) -> bool {
+    file["version"] == UNDATED_VERSION
+}
+
+const fn undated_attempt(task: TaskId, answer: Answer) -> Attempt {
+    Attempt { task, round: 0, time_s: 0, key_hash: None, answer, replaces: Vec::new() }
+}
+
+/// Numbers the rounds of attempts that are listed in the order in which they were made.
+fn with_rounds(mut attempts: Vec<Attempt>) -> Vec<Attempt> {
+    let mut rounds = BTreeMap::<TaskId, u8>::new();
+    for attempt in &mut attempts {
+        let round = rounds.entry(attempt.task).or_default();
+        attempt.round = *round;
+        *round = round.saturating_add(attempt.answer.ends_round().into());
+    }
+    attempts
 }
 
 /// Parses a file, telling a damaged one of ours from any other by its first line of content.

@@ -26,19 +26,27 @@ pub struct Visit {
     search: Option<SeedSearch>,
     /// The exercise's seed, once it is known.
     seed: Option<u64>,
+    /// The zero-based step at which a lesson opens.
+    lesson_step: usize,
 }
 
 impl Visit {
     /// Starts the next attempt at a task that has been graded. A finished exercise opens with its last seed.
     pub fn new(card: &Scorecard, task: usize) -> Self {
         let Task { id, lab, kind } = &card.list().tasks[task];
-        let solutions_shown = card.work().solutions_shown(*id);
+        let solutions_shown = card.round(task);
         let number = solutions_shown.min(Task::MAX_SEEDS - 1);
         let search = match kind {
             TaskKind::Exercise(lesson) => Some(SeedSearch::new(lab, lesson, card.work().seed(*id, number))),
             _ => None,
         };
-        Self { task, solutions_shown, observed: None, search, seed: None }
+        Self { task, solutions_shown, observed: None, search, seed: None, lesson_step: 0 }
+    }
+
+    /// Makes a lesson open at this zero-based step, or at its last.
+    #[must_use]
+    pub fn at_lesson_step(self, lesson_step: usize) -> Self {
+        Self { lesson_step, ..self }
     }
 
     /// Returns the run to open, or `None` after trying an exercise's seed that does not fit.
@@ -46,7 +54,10 @@ impl Visit {
         let task = &card.list().tasks[self.task];
         match &task.kind {
             TaskKind::Question(_) => None,
-            TaskKind::LessonQuestion(lesson, ..) => Some(lesson.run.clone()),
+            TaskKind::LessonQuestion(lesson, ..) if self.lesson_step == 0 => Some(lesson.run.clone()),
+            TaskKind::LessonQuestion(lesson, ..) => {
+                Some(at_step(&lesson.id, lesson.steps.len().min(self.lesson_step + 1), lesson.run.clone()))
+            }
             TaskKind::Exercise(lesson) => {
                 self.seed = self.search.as_mut()?.step();
                 Some(at_step(
@@ -60,7 +71,7 @@ impl Visit {
                 None => Some(at_step(id, 1, puzzle::run_spec(text).ok()?)),
             },
             TaskKind::Challenge(variant, _) => {
-                let submitted = match card.work().attempts_at(task.id).last().map(|attempt| &attempt.answer) {
+                let submitted = match card.marked_answer(self.task) {
                     Some(Answer::Program(source)) => program::open(task.lab, *variant, source),
                     _ => None,
                 };
@@ -72,7 +83,7 @@ impl Visit {
 
     /// Returns whether the open run no longer counts, because its solution has been viewed.
     pub fn is_replaced(&self, card: &Scorecard) -> bool {
-        card.work().solutions_shown(card.list().tasks[self.task].id) != self.solutions_shown
+        card.mark(self.task).is_some() && card.round(self.task) != self.solutions_shown
     }
 
     /// Like [`Visit::observe`], for the open puzzle with this id. `moves` are the student's, [as text](puzzle::format_moves).
@@ -151,8 +162,8 @@ impl Scorecard {
     /// Returns the run that shows a task's last attempt and, for a lesson's question, the chosen option. An exercise
     /// opens where it reached the goal, and a program in the run that it failed, if any.
     pub fn submitted_run(&self, index: usize) -> Option<(RunSpec, Option<Text>)> {
-        let Task { id, lab, kind } = self.list().tasks.get(index)?;
-        match (kind, &self.work().attempts_at(*id).last()?.answer) {
+        let Task { lab, kind, .. } = self.list().tasks.get(index)?;
+        match (kind, self.marked_answer(index)?) {
             (TaskKind::LessonQuestion(lesson, step, question), Answer::Choices(chosen)) => {
                 let option = question.options.get(usize::from(*chosen.first()?))?;
                 let player = play_to(lab, lesson, *step)?;

@@ -7,10 +7,12 @@
 //! Everything runs on the student's device, so checksums reveal damage and casual edits, not determined forgery.
 
 mod assignment;
+mod attempt;
 mod csv;
 mod error;
 pub mod exercise;
 mod gradebook;
+mod grading;
 mod hand_in;
 mod lab_run;
 mod limits;
@@ -18,8 +20,8 @@ mod mark;
 mod name;
 mod offer;
 pub mod program;
-mod progress;
 mod route;
+mod saved;
 mod scorecard;
 pub mod scorm;
 mod strings;
@@ -28,6 +30,8 @@ mod versions;
 mod work;
 
 pub use assignment::{Assignment, Item, ItemKind};
+pub use attempt::{Answer, Attempt, TaskId};
+pub use csv::{escape_controls, tab_separated};
 pub use error::Error;
 pub use gradebook::{Gradebook, MissedItem, RefusedFile, Row};
 pub use hand_in::CompactWork;
@@ -36,9 +40,9 @@ pub use limits::{MAX_FILE_BYTES, MAX_ITEMS};
 pub use mark::{Mark, Points, Status};
 pub use name::Name;
 pub use offer::Offer;
-pub use progress::{Progress, SavedAssignments};
 pub use route::AssignmentRoute;
+pub use saved::SavedAssignments;
 pub use scorecard::Scorecard;
 pub use task::{LoadedItem, Task, TaskKind, TaskList};
 pub use versions::VersionedSite;
-pub use work::{Answer, Attempt, TaskId, Work};
+pub use work::Work;

@@ -9,7 +9,7 @@ pub struct AssignmentRoute {
     pub assignment: Assignment,
     /// Whether it is the page on which hand-ins are graded.
     pub is_teacher: bool,
-    /// Zero-based indices: a student's item, or the teacher's row, task and attempt.
+    /// Zero-based indices: a student's item and its lesson's step, or the teacher's row, task and attempt.
     pub path: Vec<usize>,
 }
 

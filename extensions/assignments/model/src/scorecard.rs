@@ -4,38 +4,36 @@
 
 use std::sync::Arc;
 
-use faultscope_practice::{Question, text};
+use faultscope_practice::Question;
 
-use crate::mark::{Job, finished};
-use crate::{Answer, Attempt, Error, LoadedItem, Mark, Points, Status, Task, TaskKind, TaskList, Work};
-use crate::{exercise, program, strings};
-
-enum Grading {
-    Waiting,
-    Running(Job),
-    Done(Mark),
-}
+use crate::grading::Grading;
+use crate::{Answer, Attempt, Error, LoadedItem, Mark, Points, Status, TaskKind, TaskList, Work};
 
 /// A student's work, graded incrementally. Tasks are named by their index in [`TaskList::tasks`].
 pub struct Scorecard {
     list: Arc<TaskList>,
     work: Work,
     gradings: Vec<Grading>,
+    /// The time that the next attempt gets, in seconds since 1970.
+    now_s: u32,
 }
 
 impl Scorecard {
     /// Prepares to grade `work`.
     ///
     /// # Errors
-    /// Returns [`Error`] if it belongs to another assignment, or has more attempts than the page allows.
+    /// Returns [`Error::Foreign`] if it belongs to another assignment.
     pub fn new(list: Arc<TaskList>, work: Work) -> Result<Self, Error> {
         if work.assignment != list.assignment {
             return Err(Error::Foreign(work.assignment.title().to_owned()));
         }
-        if list.tasks.iter().any(|task| work.attempts_at(task.id).len() > task.max_attempts()) {
-            return Err(Error::Edited(work.name.to_string()));
-        }
-        Ok(Self { gradings: list.tasks.iter().map(|_| Grading::Waiting).collect(), list, work })
+        let gradings = list.tasks.iter().map(|task| Grading::new(task, &work)).collect();
+        Ok(Self { list, work, gradings, now_s: 0 })
+    }
+
+    /// Sets the time of the following attempts, in seconds since 1970.
+    pub const fn set_time(&mut self, now_s: u32) {
+        self.now_s = now_s;
     }
 
     /// Returns the assignment's tasks.
@@ -51,26 +49,40 @@ impl Scorecard {
     /// Grades one question or simulates one run. Returns `false` if nothing was left to do.
     pub fn step(&mut self) -> bool {
         // Every task starts before any continues, so that a slow program does not delay the other marks.
-        let waiting = self.gradings.iter().position(|grading| matches!(grading, Grading::Waiting));
-        let next = waiting.or_else(|| (0..self.gradings.len()).find(|&task| self.mark(task).is_none()));
-        next.map(|task| self.step_task(task)).is_some()
-    }
-
-    fn step_task(&mut self, task: usize) {
-        let grading = &mut self.gradings[task];
-        if matches!(grading, Grading::Waiting) {
-            *grading = Grading::Running(start(&self.list.tasks[task], &self.work));
-        }
-        if let Grading::Running(job) = grading
-            && let Some(mark) = job()
-        {
-            *grading = Grading::Done(mark);
-        }
+        let waiting = self.gradings.iter().position(|it| it.mark().is_none() && !it.is_running());
+        let Some(task) = waiting.or_else(|| self.gradings.iter().position(Grading::is_running)) else {
+            return false;
+        };
+        self.gradings[task].step(&self.list.tasks[task], &self.work);
+        true
     }
 
     /// Returns a task's mark, once it has been graded.
     pub fn mark(&self, task: usize) -> Option<&Mark> {
-        if let Grading::Done(mark) = self.gradings.get(task)? { Some(mark) } else { None }
+        self.gradings.get(task)?.mark()
+    }
+
+    /// Returns the attempts at a task that count, oldest first. They are complete once the task has been graded.
+    pub fn counted_attempts(&self, task: usize) -> &[Attempt] {
+        self.gradings.get(task).map(Grading::counted).unwrap_or_default()
+    }
+
+    /// Returns the answer that a task's mark is for. While that is not known, returns the latest.
+    pub(crate) fn marked_answer(&self, task: usize) -> Option<&Answer> {
+        let latest = self.work.attempts_at(self.list.tasks.get(task)?.id).pop();
+        let is_verified = self.mark(task).is_some_and(|mark| mark.status != Status::Unverified);
+        let attempt = if is_verified { self.counted_attempts(task).last() } else { latest };
+        Some(&attempt?.answer)
+    }
+
+    /// Returns whether a task has an answer or a program that does not count, because it was done in two places.
+    pub fn has_conflict(&self, task: usize) -> bool {
+        self.gradings.get(task).is_some_and(Grading::has_conflict)
+    }
+
+    /// Returns the number of a graded task's solutions that the student has seen.
+    pub(crate) fn round(&self, task: usize) -> usize {
+        self.gradings.get(task).map_or(0, Grading::round)
     }
 
     /// Returns an item's score, once it has been graded.
@@ -92,26 +104,14 @@ impl Scorecard {
     }
 
     /// Returns the zero-based number of the attempt that the student may make now. A program can always be replaced, and
-    /// a task that the site has changed starts again.
+    /// an attempt that cannot be verified is not used up.
     pub fn next_attempt(&self, index: usize) -> Option<usize> {
         let task = self.list.tasks.get(index)?;
         if matches!(task.kind, TaskKind::Challenge(..)) {
             return Some(0);
         }
-        let attempts = self.work.attempts_at(task.id);
-        match self.mark(index)?.status {
-            Status::Right => None,
-            _ if attempts.last().is_some_and(|it| matches!(it.answer, Answer::Unfinished(_))) => {
-                Some(attempts.len() - 1)
-            }
-            // An earlier miss or viewed solution still counts.
-            Status::Unverified if matches!(attempts.last()?.answer, Answer::Run(_) | Answer::Solved(_)) => {
-                Some(attempts.len() - 1)
-            }
-            Status::Unverified => Some(0),
-            _ if self.work.solutions_shown(task.id) >= Task::MAX_SEEDS => None,
-            _ => Some(attempts.len()).filter(|&count| count < task.max_attempts()),
-        }
+        let is_open = self.mark(index)?.status != Status::Right && self.round(index) < task.max_rounds();
+        is_open.then(|| self.gradings[index].used_count())
     }
 
     /// Returns whether a task is right or has no attempts left.
@@ -132,70 +132,41 @@ impl Scorecard {
 
     /// Records the [next attempt](Self::next_attempt) and starts grading it. Returns `false` if there is none.
     pub fn submit(&mut self, index: usize, answer: Answer) -> bool {
-        let Some(attempt) = self.next_attempt(index) else { return false };
+        if self.next_attempt(index).is_none() {
+            return false;
+        }
         let task = &self.list.tasks[index];
-        let Ok((fingerprint, _)) = task.pose(self.work.seed(task.id, attempt)) else { return false };
-        let mut earlier = 0..attempt;
-        self.work.attempts.retain(|it| it.task != task.id || earlier.next().is_some());
-        self.work.attempts.push(Attempt { task: task.id, fingerprint, answer });
-        self.gradings[index] = Grading::Waiting;
-        self.step_task(index);
+        let round = self.round(index);
+        let Ok((key_hash, _)) = task.pose(self.work.seed(task.id, round)) else { return false };
+        let mut replaces = Vec::new();
+        for earlier in self.work.attempts_at(task.id) {
+            for hash in earlier.replaces.iter().copied().chain(earlier.program_hash()) {
+                replaces.retain(|known| *known != hash);
+                replaces.push(hash);
+            }
+        }
+        let time_s = self.work.next_time_s(task.id, self.now_s);
+        let key_hash = Some(key_hash);
+        self.work.insert(Attempt { task: task.id, round: round as u8, time_s, key_hash, answer, replaces });
+        self.regrade(index);
         true
     }
 
-    /// Takes over a newer copy of the work, such as another tab's, and starts grading the tasks that differ.
-    pub fn update(&mut self, work: Work) {
-        let old = std::mem::replace(&mut self.work, work);
+    /// Adds another copy of the work, such as another tab's, and starts grading the tasks that change. Returns whether any do.
+    pub fn merge(&mut self, other: &Work) -> bool {
+        let old = self.work.clone();
+        self.work.merge(other);
         for (index, task) in self.list.clone().tasks.iter().enumerate() {
             if old.attempts_at(task.id) != self.work.attempts_at(task.id) {
-                self.gradings[index] = Grading::Waiting;
-                self.step_task(index);
+                self.regrade(index);
             }
         }
+        old != self.work
     }
-}
 
-/// Starts grading a task. Only its last attempt matters, since a right answer ends it.
-fn start(task: &Task, work: &Work) -> Job {
-    let Some((number, attempt)) = work.attempts_at(task.id).into_iter().enumerate().next_back() else {
-        return finished(Mark::zero(Status::Unanswered, text!(strings::UNANSWERED)));
-    };
-    let seed = work.seed(task.id, number);
-    let question = match task.pose(seed) {
-        Ok((fingerprint, question)) if fingerprint == attempt.fingerprint => question,
-        _ => return finished(Mark::mismatch()),
-    };
-    let answered = |is_right| match (is_right, number) {
-        (true, 0) => Mark::right(number, text!(strings::RIGHT)),
-        (true, _) => Mark::right(number, text!(strings::RIGHT_SECOND)),
-        (false, _) => Mark::zero(Status::Wrong, text!(strings::WRONG)),
-    };
-    match (&task.kind, &attempt.answer) {
-        (_, Answer::Missed) => finished(Mark::zero(Status::Wrong, text!(strings::GOAL_MISSED))),
-        (_, Answer::SolutionShown) => finished(Mark::zero(Status::Wrong, text!(strings::SOLUTION_SHOWN))),
-        (_, Answer::Unfinished(_)) if number == 0 => {
-            finished(Mark::zero(Status::Wrong, text!(strings::UNFINISHED)))
-        }
-        (_, Answer::HintShown | Answer::Unfinished(_)) => {
-            finished(Mark::zero(Status::Wrong, text!(strings::HINT_SHOWN)))
-        }
-        (TaskKind::Puzzle(_, source), Answer::Solved(moves)) => {
-            finished(exercise::grade_puzzle(task.lab, source, number, moves))
-        }
-        (TaskKind::Exercise(lesson), Answer::Run(run)) => {
-            exercise::job(task.lab, lesson, work.seed(task.id, work.solutions_shown(task.id)), number, run)
-        }
-        (TaskKind::Challenge(variant, level), Answer::Program(source)) => {
-            program::job(task.lab, *variant, *level, source)
-        }
-        (TaskKind::LessonQuestion(.., question), Answer::Choices(chosen)) => {
-            let is_correct =
-                |index: u16| question.options.get(usize::from(index)).is_some_and(|it| it.is_correct);
-            finished(answered(matches!(chosen[..], [index] if is_correct(index))))
-        }
-        (_, answer) => finished(match question.zip(answer.response()) {
-            Some((question, response)) => answered(question.answer.accepts(&response)),
-            None => Mark::mismatch(),
-        }),
+    fn regrade(&mut self, index: usize) {
+        let task = &self.list.tasks[index];
+        self.gradings[index] = Grading::new(task, &self.work);
+        self.gradings[index].step(task, &self.work);
     }
 }

@@ -83,12 +83,12 @@ impl Launch {
         let stored = self.stored(&card.work().assignment);
         let is_unreadable = stored.is_none() && !self.suspend_data.is_empty();
         let text = work.to_compact(SUSPEND_DATA_CHARS - ITEM_LIST_CHARS).text;
-        let kept =
-            Work::from_compact(&work.assignment, &text).map(|kept| long_items(&kept)).unwrap_or_default();
-        let mut omitted = long_items(work);
+        let kept = Work::from_compact(&work.assignment, &text).map(|kept| kept.attempts).unwrap_or_default();
+        let long = Vec::from_iter(work.attempts.iter().filter(|attempt| is_long(attempt)));
         let mut missing = stored.map(|(_, items)| items).unwrap_or_default();
-        missing.retain(|item| !omitted.contains(item));
-        omitted.retain(|item| !kept.contains(item));
+        missing.retain(|item| !long.iter().any(|attempt| attempt.task.0 == *item));
+        let mut omitted = Vec::from_iter(long.iter().filter(|it| !kept.contains(it)).map(|it| it.task.0));
+        omitted.dedup();
         let items = Vec::from_iter(omitted.iter().chain(&missing).map(u8::to_string)).join(",");
         Report {
             suspend_data: (!work.attempts.is_empty()).then(|| format!("{items}:{text}")),
@@ -101,10 +101,7 @@ impl Launch {
     }
 }
 
-/// Returns the numbers of the items that are answered with a program or a run.
-fn long_items(work: &Work) -> Vec<u8> {
-    let is_long = |attempt: &&Attempt| {
-        matches!(attempt.answer, Answer::Program(_) | Answer::Run(_) | Answer::Solved(_))
-    };
-    work.attempts.iter().filter(is_long).map(|attempt| attempt.task.0).collect()
+/// Returns whether an attempt is a program or a run.
+const fn is_long(attempt: &Attempt) -> bool {
+    matches!(attempt.answer, Answer::Program(_) | Answer::Run(_) | Answer::Solved(_))
 }

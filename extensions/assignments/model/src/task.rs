@@ -3,15 +3,16 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use faultscope_lab::i18n::Lang;
 use faultscope_lab::{Lab, LessonSource, Variant};
 use faultscope_lesson::puzzle::Puzzle;
 use faultscope_lesson::{Lesson, Player};
-use faultscope_practice::{GenerateError, Question, Skill, Text, text};
+use faultscope_practice::text::Localize;
+use faultscope_practice::{GenerateError, Question, Response, Skill, Text, text};
 use faultscope_program_check::FaultLevel;
 use faultscope_sim::hash_parts;
 
-use crate::{Assignment, Error, Item, ItemKind, Points, TaskId, strings};
+use crate::limits::printable;
+use crate::{Assignment, Item, ItemKind, Points, TaskId, strings};
 
 /// One question, exercise, puzzle or challenge. It is worth one point.
 #[derive(Clone)]
@@ -73,52 +74,54 @@ impl Task {
     /// The number of seeds under which a generated question or an exercise is asked.
     pub(crate) const MAX_SEEDS: usize = 2;
 
-    /// Returns the number of attempts. Only a task with a seed can be asked again once its solution is known.
-    pub const fn max_attempts(&self) -> usize {
+    /// Returns how many solutions end the task. Only a task with a seed can be asked again once its solution is known.
+    pub(crate) const fn max_rounds(&self) -> usize {
         match self.kind {
-            TaskKind::Question(_) => Self::MAX_SEEDS,
-            // A miss uses an attempt, but keeps the seed.
-            TaskKind::Exercise(_) => Self::MAX_SEEDS + 1,
-            // A hint uses the first.
-            TaskKind::Puzzle(..) => 2,
-            TaskKind::LessonQuestion(..) | TaskKind::Challenge(..) => 1,
+            TaskKind::Question(_) | TaskKind::Exercise(_) => Self::MAX_SEEDS,
+            TaskKind::LessonQuestion(..) | TaskKind::Puzzle(..) | TaskKind::Challenge(..) => 1,
         }
     }
 
-    /// Returns the fingerprint of what is asked under `seed`, and the question if it is a generated one.
-    pub(crate) fn pose(&self, seed: u64) -> Result<(u32, Option<Question>), GenerateError> {
-        let hash = |texts: &mut dyn Iterator<Item = &Text>| {
-            texts.fold(hash_parts(&[seed], &[]), |hash, text| hash_parts(&[hash], &[text.get(Lang::En)]))
-                as u32
-        };
-        Ok(match &self.kind {
+    /// Returns the hash of `seed` and its answer key, and the question if it is a generated one. No text or picture is
+    /// hashed, so a question keeps its scores when it is reworded or redrawn.
+    pub(crate) fn pose(&self, seed: u64) -> Result<(u16, Option<Question>), GenerateError> {
+        let (key, question): (Vec<u64>, _) = match &self.kind {
             TaskKind::Question(skill) => {
                 let question = skill.generate(self.lab, seed)?;
-                let facts = question.figure.describe();
-                let labels = question.answer.choices().iter().map(|choice| &choice.label);
-                let wording = [&question.prompt, &question.assumptions];
-                let fingerprint = hash(&mut facts.iter().chain(labels).chain(wording));
-                (fingerprint, Some(question))
+                let key = match question.answer.key() {
+                    Response::Number(number) => vec![number],
+                    Response::Choices(indices) => indices.into_iter().map(|index| index as u64).collect(),
+                };
+                (key, Some(question))
             }
             TaskKind::LessonQuestion(.., question) => {
-                (hash(&mut question.options.iter().map(|option| &option.text).chain([&question.text])), None)
+                let correct = (0..).zip(&question.options).filter(|(_, option)| option.is_correct);
+                (correct.map(|(index, _)| index).collect(), None)
             }
             // A run has a fingerprint of its own, and a program must pass whatever the faults are.
-            TaskKind::Exercise(_) | TaskKind::Puzzle(..) | TaskKind::Challenge(..) => {
-                (hash(&mut std::iter::empty()), None)
-            }
-        })
+            TaskKind::Exercise(_) | TaskKind::Puzzle(..) | TaskKind::Challenge(..) => (Vec::new(), None),
+        };
+        Ok((hash_parts(&[vec![seed], key].concat(), &[]) as u16, question))
     }
 }
 
 /// An item that has been looked up.
 pub struct LoadedItem {
-    /// Its lab.
-    pub lab: &'static Lab,
+    /// Its lab, or `None` if this version does not have the item.
+    pub lab: Option<&'static Lab>,
     /// Its kind and name, such as "Exercise: The first election".
     pub title: Text,
-    /// The indices of its tasks in [`TaskList::tasks`]. There is at least one.
+    /// The indices of its tasks in [`TaskList::tasks`]. Only an unknown item has none.
     pub tasks: Range<usize>,
+    /// The number of points that it is worth. Nobody earns those of an unknown item.
+    pub max_points: usize,
+}
+
+impl LoadedItem {
+    /// Says that the item scores nothing, if this version does not have it.
+    pub fn unknown_note(&self) -> Option<Text> {
+        self.lab.is_none().then(|| text!(strings::UNKNOWN_ITEM))
+    }
 }
 
 /// An assignment with everything that is needed to ask and grade it.
@@ -141,33 +144,40 @@ pub(crate) type LessonReader<'a> = &'a dyn Fn(&Lab, &LessonSource) -> Option<Str
 
 impl TaskList {
     /// Looks up the items in a native build, which includes every lab and lesson.
-    ///
-    /// # Errors
-    /// Returns [`Error::UnknownItem`] for an item that does not exist or has no tasks.
-    pub fn new(assignment: Assignment) -> Result<Arc<Self>, Error> {
+    pub fn new(assignment: Assignment) -> Arc<Self> {
         Self::with_lessons(assignment, &|_, source| Some(source.text.to_owned()))
     }
 
     /// Looks up the items, whose labs must be loaded. `read` returns the text of a lesson.
-    ///
-    /// # Errors
-    /// Returns [`Error::UnknownItem`] for an item that does not exist or has no tasks.
-    pub fn with_lessons(assignment: Assignment, read: LessonReader<'_>) -> Result<Arc<Self>, Error> {
+    pub fn with_lessons(assignment: Assignment, read: LessonReader<'_>) -> Arc<Self> {
         let mut items = Vec::new();
         let mut tasks = Vec::new();
         for (number, item) in (1..).zip(assignment.items()) {
-            let unknown = || Error::UnknownItem(item.to_string());
-            let lab = faultscope_catalogue::lab(&item.lab).ok_or_else(unknown)?;
-            let (title, kinds) = resolve(lab, item, read).ok_or_else(unknown)?;
-            items.push(LoadedItem { lab, title, tasks: tasks.len()..tasks.len() + kinds.len() });
-            tasks.extend((1..).zip(kinds).map(|(part, kind)| Task { id: TaskId(number, part), lab, kind }));
+            let first = tasks.len();
+            let lab = faultscope_catalogue::lab(&item.lab);
+            if let Some(lab) = lab
+                && let Some((title, kinds)) = resolve(lab, item, read)
+            {
+                let max_points = kinds.len();
+                tasks.extend((1..).zip(kinds).map(|(part, kind)| Task {
+                    id: TaskId(number, part),
+                    lab,
+                    kind,
+                }));
+                items.push(LoadedItem { lab: Some(lab), title, tasks: first..tasks.len(), max_points });
+            } else {
+                // The link does not say how many questions a lesson has.
+                let max_points = if let ItemKind::Skill(count) = item.kind { count.into() } else { 1 };
+                let title = printable(&item.to_string()).to_text();
+                items.push(LoadedItem { lab: None, title, tasks: first..first, max_points });
+            }
         }
-        Ok(Arc::new(Self { assignment, items, tasks }))
+        Arc::new(Self { assignment, items, tasks })
     }
 
     /// Returns the score of a perfect hand-in.
-    pub const fn max_points(&self) -> Points {
-        Points::whole(self.tasks.len())
+    pub fn max_points(&self) -> Points {
+        Points::whole(self.items.iter().map(|item| item.max_points).sum())
     }
 }
 
@@ -195,7 +205,7 @@ pub(crate) fn resolve(
             (text!(strings::EXERCISE_ITEM, title = lesson.title), vec![TaskKind::Exercise(lesson)])
         }
         ItemKind::Puzzle => {
-            let source = lab.puzzles.iter().find(|puzzle| puzzle.id == item.id)?;
+            let source = lab.puzzle(&item.id)?;
             (
                 text!(strings::PUZZLE_ITEM, title = source.title),
                 vec![TaskKind::Puzzle(source.id, read(lab, source)?.into())],
@@ -206,6 +216,7 @@ pub(crate) fn resolve(
             let title = text!(strings::CHALLENGE_ITEM, title = variant.info().title, level = level.title());
             (title, vec![TaskKind::Challenge(variant, level)])
         }
+        ItemKind::Unknown => return None,
     };
     (!kinds.is_empty()).then_some((title, kinds))
 }

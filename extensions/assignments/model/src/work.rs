@@ -1,80 +1,11 @@
-//! A student's answers, and the seeds that they belong to.
+//! A student's attempts, and the seeds that they belong to.
 //!
-//! A seed is a hash of the assignment's id, the student's name, the task and the attempt. Each attempt has a
-//! fingerprint of what was asked, so changing a skill makes older answers unverifiable rather than wrong.
+//! The attempts are a set that only grows, so copies from any tabs, devices and files merge in any order. A
+//! [`Scorecard`](crate::Scorecard) decides which of them count.
 
-use std::fmt;
-
-use faultscope_practice::Response;
 use faultscope_sim::hash_text;
-use serde::{Deserialize, Serialize};
 
-use crate::{Assignment, Name};
-
-/// The one-based numbers of an item and of a task within it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TaskId(pub u8, pub u8);
-
-impl fmt::Display for TaskId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{}", self.0, self.1)
-    }
-}
-
-/// What a student did in one attempt.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Answer {
-    /// Selected the choices with these zero-based indices.
-    Choices(Vec<u16>),
-    /// Entered a number.
-    Number(u64),
-    /// Reached the goal of an exercise in the run with this spec.
-    Run(String),
-    /// Missed an exercise's goal. Only the first miss is recorded.
-    Missed,
-    /// Wrote a program.
-    Program(String),
-    /// Viewed the solution instead of answering.
-    SolutionShown,
-    /// Had a puzzle's hint show a move. Only the first is recorded.
-    HintShown,
-    /// Won a puzzle with these [moves](faultscope_lesson::puzzle::format_moves). Its run would be many times as long.
-    Solved(String),
-    /// Made these moves in a puzzle, without winning yet. This uses no attempt: the next answer replaces it.
-    Unfinished(String),
-}
-
-impl Answer {
-    /// Returns the response to a question, if this is one.
-    pub fn response(&self) -> Option<Response> {
-        match self {
-            Self::Choices(indices) => Some(Response::Choices(indices.iter().map(|&it| it.into()).collect())),
-            Self::Number(number) => Some(Response::Number(*number)),
-            _ => None,
-        }
-    }
-}
-
-impl From<Response> for Answer {
-    fn from(response: Response) -> Self {
-        match response {
-            Response::Choices(indices) => Self::Choices(indices.iter().map(|&index| index as u16).collect()),
-            Response::Number(number) => Self::Number(number),
-        }
-    }
-}
-
-/// One attempt at a task. Its number is its position among the attempts at that task, so none can be skipped.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Attempt {
-    /// The task.
-    pub task: TaskId,
-    /// A hash of the seed and of what was asked. It reveals neither the seed nor the answer.
-    pub fingerprint: u32,
-    /// What the student did.
-    pub answer: Answer,
-}
+use crate::{Answer, Assignment, Attempt, Name, TaskId};
 
 /// Everything that one student has done for one assignment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -83,7 +14,7 @@ pub struct Work {
     pub assignment: Assignment,
     /// The student.
     pub name: Name,
-    /// The attempts, oldest first.
+    /// The attempts, ordered by task and then as they were made.
     pub attempts: Vec<Attempt>,
 }
 
@@ -93,19 +24,14 @@ impl Work {
         Self { assignment, name, attempts: Vec::new() }
     }
 
-    /// Returns the attempts at a task, oldest first.
+    /// Returns the attempts at a task, whether they count or not, oldest first.
     pub fn attempts_at(&self, task: TaskId) -> Vec<&Attempt> {
         self.attempts.iter().filter(|attempt| attempt.task == task).collect()
     }
 
-    /// Returns the seed of a zero-based attempt. Never show it to the student, who could open it in *Practice*.
-    pub fn seed(&self, task: TaskId, attempt: usize) -> u64 {
-        hash_text(&format!("{}/{}/{task}/{attempt}", self.assignment.id(), self.name.key()))
-    }
-
-    /// Returns how often the student has viewed a task's solution. Each time replaces an exercise's seed.
-    pub(crate) fn solutions_shown(&self, task: TaskId) -> usize {
-        self.attempts_at(task).iter().filter(|attempt| attempt.answer == Answer::SolutionShown).count()
+    /// Returns the seed of a [round](Attempt::round). Never show it to the student, who could open it in *Practice*.
+    pub fn seed(&self, task: TaskId, round: usize) -> u64 {
+        hash_text(&format!("{}/{}/{task}/{round}", self.assignment.id(), self.name.key()))
     }
 
     /// Returns whether both are by the same student and for the same assignment.
@@ -113,38 +39,67 @@ impl Work {
         self.name == other.name && self.assignment == other.assignment
     }
 
-    /// Adds the attempts of `other` that follow the known ones. A known attempt is never undone, so an older copy cannot
-    /// take back a wrong answer. Only programs and unfinished puzzles, which use no attempt, are replaced. Work of
-    /// another student or assignment is ignored.
-    pub fn merge(&mut self, other: &Self) {
-        if !self.has_owner_of(other) {
+    /// Adds an attempt, and removes the provisional answers that it replaces.
+    pub(crate) fn insert(&mut self, attempt: Attempt) {
+        if self.includes(&attempt) {
             return;
         }
-        for attempt in &other.attempts {
-            let is_behind = other.attempts_at(attempt.task).len() < self.attempts_at(attempt.task).len();
-            self.attempts.retain(|known| {
-                let is_replaceable = matches!(known.answer, Answer::Program(_) | Answer::Unfinished(_));
-                known.task != attempt.task || other.attempts.contains(known) || is_behind || !is_replaceable
-            });
-            let known = self.attempts_at(attempt.task);
-            let all = other.attempts_at(attempt.task);
-            if all.starts_with(&known) && all.get(known.len()) == Some(&attempt) {
-                self.attempts.push(attempt.clone());
+        self.attempts.retain(|known| !known.is_replaced_by(&attempt));
+        // An unfinished game follows the hint that it was played with. Of two attempts without a time, the known one stays first.
+        let position = |it: &Attempt| (it.task, it.round, it.answer.is_provisional(), it.time_s);
+        let index = self.attempts.partition_point(|known| position(known) <= position(&attempt));
+        self.attempts.insert(index, attempt);
+    }
+
+    /// Returns whether the work has this attempt, or one that replaces it.
+    fn includes(&self, attempt: &Attempt) -> bool {
+        self.attempts.iter().any(|known| known == attempt || attempt.is_replaced_by(known))
+    }
+
+    /// Returns the time of an attempt at `task` that is made now, by a clock that may be behind another device's.
+    pub(crate) fn next_time_s(&self, task: TaskId, now_s: u32) -> u32 {
+        let latest_s = self.attempts_at(task).iter().map(|attempt| attempt.time_s).max().unwrap_or(0);
+        now_s.max(latest_s.saturating_add(1))
+    }
+
+    /// Adds the attempts of `other`. Work of another student or assignment is ignored.
+    pub fn merge(&mut self, other: &Self) {
+        if self.has_owner_of(other) {
+            for attempt in &other.attempts {
+                self.insert(attempt.clone());
             }
         }
     }
 
-    /// Returns whether this is `earlier`, or a continuation of it.
+    /// Adds the attempts of a tab that still runs a release without times. Those that are new were made after the known ones.
+    pub(crate) fn merge_as_later(&mut self, undated: &Self) {
+        for attempt in &undated.attempts {
+            let is_dated_copy = |it: &&Attempt| it.round == attempt.round && it.answer == attempt.answer;
+            if self.includes(attempt) || self.attempts_at(attempt.task).iter().any(is_dated_copy) {
+                continue;
+            }
+            let has_dated = self.attempts_at(attempt.task).iter().any(|known| known.time_s > 0);
+            let time_s = if has_dated { self.next_time_s(attempt.task, 0) } else { 0 };
+            self.insert(Attempt { time_s, ..attempt.clone() });
+        }
+    }
+
+    /// Returns whether this is `earlier`, or a continuation of it. A program without a time may precede any other.
     pub(crate) fn continues(&self, earlier: &Self) -> bool {
-        let is_kept = |it: &Attempt| {
-            let new = self.attempts_at(it.task);
-            let old = earlier.attempts_at(it.task);
-            new.len() >= old.len()
-                && new
-                    .iter()
-                    .zip(&old)
-                    .all(|(new, old)| new == old || matches!(old.answer, Answer::Unfinished(_)))
+        let is_kept = |attempt: &Attempt| {
+            let is_resubmitted = is_undated_program(attempt) && !self.attempts_at(attempt.task).is_empty();
+            is_resubmitted || self.includes(attempt)
         };
         self.has_owner_of(earlier) && earlier.attempts.iter().all(is_kept)
     }
+
+    /// Returns whether both have an attempt that was made at the same recorded time, and so are one person's.
+    pub(crate) fn has_common_origin(&self, other: &Self) -> bool {
+        self.has_owner_of(other)
+            && self.attempts.iter().any(|it| it.time_s > 0 && other.attempts.contains(it))
+    }
+}
+
+const fn is_undated_program(attempt: &Attempt) -> bool {
+    attempt.time_s == 0 && matches!(attempt.answer, Answer::Program(_))
 }

@@ -8,7 +8,7 @@ use faultscope_sim::stable_hash;
 fn launch(id: &str, name: &str, report: Option<&Report>) -> (Launch, Scorecard) {
     let items =
         ["challenge.playground.echo.none", "skill.ring.join.100"].map(|item| Item::parse(item).unwrap());
-    let list = TaskList::new(Assignment::new(1, "Week 1", items.into()).unwrap()).unwrap();
+    let list = TaskList::new(Assignment::new(1, "Week 1", items.into()).unwrap());
     let suspend_data = report.and_then(|report| report.suspend_data.clone()).unwrap_or_default();
     let launch = Launch { student_id: id.to_owned(), student_name: name.to_owned(), suspend_data };
     let mut card = Scorecard::new(list.clone(), launch.work(&list.assignment).unwrap()).unwrap();

@@ -5,14 +5,16 @@ use faultscope_catalogue as catalogue;
 use faultscope_controller::site_content::course_labs;
 use faultscope_practice::Text;
 use faultscope_program_check::FaultLevel;
+use faultscope_store::{Document, Kind};
 
 use super::content::{lesson_text, use_labs, use_task_list};
-use super::widgets::{alert, button, filter_map};
-use crate::platform::storage;
+use super::widgets::{alert, button, filter_map, item_topic};
+use crate::components::earlier_versions::earlier_versions;
 use crate::prelude::*;
+use crate::state::work;
 
-/// The storage key of the draft, which has its title on the first line and then one item per line.
-const DRAFT_KEY: &str = "faultscope.assignment-draft";
+/// The draft, which has its title on the first line and then one item per line.
+pub(crate) const DRAFT: Kind<Document> = Kind::new("assignment-draft");
 const MAX_QUESTIONS_PER_SKILL: u8 = 20;
 
 /// The state of the form. It outlasts the page, so that a teacher can come back to correct an assignment.
@@ -33,8 +35,7 @@ enum Edit {
 }
 
 impl Draft {
-    fn load() -> Self {
-        let text = storage::get_item(DRAFT_KEY).unwrap_or_default();
+    fn parse(text: &str) -> Self {
         let mut lines = text.lines();
         Self {
             title: lines.next().unwrap_or_default().to_owned(),
@@ -55,13 +56,10 @@ impl Draft {
         route::navigate(&AssignmentRoute::teacher(&assignment.map_err(|error| error.message(lang))?, &[]));
         Ok(())
     }
-}
 
-impl Reducible for Draft {
-    type Action = Edit;
-
-    fn reduce(self: Rc<Self>, edit: Edit) -> Rc<Self> {
-        let Self { mut title, mut items } = Self::clone(&self);
+    /// Returns the stored form after an edit.
+    fn edited(&self, edit: Edit) -> String {
+        let Self { mut title, mut items } = self.clone();
         match edit {
             Edit::Title(text) => title = text,
             Edit::Toggle(item) if let Some(index) = self.position(&item) => _ = items.remove(index),
@@ -69,11 +67,7 @@ impl Reducible for Draft {
             Edit::Toggle(item) | Edit::Replace(item) => items.push(item),
             Edit::Clear => (title, items) = Default::default(),
         }
-        storage::set_item(
-            DRAFT_KEY,
-            items.iter().fold(title.clone(), |text, item| format!("{text}\n{item}")),
-        );
-        Self { title, items }.into()
+        items.iter().fold(title, |text, item| format!("{text}\n{item}"))
     }
 }
 
@@ -89,7 +83,9 @@ pub(super) struct BuilderProps {
 #[component]
 pub(super) fn Builder(props: &BuilderProps) -> Html {
     let lang = props.lang;
-    let draft = use_reducer(Draft::load);
+    work::use_changes();
+    let stored = work::read(&DRAFT, "");
+    let draft = Draft::parse(stored.text().unwrap_or_default());
     let error = use_state(|| None);
     let lab = use_state(|| props.lab.as_deref().or(course_labs().next()).unwrap_or_default().to_owned());
     let previewed = use_state(|| None);
@@ -104,9 +100,17 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
     };
     let shown = draft.items.iter().take(MAX_ITEMS).map(one_question).collect();
     let list = use_task_list(Assignment::new(0, "", shown).ok(), lang);
-    let on_edit = callback!([dispatcher = draft.dispatcher(), set_error = error.setter()], move |edit| {
+    // Setting the error also renders the changed draft.
+    let on_edit = callback!([set_error = error.setter()], move |edit| {
+        work::edit(&DRAFT, "", |stored| {
+            let base = stored.text().unwrap_or_default().to_owned();
+            stored.edit(&base, Draft::parse(&base).edited(edit), work::now_ms());
+        });
         set_error.set(None);
-        dispatcher.dispatch(edit);
+    });
+    let on_restore = callback!([set_error = error.setter()], move |text| {
+        work::edit(&DRAFT, "", |stored| stored.replace(text, work::now_ms()));
+        set_error.set(None);
     });
     let oninput = on_edit.reform(|it: InputEvent| Edit::Title(field_value(&it)));
     let current = draft.clone();
@@ -141,8 +145,9 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
                     { list.map_or_else(|placeholder| placeholder, |list| chosen_items(&list, &draft, lang, &on_edit)) }
                 }
                 <div class="button-row">
-                    { button("btn primary create-link", strings::BUILDER_CREATE.get(lang), publish.reform(move |_| (*current).clone())) }
+                    { button("btn primary create-link", strings::BUILDER_CREATE.get(lang), publish.reform(move |_| current.clone())) }
                     { button("btn", strings::BUILDER_CLEAR.get(lang), on_edit.reform(|_| Edit::Clear)) }
+                    { earlier_versions(stored.earlier(), lang, &on_restore) }
                 </div>
                 { alert((*error).clone()) }
             </div>
@@ -178,7 +183,7 @@ fn offer_groups(offers: &[Offer], lang: Lang, row: &dyn Fn(&Offer) -> Html) -> H
         ItemKind::Skill(_) => strings::BUILDER_SKILLS.get(lang),
         ItemKind::Lesson | ItemKind::Exercise => strings::BUILDER_LESSONS.get(lang),
         ItemKind::Puzzle => strings::BUILDER_PUZZLES.get(lang),
-        ItemKind::Challenge(_) => strings::BUILDER_CHALLENGES.get(lang),
+        ItemKind::Challenge(_) | ItemKind::Unknown => strings::BUILDER_CHALLENGES.get(lang),
     };
     let group = |offers: &[Offer]| html! { <fieldset><legend>{ legend(&offers[0]) }</legend>{ for offers.iter().map(row) }</fieldset> };
     offers.chunk_by(|one, other| legend(one) == legend(other)).map(group).collect()
@@ -194,7 +199,7 @@ fn offer_row(
     let checkbox = |item: &Item| {
         let label = match item.kind {
             ItemKind::Lesson | ItemKind::Skill(_) => strings::BUILDER_QUESTIONS,
-            ItemKind::Exercise | ItemKind::Challenge(_) => strings::BUILDER_EXERCISE,
+            ItemKind::Exercise | ItemKind::Challenge(_) | ItemKind::Unknown => strings::BUILDER_EXERCISE,
             ItemKind::Puzzle => strings::BUILDER_PUZZLE,
         };
         let checked = draft.position(item).is_some();
@@ -231,7 +236,7 @@ let title = loaded.title.get(lang);
         let onclick = on_edit.reform(move |_| Edit::Toggle(removed.clone()));
         html! {
             <li key={format!("{}.{}.{:?}", item.lab, item.id, std::mem::discriminant(&item.kind))}>
-                <div><span class="muted">{ loaded.lab.title.get(lang) }</span><p>{ title }</p>{ item_options(item, lang, on_edit) }</div>
+                <div>{ item_topic(loaded, lang) }<p>{ title }</p>{ item_options(item, lang, on_edit) }</div>
                 <button type="button" class="btn" {onclick} aria-label={fill!(strings::BUILDER_REMOVE, lang, title)}>{ "×" }</button>
             </li>
         }
@@ -253,7 +258,9 @@ fn item_options(item: &Item, lang: Lang, on_edit: &Callback<Edit>) -> Html {
                 .map(|level| option(ItemKind::Challenge(level), level.title().get(lang).into()));
             (strings::BUILDER_LEVEL, levels.into())
         }
-        ItemKind::Lesson | ItemKind::Exercise | ItemKind::Puzzle => return Html::default(),
+        ItemKind::Lesson | ItemKind::Exercise | ItemKind::Puzzle | ItemKind::Unknown => {
+            return Html::default();
+        }
     };
     let on_change = filter_map(on_edit, |value: String| Item::parse(&value).map(Edit::Replace));
     select(label.get(lang), options, &item.to_string(), &on_change)

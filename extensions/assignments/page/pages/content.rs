@@ -63,8 +63,5 @@ pub(super) fn use_task_list(assignment: Option<Assignment>, lang: Lang) -> Resul
     let list = use_memo(assignment.filter(|_| placeholder.is_none()), |assignment| {
         assignment.clone().map(|assignment| TaskList::with_lessons(assignment, &lesson_text))
     });
-    match &*list {
-        Some(list) => list.clone().map_err(|error| alert(Some(error.message(lang)))),
-        None => Err(placeholder.unwrap_or_default()),
-    }
+    (*list).clone().ok_or_else(|| placeholder.unwrap_or_default())
 }

@@ -1,13 +1,13 @@
 //! Choosing, dropping, reading and downloading files, and the section that exports and imports progress.
 
-use faultscope_assignment::{Error, MAX_FILE_BYTES, Progress};
+use faultscope_assignment::{Error, MAX_FILE_BYTES};
 use js_sys::{Reflect, Uint8Array};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
-use super::store;
-use super::widgets::{alert, button, filter_map, section};
+use super::widgets::{filter_map, section};
+use crate::components::progress_transfer::{self, Transfer};
 use crate::platform::events::{dropped_files, take_files};
 use crate::platform::files::download_text;
 use crate::prelude::*;
@@ -56,51 +56,11 @@ pub(super) fn drop_target(on_files: &Callback<Vec<File>>, content: Html) -> Html
     html! { <div {ondrop}>{ content }</div> }
 }
 
-/// Imports a progress file or a hand-in. Reports its content, or the reason why it was refused.
-pub(super) fn importer(lang: Lang, on_result: Callback<Result<Progress, String>>) -> Callback<Vec<File>> {
-    Callback::from(move |files: Vec<File>| {
-        let on_result = on_result.clone();
-        spawn_local(async move {
-            on_result.emit(match &files[..] {
-                [] => return,
-                [file] => {
-                    let progress = read(file).await.and_then(|bytes| Progress::from_file(&bytes));
-                    progress
-                        .inspect(store::import)
-                        .map_err(|error| format!("{}: {}", file.name(), error.message(lang)))
-                }
-                _ => Err(strings::PROGRESS_ONE_FILE.get(lang).to_owned()),
-            });
-        });
-    })
-}
-
-/// Renders the buttons that export and import progress, with the latest result.
+/// Renders the section that exports and imports progress, with the latest result.
 pub(super) fn progress_section(
     lang: Lang,
-    result: Option<&Result<Progress, String>>,
-    on_result: &Callback<Result<Progress, String>>,
+    result: Option<&Transfer>,
+    on_result: &Callback<Transfer>,
 ) -> Html {
-    let export = filter_map(on_result, move |_| {
-        download(Progress::FILE_NAME, "application/json", &store::export().to_file(), lang).map(Err)
-    });
-    let summary = result.and_then(|result| result.as_ref().ok()).map(|progress| {
-        let [lessons, skills] =
-            [&progress.lessons, &progress.streaks].map(|it| it.split_whitespace().count().to_string());
-        let count =
-            (progress.assignments.works().count() + progress.assignments.assignments().count()).to_string();
-        fill!(strings::PROGRESS_IMPORTED, lang, lessons, skills, assignments = count)
-    });
-    let content = html! {
-        <>
-            <p>{ strings::PROGRESS_HELP.get(lang) }</p>
-            <div class="button-row">
-                { button("btn export-progress", strings::PROGRESS_EXPORT.get(lang), export) }
-                { picker("import-progress", strings::PROGRESS_IMPORT.get(lang), false, &importer(lang, on_result.clone())) }
-            </div>
-            <p role="status">{ summary }</p>
-            { alert(result.and_then(|result| result.as_ref().err().cloned())) }
-        </>
-    };
-    section(strings::PROGRESS_TITLE.get(lang), content)
+    section(strings::PROGRESS_TITLE.get(lang), progress_transfer::view(lang, result, on_result))
 }

@@ -7,11 +7,13 @@ use super::widgets::{alert, document, filter_map, list_items, section, text_form
 use super::{files, store, versions};
 use crate::page_context::PageProps;
 use crate::prelude::*;
+use crate::state::work;
 
 /// The page `#assignments`, or `#assignments/LAB`, which starts with the items of that lab.
 #[component]
 pub(super) fn Index(props: &PageProps) -> Html {
     let lang = props.lang;
+    work::use_changes();
     let saved = store::load();
     let error = use_state(|| None);
     let imported = use_state(|| None);
@@ -42,7 +44,7 @@ pub(super) fn Index(props: &PageProps) -> Html {
     let content = html! {
         <>
             <ol class="guide">{ list_items(&[strings::GUIDE_SET, strings::GUIDE_SEND, strings::GUIDE_GRADE], lang) }</ol>
-            { work_section(saved.works().collect(), lang) }
+            { work_section(saved.works(), lang) }
             { section(strings::BUILDER_HEADING.get(lang), html! { <Builder key={props.fragment.as_str()} {lang} {lab} /> }) }
             { section(strings::GRADING_TITLE.get(lang), grading) }
             { files::progress_section(lang, imported.as_ref(), &Callback::from(move |it| set_imported.set(Some(it)))) }
@@ -61,10 +63,7 @@ fn work_section(works: Vec<Work>, lang: Lang) -> Html {
     let entry = |work: Work| {
         let href = versions::href(&work.assignment, &work.assignment.to_string());
         let label = format!("{} · {}", work.assignment.title(), work.name);
-        // An assignment opens with the work that was stored last.
-        let onclick = move |_| {
-            _ = store::edit(|saved| saved.merge(&Work::new(work.assignment.clone(), work.name.clone())));
-        };
+        let onclick = move |_| store::set_student(&work.assignment, Some(&work.name));
         html! { <li><a {href} {onclick}>{ label }</a></li> }
     };
     section(

@@ -1,9 +1,10 @@
 //! The lab page inside an assignment's page.
 
+use faultscope_assignment::Name;
 use faultscope_catalogue as catalogue;
 use faultscope_sim::RunSpec;
 
-use super::widgets::{HEADING_ID, alert, back_link, document};
+use super::widgets::{HEADING_ID, alert, back_link, document, student_name};
 use crate::extensions::playground::set_draft_owner;
 use crate::page_context::PageProps;
 use crate::pages::lab::{FullPage, LabPage, LabState, PageKind};
@@ -17,6 +18,8 @@ pub(super) struct LabFrameProps {
     pub(super) run: RunSpec,
     /// Whose programs the editor shows and stores.
     pub(super) owner: String,
+    /// The student whose task it is.
+    pub(super) name: Name,
     /// The fragment of the page to return to.
     pub(super) back: String,
     /// The state of the task.
@@ -55,6 +58,7 @@ pub(super) fn LabFrame(props: &LabFrameProps) -> Html {
             <nav class={classes!("assignment-bar", props.class.clone())} aria-label={strings::ASSIGNMENTS.get(lang)}>
                 { back_link(&props.back, lang) }
                 <p id={HEADING_ID} role="status" tabindex="-1">{ &props.status }</p>
+                { student_name(&props.name) }
                 { props.action.clone() }
             </nav>
             { error_card }

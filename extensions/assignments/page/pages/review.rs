@@ -1,6 +1,6 @@
 //! Shows the teacher one student's marks, answers and runs.
 
-use faultscope_assignment::{Answer, AssignmentRoute, Gradebook, Row, Scorecard, Status};
+use faultscope_assignment::{Answer, AssignmentRoute, Attempt, Gradebook, Row, Scorecard, Status};
 use faultscope_practice::{Question, Response, Text};
 use faultscope_sim::RunSpec;
 
@@ -22,9 +22,9 @@ impl Review {
     pub(super) fn new(book: &Gradebook, path: &[usize]) -> Option<Self> {
         let &[row, task, attempt] = path else { return None };
         let card = &book.rows.get(row)?.card;
-        let response = card.work().attempts_at(book.list.tasks.get(task)?.id).get(attempt)?.answer.response();
+        let response = shown_attempts(card, task).get(attempt)?.answer.response();
         // The response would be shown beside a question that the student never saw.
-        if response.is_some() && card.mark(task)?.status == Status::Unverified {
+        if response.is_some() && attempt >= card.counted_attempts(task).len() {
             return None;
         }
         match card.question(task, attempt) {
@@ -32,6 +32,13 @@ impl Review {
             None => card.submitted_run(task).map(|(run, option)| Self::Run(run.into(), option)),
         }
     }
+}
+
+/// Returns the attempts at a task that count and, if the last one cannot be verified, that too.
+fn shown_attempts(card: &Scorecard, task: usize) -> Vec<&Attempt> {
+    let unverified = card.mark(task).filter(|mark| mark.status == Status::Unverified);
+    let last = unverified.and_then(|_| card.work().attempts_at(card.list().tasks[task].id).pop());
+    card.counted_attempts(task).iter().chain(last).collect()
 }
 
 /// Renders the student or attempt that `path` names, if there is one.
@@ -43,14 +50,14 @@ pub(super) fn view(
 ) -> Option<Html> {
     let lang = page.lang;
     let row = book.rows.get(*path.first()?)?;
-    let name = row.card.work().name.to_string();
+    let name = row.card.work().name.clone();
     let (Some(review), &[index, task, attempt]) = (review, path) else {
-        return Some(document(page, &name, marks(book, row, path, lang)));
+        return Some(document(page, &name.to_string(), marks(book, row, path, lang)));
     };
     let back = AssignmentRoute::teacher(&book.list.assignment, &[index]);
     let mark = row.card.mark(task);
     let lab = book.list.tasks[task].lab;
-    let title = format!("{name} · {}", book.list.tasks[task].id);
+    let title = book.list.tasks[task].id.to_string();
     Some(match review {
         Review::Question(question, response) => {
             let header = html! { <span class="label">{ attempt_label(attempt, lang) }</span> };
@@ -60,12 +67,12 @@ pub(super) fn view(
                     on_check={Callback::noop()} on_next={move |()| route::navigate(&target)} next_label={strings::ASSIGNMENT_BACK}
                     {header} footer={Html::default()} />
             };
-            question_page(page, &back, &title, question)
+            question_page(page, &back, &title, &name, question)
         }
         Review::Run(run, option) => {
             let texts = mark.map(|mark| &mark.reason).into_iter().chain(option);
             let status = texts.fold(title, |status, text| format!("{status} · {}", text.get(lang)));
-            html! { <LabFrame key={page.fragment.as_str()} page={page.clone()} run={(**run).clone()} owner={format!("review.{name}")} {back} {status} /> }
+            html! { <LabFrame key={page.fragment.as_str()} page={page.clone()} run={(**run).clone()} owner={format!("review.{name}")} name={name.clone()} {back} {status} /> }
         }
     })
 }
@@ -79,13 +86,14 @@ pub(super) fn notes(book: &Gradebook, row: &Row, lang: Lang) -> Html {
 fn marks(book: &Gradebook, row: &Row, path: &[usize], lang: Lang) -> Html {
     let items = book.list.items.iter().map(|item| {
         let tasks = item.tasks.clone().map(|task| task_view(&row.card, path[0], task, lang));
-        section(item.title.get(lang), html! { <ul class="item-list">{ for tasks }</ul> })
+        let note = item.unknown_note().map(|note| html! { <li class="bad">{ note.get(lang) }</li> });
+        section(item.title.get(lang), html! { <ul class="item-list">{ for tasks }{ note }</ul> })
     });
     html! {
         <>
             <div class="button-row">
                 { back_link(&AssignmentRoute::teacher(&book.list.assignment, &[]), lang) }
-                <b class="total">{ score(row.card.points(), book.list.tasks.len(), lang) }</b>
+                <b class="total">{ score(row.card.points(), book.list.max_points(), lang) }</b>
             </div>
             { notes(book, row, lang) }
             { alert((path.len() > 1).then(|| strings::GRADING_NO_REPLAY.get(lang).to_owned())) }
@@ -97,7 +105,7 @@ fn marks(book: &Gradebook, row: &Row, path: &[usize], lang: Lang) -> Html {
 fn task_view(card: &Scorecard, row: usize, task: usize, lang: Lang) -> Html {
     let id = card.list().tasks[task].id;
     let mark = card.mark(task);
-    let attempts = card.work().attempts_at(id).into_iter().enumerate();
+    let attempts = shown_attempts(card, task).into_iter().enumerate();
     let links = attempts
         .filter(|(_, attempt)| {
             !matches!(attempt.answer, Answer::SolutionShown | Answer::HintShown | Answer::Missed)

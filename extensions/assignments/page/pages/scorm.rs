@@ -6,10 +6,10 @@ use js_sys::{Array, Function, Reflect, Uint8Array};
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, BlobPropertyBag};
 
-use super::store;
 use super::widgets::{alert, button};
 use crate::platform::files;
 use crate::prelude::*;
+use crate::state::work;
 
 /// Calls a function of the launch page. It fails outside a package.
 fn call(name: &str, argument: &str) -> Result<JsValue, JsValue> {
@@ -23,18 +23,11 @@ pub(super) fn launch(assignment: &Assignment) -> Option<Launch> {
     serde_json::from_str(&call("launch", &assignment.to_string()).ok()?.as_string()?).ok()
 }
 
-/// Returns the work of the platform's student, if there is a platform. Where this device disagrees with the platform,
-/// as over a program that was replaced elsewhere, the platform's copy is kept.
+/// Returns the work that the platform holds for its student, if there is a platform.
 pub(super) fn resume(assignment: &Assignment) -> Option<Result<Work, Error>> {
-    Some(launch(assignment)?.work(assignment).map(|mut work| {
-        store::edit(|saved| {
-            if let Some(local) = saved.find(&work) {
-                work.merge(&local);
-            }
-            saved.store(&work);
-        });
-        work
-    }))
+    let launch = launch(assignment)?;
+    work::set_kept_by_host();
+    Some(launch.work(assignment))
 }
 
 /// Sends the work and its score to the platform, if there is one. The launch page shows whether it was saved.

@@ -1,48 +1,43 @@
-//! Keeps assignments on the device, and moves all progress in and out of a file.
+//! The assignments on the device, and the student who is working in this tab.
 
-use faultscope_assignment::{Progress, SavedAssignments};
-use faultscope_controller::practice::Streaks;
-use faultscope_controller::progress::CompletedLessons;
+use faultscope_assignment::{Assignment, Name, SavedAssignments};
+use faultscope_core::collections::VecMap;
 
 use crate::platform::storage;
-use crate::state::progress;
+use crate::prelude::*;
+use crate::state::work;
 
-const KEY: &str = "faultscope.assignments";
+thread_local! {
+    /// This tab's student for each assignment's id, if the browser refused to store it.
+    static UNSAVED_STUDENTS: RefCell<VecMap<u32, String>> = const { RefCell::new(VecMap::new()) };
+}
 
 /// Returns the stored assignments, including what other tabs have stored.
 pub(super) fn load() -> SavedAssignments {
-    storage::get_item(KEY).and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+    work::read(&SavedAssignments::KIND, "")
 }
 
 /// Changes the stored assignments.
 pub(super) fn edit<T>(change: impl FnOnce(&mut SavedAssignments) -> T) -> T {
-    let mut saved = load();
-    let result = change(&mut saved);
-    storage::set_item(KEY, serde_json::json!(saved).to_string());
-    result
+    work::edit(&SavedAssignments::KIND, "", change)
 }
 
-/// Returns whether the last change will survive a reload.
-pub(super) fn is_persistent() -> bool {
-    storage::is_persistent(KEY)
+fn student_key(assignment: &Assignment) -> String {
+    format!("student.{}", assignment.id())
 }
 
-/// Returns all progress on this device.
-pub(super) fn export() -> Progress {
-    Progress {
-        lessons: progress::completed_lessons().0,
-        streaks: progress::streaks().to_string(),
-        assignments: load(),
-    }
+/// Returns the student who has signed in to an assignment in this tab.
+pub(super) fn student(assignment: &Assignment) -> Option<Name> {
+    let unsaved = UNSAVED_STUDENTS.with_borrow(|students| students.get(&assignment.id()).cloned());
+    Name::new(&unsaved.or_else(|| storage::tab_value(&student_key(assignment)))?).ok()
 }
 
-/// Adds a file's progress to this device's.
-pub(super) fn import(imported: &Progress) {
-    let mut all = export();
-    let mut streaks = progress::streaks();
-    all.merge(imported);
-    streaks.merge(&Streaks::parse(&imported.streaks));
-    progress::store_completed(CompletedLessons(all.lessons));
-    progress::store_streaks(&streaks);
-    edit(|saved| *saved = all.assignments);
+/// Signs a student in to an assignment, or out of it, in this tab only.
+pub(super) fn set_student(assignment: &Assignment, name: Option<&Name>) {
+    let name = name.map(Name::to_string).unwrap_or_default();
+    let is_stored = storage::set_tab_value(&student_key(assignment), &name);
+    UNSAVED_STUDENTS.with_borrow_mut(|students| match is_stored {
+        true => _ = students.remove(&assignment.id()),
+        false => _ = students.insert(assignment.id(), name),
+    });
 }

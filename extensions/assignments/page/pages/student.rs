@@ -3,21 +3,33 @@
 mod item;
 mod overview;
 
-use faultscope_assignment::{Answer, AssignmentRoute, Error, Name, Progress, Scorecard, Work};
+use faultscope_assignment::{Answer, Assignment, AssignmentRoute, Name, Scorecard, Work};
 use faultscope_practice::Response;
+use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 
 use self::item::OpenItem;
 use super::{AssignmentProps, files, scorm, slice, store, widgets};
+use crate::components::progress_transfer::{self, Transfer};
 use crate::pages::lab::LabState;
+use crate::platform::storage;
 use crate::prelude::*;
+use crate::state::work;
 
 /// A message to [`Student`].
 pub(super) enum Msg {
-    SignIn(String),
+    /// The form was sent. The student number may be empty.
+    SignIn {
+        name: String,
+        number: String,
+    },
+    /// Continues the work that this device has under a name.
+    Resume(Name),
     SignOut,
-    /// A file was imported or refused.
-    Imported(Result<Progress, String>),
+    /// Files were imported or refused.
+    Imported(Transfer),
+    /// Another tab or an import has changed the stored work.
+    WorkChanged,
     Download,
     /// The open question was answered.
     Check(Response),
@@ -31,14 +43,14 @@ pub(super) enum Msg {
 }
 
 /// The page `#assignment:…`.
-#[derive(Default)]
 pub(super) struct Student {
     /// The work, once a name has been entered.
     card: Option<Scorecard>,
     item: Option<OpenItem>,
     error: Option<String>,
-    imported: Option<Result<Progress, String>>,
+    imported: Option<Transfer>,
     timer: Option<Timeout>,
+    _work_listeners: [EventListener; 2],
 }
 
 impl Component for Student {
@@ -46,7 +58,9 @@ impl Component for Student {
     type Properties = AssignmentProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let mut student = Self::default();
+        let _work_listeners = work::listen(&ctx.link().callback(|()| Msg::WorkChanged));
+        let mut student =
+            Self { card: None, item: None, error: None, imported: None, timer: None, _work_listeners };
         student.resume(ctx);
         student.advance(ctx);
         student
@@ -55,12 +69,17 @@ impl Component for Student {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let lang = ctx.props().page.lang;
         match msg {
-            Msg::SignIn(name) => {
-                let work = Name::new(&name).map(|name| Work::new(ctx.props().list.assignment.clone(), name));
+            Msg::SignIn { name, number } => {
+                let work = new_work(&ctx.props().list.assignment, &name, &number, lang);
                 self.sign_in(ctx, work);
             }
-            Msg::SignOut => *self = Self::default(),
-            Msg::Imported(result) => self.imported = Some(result.and_then(|it| self.import(ctx, it))),
+            Msg::Resume(name) => self.sign_in(ctx, Ok(Work::new(ctx.props().list.assignment.clone(), name))),
+            Msg::SignOut => {
+                store::set_student(&ctx.props().list.assignment, None);
+                (self.card, self.item, self.error, self.imported) = (None, None, None, None);
+            }
+            Msg::Imported(result) => self.imported = Some(result),
+            Msg::WorkChanged => self.reload(),
             Msg::Download => {
                 self.reload();
                 let Some(work) = self.card.as_ref().map(Scorecard::work) else { return false };
@@ -103,7 +122,7 @@ impl Component for Student {
             _ => self.overview(ctx),
         };
         files::drop_target(
-            &files::importer(ctx.props().page.lang, ctx.link().callback(Msg::Imported)),
+            &progress_transfer::importer(ctx.props().page.lang, &ctx.link().callback(Msg::Imported)),
             content,
         )
     }
@@ -115,57 +134,54 @@ impl Component for Student {
     }
 }
 
+/// Returns empty work for a name that was typed. If the device has answers under it, they may be a namesake's, so the student
+/// must choose to continue them.
+fn new_work(assignment: &Assignment, name: &str, number: &str, lang: Lang) -> Result<Work, String> {
+    let numbered = |name: Name| match number.trim() {
+        "" => Ok(name),
+        number => Name::new(&format!("{name} ({number})")),
+    };
+    let name = Name::new(name).and_then(numbered).map_err(|error| error.message(lang))?;
+    let work = Work::new(assignment.clone(), name);
+    match store::load().find(&work).filter(|stored| !stored.attempts.is_empty()) {
+        Some(stored) => Err(fill!(strings::STUDENT_NAME_IN_USE, lang, name = stored.name)),
+        None => Ok(work),
+    }
+}
+
 impl Student {
-    /// Continues the work of a learning platform's student, or else the work that was stored last, if there is any.
+    /// Continues the work of a learning platform's student, or else of the one who has signed in in this tab, if any.
     fn resume(&mut self, ctx: &Context<Self>) {
         let assignment = &ctx.props().list.assignment;
-        let latest = || store::load().works().find(|work| work.assignment == *assignment).map(Ok);
-        if let Some(work) = scorm::resume(assignment).or_else(latest) {
-            self.sign_in(ctx, work);
+        let own = || store::student(assignment).map(|name| Ok(Work::new(assignment.clone(), name)));
+        if let Some(work) = scorm::resume(assignment).or_else(own) {
+            self.sign_in(ctx, work.map_err(|error| error.message(ctx.props().page.lang)));
         }
-    }
-
-    /// Continues a file's work on this assignment. In a learning platform, it must be the student's own.
-    fn import(&mut self, ctx: &Context<Self>, progress: Progress) -> Result<Progress, String> {
-        let assignment = &ctx.props().list.assignment;
-        let work = match scorm::launch(assignment).and(self.card.as_ref()).map(Scorecard::work) {
-            Some(own) => Some(progress.assignments.find(own).ok_or_else(|| {
-                fill!(strings::SCORM_OTHER_STUDENT, ctx.props().page.lang, name = own.name)
-            })?),
-            None => progress.assignments.works().find(|work| work.assignment == *assignment),
-        };
-        if let Some(work) = work {
-            self.sign_in(ctx, Ok(work));
-        }
-        Ok(progress)
     }
 
     /// Continues `work`, merged with what this device has under the same name.
-    fn sign_in(&mut self, ctx: &Context<Self>, work: Result<Work, Error>) {
-        let merged = work.map(|work| store::edit(|saved| saved.merge(&work)));
-        match merged.and_then(|work| Scorecard::new(ctx.props().list.clone(), work)) {
+    fn sign_in(&mut self, ctx: &Context<Self>, work: Result<Work, String>) {
+        let card = work.and_then(|work| {
+            let merged = store::edit(|saved| saved.add(&work));
+            Scorecard::new(ctx.props().list.clone(), merged)
+                .map_err(|error| error.message(ctx.props().page.lang))
+        });
+        match card {
             Ok(card) => {
-                self.card = Some(card);
-                self.item = None;
-                self.error = None;
+                store::set_student(&card.work().assignment, Some(&card.work().name));
+                storage::request_persistence();
+                (self.card, self.item, self.error) = (Some(card), None, None);
             }
-            Err(error) => self.error = Some(error.message(ctx.props().page.lang)),
+            Err(message) => self.error = Some(message),
         }
     }
 
-    /// Takes over the answers that were given in another tab.
+    /// Adds the answers that were given in another tab, or imported.
     fn reload(&mut self) {
         if let Some(card) = &mut self.card
             && let Some(stored) = store::load().find(card.work())
         {
-            card.update(stored);
-        }
-    }
-
-    fn save(&self) {
-        if let Some(card) = &self.card {
-            store::edit(|saved| saved.store(card.work()));
-            scorm::report(card);
+            card.merge(&stored);
         }
     }
 
@@ -174,18 +190,18 @@ impl Student {
         &mut self,
         read: impl FnOnce(&mut OpenItem, &Scorecard) -> Option<(usize, usize, Answer)>,
     ) -> bool {
-        let open = self.item.as_mut().zip(self.card.as_ref());
-        let Some((task, attempt, answer)) = open.and_then(|(item, card)| read(item, card)) else {
-            return false;
-        };
-        self.reload();
-        // Another tab may have used this attempt, and shown its solution.
-        if self
-            .card
-            .as_mut()
-            .is_some_and(|card| card.next_attempt(task) == Some(attempt) && card.submit(task, answer))
-        {
-            self.save();
+        let (Some(item), Some(card)) = (&mut self.item, &mut self.card) else { return false };
+        let Some((task, attempt, answer)) = read(item, card) else { return false };
+        // Another tab may have used this attempt, and its event may not have arrived yet.
+        if let Some(stored) = store::load().find(card.work()) {
+            card.merge(&stored);
+        }
+        card.set_time((work::now_ms() / 1_000) as u32);
+        // A question's solution has been shown in that tab. A hint or a miss there only makes this the next attempt.
+        let is_current = !answer.ends_round() || card.next_attempt(task) == Some(attempt);
+        if is_current && card.submit(task, answer) {
+            store::edit(|saved| saved.add(card.work()));
+            scorm::report(card);
         }
         true
     }

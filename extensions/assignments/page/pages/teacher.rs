@@ -6,9 +6,10 @@ use web_sys::File;
 
 use super::review::{self, Review};
 use super::scorm::PackageButton;
-use super::widgets::{alert, button, document, link, points, rules, section};
+use super::widgets::{alert, button, document, item_topic, link, points, rules, section};
 use super::{AssignmentProps, files, slice, store, versions};
 use crate::components::panels::copy_field::CopyField;
+use crate::platform::storage;
 use crate::prelude::*;
 
 /// The length of the list of the most missed items.
@@ -46,6 +47,7 @@ impl Component for Teacher {
     fn create(ctx: &Context<Self>) -> Self {
         let book = Gradebook::new(ctx.props().list.clone());
         store::edit(|saved| saved.remember(&book.list.assignment));
+        storage::request_persistence();
         Self { book, unread: 0, is_stopped: false, review: None, error: None, timer: None }
     }
 
@@ -161,9 +163,8 @@ fn link_view(props: &AssignmentProps) -> Html {
     let lang = props.page.lang;
     let assignment = &props.list.assignment;
     let items = props.list.items.iter().map(|item| {
-        let points =
-            fill!(strings::TEACHER_ITEM, lang, lab = item.lab.title.get(lang), points = item.tasks.len());
-        html! { <li>{ item.title.get(lang) }{ " " }<span class="muted">{ points }</span></li> }
+        let points = fill!(strings::TEACHER_ITEM, lang, points = item.max_points);
+        html! { <li>{ item.title.get(lang) }{ " " }{ item_topic(item, lang) }<span class="muted">{ points }</span></li> }
     });
     let url = format!("{}#{assignment}", versions::permanent_url());
     let is_local = ["file:", "http://localhost", "http://127."].iter().any(|start| url.starts_with(start));
@@ -213,6 +214,9 @@ fn most_missed(book: &Gradebook, lang: Lang) -> Html {
 }
 
 fn item_cell(row: &Row, item: &LoadedItem, lang: Lang) -> Html {
+    if item.lab.is_none() {
+        return html! { <td class="muted">{ strings::GRADING_UNKNOWN_ITEM.get(lang) }</td> };
+    }
     let count = row.card.unattempted_count(item);
     if count == item.tasks.len() {
         return html! { <td class="muted">{ strings::GRADING_UNATTEMPTED.get(lang) }</td> };

@@ -1,6 +1,6 @@
 //! Markup that the assignment pages share.
 
-use faultscope_assignment::{AssignmentRoute, Item, ItemKind, Points};
+use faultscope_assignment::{AssignmentRoute, Item, ItemKind, LoadedItem, Name, Points, Scorecard};
 use web_sys::{HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 
 use crate::components::header::site_header;
@@ -38,16 +38,30 @@ pub(super) fn document(page: &PageProps, title: &str, content: Html) -> Html {
     }
 }
 
-/// Renders the page around a question. `back` is the fragment of the page that lists it.
-pub(super) fn question_page(page: &PageProps, back: &str, title: &str, question: Html) -> Html {
+/// Renders the page around a student's question. `back` is the fragment of the page that lists it.
+pub(super) fn question_page(page: &PageProps, back: &str, title: &str, name: &Name, question: Html) -> Html {
     html! {
         <div class="app">
             { top_bar(page) }
             <nav class="assignment-bar for-question" aria-label={strings::ASSIGNMENTS.get(page.lang)}>
-                { back_link(back, page.lang) }<h1>{ title }</h1>
+                { back_link(back, page.lang) }<h1>{ title }</h1>{ student_name(name) }
             </nav>
             { question }
         </div>
+    }
+}
+
+pub(super) fn student_name(name: &Name) -> Html {
+    html! { <b class="student-name" dir="auto">{ name.to_string() }</b> }
+}
+
+/// Renders the name of an item's topic, or says that the item is unknown.
+pub(super) fn item_topic(item: &LoadedItem, lang: Lang) -> Html {
+    match item.lab {
+        Some(lab) => html! { <span class="muted">{ lab.title.get(lang) }</span> },
+        None => {
+            html! { <span class="bad">{ item.unknown_note().map(|note| note.get(lang).to_owned()) }</span> }
+        }
     }
 }
 
@@ -121,6 +135,7 @@ pub(super) fn rules(items: &[Item], lang: Lang) -> Html {
             ItemKind::Exercise => strings::SCORING_EXERCISE,
             ItemKind::Puzzle => strings::SCORING_PUZZLE,
             ItemKind::Challenge(_) => strings::SCORING_CHALLENGE,
+            ItemKind::Unknown => continue,
         };
         if !rules.contains(&rule) {
             rules.push(rule);
@@ -137,7 +152,12 @@ pub(super) fn points(points: Option<Points>) -> String {
     points.map_or_else(|| "…".to_owned(), |points| points.to_string())
 }
 
-/// Formats a score out of one point per task.
-pub(super) fn score(earned: Option<Points>, tasks: usize, lang: Lang) -> String {
-    fill!(strings::ASSIGNMENT_SCORE, lang, points = points(earned), max = tasks)
+/// Formats an item's score.
+pub(super) fn item_score(card: &Scorecard, item: &LoadedItem, lang: Lang) -> String {
+    score(card.item_points(item), Points::whole(item.max_points), lang)
+}
+
+/// Formats a score and its maximum.
+pub(super) fn score(earned: Option<Points>, max: Points, lang: Lang) -> String {
+    fill!(strings::ASSIGNMENT_SCORE, lang, points = points(earned), max)
 }

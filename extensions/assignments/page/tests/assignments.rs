@@ -28,7 +28,7 @@ pub(super) fn assignment(items: &[&str]) -> Assignment {
 /// Answers every generated question correctly, in native code.
 pub(super) fn completed(assignment: &Assignment, name: &str) -> Work {
     let work = Work::new(assignment.clone(), Name::new(name).unwrap());
-    let mut card = Scorecard::new(TaskList::new(assignment.clone()).unwrap(), work).unwrap();
+    let mut card = Scorecard::new(TaskList::new(assignment.clone()), work).unwrap();
     while card.step() {}
     for task in 0..card.list().tasks.len() {
         card.submit(task, card.question(task, 0).unwrap().answer.key().into());
@@ -52,21 +52,21 @@ fn is_visible(page: &mut Page, selector: &str) -> bool {
     page.eval(&format!("document.querySelector('{selector}').checkVisibility()")) == true
 }
 
-fn download(page: &mut Page, button: &str) -> String {
+pub(super) fn download(page: &mut Page, button: &str) -> String {
     page.eval(CAPTURE_DOWNLOADS_JS);
     page.click(button);
     page.wait_for("blobs.length > 0");
     page.eval("blobs[0].text()").as_str().unwrap().to_owned()
 }
 
-fn sign_in(page: &mut Page, name: &str) {
+pub(super) fn sign_in(page: &mut Page, name: &str) {
     page.click("#student-name");
     page.type_text(name);
     page.click(".assignments form button");
     wait_for_text(page, ".total", "Score: 0");
 }
 
-fn reload(page: &mut Page) {
+pub(super) fn reload(page: &mut Page) {
     let url = page.eval("location.href");
     page.navigate_to_blank();
     page.navigate(url.as_str().unwrap());
@@ -114,7 +114,7 @@ fn assignment_is_set_completed_and_graded() {
     let (mut audit, ada) = work_as_ada(audit, &set);
     let (page, bob) = (&mut audit.page, completed(&set, "<i>Bob</i>").to_file());
     page.eval(&drop_js(std::slice::from_ref(&bob)));
-    wait_for_text(page, ".total", "Score: 3 / 3");
+    wait_for_text(page, ".transfer-status", "the work of <i>Bob</i>");
     page.click(".teacher-link");
     page.wait_for("document.querySelector('.hand-in-drop')");
     // Stopping as soon as the button appears precedes the first slice on any machine.

@@ -1,17 +1,20 @@
-//! The user's own program for a task, kept in local storage. Only the user's edits change it, never a link.
+//! The user's own program for a task, kept in the store. Only the user's edits change it, never a link.
 
 use faultscope_lab::{code_setting, text_setting};
 use faultscope_sim::hash_text;
+use faultscope_store::{Document, Format, Kind, Stored, Version};
 
-use crate::platform::storage;
 use crate::prelude::*;
+use crate::state::work;
 
-/// The storage key for the hashes of the programs that the user has run, oldest first.
-const OWN_RUNS_KEY: &str = "faultscope.code-runs";
+/// A task's program. The suffix is `.`, the variant's id, and the owner.
+pub(crate) const PROGRAM: Kind<Document> = Kind::new("code");
+/// The programs that the user has run. The suffix is the owner.
+pub(crate) const OWN_RUNS: Kind<OwnRuns> = Kind::new("code-runs");
 const MAX_OWN_RUNS: usize = 200;
 
 thread_local! {
-    /// The end of every storage key, which names the owner.
+    /// The end of every key, which names the owner.
     static OWNER: Cell<&'static str> = const { Cell::new("") };
 }
 
@@ -25,8 +28,14 @@ pub(super) fn is_in_assignment() -> bool {
     !OWNER.get().is_empty()
 }
 
-fn owned_key(key: &str) -> &'static str {
-    text_setting::intern(format!("{key}{}", OWNER.get()))
+/// Lets `owner` restore a program for the task with this variant id. It stays behind a program that the editor already has.
+pub(crate) fn keep_program(owner: &str, variant: &str, source: &str) {
+    let suffix = format!(".{variant}@{owner}");
+    if !work::read(&PROGRAM, &suffix).versions().iter().any(|version| version.text == source) {
+        work::edit(&PROGRAM, &suffix, |program| {
+            program.insert(Version { saved_ms: 0, text: source.to_owned() })
+        });
+    }
 }
 
 /// The stored program of the task with this variant id.
@@ -34,29 +43,50 @@ fn owned_key(key: &str) -> &'static str {
 pub(super) struct Draft(pub(super) &'static str);
 
 impl Draft {
-    fn key(self, suffix: &str) -> &'static str {
-        owned_key(&format!("faultscope.code.{}{suffix}", self.0))
+    fn suffix(self, part: &str) -> String {
+        format!(".{}{part}{}", self.0, OWNER.get())
     }
 
     pub(super) fn source(self) -> Option<String> {
-        storage::get_item(self.key(""))
+        work::read(&PROGRAM, &self.suffix("")).text().map(str::to_owned)
     }
 
-    pub(super) fn save(self, source: String) {
-        storage::set_item(self.key(""), source);
-    }
-
-    /// Returns the program that [`Draft::replace`] last replaced.
-    pub(super) fn previous(self) -> Option<String> {
-        storage::get_item(self.key(".previous"))
+    /// Saves `source`, which the user made by editing `base`.
+    pub(super) fn save(self, base: &str, source: String) {
+        work::edit(&PROGRAM, &self.suffix(""), |program| program.edit(base, source, work::now_ms()));
     }
 
     /// Replaces the whole program, and keeps the old one unless it is `starter`.
     pub(super) fn replace(self, source: String, starter: &str) {
-        if let Some(old) = self.source().filter(|old| *old != source && old != starter) {
-            storage::set_item(self.key(".previous"), old);
+        self.save(starter, source);
+    }
+
+    /// Returns the programs that a replacement, an import or another tab has displaced, newest first.
+    pub(super) fn earlier(self) -> Vec<Version> {
+        let mut program = work::read(&PROGRAM, &self.suffix(""));
+        // Release 0.1.0 kept one, under a key of its own.
+        for Version { text, .. } in work::read(&PROGRAM, &self.suffix(".previous")).versions() {
+            program.insert(Version { saved_ms: 0, text: text.clone() });
         }
-        self.save(source);
+        program.earlier().to_vec()
+    }
+}
+
+/// The hashes of the programs that the user has run, oldest first.
+pub(crate) struct OwnRuns(Vec<String>);
+
+impl Format for OwnRuns {
+    fn decode(stored: &Stored) -> Self {
+        Self(stored.text().split_whitespace().map(str::to_owned).collect())
+    }
+
+    fn encode(&self) -> Stored {
+        Stored::new(self.0[self.0.len().saturating_sub(MAX_OWN_RUNS)..].join(" "))
+    }
+
+    fn merge(&mut self, other: &Self) {
+        let new = Vec::from_iter(other.0.iter().filter(|hash| !self.0.contains(hash)).cloned());
+        self.0.splice(..0, new);
     }
 }
 
@@ -66,16 +96,14 @@ fn hash(value: &str) -> String {
 
 /// Records that the user has run the program with this setting value.
 pub(super) fn record_run(value: &str) {
-    let stored = storage::get_item(owned_key(OWN_RUNS_KEY)).unwrap_or_default();
     let hash = hash(value);
-    let mut hashes: Vec<&str> = stored.split_whitespace().filter(|known| *known != hash).collect();
-    hashes.push(&hash);
-    storage::set_item(owned_key(OWN_RUNS_KEY), hashes[hashes.len().saturating_sub(MAX_OWN_RUNS)..].join(" "));
+    work::edit(&OWN_RUNS, OWNER.get(), |OwnRuns(hashes)| {
+        hashes.retain(|known| *known != hash);
+        hashes.push(hash);
+    });
 }
 
 /// Returns whether a setting value is the starter, or a program that the user has run on this device.
 pub(super) fn is_own(value: &str) -> bool {
-    let hash = hash(value);
-    let has_run = |stored: String| stored.split(' ').any(|known| known == hash);
-    value == code_setting::STARTER || storage::get_item(owned_key(OWN_RUNS_KEY)).is_some_and(has_run)
+    value == code_setting::STARTER || work::read(&OWN_RUNS, OWNER.get()).0.contains(&hash(value))
 }

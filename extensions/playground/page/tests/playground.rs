@@ -37,13 +37,13 @@ fn open(challenge: &str) -> Page {
     page
 }
 
-fn type_program(page: &mut Page, source: &str) {
+pub(crate) fn type_program(page: &mut Page, source: &str) {
     page.eval(&format!("{EDITOR_JS}.focus(), {EDITOR_JS}.execCommand('selectAll'), true"));
     page.type_text(source);
     wait_for_program(page, source);
 }
 
-fn wait_for_program(page: &mut Page, source: &str) {
+pub(crate) fn wait_for_program(page: &mut Page, source: &str) {
     page.wait_for(&format!(
         "document.querySelector('.CodeMirror') && {EDITOR_JS}.getValue() === {}",
         json!(source)
@@ -136,7 +136,7 @@ fn draft_survives_reloads_and_links() {
     reload(&mut page, LAB);
     wait_for_program(&mut page, other);
     page.click(".code-copy");
-    page.click(".code-restore");
+    page.click(".restore-version");
     wait_for_program(&mut page, own);
     page.finish();
 }

@@ -1,11 +1,11 @@
 //! Links, names and the stored forms of work.
 
 use faultscope_assignment::{
-    Answer, Assignment, AssignmentRoute, Attempt, Error, Item, Name, Progress, TaskId, TaskList, Work,
+    Answer, Assignment, AssignmentRoute, Attempt, Error, Item, ItemKind, Name, Points, TaskId, TaskList, Work,
 };
 use faultscope_sim::stable_hash;
 
-use crate::{QUESTIONS, answer, assignment, completed, start, tasks};
+use crate::{QUESTIONS, assignment, completed, grade, notes, tasks, totals};
 
 #[test]
 fn link_survives_copying_but_not_truncation_or_edits() {
@@ -42,8 +42,29 @@ fn impossible_assignments_are_refused() {
         let items = items.split_whitespace().map(|item| Item::parse(item).unwrap()).collect();
         assert_eq!(Assignment::new(1, "", items), Err(Error::Size));
     }
-    for item in ["skill.none.owner.1", "skill.ring.none.1", "lesson.ring.none", "challenge.raft.basic.loss"] {
-        assert_eq!(TaskList::new(assignment(item)).err(), Some(Error::UnknownItem(item.to_owned())));
+}
+
+#[test]
+fn unknown_item_costs_only_its_own_points() {
+    let unknown = Item { lab: String::new(), id: "essay.raft".to_owned(), kind: ItemKind::Unknown };
+    let others = ["skill.none.owner.2", "skill.ring.none.1", "lesson.ring.none", "challenge.raft.basic.loss"];
+    for (item, max) in
+        others.map(|it| Item::parse(it).unwrap()).into_iter().chain([unknown]).zip([5, 4, 4, 4, 4])
+    {
+        let items = [&[item], assignment(QUESTIONS).items()].concat();
+        let link = Assignment::new(1, "", items).unwrap().to_string();
+        let list = TaskList::new(Assignment::parse(&link).unwrap());
+        assert_eq!((list.assignment.to_string(), list.max_points()), (link, Points::whole(max)));
+        let mut work = completed(&list, "Ada");
+        work.attempts.push(Attempt { task: TaskId(1, 1), ..work.attempts[0].clone() });
+        let book = grade(&list, &[work.to_file()]);
+        assert_eq!(totals(&book), ["Ada 3"]);
+        assert!(
+            notes(&book)[0].starts_with("Answered, but not scored: item 1,")
+                && book.most_missed(5).is_empty()
+        );
+        assert_eq!(book.rows[0].card.work().attempts.len(), 4, "the answer should be kept");
+        assert!(list.items[0].unknown_note().is_some() && list.items[1].unknown_note().is_none());
     }
 }
 
@@ -82,35 +103,22 @@ fn longest_work_fits_in_suspend_data() {
     {
         let hash = stable_hash(&index);
         let answer = Answer::Choices((0..choices).filter(|bit| hash >> (32 + bit) & 1 == 1).collect());
-        work.attempts.push(Attempt { task, fingerprint: hash as u32, answer });
+        // The questions are answered in any order, over several hours.
+        let (round, time_s) =
+            (u8::from(choices > 2 && index % 2 == 1), 1_800_000_000 + (hash >> 48) as u32 / 4);
+        let key_hash = Some(hash as u16);
+        work.attempts.push(Attempt { task, round, time_s, key_hash, answer, replaces: Vec::new() });
     }
     let expected = work.clone();
     let source = (0..1_000_u64).map(|index| stable_hash(&index).to_string()).collect();
-    work.attempts.push(Attempt { task: TaskId(31, 1), fingerprint: 0, answer: Answer::Program(source) });
-    let compact = work.to_compact(4_096);
-    assert!(compact.text.len() <= 4_096 && compact.omitted == 1, "{}", compact.text.len());
+    work.attempts.push(Attempt {
+        task: TaskId(31, 1),
+        answer: Answer::Program(source),
+        ..work.attempts[0].clone()
+    });
+    let compact = work.to_compact(4_000);
+    assert!(compact.text.len() <= 4_000 && compact.omitted == 1, "{}", compact.text.len());
     assert_eq!(Work::from_compact(&work.assignment, &compact.text), Ok(expected));
     assert_eq!(Work::from_compact(&work.assignment, &compact.text[..2_000]), Err(Error::Damaged));
     assert_eq!(Work::from_compact(&assignment("skill.a.b.1"), &compact.text), Err(Error::Damaged));
-}
-
-#[test]
-fn importing_adds_progress_but_takes_back_no_answer() {
-    let list = tasks(QUESTIONS);
-    let mut card = start(&list, "Ada");
-    let blank = card.work().to_file();
-    answer(&mut card, 0, false);
-    let mut device = Progress { lessons: "a/b".into(), ..Progress::default() };
-    device.assignments.store(card.work());
-    let mut other = Progress { lessons: "a/c a/b".into(), ..Progress::default() };
-    other.assignments.store(&completed(&list, "ada"));
-    other.assignments.store(&completed(&list, "Bob"));
-    for file in [blank, other.to_file(), other.to_file()] {
-        device.merge(&Progress::from_file(file.as_bytes()).unwrap());
-    }
-    card.update(device.assignments.find(card.work()).unwrap());
-    assert_eq!((card.points().unwrap().to_string().as_str(), card.next_attempt(0)), ("2", Some(1)));
-    assert_eq!((device.lessons.as_str(), device.assignments.works().count()), ("a/b a/c", 2));
-    let edited = other.to_file().replace("Bob", "Eve");
-    assert_eq!(Progress::from_file(edited.as_bytes()), Err(Error::Edited("Eve".into())));
 }

@@ -1,4 +1,4 @@
-//! Detects changes to generated questions, which alter practice links and make existing hand-ins unverifiable.
+//! Detects changes to the answers of generated questions, which would change the scores of existing hand-ins.
 
 use std::path::Path;
 
@@ -15,7 +15,9 @@ fn hand_ins_of_every_skill_are_unchanged() {
         let mut hashes = String::new();
         for skill in faultscope_catalogue::skills(lab.id) {
             let item = format!("skill.{}.{}.20", lab.id, skill.id);
-            hashes += &format!("{:016x} {item}\n", hash_text(&completed(&tasks(&item), "Ada").to_file()));
+            let keys =
+                Vec::from_iter(completed(&tasks(&item), "Ada").attempts.into_iter().map(|it| it.answer));
+            hashes += &format!("{:016x} {item}\n", hash_text(&serde_json::to_string(&keys).unwrap()));
         }
         let mut settings = insta::Settings::clone_current();
         settings.set_snapshot_path(labs_dir.join(lab.id).join("tests/data"));

@@ -1,9 +1,12 @@
 //! The scoring rule, and the files that a dishonest or careless class hands in.
 
+use std::sync::Arc;
+
 use faultscope_assignment::{
-    Answer, Assignment, Error, MAX_FILE_BYTES, Name, Progress, Status, TaskList, Work,
+    Answer, Assignment, Error, MAX_FILE_BYTES, Name, Points, Status, TaskKind, TaskList, Work,
 };
 use faultscope_lab::i18n::Lang;
+use faultscope_store::ProgressFile;
 
 use crate::{QUESTIONS, answer, completed, grade, notes, start, tasks, totals};
 
@@ -31,14 +34,13 @@ fn each_bad_file_has_its_reason_and_the_rest_are_graded() {
         (start(&list, "Ada").work().to_file(), Error::Superseded("Ada".into(), "0.json".into())),
         (file.replace("Ada", "Eve"), Error::Edited("Eve".into())),
         (file.replacen('{', "{\"score\": 100,", 1), Error::Edited("Ada".into())),
-        (repeated(3), Error::Edited("Ada".into())),
-        (repeated(1_000), Error::Damaged),
-        (file.replace("\"version\": 1", "\"version\": 2"), Error::Version),
-        (completed(&last_year.unwrap(), "Eve").to_file(), Error::Foreign("Week 1".into())),
+        (repeated(3_000), Error::Damaged),
+        (file.replace("\"version\": 2", "\"version\": 3"), Error::Version),
+        (completed(&last_year, "Eve").to_file(), Error::Foreign("Week 1".into())),
         (completed(&tasks("skill.ring.owner.1"), "Eve").to_file(), Error::Foreign("Week 1".into())),
         (String::new(), Error::Damaged),
         ("[".repeat(100_000), Error::NotHandIn),
-        (Progress::default().to_file(), Error::ProgressFile),
+        (ProgressFile::default().to_text(), Error::ProgressFile),
         ("7".into(), Error::NotHandIn),
         (" ".repeat(MAX_FILE_BYTES + 1), Error::TooLarge),
     ]
@@ -82,17 +84,65 @@ fn recomputing_the_checksum_neither_transfers_work_nor_removes_an_attempt() {
 }
 
 #[test]
-fn changed_question_is_reported_and_can_be_answered_again() {
+fn reworded_question_keeps_its_score() {
+    let list = tasks("lesson.ring.hash-ring");
+    let mut card = start(&list, "Ada");
+    let TaskKind::LessonQuestion(.., question) = &list.tasks[0].kind else { panic!() };
+    card.submit(
+        0,
+        Answer::Choices(vec![question.options.iter().position(|it| it.is_correct).unwrap() as u16]),
+    );
+    let reworded =
+        TaskList::with_lessons(list.assignment.clone(), &|_, it| Some(it.text.replace('?', " now?")));
+    assert_eq!(totals(&grade(&reworded, &[card.work().to_file()])), ["Ada 1"]);
+}
+
+#[test]
+fn question_with_another_key_is_reported_and_can_be_answered_again() {
     let list = tasks("lesson.ring.hash-ring");
     let mut card = start(&list, "Ada");
     card.submit(0, Answer::Choices(vec![0]));
-    let reworded =
-        TaskList::with_lessons(list.assignment.clone(), &|_, it| Some(it.text.replace('?', " now?")));
-    let mut book = grade(&reworded.unwrap(), &[card.work().to_file()]);
+    let mut changed = TaskList::new(list.assignment.clone());
+    let TaskKind::LessonQuestion(.., question) = &mut Arc::get_mut(&mut changed).unwrap().tasks[0].kind
+    else {
+        panic!()
+    };
+    question.options.rotate_left(1);
+    let right = question.options.iter().position(|it| it.is_correct).unwrap() as u16;
+    let mut book = grade(&changed, &[card.work().to_file()]);
     assert!(notes(&book)[0].contains("another version"));
     let card = &mut book.rows[0].card;
     assert_eq!(card.mark(0).unwrap().status, Status::Unverified);
-    assert!(card.submit(0, Answer::Choices(vec![0])) && card.work().attempts.len() == 1);
+    assert!(card.submit(0, Answer::Choices(vec![right])));
+    assert_eq!((card.mark(0).unwrap().points, card.work().attempts.len()), (Points::whole(1), 2));
+}
+
+#[test]
+fn namesakes_with_equal_answers_are_both_graded() {
+    let list = tasks(QUESTIONS);
+    let files = [1_800_000_000, 1_800_000_060].map(|now_s| {
+        let mut card = start(&list, "Wei Zhang");
+        card.set_time(now_s);
+        answer(&mut card, 0, true);
+        card.work().to_file()
+    });
+    assert_eq!(totals(&grade(&list, &files)), ["Wei Zhang 1"; 2]);
+    let files = [start(&list, "Lin A").work().to_file(), completed(&list, "Li Na").to_file()];
+    assert_eq!(totals(&grade(&list, &files)), ["Lin A 0", "Li Na 3"]);
+}
+
+#[test]
+fn work_that_was_continued_in_two_places_is_graded_together() {
+    let list = tasks(QUESTIONS);
+    let mut home = start(&list, "Ada");
+    answer(&mut home, 0, true);
+    let mut school = start(&list, "Ada");
+    school.merge(home.work());
+    answer(&mut home, 1, true);
+    answer(&mut school, 2, true);
+    let book = grade(&list, &[home.work().to_file(), school.work().to_file()]);
+    assert_eq!(totals(&book), ["Ada 3"]);
+    assert_eq!(book.refused[0].error, Error::Combined("Ada".into(), "1.json".into()));
 }
 
 #[test]

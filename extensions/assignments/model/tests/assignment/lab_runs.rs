@@ -146,7 +146,7 @@ fn only_the_first_response_to_a_lessons_question_counts() {
 #[test]
 fn programs_are_checked_and_copies_are_reported() {
     let list = tasks("challenge.playground.echo.none");
-    let solution = list.items[0].lab.variant("echo").unwrap().coding_task().unwrap().solution;
+    let solution = list.tasks[0].lab.variant("echo").unwrap().coding_task().unwrap().solution;
     let programs = [("Ada", &*format!("// Mine\n{solution}")), ("Bob", "throw 1"), ("Eve", "throw  1")];
     let files = programs.map(|(name, source)| {
         let mut card = start(&list, name);
@@ -182,7 +182,7 @@ fn every_lab_offers_each_lesson_once_and_a_ready_assignment() {
             assert!(offer.duration_minutes() > Some(0), "{}", offer.fragment);
         }
         let ready = offers.iter().filter(|it| it.is_core).flat_map(|it| it.items.clone()).collect();
-        assert!(TaskList::new(Assignment::new(1, "", ready).unwrap()).unwrap().items.len() > 3, "{}", lab.id);
+        assert!(TaskList::new(Assignment::new(1, "", ready).unwrap()).items.len() > 3, "{}", lab.id);
         let preview = offers[0].preview();
         assert!(preview.len() >= offers[0].items.len(), "{}: {preview:?}", lab.id);
     }

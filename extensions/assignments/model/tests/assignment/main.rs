@@ -5,6 +5,7 @@ mod files;
 mod golden;
 mod grading;
 mod lab_runs;
+mod merges;
 mod versions;
 
 use std::sync::Arc;
@@ -23,7 +24,7 @@ fn assignment(items: &str) -> Assignment {
 }
 
 fn tasks(items: &str) -> Arc<TaskList> {
-    TaskList::new(assignment(items)).unwrap()
+    TaskList::new(assignment(items))
 }
 
 fn start(list: &Arc<TaskList>, name: &str) -> Scorecard {

@@ -1,6 +1,7 @@
 //! Assignments on a site that keeps every release.
 
-use faultscope_assignment::{Progress, SavedAssignments, VersionedSite};
+use faultscope_assignment::{SavedAssignments, VersionedSite};
+use faultscope_store::{Format, Stored};
 
 use super::{QUESTIONS, assignment};
 
@@ -31,16 +32,17 @@ fn root_defers_to_the_version_that_made_an_assignment() {
 
 #[test]
 fn version_moves_to_another_device_with_the_progress() {
-    let (set, mut exported) = (assignment(QUESTIONS), Progress::default());
-    VersionedSite::new(ROOT, "v1.0.0").open(&mut exported.assignments, &set);
-    let import = |file: String| {
-        let mut progress = Progress::default();
-        progress.merge(&Progress::from_file(file.as_bytes()).unwrap());
-        VersionedSite::new(ROOT, "v1.1.0").other_url(&progress.assignments, &set)
+    let (set, mut exported) = (assignment(QUESTIONS), SavedAssignments::default());
+    VersionedSite::new(ROOT, "v1.0.0").open(&mut exported, &set);
+    let import = |text: &str| {
+        let mut saved = SavedAssignments::default();
+        saved.merge(&SavedAssignments::decode(&Stored::new(text.to_owned())));
+        VersionedSite::new(ROOT, "v1.1.0").other_url(&saved, &set)
     };
-    assert_eq!(import(exported.to_file()).as_deref(), Some(OLD));
-    assert_eq!(import(exported.to_file().replace("v1.0.0", "v1/../../elsewhere")), None);
-    assert_eq!(import(Progress::default().to_file()), None);
+    let stored = exported.encode();
+    assert_eq!(import(stored.text()).as_deref(), Some(OLD));
+    assert_eq!(import(&stored.text().replace("v1.0.0", "v1/../../elsewhere")), None);
+    assert_eq!(import(""), None);
 }
 
 #[test]

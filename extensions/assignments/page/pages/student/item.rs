@@ -1,8 +1,6 @@
 //! The item on which a student is working: a generated question, or a run on the lab page.
 
-use faultscope_assignment::{
-    Answer, AssignmentRoute, LoadedItem, Points, Scorecard, Status, TaskKind, Visit,
-};
+use faultscope_assignment::{Answer, AssignmentRoute, Points, Scorecard, Status, TaskKind, Visit};
 use faultscope_controller::lesson::LessonState;
 use faultscope_practice::{Question, Response};
 use faultscope_sim::RunSpec;
@@ -10,8 +8,8 @@ use faultscope_sim::RunSpec;
 use super::{Msg, Student};
 use crate::components::question::QuestionView;
 use crate::extensions::assignments::pages::lab_frame::LabFrame;
-use crate::extensions::assignments::pages::widgets::{button, document, question_page, score};
-use crate::extensions::playground::claim_editor_text;
+use crate::extensions::assignments::pages::widgets::{button, document, item_score, question_page};
+use crate::extensions::playground::{claim_editor_text, keep_program};
 use crate::pages::lab::LabState;
 use crate::platform::embed;
 use crate::prelude::*;
@@ -35,11 +33,29 @@ struct LabContent {
     start: Option<RunSpec>,
     /// The run that the lab page shows.
     shown: Option<SessionHandle>,
+    /// The zero-based step of the lesson that the address names.
+    step: usize,
 }
 
 /// Returns the first task with an attempt left in the item that `path` names.
 pub(super) fn next_task(card: &Scorecard, path: &[usize]) -> Option<usize> {
     card.list().items.get(*path.first()?)?.tasks.clone().find(|&task| card.next_attempt(task).is_some())
+}
+
+/// Returns the name under which the editor stores a student's programs.
+fn owner(card: &Scorecard) -> String {
+    format!("{}.{}", card.work().assignment.id(), card.work().name.key())
+}
+
+/// Gives the editor a challenge's submitted programs, which may come from a hand-in or from several devices.
+fn keep_submitted_programs(card: &Scorecard, task: usize) {
+    let task = &card.list().tasks[task];
+    let TaskKind::Challenge(variant, _) = task.kind else { return };
+    for attempt in card.work().attempts_at(task.id).into_iter().rev() {
+        if let Answer::Program(source) = &attempt.answer {
+            keep_program(&owner(card), variant.info().id, source);
+        }
+    }
 }
 
 impl OpenItem {
@@ -50,15 +66,17 @@ impl OpenItem {
         if tasks.clone().any(|task| card.mark(task).is_none() && card.next_attempt(task).is_none()) {
             return None;
         }
-        let task = next_task(card, path).unwrap_or(tasks.end - 1);
-        let attempts = card.work().attempts_at(card.list().tasks[task].id);
-        let attempt = card.next_attempt(task).or(attempts.len().checked_sub(1))?;
+        let task = next_task(card, path).or(tasks.clone().last())?;
+        let attempt = card.next_attempt(task).or(card.counted_attempts(task).len().checked_sub(1))?;
         let content = match card.list().tasks[task].kind {
             TaskKind::Question(_) => Content::Question(card.question(task, attempt)?.into()),
             _ => {
-                Content::Lab(Box::new(LabContent { visit: Visit::new(card, task), start: None, shown: None }))
+                let step = path.get(1).copied().unwrap_or(0);
+                let visit = Visit::new(card, task).at_lesson_step(step);
+                Content::Lab(Box::new(LabContent { visit, start: None, shown: None, step }))
             }
         };
+        keep_submitted_programs(card, task);
         Some(Self { item, task, attempt, content })
     }
 
@@ -69,7 +87,9 @@ impl OpenItem {
             return false;
         }
         lab.start = lab.visit.step(card);
-        if let TaskKind::LessonQuestion(lesson, ..) = &card.list().tasks[self.task].kind {
+        if let TaskKind::LessonQuestion(lesson, ..) = &card.list().tasks[self.task].kind
+            && lab.step == 0
+        {
             embed::request_lesson(&lesson.id);
         }
         true
@@ -93,7 +113,15 @@ impl OpenItem {
                 state.has_used_hint,
             );
         }
-        lab.visit.observe(card, state.lesson.lesson()?, state.exercise, &session)
+        let progress = state.lesson.lesson()?;
+        let is_lesson = matches!(card.list().tasks[self.task].kind, TaskKind::LessonQuestion(..));
+        if is_lesson && std::mem::replace(&mut lab.step, progress.position()) != lab.step {
+            route::replace_fragment(&AssignmentRoute::student(
+                &card.work().assignment,
+                &[self.item, lab.step],
+            ));
+        }
+        lab.visit.observe(card, progress, state.exercise, &session)
     }
 
     /// Returns the submission of the program in the editor.
@@ -108,16 +136,20 @@ impl OpenItem {
         let back = AssignmentRoute::student(&card.work().assignment, &[]);
         let title = item.title.get(page.lang);
         match &self.content {
-            Content::Question(question) => {
-                question_page(page, &back, title, self.question_view(ctx, card, question.clone()))
-            }
+            Content::Question(question) => question_page(
+                page,
+                &back,
+                title,
+                &card.work().name,
+                self.question_view(ctx, card, question.clone()),
+            ),
             Content::Lab(lab) if let Some(run) = lab.start.clone() => {
                 let (class, status, action) = self.lab_bar(ctx, card, &lab.visit);
                 let observer = ctx.link().callback(Msg::LabChanged);
-                let owner = format!("{}.{}", card.work().assignment.id(), card.work().name.key());
+                let (owner, name) = (owner(card), card.work().name.clone());
                 let key = format!("{}.{}", self.task, self.attempt);
                 let class = classes!("for-student", class);
-                html! { <LabFrame {key} page={page.clone()} {run} {owner} {back} {status} {class} {action} {observer} /> }
+                html! { <LabFrame {key} page={page.clone()} {run} {owner} {name} {back} {status} {class} {action} {observer} /> }
             }
             Content::Lab(_) => document(
                 page,
@@ -135,7 +167,7 @@ impl OpenItem {
         let [number, count] =
             [self.task - item.tasks.start + 1, item.tasks.len()].map(|number| number.to_string());
         // The feedback is to the recorded response, which another tab may have given first.
-        let recorded = card.work().attempts_at(card.list().tasks[self.task].id).get(self.attempt).copied();
+        let recorded = card.counted_attempts(self.task).get(self.attempt);
         let is_checked = card.next_attempt(self.task) != Some(self.attempt);
         let response = recorded.filter(|_| is_checked).and_then(|attempt| attempt.answer.response());
         let worth = Points::for_attempt(self.attempt).to_string();
@@ -149,7 +181,7 @@ impl OpenItem {
         let on_check = ctx.link().callback(Msg::Check);
         let on_next = ctx.link().callback(|()| Msg::Next);
         html! {
-            <QuestionView lab={item.lab} {question} {lang} resolved_theme={page.resolved_theme} {response} {on_check} {on_next}
+            <QuestionView lab={card.list().tasks[self.task].lab} {question} {lang} resolved_theme={page.resolved_theme} {response} {on_check} {on_next}
                 {next_label} {header} footer={Html::default()} />
         }
     }
@@ -198,8 +230,4 @@ impl OpenItem {
             },
         }
     }
-}
-
-fn item_score(card: &Scorecard, item: &LoadedItem, lang: Lang) -> String {
-    score(card.item_points(item), item.tasks.len(), lang)
 }

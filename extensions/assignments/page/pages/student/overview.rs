@@ -1,10 +1,11 @@
 //! A student's list of items, and the form that asks for a name.
 
-use faultscope_assignment::{AssignmentRoute, ItemKind, LoadedItem, Scorecard, Status};
+use faultscope_assignment::{AssignmentRoute, ItemKind, LoadedItem, Scorecard, Status, Work};
+use web_sys::HtmlInputElement;
 
 use super::{Msg, Student};
 use crate::extensions::assignments::pages::widgets::{
-    alert, button, document, link, rules, score, section, text_form,
+    alert, button, document, filter_map, item_score, item_topic, link, rules, score, section, student_name,
 };
 use crate::extensions::assignments::pages::{AssignmentProps, files, scorm, store};
 use crate::prelude::*;
@@ -29,16 +30,36 @@ impl Student {
 
 fn name_form(ctx: &Context<Student>) -> Html {
     let lang = ctx.props().page.lang;
-    let on_name = ctx.link().callback(Msg::SignIn);
-    let saved = store::load();
-    let known = saved.works().filter(|work| work.assignment == ctx.props().list.assignment).map(|work| {
-        let name = work.name.to_string();
+    let mut works = store::load().works();
+    works.retain(|work| work.assignment == ctx.props().list.assignment);
+    let known = works.into_iter().map(|Work { name, .. }| {
         let label = fill!(strings::STUDENT_CONTINUE_AS, lang, name);
-        button("btn known-name", &label, on_name.reform(move |_| name.clone()))
+        button("btn known-name", &label, ctx.link().callback(move |_| Msg::Resume(name.clone())))
+    });
+    let [name, number] = [NodeRef::default(), NodeRef::default()];
+    let field = |id: &'static str, label: LocalizedText, node: &NodeRef| {
+        html! {
+            <div>
+                <label for={id}>{ label.get(lang) }</label>
+                <input {id} ref={node.clone()} class="field" type="text" dir="auto" autocomplete="off" />
+            </div>
+        }
+    };
+    let onsubmit = filter_map(&ctx.link().callback(|message| message), {
+        let fields = [name.clone(), number.clone()];
+        move |event: SubmitEvent| {
+            event.prevent_default();
+            let [name, number] = fields.each_ref().map(|it| it.cast().as_ref().map(HtmlInputElement::value));
+            Some(Msg::SignIn { name: name?, number: number? })
+        }
     });
     html! {
         <>
-            { text_form("student-name", strings::STUDENT_NAME.get(lang), strings::STUDENT_START.get(lang), &on_name) }
+            <form class="button-row name-form" {onsubmit}>
+                { field("student-name", strings::STUDENT_NAME, &name) }
+                { field("student-number", strings::STUDENT_NUMBER, &number) }
+                <button class="btn primary">{ strings::STUDENT_START.get(lang) }</button>
+            </form>
             <p class="note">{ strings::STUDENT_NAME_HELP.get(lang) }</p>
             <div class="button-row">{ for known }</div>
         </>
@@ -60,13 +81,12 @@ fn work_view(ctx: &Context<Student>, card: &Scorecard) -> Html {
     html! {
         <>
             <div class="button-row">
-                <b class="student-name" dir="auto">{ card.work().name.to_string() }</b>
+                { student_name(&card.work().name) }
                 if !has_platform {
                     { button("btn sign-out", strings::STUDENT_CHANGE_NAME.get(lang), ctx.link().callback(|_| Msg::SignOut)) }
                 }
-                <b class="total" role="status">{ score(card.points(), list.tasks.len(), lang) }</b>
+                <b class="total" role="status">{ score(card.points(), list.max_points(), lang) }</b>
             </div>
-            { alert((!store::is_persistent()).then(|| strings::STUDENT_NOT_STORED.get(lang).to_owned())) }
             <ol class="item-list">{ for list.items.iter().enumerate().map(|(index, item)| item_view(card, index, item, lang)) }</ol>
             { section(strings::STUDENT_HAND_IN.get(lang), hand_in) }
         </>
@@ -84,15 +104,20 @@ fn item_view(card: &Scorecard, index: usize, item: &LoadedItem, lang: Lang) -> H
     } else {
         ("btn primary", strings::STUDENT_CONTINUE)
     };
+    let conflict = match card.work().assignment.items()[index].kind {
+        ItemKind::Challenge(_) => strings::STUDENT_TWO_PROGRAMS,
+        _ => strings::STUDENT_TWO_ANSWERS,
+    };
     html! {
         <li>
             <div>
-                <span class="muted">{ item.lab.title.get(lang) }</span>
+                { item_topic(item, lang) }
                 <p>{ item.title.get(lang) }</p>
                 if statuses.contains(&Status::Unverified) { <p class="bad">{ strings::STUDENT_CHANGED.get(lang) }</p> }
+                if item.tasks.clone().any(|task| card.has_conflict(task)) { <p class="note conflict">{ conflict.get(lang) }</p> }
             </div>
-            <span>{ score(card.item_points(item), item.tasks.len(), lang) }</span>
-            { link(class, &AssignmentRoute::student(&card.work().assignment, &[index]), label.get(lang)) }
+            <span>{ item_score(card, item, lang) }</span>
+            if !item.tasks.is_empty() { { link(class, &AssignmentRoute::student(&card.work().assignment, &[index]), label.get(lang)) } }
         </li>
     }
 }
