@@ -2,15 +2,22 @@
 
 use std::fmt::Display;
 use std::io::Read;
+use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
 use std::{fs, io};
 
 use faultscope_lab::cli_tool;
 use flate2::bufread::MultiGzDecoder;
+use same_file::Handle;
 
 use crate::prelude::*;
 
 /// The maximum size of a list, script or lesson file.
 const MAX_FILE_BYTES: u64 = 256 << 20;
+const BYTE_ORDER_MARK: &str = "\u{feff}";
+
+/// Every file that the command has read, and `-` if it has read stdin. No result may replace one of them.
+static READ_PATHS: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
 
 /// Reads a UTF-8 file, or stdin for `-`. It may be compressed with gzip.
 pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
@@ -35,8 +42,11 @@ fn decompress(file: Vec<u8>) -> io::Result<Vec<u8>> {
     Ok(contents)
 }
 
-/// Converts the contents of the file `name` to text.
-pub(crate) fn decode_utf8(name: &str, bytes: Vec<u8>) -> Result<String, CliError> {
+/// Converts the contents of the file `name` to text, without the byte order mark that some editors put first.
+pub(crate) fn decode_utf8(name: &str, mut bytes: Vec<u8>) -> Result<String, CliError> {
+    if bytes.starts_with(BYTE_ORDER_MARK.as_bytes()) {
+        bytes.drain(..BYTE_ORDER_MARK.len());
+    }
     String::from_utf8(bytes).map_err(|error| {
         let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|&byte| byte == b'\n').count();
         CliError::Input(format!("{name}, line {line}: invalid UTF-8; save the file as UTF-8"))
@@ -45,6 +55,7 @@ pub(crate) fn decode_utf8(name: &str, bytes: Vec<u8>) -> Result<String, CliError
 
 /// Reads a file or stdin, stopping one byte past the limit so that callers can detect oversized input.
 pub(crate) fn read_bytes(name: impl AsRef<Path>, max_bytes: u64) -> io::Result<Vec<u8>> {
+    READ_PATHS.lock().unwrap_or_else(PoisonError::into_inner).push(name.as_ref().to_owned());
     let mut bytes = Vec::new();
     if name.as_ref() == Path::new("-") {
         io::stdin().take(max_bytes + 1).read_to_end(&mut bytes)?;
@@ -52,6 +63,17 @@ pub(crate) fn read_bytes(name: impl AsRef<Path>, max_bytes: u64) -> io::Result<V
         fs::File::open(name)?.take(max_bytes + 1).read_to_end(&mut bytes)?;
     }
     Ok(bytes)
+}
+
+/// Returns whether the command has read the file at `path`, under any of its names or as stdin.
+pub(crate) fn was_read(path: &Path) -> io::Result<bool> {
+    let file = Handle::from_path(path)?;
+    let paths = READ_PATHS.lock().unwrap_or_else(PoisonError::into_inner);
+    let open =
+        |read: &PathBuf| if read == Path::new("-") { Handle::stdin() } else { Handle::from_path(read) };
+    // Opening a named pipe again would wait for a writer.
+    let files = paths.iter().filter(|read| *read == Path::new("-") || read.is_file());
+    Ok(files.flat_map(open).any(|read| read == file))
 }
 
 /// Loads a lesson's source from a file or by `LAB/ID`.

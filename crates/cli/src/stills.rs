@@ -1,7 +1,7 @@
 //! `faultscope stills`: draws the first frame of every block in a folder, for embeds to show while they load.
 
 use std::collections::BTreeMap;
-use std::fs;
+use std::{fs, io};
 
 use faultscope_markdown::{self as markdown, BlockContent, FencedBlock};
 use faultscope_practice::PracticeLink;
@@ -11,6 +11,8 @@ use walkdir::{DirEntry, WalkDir};
 
 use crate::arguments::StillsArgs;
 use crate::input::read_file;
+use crate::output::cannot_write;
+use crate::output::record::{Digest, Origin, Record};
 use crate::prelude::*;
 
 /// The folder in which `static/js/fault-scope.js` and the plugins look for stills.
@@ -42,15 +44,46 @@ pub(crate) fn execute(args: &StillsArgs, out: &mut dyn Write) -> Result<CliOutco
         }
     }
     let folder = Path::new(args.output.as_ref().unwrap_or(&args.folder)).join(FOLDER);
-    if folder.exists() {
-        fs::remove_dir_all(&folder)?;
-    }
-    fs::create_dir_all(&folder)?;
-    for (name, (_, image)) in &files {
-        fs::write(folder.join(name), image)?;
-    }
-    writeln!(out, "wrote {} stills to {}", files.len(), folder.display())?;
+    let images = BTreeMap::from_iter(files.into_iter().map(|(name, (_, image))| (name, image)));
+    let count = replace_stills(&folder, &images).map_err(|error| cannot_write(&folder, &error))?;
+    writeln!(out, "wrote {count} stills to {}", folder.display())?;
     Ok(CliOutcome::Passed)
+}
+
+/// Writes `images` by name, removes the stills of blocks that are gone, and returns the number written. Files that the author has
+/// added or changed stay.
+fn replace_stills(folder: &Path, images: &BTreeMap<String, String>) -> io::Result<usize> {
+    fs::create_dir_all(folder)?;
+    let record = Record::read(folder)?;
+    for entry in fs::read_dir(folder)? {
+        let name = entry?.file_name().to_string_lossy().into_owned();
+        if is_still_name(&name) && !images.contains_key(&name) && record.origin(&name, None)? == Origin::Ours
+        {
+            fs::remove_file(folder.join(name))?;
+        }
+    }
+    let mut written = Vec::new();
+    for (name, image) in images {
+        let (path, digest) = (folder.join(name), Digest::of(image.as_bytes())?);
+        if record.origin(name, Some(&digest))? == Origin::Ours {
+            fs::write(path, image)?;
+            written.push((name.clone(), digest));
+        } else {
+            eprintln!(
+                "faultscope: kept your version of {}; delete it to have it drawn again",
+                path.display()
+            );
+        }
+    }
+    let count = written.len();
+    Record::add(folder, written);
+    Ok(count)
+}
+
+/// Returns whether a name has the form `KEY.LAYOUT.LANGUAGE.svg`. The folder may also hold results of other commands.
+fn is_still_name(name: &str) -> bool {
+    let [key, layout, _, "svg"] = Vec::from_iter(name.split('.'))[..] else { return false };
+    key.parse::<u32>().is_ok() && LAYOUTS.iter().any(|(known, _)| *known == layout)
 }
 
 /// Reads the blocks of all documents, except for practice questions, which have no fixed picture.

@@ -11,6 +11,8 @@ mod block_checks;
 mod block_lines;
 #[path = "command/explore.rs"]
 mod explore;
+#[path = "command/files.rs"]
+mod files;
 #[path = "command/lab_details.rs"]
 mod lab_details;
 #[path = "command/misspellings.rs"]
@@ -19,6 +21,12 @@ mod misspellings;
 mod names;
 #[path = "command/pictures.rs"]
 mod pictures;
+#[path = "command/retired.rs"]
+mod retired;
+#[path = "command/stored.rs"]
+mod stored;
+#[path = "command/upgrading.rs"]
+mod upgrading;
 
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
@@ -1191,7 +1199,7 @@ fn stills_follow_the_blocks_of_a_folder() {
     let blocks = ["lab ring", "lab  raft\ncontrol crash-leader\ncaption A", "lab rafx"];
     assert_eq!(blocks.map(draw), [0, 0, 2].map(Some));
     let stills = folder.path().join("faultscope-stills");
-    assert_eq!(stills.read_dir().unwrap().count(), 4);
+    assert_eq!(stills.read_dir().unwrap().count(), 5, "four stills and their record");
     let still = std::fs::read_to_string(stills.join("3406167988.wide.en.svg")).unwrap();
     roxmltree::Document::parse(&still).unwrap();
     assert!(still.contains("Leader") && still.contains(":target{--"), "{still}");

@@ -1,7 +1,6 @@
 //! One student's results, in the format of Gradescope's *Autograder Specifications*.
 
-use std::fs;
-
+use crate::output;
 use crate::prelude::*;
 
 const FILE_NAME: &str = "results.json";
@@ -25,8 +24,7 @@ pub(super) fn write(tests: &[Test], remarks: &[String], out: &mut dyn Write) -> 
         "tests": Value::from_iter(tests.iter().map(test_json)),
     });
     let text = format!("{results:#}\n");
-    fs::write(FILE_NAME, &text)
-        .map_err(|error| CliError::Input(format!("cannot write {FILE_NAME}: {error}")))?;
+    output::write_file(FILE_NAME, text.as_bytes())?;
     out.write_all(text.as_bytes())?;
     Ok(CliOutcome::Passed)
 }

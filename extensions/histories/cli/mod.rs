@@ -4,7 +4,6 @@
 mod arguments;
 mod stored;
 
-use std::fs;
 
 use faultscope_history::{
     Assumption, Call, Checker, CompletionStatus, Contents, History, Operation, ReadError, ReadErrorKind,
@@ -18,7 +17,7 @@ pub(super) use self::arguments::HistoryArgs;
 use crate::hooks::ExtensionCommand;
 use crate::prelude::*;
 use crate::unused_options::Rule;
-use crate::{input, run};
+use crate::{input, output, run};
 
 /// The width of the picture, in pixels.
 const PICTURE_WIDTH: f64 = 1104.0;
@@ -85,8 +84,8 @@ fn check_registers(
     }
     if let Some(path) = &args.svg {
         let options = SvgOptions { language: lang.tag(), ..SvgOptions::default() };
-        fs::write(path, svg(&report.captioned_scene(PICTURE_WIDTH, lang), args.theme.into(), &options))
-            .map_err(|error| CliError::Input(format!("{path}: {error}")))?;
+        let picture = svg(&report.captioned_scene(PICTURE_WIDTH, lang), args.theme.into(), &options);
+        output::write_file(path, picture.as_bytes())?;
     }
     if args.json {
         writeln!(out, "{}", report_json(&report, origin, lang))?;

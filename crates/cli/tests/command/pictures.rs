@@ -5,9 +5,13 @@ use std::path::Path;
 
 use super::{assert_rejected, invoke, stdout_of, temp_file, utf8};
 
+/// A file that the command recognises as its own, and so replaces.
+const EARLIER_RESULT: &[u8] =
+    b"<svg role=\"img\" font-family=\"serif\" font-variant=\"tabular-nums\">\n</svg>\n";
+
 /// Returns the file that a command writes, or `None` if this computer lacks a font.
 fn export(name: &str, args: &[&str]) -> Option<Vec<u8>> {
-    let path = temp_file(name, b"earlier");
+    let path = temp_file(name, EARLIER_RESULT);
     let output = invoke(&[args, &["--output", &path]].concat());
     let (file, error) = (fs::read(&path).expect("the file should exist"), utf8(&output.stderr));
     assert_eq!(output.stdout, b"");
@@ -15,7 +19,7 @@ fn export(name: &str, args: &[&str]) -> Option<Vec<u8>> {
         return Some(file);
     }
     assert!(error.contains("no installed font") && error.contains("; install "), "{error}");
-    assert_eq!((output.status.code(), file), (Some(2), b"earlier".to_vec()));
+    assert_eq!((output.status.code(), file), (Some(2), EARLIER_RESULT.to_vec()));
     None
 }
 

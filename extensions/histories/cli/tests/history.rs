@@ -33,11 +33,11 @@ fn violation_names_its_operation_and_the_possible_values() {
     let operation = json!({"process": "2", "f": "read", "value": 1, "invoke_line": 6, "line": 7});
     let expected = json!({"key": null, "operation": operation, "first": true, "possible_values": [2, 3], "exhaustive": true});
     assert_eq!((code, &found["violation"]), (Some(1), &expected));
-    let path = std::env::temp_dir().join(format!("faultscope-history-{}.svg", std::process::id()));
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("history.svg");
     let (_, text, _) = invoke(&["history", "-", "--svg", path.to_str().unwrap()], STALE_READ);
     assert!(text.starts_with("Not linearizable\n") && text.contains("(line 7)"), "{text}");
     assert!(std::fs::read_to_string(&path).unwrap().contains("✗ read → 1"));
-    std::fs::remove_file(path).unwrap();
 }
 
 #[test]

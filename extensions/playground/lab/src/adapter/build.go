@@ -11,6 +11,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -80,6 +81,9 @@ func run(args []string) error {
 	} else if len(args) != 1 || strings.HasPrefix(args[0], "-") {
 		return errors.New("usage: go run build-raft.go LAB_FOLDER [--output raft.wasm]")
 	}
+	if err := checkOutput(output); err != nil {
+		return err
+	}
 	solution, err := findSolution(args[0])
 	if err != nil {
 		return err
@@ -102,6 +106,21 @@ func run(args []string) error {
 	}
 	fmt.Printf("Built %s from %s.\nDrop it on the playground's Raft challenge.\n", output, filepath.Join(solution, "raft.go"))
 	return nil
+}
+
+// checkOutput fails if output is a file that holds anything but an earlier build, which names the adapter's packages.
+func checkOutput(output string) error {
+	if info, err := os.Stat(output); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
+		return nil
+	}
+	content, err := os.ReadFile(output)
+	if err != nil {
+		return err
+	}
+	if bytes.HasPrefix(content, []byte("\x00asm")) && bytes.Contains(content, []byte(adapterPath)) {
+		return nil
+	}
+	return fmt.Errorf("cannot write %s: it exists, and is not an earlier build; choose another name, or delete it first", output)
 }
 
 // findSolution returns the folder of the raft.go that is least deep within folder.

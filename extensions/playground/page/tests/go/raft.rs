@@ -86,6 +86,9 @@ pub(super) fn each_layout_builds_and_elects() {
 }
 
 pub(super) fn mistakes_in_a_lab_are_explained() {
+    fs::write(program("raft-other"), b"\0asm of another program").unwrap();
+    assert!(build("raft-other", Layout::Interface, PROGRAM).unwrap().contains("not an earlier build"));
+    assert_eq!(fs::read(program("raft-other")).unwrap(), b"\0asm of another program");
     for (old, new, parts) in [
         ("me int, persister", "me int, name string, persister", ["raft.go:33: Make takes", "restore"]),
         ("\t\"time\"\n", "\t\"time\"\n\t_ \"example.com/colors\"\n", ["example.com/colors", "go mod"]),
