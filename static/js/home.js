@@ -90,17 +90,19 @@ for (const home of document.querySelectorAll('.home')) {
     try {
       const lessons = (localStorage.getItem('faultscope.lessons') ?? '').split(' ');
       for (const card of home.querySelectorAll('.topic-list li')) {
-        const { topic, lessons: total } = card.dataset;
+        // Only listed items count, and not retired ones.
+        /** @param {string[]} ids */
+        const countDone = (ids) => ids.filter((id) => lessons.includes(`${card.dataset.topic}/${id}`)).length;
         const solved = card.querySelector('small');
         if (solved) {
-          const puzzles = solved.dataset.puzzles.split(' ');
-          const count = puzzles.filter((id) => lessons.includes(`${topic}/${id}`)).length;
+          const count = countDone(solved.dataset.puzzles.split(' '));
           solved.hidden = count === 0;
           for (const text of solved.children)
             text.textContent = text.textContent.replace(/\d+/, String(count));
         } else {
-          const count = lessons.filter((lesson) => lesson.startsWith(`${topic}/`)).length;
-          if (count) card.dataset.done = `✓ ${Math.min(count, Number(total))} / ${total}`;
+          const listed = card.dataset.lessons.trim().split(' ');
+          const count = countDone(listed);
+          if (count) card.dataset.done = `✓ ${count} / ${listed.length}`;
         }
       }
     } catch (reason) {

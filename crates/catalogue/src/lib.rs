@@ -135,11 +135,14 @@ macro_rules! catalogue {
         pub static TITLES: &[(&str, LocalizedText)] =
             &[$(#[cfg(feature = $feature)] (stringify!($name), $package::LAB.title)),*];
 
-        /// Returns the practice skills of the lab with this id, easiest first. The playground and unknown labs have none.
-        pub fn skills(lab: &str) -> &'static [Skill] {
+        /// Returns the listed and the retired skills of the lab with this id.
+        fn listed_and_retired_skills(lab: &str) -> (&'static [Skill], &'static [Skill]) {
             match lab {
-                $(#[cfg(feature = $feature)] stringify!($name) => $package::SKILLS,)*
-                _ => &[],
+                // Reading the lab at run time would add its code to the caller's chunk.
+                $(#[cfg(feature = $feature)] stringify!($name) => const {
+                    $package::SKILLS.split_at($package::SKILLS.len() - $package::LAB.retired.skills.len())
+                },)*
+                _ => (&[], &[]),
             }
         }
 
@@ -364,9 +367,15 @@ pub fn lab(id: &str) -> Option<&'static Lab> {
     LOADED_LABS.lock().ok()?.iter().copied().find(|lab| lab.id == id)
 }
 
-/// Looks up a skill by its lab's id and its own.
+/// Returns the practice skills of the lab with this id, easiest first. The playground and unknown labs have none.
+pub fn skills(lab: &str) -> &'static [Skill] {
+    listed_and_retired_skills(lab).0
+}
+
+/// Looks up a skill by its lab's id and its own. It may be retired.
 pub fn skill(lab: &str, id: &str) -> Option<&'static Skill> {
-    skills(lab).iter().find(|skill| skill.id == id)
+    let (listed, retired) = listed_and_retired_skills(lab);
+    listed.iter().chain(retired).find(|skill| skill.id == id)
 }
 
 /// Returns the lab that a run spec refers to.

@@ -51,7 +51,7 @@ fn select_skills(lab: &Lab, ids: &[String]) -> Result<Vec<&'static Skill>, CliEr
         )));
     }
     let known = Vec::from_iter(skills.iter().map(|skill| skill.id));
-    if let Some(id) = ids.iter().find(|id| !known.contains(&id.as_str())) {
+    if let Some(id) = ids.iter().find(|id| faultscope_catalogue::skill(lab.id, id).is_none()) {
         return Err(CliError::Input(format!(
             "unknown skill “{}”; {} has {}",
             excerpt(id),
@@ -59,7 +59,11 @@ fn select_skills(lab: &Lab, ids: &[String]) -> Result<Vec<&'static Skill>, CliEr
             known.join(", ")
         )));
     }
-    Ok(skills.iter().filter(|skill| ids.is_empty() || ids.iter().any(|id| id == skill.id)).collect())
+    if ids.is_empty() {
+        return Ok(skills.iter().collect());
+    }
+    let chosen = known.iter().chain(lab.retired.skills).filter(|known| ids.iter().any(|id| id == *known));
+    Ok(chosen.filter_map(|id| faultscope_catalogue::skill(lab.id, id)).collect())
 }
 
 fn write_entry(entry: &Entry, with_answer: bool, lang: Lang, out: &mut dyn Write) -> io::Result<()> {

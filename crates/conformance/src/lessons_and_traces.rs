@@ -273,7 +273,8 @@ pub fn lesson_files_and_lists_agree(lab: &'static Lab) {
     let mut files: BTreeSet<String> = names.map(|name| name.to_string_lossy().into_owned()).collect();
     let others = ["gallery.txt", &format!("{}.narrator", lab.id)];
     files.retain(|name| !others.contains(&name.as_str()));
-    let listed: BTreeSet<String> = lab.lessons.iter().map(|lesson| format!("{}.lesson", lesson.id)).collect();
+    let sources = lab.lessons.iter().chain(lab.retired.lessons);
+    let listed: BTreeSet<String> = sources.map(|lesson| format!("{}.lesson", lesson.id)).collect();
     assert_eq!(files, listed, "{}", folder.display());
 }
 

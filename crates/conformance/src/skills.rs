@@ -82,7 +82,8 @@ pub fn check_lab(lab: &'static Lab, skills: &[Skill], oracles: &[(&str, Oracle)]
         "each skill needs an oracle"
     );
     for (skill, (name, oracle)) in skills.iter().zip(oracles) {
-        assert!(lab.lessons.iter().any(|lesson| lesson.id == skill.lesson), "{name}: unknown lesson");
+        let has_lesson = lab.lessons.iter().any(|lesson| lesson.id == skill.lesson);
+        assert!(has_lesson || lab.retired.skills.contains(name), "{name}: unknown or retired lesson");
         let (mut situations, mut guesses) = (BTreeSet::new(), BTreeMap::<String, u64>::new());
         for seed in 0..by_tier(SEEDS, 20 * SEEDS) {
             let question = skill.generate(lab, seed).unwrap_or_else(|error| panic!("{error}"));

@@ -355,6 +355,7 @@ impl Generator {
         let lessons =
             lesson_sources(lab, "lessons", "lessons")? + &lesson_sources(lab, "more-lessons", "lessons")?;
         let puzzles = lesson_sources(lab, "puzzles", "puzzles")?;
+        let retired = retired_items(lab)?;
         let Self {
             properties,
             rules,
@@ -375,7 +376,7 @@ impl Generator {
              main_settings: &[], timeouts: &[{timeouts}], unnamed_timeouts: &[],\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], field_labels: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
-             puzzles: &[\n{puzzles}], scope: {scope}, claims: &[\n{claims}],\n\
+             puzzles: &[\n{puzzles}], retired: {retired}, scope: {scope}, claims: &[\n{claims}],\n\
              variants: &[], tools: &[], experiments: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\", warm_up_us: 1_000_000, opening_exceptions: &[],\n}};\n",
             location_comment(&self.file, lab),
             lab.rest,
@@ -396,6 +397,9 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
             "lessons",
             "more-lessons",
             "puzzles",
+            "retired-lessons",
+            "retired-puzzles",
+            "retired-skills",
             "import",
         ],
         "property" => &["en:", "zh:", "description", "evidence", "unmet"],
@@ -428,9 +432,20 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
     }
 }
 
+/// Generates the lab's `RetiredItems`.
+fn retired_items(lab: &Entry<'_>) -> Result<String, CodegenError> {
+    let lessons = lesson_sources(lab, "retired-lessons", "lessons")?;
+    let puzzles = lesson_sources(lab, "retired-puzzles", "puzzles")?;
+    let skills = child(lab, "retired-skills").map(Entry::text).unwrap_or_default();
+    let skills: Vec<&str> = skills.split_whitespace().collect();
+    Ok(format!(
+        "faultscope_lab::RetiredItems {{ lessons: &[\n{lessons}], puzzles: &[\n{puzzles}], skills: &{skills:?} }}"
+    ))
+}
+
 /// Generates a `LessonSource` for each file of `folder` that the lab lists after `keyword`.
 fn lesson_sources(lab: &Entry<'_>, keyword: &'static str, folder: &str) -> Result<String, CodegenError> {
-    let (mut lessons, is_core) = (String::new(), keyword != "more-lessons");
+    let (mut lessons, is_core) = (String::new(), matches!(keyword, "lessons" | "puzzles"));
     let Some(listed) = child(lab, keyword) else { return Ok(lessons) };
     for id in listed.text().split_whitespace() {
         let path = Path::new(folder).join(id).with_extension("lesson");

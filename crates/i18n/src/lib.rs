@@ -53,6 +53,7 @@
 //! Constants are in upper snake case. A second word overrides the name: `variant 2pc two-phase` defines
 //! `variant::TWO_PHASE`. A `lab` may also have `keywords A, B…` for search, `lessons ID…` for its core path,
 //! `more-lessons ID…` for the others, `puzzles ID…` for the files in `puzzles/`,
+//! `retired-lessons ID…`, `retired-puzzles ID…` and `retired-skills ID…` for those that open but are not listed,
 //! and `import NAME`, which adds the messages, rules and timers of `NAME.i18n`.
 //! The properties and these blocks become part of `LAB`:
 //!

@@ -152,6 +152,8 @@ pub struct Lab {
     pub lessons: &'static [LessonSource],
     /// The puzzle files, easiest first. No lesson has the id of one.
     pub puzzles: &'static [LessonSource],
+    /// What the lab no longer lists.
+    pub retired: RetiredItems,
     /// Lab-specific command-line tools.
     pub tools: &'static [Tool],
     /// Strings for the experiments, which reproduce published figures and formulas. The experiments themselves are the
@@ -209,9 +211,15 @@ impl Lab {
         self.variants.iter().copied().find(|variant| variant.info().id == id)
     }
 
-    /// Looks up a lesson or puzzle by id.
+    /// Looks up a lesson or puzzle by id. It may be retired.
     pub fn lesson(&self, id: &str) -> Option<&'static LessonSource> {
-        self.lessons.iter().chain(self.puzzles).find(|lesson| lesson.id == id)
+        let mut lessons = self.lessons.iter().chain(self.retired.lessons);
+        lessons.find(|lesson| lesson.id == id).or_else(|| self.puzzle(id))
+    }
+
+    /// Looks up a puzzle by id. It may be retired.
+    pub fn puzzle(&self, id: &str) -> Option<&'static LessonSource> {
+        self.puzzles.iter().chain(self.retired.puzzles).find(|puzzle| puzzle.id == id)
     }
 
     /// Looks up a property's strings by id.
@@ -316,6 +324,17 @@ impl GlossaryEntry {
         let is_in_lang = |form: &&&str| form.is_ascii() == (lang == Lang::En);
         self.forms.iter().find(is_in_lang).or(self.forms.first()).copied().unwrap_or_default()
     }
+}
+
+/// A lab's items that links, assignments and hand-ins may still name. A lookup by id finds them, and no list has them.
+#[derive(Clone, Copy, Debug)]
+pub struct RetiredItems {
+    /// The lesson files.
+    pub lessons: &'static [LessonSource],
+    /// The puzzle files.
+    pub puzzles: &'static [LessonSource],
+    /// The ids of the skills, which come last in the crate's `SKILLS`.
+    pub skills: &'static [&'static str],
 }
 
 /// A lesson file.

@@ -42,7 +42,9 @@ pub(crate) fn check_practice_link(fragment: &str) -> Result<(), String> {
     let skills = Vec::from_iter(faultscope_catalogue::skills(&link.lab).iter().map(|skill| skill.id));
     match link.skill.as_deref() {
         _ if skills.is_empty() => Err(unknown_name_message("lab", &link.lab, &labs)),
-        Some(skill) if !skills.contains(&skill) => Err(unknown_name_message("skill", skill, &skills)),
+        Some(skill) if faultscope_catalogue::skill(&link.lab, skill).is_none() => {
+            Err(unknown_name_message("skill", skill, &skills))
+        }
         _ => Ok(()),
     }
 }

@@ -88,7 +88,8 @@ pub(crate) fn render(lab: &'static Lab) -> Result<String> {
     let mut lines: String = frames.iter().map(Frame::line).collect();
     let embedded = render_diagram("opening", EMBED_SIZES, &session, &playing, &[]);
     lines.extend(embedded.iter().map(|frame| frame.embed_line(None)));
-    for source in lab.puzzles {
+    // An embed may still name a retired item.
+    for source in lab.puzzles.iter().chain(lab.retired.puzzles) {
         let puzzle = Puzzle::open(lab, source.text)
             .with_context(|| format!("{}/puzzles/{}.lesson", lab_folder(lab.id), source.id))?;
         let options =
@@ -101,7 +102,7 @@ pub(crate) fn render(lab: &'static Lab) -> Result<String> {
                 &frame.embed_line(Some(json!({ "title": title, "sentence": sentence, "isPuzzle": true })));
         }
     }
-    let lessons = lab.lessons.par_iter().map(|lesson| lesson_frames(lab, lesson));
+    let lessons = lab.lessons.par_iter().chain(lab.retired.lessons).map(|lesson| lesson_frames(lab, lesson));
     Ok(lines + &lessons.collect::<Result<String>>()?)
 }
 

@@ -22,6 +22,7 @@ mod products;
 mod puzzles;
 mod reported_runs;
 mod request_liveness;
+mod retired;
 mod search;
 mod settling;
 mod skills;

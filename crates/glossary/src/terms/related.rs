@@ -44,7 +44,7 @@ fn read(entry: &Entry<'static>) -> Option<(&'static str, Term)> {
     let term = Term {
         name: [english, chinese].map(|form| (*form).to_owned()),
         definition: [child("en:")?.text(), child("zh:")?.text()],
-        lesson: Some(faultscope_catalogue::lab(lab)?.lesson(lesson)?.id),
+        lesson: Some(faultscope_catalogue::lab(lab)?.lessons.iter().find(|it| it.id == lesson)?.id),
         is_related: true,
         forms,
     };

@@ -95,6 +95,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     field_labels: &[],
     lessons: &[],
     puzzles: &[],
+    retired: faultscope_lab::RetiredItems { lessons: &[], puzzles: &[], skills: &[] },
     tools: &[],
     experiments: &[],
     scope: None,
