@@ -172,6 +172,10 @@ fn programs_have_native_fingerprints() {
     for body in [
         "node.log(Math.sin(Math.random() * 1e6), Math.pow(node.now(), 0.3), new Date().toString());",
         "let depth = 0; const f = () => { depth++; f(); }; try { f(); } catch { node.log(depth); }",
+        // These use the most of the browser's stack for each byte of the interpreter's.
+        "let depth = 0; const f = async () => { depth++; await f(); }; f().catch(() => node.log(depth));",
+        "let depth = 0; const o = { [Symbol.iterator]() { depth++; for (const x of o); } }; try { [...o]; } catch { node.log(depth); }",
+        "let list = []; for (let i = 0; i < 1500; i++) list = [list]; try { node.log(`${list}`); } catch { node.log('deep'); }",
         "for (const id of node.nodeIds) node.send(id, { type: 'storm' });",
     ] {
         runs.push(spec_with("echo", &format!("export function onMessage(node) {{ {body} }}")));

@@ -17,10 +17,8 @@ impl From<u64> for ClockReading {
 }
 
 impl ClockReading {
-    /// Returns the monotonic time in microseconds, given the largest offset since the process started, or 0 if that
-    /// is more. It keeps running when the wall clock is set back. It jumps when that is set further ahead than before,
-    /// because existing links replay that way.
-    pub(crate) fn monotonic_us(self, max_offset_us: i64) -> u64 {
-        self.wall_us.saturating_sub(self.offset_us).saturating_add(max_offset_us).try_into().unwrap_or(0)
+    /// Returns the monotonic time in microseconds, which setting the wall clock does not affect.
+    pub(crate) fn monotonic_us(self) -> u64 {
+        self.wall_us.saturating_sub(self.offset_us).try_into().unwrap_or(0)
     }
 }

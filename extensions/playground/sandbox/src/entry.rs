@@ -57,8 +57,6 @@ pub(crate) struct Entry {
     pub(crate) input: Input,
     pub(crate) hash: u64,
     pub(crate) clock: ClockReading,
-    /// The largest offset of the clock so far, and at least 0.
-    max_offset_us: i64,
     /// The monotonic time.
     pub(crate) at_us: u64,
     /// The fuel that the program gets for this input.
@@ -80,8 +78,7 @@ impl Entry {
         clock: ClockReading,
         input: Input,
     ) -> Self {
-        let max_offset_us = parent.map_or(0, |parent| parent.max_offset_us).max(clock.offset_us);
-        let at_us = clock.monotonic_us(max_offset_us).max(parent.map_or(0, |parent| parent.at_us));
+        let at_us = clock.monotonic_us().max(parent.map_or(0, |parent| parent.at_us));
         let budget = start.program.budget();
         let (work_fuel, event_fuel) = parent.map_or((budget.work.max, budget.events.max), |parent| {
             let elapsed_us = at_us.saturating_sub(parent.at_us);
@@ -101,7 +98,6 @@ impl Entry {
             input,
             hash: hasher.finish(),
             clock,
-            max_offset_us,
             at_us,
             fuel_before: work_fuel.min(budget.max_per_input),
             work_fuel,

@@ -14,7 +14,8 @@ use crate::runtime::Runtime;
 const FILE_NAME: &str = "node.js";
 const MAX_HEAP_BYTES: i32 = 16 << 20;
 /// The stack limit. It is small enough for QuickJS to report an overflow before a browser's own stack runs out.
-const MAX_STACK_BYTES: i32 = 160 << 10;
+/// A Chromium worker has the smallest, which recursion through built-in functions exhausts from a limit of about 130 KiB.
+const MAX_STACK_BYTES: i32 = 112 << 10;
 /// The end of the module's stack, where its data and heap begin.
 const STACK_TOP: u32 = 1 << 20;
 const PAGE_BYTES: u32 = 1 << 16;

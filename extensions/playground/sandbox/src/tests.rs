@@ -67,7 +67,7 @@ fn clock_and_randomness_are_virtual() {
 }
 
 #[test]
-fn only_the_wall_clock_is_set_back() {
+fn only_the_wall_clock_is_set() {
     let mut process = with_handler("node.log(new Date().toISOString(), node.now(), performance.now());");
     let mut read = |now_us: i64, offset_us: i64| {
         process = process.handle(crate::ClockReading { wall_us: now_us + offset_us, offset_us }, &MESSAGE);
@@ -75,8 +75,19 @@ fn only_the_wall_clock_is_set_back() {
     };
     assert_eq!(read(2_000, -86_400_000_000), "1969-12-31T00:00:00.002Z -86399998 2");
     assert_eq!(read(3_000, 0), "1970-01-01T00:00:00.003Z 3 3");
-    assert_eq!(read(4_000, 60_000_000), "1970-01-01T00:01:00.004Z 60004 60004");
-    assert_eq!(read(5_000, 0), "1970-01-01T00:00:00.005Z 5 60005");
+    assert_eq!(read(4_000, 60_000_000), "1970-01-01T00:01:00.004Z 60004 4");
+    assert_eq!(read(5_000, 0), "1970-01-01T00:00:00.005Z 5 5");
+}
+
+#[test]
+fn ordinary_recursion_fits_the_stack() {
+    let process = with_handler(
+        "const sum = (n) => (n ? n + sum(n - 1) : 0);
+        const nest = (n) => (n ? [n].map(() => nest(n - 1) + 1)[0] : 0);
+        const wait = async (n) => (n ? (await wait(n - 1)) + 1 : 0);
+        wait(200).then((waits) => node.log(sum(400), nest(100), waits));",
+    );
+    assert_eq!(logs(&process.handle(2_000, &MESSAGE)), ["80200 100 200"]);
 }
 
 #[test]
