@@ -1,4 +1,4 @@
-//! Exported quizzes, and a SCORM package in the run-time library `scorm-again` and in a platform that queues writes.
+//! Exported quizzes, and a SCORM package in the run-time library `scorm-again` and in imitations of platforms.
 
 use std::io::Cursor;
 use std::path::Path;
@@ -15,10 +15,14 @@ use crate::prelude::*;
 checks![
     Once(package_reports_and_resumes_each_student),
     Once(only_provable_failures_are_reported),
+    Once(values_of_a_failed_commit_are_sent_again),
+    Once(saved_is_true_after_any_failures),
     Once(quizzes_equal_the_native_ones)
 ];
 
 const TITLE: &str = "<环> & \"{link}\"";
+const OFFLINE: &str = "You are offline, so the platform did not save your work. Keep this page open until you are back online, or \
+    download your hand-in file.";
 
 fn quizzes_equal_the_native_ones() {
     let (lab, lang) = (raft(), Lang::En);
@@ -39,7 +43,7 @@ fn quizzes_equal_the_native_ones() {
 }
 
 /// Downloads the package from the teacher's page, and unpacks it.
-fn unpack_package(assignment: &Assignment, folder: &Path) {
+pub(super) fn unpack_package(assignment: &Assignment, folder: &Path) {
     let mut page = Page::open(&format!("#{}", AssignmentRoute::teacher(assignment, &[])), View::DESKTOP);
     page.eval(CAPTURE_DOWNLOADS_JS);
     page.click(".download-scorm");
@@ -66,7 +70,7 @@ fn read_manifest(folder: &Path) -> String {
 }
 
 /// Opens the activity for a student, and checks the score that it shows.
-fn launch(page: &mut Page, href: &str, id: &str, points: u8) {
+pub(super) fn launch(page: &mut Page, href: &str, id: &str, points: u8) {
     page.eval(&format!("launch('{href}', '{id}'), true"));
     page.wait_for("!inApp('.total').textContent.includes('…')");
     let shown = page.eval(
@@ -97,7 +101,7 @@ fn package_reports_and_resumes_each_student() {
     let server = serve(folder.path().to_owned());
     let mut page = Page::open_url(&server.origin(), &format!("{}platform.html", server.url()), View::DESKTOP);
     let work = Work::new(assignment.clone(), Name::new("Li, <b>Wei (a)").unwrap());
-    let card = Scorecard::new(TaskList::new(assignment).unwrap(), work).unwrap();
+    let card = Scorecard::new(TaskList::new(assignment), work).unwrap();
 
     launch(&mut page, &href, "a", 0);
     answer_correctly(&mut page, &card, 0);
@@ -123,8 +127,8 @@ fn package_reports_and_resumes_each_student() {
     page.finish();
 }
 
-/// The launch page believes a platform that saves later or returns nothing, but reports every provable failure.
-fn only_provable_failures_are_reported() {
+/// Calls `test` with a platform's page, beside which is a package.
+fn with_platform(platform: &str, test: impl FnOnce(&mut Page)) {
     let assignment = Assignment::new(1, TITLE, vec![Item::parse("skill.ring.owner.2").unwrap()]).unwrap();
     let folder = TempDir::new().unwrap();
     // The test's page makes the reports, so the app is empty.
@@ -132,14 +136,27 @@ fn only_provable_failures_are_reported() {
         faultscope_assignment::scorm::package(&assignment, "<!doctype html><link rel=icon href=data:,>")
             .unwrap();
     zip::ZipArchive::new(Cursor::new(package)).unwrap().extract(folder.path()).unwrap();
-    fs::write(folder.path().join("platform.html"), include_str!("queuing_platform.html")).unwrap();
+    fs::write(folder.path().join("platform.html"), platform).unwrap();
     let server = serve(folder.path().to_owned());
     let mut page = Page::open_url(&server.origin(), &format!("{}platform.html", server.url()), View::DESKTOP);
-    let saved = |score: u8| format!("Saved to your learning platform. Score: {score}%.");
-    let failed = |reason: &str| {
-        format!("The platform did not save your work ({reason}). Try again, or download your hand-in file.")
-    };
+    test(&mut page);
+    page.finish();
+}
 
+fn saved(score: u8) -> String {
+    format!("Saved to your learning platform. Score: {score}%.")
+}
+
+fn failed(reason: &str) -> String {
+    format!("The platform did not save your work ({reason}). Try again, or download your hand-in file.")
+}
+
+/// The launch page believes a platform that saves later or returns nothing, but reports every provable failure.
+fn only_provable_failures_are_reported() {
+    with_platform(include_str!("queuing_platform.html"), check_queuing_platform);
+}
+
+fn check_queuing_platform(page: &mut Page) {
     // Each case gives the message at once, and after the platform has applied its writes.
     for (quirks, expected) in [
         ("{}", [saved(50), saved(50)]),
@@ -167,5 +184,90 @@ fn only_provable_failures_are_reported() {
         ),
         json!(["100", "completed", "2:third"])
     );
-    page.finish();
+
+    // This platform accepts a commit without a connection.
+    page.eval("Object.defineProperty(frames[0].navigator, 'onLine', { value: false }), true");
+    assert_eq!(page.eval("report(':fourth', 100, true)"), OFFLINE);
+}
+
+fn values_of_a_failed_commit_are_sent_again() {
+    let (half, full) = ("50|incomplete|:first|suspend", "100|completed|:second|suspend");
+    let (second, unavailable) = ("report(':second', 100, true)", failed("101 Error"));
+    let (unreachable, saved_in_full) = (failed("Network error"), saved(100));
+    let finished = "Your score is saved. You can close this page.";
+    // Each step gives the bar's message and what the server has, after a first answer that was saved.
+    let cases: [&[(&str, &str, &str)]; 6] = [
+        &[
+            (&format!("setOnline(false), {second}"), OFFLINE, half),
+            ("press('exit')", OFFLINE, half),
+            ("setOnline(true)", &saved_in_full, full),
+            ("press('exit')", finished, full),
+        ],
+        &[
+            (&format!("outcomes = ['503', 'unreachable'], {second}"), &unavailable, half),
+            ("press('retry')", &unreachable, half),
+            ("press('retry')", &saved_in_full, full),
+        ],
+        &[(&format!("outcomes = ['503'], {second}"), &unavailable, half), ("press('exit')", finished, full)],
+        &[
+            (&format!("outcomes = ['503'], {second}"), &unavailable, half),
+            ("leave()", &unavailable, full),
+            ("press('retry')", &saved_in_full, full),
+        ],
+        // The commit succeeds, and the finish fails.
+        &[("outcomes = ['ok', '503'], press('exit')", &unavailable, half), (second, &saved_in_full, full)],
+        // Only the stand-ins arrive. They never lower the stored score.
+        &[
+            ("outcomes = ['503', 'ok', '503'], report(':wrong', 50, false)", &unavailable, half),
+            ("press('retry')", &unavailable, "50|incomplete|:wrong |suspend"),
+        ],
+    ];
+    with_platform(include_str!("changes_only_platform.html"), |page| {
+        for steps in cases {
+            page.eval("document.querySelector('iframe')?.remove(), stored = {}, launch()");
+            assert_eq!(page.eval("report(':first', 50, false)"), json!([saved(50), half]));
+            for (step, message, stored) in steps {
+                assert_eq!(page.eval(step), json!([message, stored]), "{step} of {steps:?}");
+            }
+        }
+        // The next session gets the work that a stand-in holds.
+        page.eval("outcomes = ['503', '503'], launch()");
+        let work =
+            "JSON.parse(frames[0].faultscopeScorm.launch(frames[0].document.body.dataset.link)).suspendData";
+        assert_eq!(page.eval(&format!("[stored['cmi.suspend_data'], {work}]")), json!([":wrong ", ":wrong"]));
+    });
+}
+
+/// Tries every pattern of failures among a session's first four requests, of which the first opens it.
+fn saved_is_true_after_any_failures() {
+    let steps = [
+        ("report(':wrong', 0, false)", 0, "0|incomplete|:wrong|suspend"),
+        ("report(':first', 50, false)", 50, "50|incomplete|:first|suspend"),
+        ("report(':second', 100, true)", 100, "100|completed|:second|suspend"),
+    ];
+    with_platform(include_str!("changes_only_platform.html"), |page| {
+        for pattern in 0..16 {
+            let outcomes =
+                Vec::from_iter((0..4).map(|bit| if (pattern >> bit) & 1 == 1 { "503" } else { "ok" }));
+            page.eval(&format!(
+                "document.querySelector('iframe')?.remove(), stored = {{}}, outcomes = {outcomes:?}, launch()"
+            ));
+            for (step, score, stored) in steps {
+                let mut state = page.eval(step);
+                // The student ignores a failure until the last answer, and then tries until the failures are used up.
+                for _ in &outcomes {
+                    if score == 100 && state[0] == failed("101 Error") {
+                        state = page.eval("press('retry')");
+                    }
+                }
+                if score == 100 || state[0] != failed("101 Error") {
+                    assert_eq!(state, json!([saved(score), stored]), "{step} with {outcomes:?}");
+                }
+            }
+            assert_eq!(
+                page.eval("[stored['cmi.core.score.min'], stored['cmi.core.score.max']]"),
+                json!(["0", "100"])
+            );
+        }
+    });
 }

@@ -44,8 +44,39 @@
   // A platform may queue writes, or return nothing at all. An old or empty value therefore proves nothing.
   /** @param {string} key */
   const get = (key) => callOptional('LMSGetValue', `cmi.${key}`);
+
+  // Moodle sends only the values that have changed since the last commit, even if that commit failed (`CollectData` in its
+  // `scorm_12.js`). To have a value sent again, this page first commits a stand-in for it. Each stand-in does no harm if the
+  // real value never follows: a new score is at least 1 above the stored one, and `connect` undoes the fraction and the spaces.
+  /** @type {Record<string, (value: string) => string>} */
+  const STAND_INS = {
+    suspend_data: (work) => `${work} `,
+    'core.lesson_location': (copy) => `${copy} `,
+    'core.lesson_status': (progress) => (progress === 'completed' ? 'incomplete' : 'browsed'),
+    'core.score.raw': (percent) => (percent === '0' ? '0.01' : String(Number(percent) - 1)),
+    'core.score.min': () => '0.01',
+    'core.score.max': () => '99',
+    'core.exit': () => '',
+  };
+  // The values that the server has, and those that have been set since, by the keys of `STAND_INS`.
+  /** @type {Map<string, string>[]} */
+  const [committed, uncommitted] = [new Map(), new Map()];
+  // Whether a commit of the uncommitted values has failed.
+  let hasCommitFailed = false;
+  // Whether a call of `LMSFinish` may have ended the session.
+  let hasCalledFinish = false;
+
+  /** @param {string} key @param {string} value */
+  const track = (key, value) => {
+    if (uncommitted.has(key) || committed.get(key) !== value) uncommitted.set(key, value);
+  };
+  /** @param {string} key @param {string} value */
+  const setUntracked = (key, value) => call('LMSSetValue', `cmi.${key}`, value);
   /** @param {string} key @param {string | number} value */
-  const set = (key, value) => call('LMSSetValue', `cmi.${key}`, String(value));
+  const set = (key, value) => {
+    setUntracked(key, String(value));
+    track(key, String(value));
+  };
 
   // One of `unavailable`, `review`, `open` and `finished`.
   let state = 'unavailable';
@@ -77,13 +108,17 @@
 
   const connect = () => {
     call('LMSInitialize', '');
+    for (const key of Object.keys(STAND_INS)) {
+      // The kind of exit cannot be read.
+      if (key !== 'core.exit') committed.set(key, get(key));
+    }
     launch = {
       studentId: get('core.student_id'),
       studentName: get('core.student_name'),
-      suspendData: get('suspend_data'),
+      suspendData: get('suspend_data').trimEnd(),
     };
     const [copiedScore, copiedStatus] = get('core.lesson_location').split(' ');
-    score = Math.max(Number(get('core.score.raw')) || 0, Number(copiedScore) || 0);
+    score = Math.max(Math.round(Number(get('core.score.raw'))) || 0, Number(copiedScore) || 0);
     isComplete = copiedStatus === 'completed';
     state = ['browse', 'review'].includes(get('core.lesson_mode')) ? 'review' : 'open';
   };
@@ -106,7 +141,9 @@
     if (isGraded) {
       score = Math.max(score, report.percent);
       // A copy for the next session, in case the platform does not return the score and the status.
-      callOptional('LMSSetValue', 'cmi.core.lesson_location', `${score} ${progress}`);
+      const copy = `${score} ${progress}`;
+      const isCopied = callOptional('LMSSetValue', 'cmi.core.lesson_location', copy) === 'true';
+      if (isCopied) track('core.lesson_location', copy);
       for (const [key, value] of Object.entries({ raw: score, min: 0, max: 100 })) {
         // Only the raw score is mandatory for a platform.
         if (key === 'raw' || get('core.score._children').includes(key)) set(`core.score.${key}`, value);
@@ -115,7 +152,7 @@
     // A status that cannot be read may be better than ours, so only graded work replaces it.
     if (!isStoredComplete && (stored || isGraded)) set('core.lesson_status', progress);
     set('core.exit', 'suspend');
-    set('core.session_time', sessionTime());
+    setUntracked('core.session_time', sessionTime());
   };
 
   // Fails if the platform holds only the start of what it was sent, and the current work is longer than that.
@@ -150,11 +187,40 @@
     render();
   };
 
+  // Makes the next commit or finish send the values of a failed commit again.
+  const prepareResend = () => {
+    if (!hasCommitFailed) return;
+    try {
+      for (const [key, value] of uncommitted) setUntracked(key, STAND_INS[key](value));
+      call('LMSCommit', '');
+    } finally {
+      for (const [key, value] of uncommitted) setUntracked(key, value);
+    }
+  };
+
+  const commit = () => {
+    prepareResend();
+    hasCommitFailed = true;
+    call('LMSCommit', '');
+    // A platform that saves in the background reports success even without a connection.
+    if (!navigator.onLine) throw new Error('offline');
+    hasCommitFailed = false;
+    for (const [key, value] of uncommitted) committed.set(key, value);
+    uncommitted.clear();
+  };
+
+  // Moodle ends the session even if `LMSFinish` fails, and lets it begin again. Other platforms refuse, as theirs is still open.
+  const reopen = () => {
+    if (hasCalledFinish) callOptional('LMSInitialize', '');
+    hasCalledFinish = false;
+  };
+
   const save = () => {
-    if (state === 'open') attempt(setProgress, setWork, () => call('LMSCommit', ''));
+    if (state === 'open') attempt(reopen, setProgress, setWork, commit);
   };
 
   const finish = () => {
+    hasCalledFinish = true;
     call('LMSFinish', '');
     state = 'finished';
   };
@@ -162,7 +228,7 @@
   // Returns the key of the message to show.
   const messageKey = () => {
     if (state !== 'open') return state;
-    if (failure) return 'failed';
+    if (failure) return navigator.onLine ? 'failed' : 'offline';
     if (!report) return 'loading';
     if (report.percent === null) return 'grading';
     if (report.missing.length > 0) return 'missing';
@@ -186,7 +252,7 @@
     bar.classList.toggle('warning', !['loading', 'grading', 'ready', 'saved', 'finished'].includes(key));
     for (const button of [retry, back, exit]) button.textContent = text[button.id];
     frame.hidden = state === 'finished';
-    retry.hidden = key !== 'failed';
+    retry.hidden = key !== 'failed' && key !== 'offline';
     exit.hidden = state !== 'open';
     exit.disabled = key === 'grading';
     back.hidden = frame.hidden || !appRoot?.lang || frame.contentWindow.location.hash.startsWith(`#${link}`);
@@ -221,8 +287,14 @@
   addEventListener('online', save);
   // Browsers may block a platform's requests at this point, which is why every answer is committed at once.
   addEventListener('pagehide', () => {
-    if (state === 'open') attempt(setProgress, finish);
-    else if (state === 'review') attempt(finish);
+    if (state === 'review') attempt(finish);
+    if (state !== 'open') return;
+    const earlierFailure = failure;
+    attempt(reopen, setProgress, prepareResend, finish);
+    if (!earlierFailure) return;
+    // A closing page gets no reply from the server, so if the student comes back to it, the work still counts as unsaved.
+    [state, failure] = ['open', earlierFailure];
+    render();
   });
 
   if (api) attempt(connect);

@@ -63,6 +63,7 @@ fn texts() -> Value {
         ("unavailable", strings::SCORM_UNAVAILABLE),
         ("review", strings::SCORM_REVIEW),
         ("failed", strings::SCORM_FAILED),
+        ("offline", strings::SCORM_OFFLINE),
         ("unreadable", strings::SCORM_UNREADABLE),
         ("omitted", strings::SCORM_OMITTED),
         ("missing", strings::SCORM_MISSING),
