@@ -5,10 +5,17 @@
 // run has its first frame; see `crates/site/src/first_frames/embed.rs`. `static/js/embed-frame.js` and
 // `static/js/embed-appearance.js` are the other end of the iframe's messages. An iframe loads as it nears the viewport,
 // stops while it is out of view, and is unloaded when it is far away to free its memory; it resumes where it was.
+//
+// The build bundles this file and its imports into one classic script.
+
+import { readBlock } from './fault-scope/block-text.js';
+import { watchBlocks } from './fault-scope/blocks.js';
+import { backgroundsOf, blend, lightness, resolveColor } from './fault-scope/colors.js';
+import { hideFromReact } from './fault-scope/hydration.js';
 
 /**
- * @typedef {Record<'play' | 'run' | 'lesson' | 'practice' | 'retry' | 'start' | 'puzzle' | 'solve' | 'empty' | 'loading' | 'full', string>
- *   & Record<'steps' | 'missing' | 'forbidden' | Mistake, (...values: unknown[]) => string>} Strings
+ * @typedef {Record<'play' | 'run' | 'lesson' | 'practice' | 'retry' | 'start' | 'puzzle' | 'solve' | 'empty' | 'loading' | 'stalled' | 'full', string>
+ *   & Record<'steps' | 'missing' | 'encoding' | 'forbidden' | Mistake, (...values: unknown[]) => string>} Strings
  * @typedef {'height' | 'url'} Mistake
  * @typedef {Record<string, string> & { invalid?: [Mistake, ...unknown[]] }} Options
  * @typedef {{ resolve?: (value?: unknown) => void, reject?: (reason: Error) => void }} Resolvers
@@ -49,9 +56,11 @@
       steps: (count) => `A lesson in ${count} ${count === 1 ? 'step' : 'steps'}`,
       missing: (url) =>
         `Cannot load ${url}. Check that the file is deployed, and that the host allows its scripts and frames (Content-Security-Policy, X-Frame-Options).`,
+      encoding: (url) => `${url}: invalid UTF-8; save the file as UTF-8.`,
       empty:
         'This embed names no run or lesson. Set “run”, “lab” or “lesson-src”, or replace it with a block in <pre class="faultscope">.',
       loading: 'Loading …',
+      stalled: 'The download has stalled.',
       full: ' A local or sandboxed page needs the full site: use a web server, or install with the option “full”.',
       forbidden: (url, header) =>
         `Cannot show ${url} in a frame, because of the header “${header}”. Change that header to allow this frame.`,
@@ -72,8 +81,10 @@
       steps: (count) => `本课共 ${count} 步`,
       missing: (url) =>
         `无法加载 ${url}。请确认文件已部署，且站点允许运行其中的脚本并允许嵌入（Content-Security-Policy、X-Frame-Options）。`,
+      encoding: (url) => `${url} 不是有效的 UTF-8 文本，请将文件另存为 UTF-8 编码。`,
       empty: '未指定运行或课程。请设置“run”“lab”或“lesson-src”，或改用 <pre class="faultscope"> 包住代码块。',
       loading: '正在加载……',
+      stalled: '下载停滞。',
       full: '本地文件或沙箱中的页面需要完整站点：请改用 Web 服务器，或在安装时使用“full”选项。',
       forbidden: (url, header) => `响应头“${header}”禁止在 iframe 中显示 ${url}。请修改该响应头以允许嵌入。`,
       height: (line, value) => `第 ${line} 行：高度“${value}”无效，应为像素数，例如 400`,
@@ -139,6 +150,8 @@
   const UNLOAD_DELAY_MS = 3000;
   // The time that a loaded frame has to announce itself. Its message may arrive after the load event.
   const HELLO_TIMEOUT_MS = 1500;
+  // How long the frame's page and first script may take. The frame reports on its later downloads itself.
+  const STALLED_MS = 20_000;
   const STYLE = `
     :host { display: block; margin: 1em 0; min-width: 0; max-width: 100%; contain: layout; break-inside: avoid; }
     :host([data-on-slide]) { margin: 12px 0; width: 100%; }
@@ -164,6 +177,8 @@
     .viewport > * { position: absolute; top: 0; left: 0; width: calc(100% / var(--scale, 1)); height: calc(100% / var(--scale, 1));
       scale: var(--scale); transform-origin: 0 0; border: 0; }
     .card + iframe { opacity: 0; pointer-events: none; }
+    /* Only the frame's status line shows through the card; see static/css/loading.css. */
+    :host([data-downloading]) .card + iframe { opacity: 1; pointer-events: auto; clip-path: inset(0 0 calc(100% - 48px)); }
     .card, .text { display: flex; flex-direction: column; align-items: center; justify-content: center; gap: 12px; }
     .card { overflow: hidden; container-type: size; text-align: center; overflow-wrap: anywhere; background: var(--sheet); color: var(--ink); }
     .card > :is(.text, span) { padding: 0 24px; }
@@ -242,38 +257,12 @@
     }
   };
 
-  const context = create('canvas', { width: 1, height: 1 }).getContext('2d', { willReadFrequently: true });
-  // Paints colours over each other, which handles every CSS syntax. Returns the result, unless it is mostly transparent.
-  /** @param {...string} layers @returns {Rgb | undefined} */
-  const blend = (...layers) => {
-    context.clearRect(0, 0, 1, 1);
-    for (const color of layers) {
-      context.fillStyle = color;
-      context.fillRect(0, 0, 1, 1);
-    }
-    const [red, green, blue, alpha] = context.getImageData(0, 0, 1, 1).data;
-    return alpha > 127 ? [red, green, blue] : undefined;
-  };
-
-  // Returns a colour's lightness, from 0 to 1.
-  /** @param {Rgb} color */
-  const lightness = ([red, green, blue]) => (0.2126 * red + 0.7152 * green + 0.0722 * blue) / 255;
-
   // Creates an element without a size, whose computed style resolves `color`.
   /** @param {string} color */
   const colorProbe = (color) => {
     const probe = create('i');
     probe.style.backgroundColor = color;
     return probe;
-  };
-
-  // Returns the background colours of an element and its ancestors, outermost first.
-  /** @param {Element | undefined} element @returns {string[]} */
-  const backgroundsOf = (element) => {
-    if (!element) return [];
-    const parent =
-      element.assignedSlot ?? element.parentElement ?? /** @type {ShadowRoot} */ (element.getRootNode()).host;
-    return [...backgroundsOf(parent), getComputedStyle(element).backgroundColor];
   };
 
   // Returns the header that forbids this page to show `url` in a frame, if there is one and this page may read it.
@@ -455,6 +444,7 @@
     #viewport = create('div', { className: 'viewport', tabIndex: -1 });
     #caption = create('slot', { className: 'caption' });
     #canvasProbe = colorProbe('Canvas');
+    #colorConverter = create('span');
     #colorProbes = COLOR_PROPERTIES.map((name) => colorProbe(`var(--faultscope-${name})`));
     #connection = new AbortController();
     // The attributes, those of the source, and the source itself if the frame needs it. `invalid` holds the first
@@ -492,7 +482,9 @@
         { className: 'track' },
         create('div', { className: 'container' }, this.#viewport),
       );
-      root.append(this.#canvasProbe, ...this.#colorProbes, track, this.#caption);
+      // A child without a slot has no styles, by which the source is read.
+      const sourceSlot = create('div', { hidden: true }, create('slot'), this.#colorConverter);
+      root.append(this.#canvasProbe, ...this.#colorProbes, track, this.#caption, sourceSlot);
       // Outside the shadow root, a slide show cannot see that these keys press a button, and would turn the page.
       this.#viewport.addEventListener('keydown', (event) => {
         if (/** @type {Element} */ (event.target).matches('button') && [' ', 'Enter'].includes(event.key))
@@ -673,7 +665,9 @@
       this.#caption.textContent = options.caption ?? '';
       /** @param {Node & Partial<Pick<Element, 'matches'>>} node */
       const hasCaption = (node) =>
-        !node.matches?.(SOURCE_CHILD) && node.nodeType !== Node.COMMENT_NODE && node.textContent.trim();
+        !node.matches?.(`${SOURCE_CHILD}, :has(pre)`) &&
+        node.nodeType !== Node.COMMENT_NODE &&
+        node.textContent.trim();
       // White space between the tags would suppress the slot's fallback content.
       this.#caption.name = [...this.childNodes].some(hasCaption) ? '' : 'unused';
       this.#caption.style.display = this.#caption.name && !options.caption ? 'none' : '';
@@ -689,15 +683,17 @@
       this.#syncVisibility();
     }
 
+    #sourceText() {
+      const child = this.querySelector(SOURCE_CHILD);
+      return this.source ?? (child ? readBlock(child) : '');
+    }
+
     #readOptions() {
       const names = FaultScope.observedAttributes.filter((name) => this.hasAttribute(name));
       /** @type {Options} */
       const options = Object.fromEntries(names.map((name) => [name, this.getAttribute(name)]));
       // Only the command line reads a block's checks.
-      const source = dedent(options.source ?? this.querySelector(SOURCE_CHILD)?.textContent ?? '').replace(
-        /^check( .*)?$/gm,
-        '',
-      );
+      const source = dedent(this.#sourceText()).replace(/^check( .*)?$/gm, '');
       const seen = new Set();
       /** @param {string} name @param {string} value @param {number} index */
       const set = (name, value, index) => {
@@ -814,6 +810,7 @@
     #replace(content, reason) {
       const player = this.#player;
       this.#player = null;
+      this.removeAttribute('data-downloading');
       clearTimeout(this.#unloadTimer);
       this.#unloadTimer = undefined;
       for (const { reject } of player ? [player, ...player.commands.values()] : []) reject(reason);
@@ -925,9 +922,7 @@
       const lines = BLOCK_ATTRIBUTES.filter((name) => this.hasAttribute(name)).map(
         (name) => `${name} ${this.getAttribute(name)}`,
       );
-      const key = stillKey(
-        [this.source ?? this.querySelector(SOURCE_CHILD)?.textContent, ...lines].join('\n'),
-      );
+      const key = stillKey([this.#sourceText(), ...lines].join('\n'));
       const layout = childrenOf(this.#viewport)[0].offsetWidth <= MAX_NARROW_WIDTH_PX ? 'narrow' : 'wide';
       return allowedUrl(`../faultscope-stills/${key}.${layout}.${this.#language()}.svg`, FaultScope.baseUrl)
         ?.href;
@@ -1034,12 +1029,16 @@
     // Fetches a file. Development servers answer with their home page if it is missing, hence `isValid`.
     /** @param {string | URL} path @param {(text: string) => boolean} isValid @param {string | URL} reportedUrl */
     async #fetchText(path, isValid, reportedUrl = new URL(path, document.baseURI)) {
-      const text = await fetch(path).then(
-        (response) => (response.ok ? response.text() : ''),
-        () => '',
-      );
+      const bytes = await fetch(path)
+        .then((response) => (response.ok ? response.arrayBuffer() : new ArrayBuffer(0)))
+        .catch(() => new ArrayBuffer(0));
+      const text = new TextDecoder().decode(bytes);
       if (!text || !isValid(text)) throw new Error(this.#strings().missing(reportedUrl));
-      return text;
+      try {
+        return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+      } catch {
+        throw new Error(this.#strings().encoding(new URL(path, document.baseURI)));
+      }
     }
 
     /** @param {Player} player @param {string} link @param {boolean} isClicked */
@@ -1100,11 +1099,15 @@
         if (isSilent())
           this.#showError(header ? this.#strings().forbidden(pageUrl, header) : error.message + advice);
       };
+      let isLoaded = false;
       frame.addEventListener('load', () => {
+        isLoaded = true;
         // Transfer focus from the card, unless the user moved it during loading.
         if (this.shadowRoot.activeElement === frame) frame.contentWindow.focus();
         setTimeout(() => isSilent() && recover().catch(fail), HELLO_TIMEOUT_MS);
       });
+      AbortSignal.timeout(STALLED_MS).onabort = () =>
+        isSilent() && !isLoaded && this.#showError(this.#strings().stalled);
       // Safari does not focus a button that is clicked.
       const takesFocus =
         isClicked && (this.shadowRoot.activeElement || document.activeElement === document.body);
@@ -1183,6 +1186,10 @@
           break;
         case 'height':
           this.#viewport.style.setProperty('--content', `${Number(data.heightPx)}px`);
+          break;
+        case 'downloading':
+          this.toggleAttribute('data-downloading', data.isShown === true);
+          player.frame.removeAttribute('tabindex');
           break;
         case 'prompt':
           this.#revealFrame(player);
@@ -1373,12 +1380,16 @@
     /** @returns {HostAppearance} */
     #appearance() {
       const { color, fontFamily } = getComputedStyle(this);
-      const backgrounds = backgroundsOf(this);
-      const layers = ['white', getComputedStyle(this.#canvasProbe).backgroundColor, ...backgrounds];
-      const [background, text] = [blend(...layers), blend(...layers, color)];
+      /** @param {string} color */
+      const resolve = (color) => resolveColor(this.#colorConverter, color);
+      const [ink, backgrounds] = [resolve(color), backgroundsOf(this).map(resolve)];
+      const canvas = resolve(getComputedStyle(this.#canvasProbe).backgroundColor);
+      const layers = [resolve('rgb(255, 255, 255)'), canvas, ...backgrounds];
+      const [background, text] = [blend(...layers), blend(...layers, ink)];
       // Without a colour, the background is the browser's or an image, so assume that the text contrasts with it.
       const [hasColor, seemsDark] = [blend(...backgrounds), lightness(background) < 0.5];
-      const isDark = lightness(text) > (hasColor ? lightness(background) : seemsDark ? 0.4 : 0.7);
+      const threshold = hasColor ? lightness(background) : seemsDark ? 0.4 : 0.7;
+      const isDark = ink ? lightness(text) > threshold : seemsDark;
       const pageTheme = isDark ? 'dark' : 'light';
       // The reader's forced colours override the author's choice.
       const hasOwnTheme =
@@ -1386,9 +1397,9 @@
       const theme = hasOwnTheme ? this.#options.theme : pageTheme;
       const chosen = this.#colorProbes.map((probe, index) => [
         COLOR_PROPERTIES[index],
-        blend(getComputedStyle(probe).backgroundColor),
+        blend(resolve(getComputedStyle(probe).backgroundColor)),
       ]);
-      const followsPage = theme === pageTheme && (hasColor || isDark === seemsDark);
+      const followsPage = ink && theme === pageTheme && (hasColor || isDark === seemsDark);
       return {
         theme,
         font: fontFamily,
@@ -1427,115 +1438,10 @@
     }
   }
 
+  hideFromReact(FaultScope);
   customElements.define('fault-scope', FaultScope);
-
-  // Fenced blocks. A framework may own the block, so it is hidden rather than removed.
-  const BLOCKS =
-    '.language-faultscope, .lang-faultscope, .highlight-faultscope, .src-faultscope, pre.faultscope, code.faultscope, ' +
-    '[data-language=faultscope], [data-lang=faultscope], pre[lang=faultscope]';
-  // The boxes that Marp, Pandoc, Quarto, Starlight, rustdoc and Rspress draw around code.
-  const WRAPPERS =
-    'pre, marp-pre, div.sourceCode, .code-copy-outer-scaffold, .code-with-filename, ' +
-    '.expressive-code > figure, .example-wrap, .rp-codeblock';
-  // Hydration would report an attribute that hid the block. In a layer, this overrides even the page's important rules.
-  const hidingSheet = new CSSStyleSheet();
-  hidingSheet.replaceSync(
-    `@layer { :is(${BLOCKS}, ${WRAPPERS}):has(+ fault-scope[data-from-block]) { display: none !important } }`,
+  // A notebook's output has this script, but no site from which a Markdown cell could load.
+  watchBlocks(
+    () => Boolean(SCRIPT?.src) || FaultScope.baseUrl !== './' || !document.querySelector('.jp-Cell'),
   );
-  /** @type {Map<HTMLElement, HTMLElement & { source: string }>} */
-  const embeds = new Map();
-
-  /** @param {HTMLElement} block @returns {HTMLElement} */
-  const withWrappers = (block) => {
-    const wrapper = block.parentElement.closest(WRAPPERS);
-    return wrapper ? withWrappers(wrapper) : block;
-  };
-
-  /** @param {HTMLElement} block */
-  const blockText = (block) => {
-    const code = (
-      block.querySelector('code') ??
-      block.querySelector('.code pre') ??
-      block.querySelector('pre') ??
-      block
-    ).cloneNode(true);
-    for (const number of code.querySelectorAll('.linenos')) number.remove();
-    // Some highlighters make each line an element, without a line break in the text.
-    const lines = [...code.querySelectorAll('.token-line, .ec-line')];
-    if (lines.length) return lines.map((line) => line.textContent.replaceAll('\n', '')).join('\n');
-    for (const lineBreak of code.querySelectorAll('br')) lineBreak.replaceWith('\n');
-    return code.textContent;
-  };
-
-  // A framework may hydrate the page at any time. It pairs the nodes with its own by position, so an extra one would make it
-  // delete or overwrite the author's text.
-  /** @param {HTMLElement} block @param {HTMLElement} embed */
-  const hideFromHydration = (block, embed) => {
-    // Most frameworks walk along `nextSibling`, which can skip the embed.
-    Object.defineProperty(block, 'nextSibling', {
-      configurable: true,
-      get: () => Reflect.get(Node.prototype, 'nextSibling', embed.previousSibling === block ? embed : block),
-    });
-    // Svelte calls the prototype's getter instead, but starts by looking for the server's comment `<!--[-->`. When that is
-    // first examined, the embeds leave the page until the next upgrade.
-    for (let parent = block.parentElement; parent; parent = parent.parentElement) {
-      for (const node of parent.childNodes) {
-        if (!(node instanceof Comment && node.data === '[')) continue;
-        const get = () => {
-          Reflect.deleteProperty(node, 'nodeType');
-          for (const embed of embeds.values()) if (parent.contains(embed)) embed.remove();
-          return node.nodeType;
-        };
-        Object.defineProperty(node, 'nodeType', { configurable: true, get });
-      }
-    }
-  };
-
-  const upgradeBlocks = () => {
-    if (document.readyState === 'loading') return;
-    // A notebook's output has this script, but no site from which a Markdown cell could load.
-    if (!SCRIPT?.src && FaultScope.baseUrl === './' && document.querySelector('.jp-Cell')) return;
-    const outermost = [...document.querySelectorAll(BLOCKS)].filter(
-      (block) => !block.parentElement.closest(`${BLOCKS}, fault-scope`),
-    );
-    const blocks = new Set(outermost.map(withWrappers));
-    for (const [block, embed] of embeds) {
-      if (blocks.has(block)) continue;
-      embed.remove();
-      embeds.delete(block);
-      Reflect.deleteProperty(block, 'nextSibling');
-    }
-    // A page that is restored from a copy, as by Turbo or htmx, has copies of the embeds too.
-    /** @type {Set<HTMLElement>} */
-    const current = new Set(embeds.values());
-    for (const embed of document.querySelectorAll('fault-scope[data-from-block]'))
-      if (!current.has(embed)) embed.remove();
-    for (const block of blocks) {
-      if (!embeds.has(block)) {
-        embeds.set(block, document.createElement('fault-scope'));
-        hideFromHydration(block, embeds.get(block));
-      }
-      const [embed, text] = [embeds.get(block), blockText(block)];
-      embed.toggleAttribute('data-from-block', true);
-      if (embed.source !== text) embed.source = text;
-      if (embed.previousSibling !== block) block.after(embed);
-    }
-    // The page may have replaced the list.
-    if (blocks.size && !document.adoptedStyleSheets.includes(hidingSheet))
-      document.adoptedStyleSheets = [...document.adoptedStyleSheets, hidingSheet];
-  };
-
-  let isUpgradeScheduled = false;
-  const scheduleUpgrade = () => {
-    if (isUpgradeScheduled) return;
-    isUpgradeScheduled = true;
-    setTimeout(() => {
-      isUpgradeScheduled = false;
-      upgradeBlocks();
-    });
-  };
-  const changes = { childList: true, characterData: true, subtree: true };
-  new MutationObserver(scheduleUpgrade).observe(document, changes);
-  document.addEventListener('readystatechange', scheduleUpgrade);
-  scheduleUpgrade();
 })();

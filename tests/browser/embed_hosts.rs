@@ -7,6 +7,8 @@ use crate::prelude::*;
 
 checks![
     Once(colors_and_font_follow_the_page),
+    Once(colors_are_resolved_without_pixels),
+    Once(figure_starts_if_a_color_cannot_be_resolved),
     Once(text_keeps_its_contrast_in_any_colors),
     Once(embed_fits_any_container),
     Once(embed_loads_near_the_viewport_without_moving_anything),
@@ -61,6 +63,33 @@ fn colors_and_font_follow_the_page() {
         "document.adoptedStyleSheets = [new CSSStyleSheet()], document.adoptedStyleSheets[0].insertRule('aside { --faultscope-node-2: lime }')",
     );
     page.wait_for("paints(0, 255, 0)");
+    page.finish();
+}
+
+fn colors_are_resolved_without_pixels() {
+    let fixture = EmbedFixture::new();
+    // A browser that resists fingerprinting returns such bytes.
+    let scramble = "<script>CanvasRenderingContext2D.prototype.getImageData = () => ({ data: [9, 200, 77, 3] })</script>";
+    let mut page = open(&fixture, &format!("{scramble}{FIGURE}"), View::DESKTOP);
+    page.wait_for("player.ready");
+    for (color, expected) in [
+        ("#123", "rgb(17, 34, 51)"),
+        ("oklch(0.929 0.013 255.508)", "rgb(226, 232, 240)"),
+        ("lab(0 0 0 / 0.8)", "rgb(51, 51, 51)"),
+        ("color(display-p3 0 1 0)", "rgb(0, 255, 0)"),
+        ("color(srgb none 0.4 1)", "rgb(0, 102, 255)"),
+    ] {
+        page.eval(&format!("document.body.style.background = '{color}'"));
+        page.wait_for(&format!("getComputedStyle(frame().document.body).backgroundColor === '{expected}'"));
+    }
+    page.finish();
+}
+
+fn figure_starts_if_a_color_cannot_be_resolved() {
+    let fixture = EmbedFixture::new();
+    let unknown = "<script>getComputedStyle = () => ({ color: 'future(1)', backgroundColor: '' })</script>";
+    let mut page = open(&fixture, &format!("{unknown}{FIGURE}"), View::DESKTOP);
+    page.wait_for("player.ready && frame().document.documentElement.dataset.theme === 'light'");
     page.finish();
 }
 

@@ -3,6 +3,7 @@
 //! `tests/integration/hosts.test.mjs` checks the same with Svelte, which needs a compiler, and with whole site generators.
 
 use super::embed::EmbedFixture;
+use super::embed_blocks::HAS_OWN_NODES_JS;
 use super::site_fixtures::copy_dir;
 use crate::prelude::*;
 
@@ -10,7 +11,7 @@ checks![Once(text_survives_hydration)];
 
 /// Whether each block is hidden and followed by its embed, and there is no other embed.
 const HAS_EMBEDS_JS: &str = "(blocks =>
-    blocks.every(it => !it.checkVisibility() && it.nextElementSibling?.source === it.textContent)
+    blocks.every(it => !it.checkVisibility() && it.nextSibling?.source === it.textContent && it.nextSibling.nodeType === 1)
     && blocks.length === document.querySelectorAll('fault-scope').length
 )([...document.querySelectorAll('pre')])";
 
@@ -24,6 +25,7 @@ enum Loader {
 fn add_loader(page: &mut Page) {
     page.eval("addLoader(), true");
     page.wait_for(HAS_EMBEDS_JS);
+    assert_eq!(page.eval(HAS_OWN_NODES_JS), true);
 }
 
 /// Returns the page's text after hydration, and after client-side navigation. Fails if the framework reports a mismatch.

@@ -16,6 +16,14 @@ const ENGINES = {
     driver: 'geckodriver',
     capabilities: { browserName: 'firefox', 'moz:firefoxOptions': { args: ['-headless'] } },
   },
+  // Its canvases return random pixels.
+  'Firefox that resists fingerprinting': {
+    driver: 'geckodriver',
+    capabilities: {
+      browserName: 'firefox',
+      'moz:firefoxOptions': { args: ['-headless'], prefs: { 'privacy.resistFingerprinting': true } },
+    },
+  },
   WebKit: { driver: 'WebKitWebDriver', capabilities: { browserName: 'MiniBrowser' } },
 };
 
@@ -112,6 +120,16 @@ async function useFigure(browser) {
   );
 }
 
+async function readEssay(browser) {
+  await browser.get(`${FAULTSCOPE_URL}book/raft.html`);
+  const embeds = await browser.findElements(By.css('fault-scope'));
+  assert.ok(embeds.length > 0);
+  for (const embed of embeds) {
+    await browser.executeScript((embed) => embed.scrollIntoView({ behavior: 'instant' }), embed);
+    await browser.wait(() => browser.executeScript((embed) => embed.ready, embed), TIMEOUT_MS);
+  }
+}
+
 for (const [name, { driver, capabilities }] of Object.entries(ENGINES)) {
   test(name, async (t) => {
     const port = await freePort();
@@ -124,6 +142,7 @@ for (const [name, { driver, capabilities }] of Object.entries(ENGINES)) {
         await t.test('fingerprints match those of the CLI', () => compareFingerprints(browser));
         await t.test('a fenced lesson plays', () => playFencedLesson(browser));
         await t.test('a figure loads by itself, in the colours of its page', () => useFigure(browser));
+        await t.test('every figure of an essay loads', () => readEssay(browser));
       } finally {
         await browser.quit();
       }

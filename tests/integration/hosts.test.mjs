@@ -224,6 +224,8 @@ async function checkSite(url, generator, expectedError) {
         await playAll(page);
         assert.equal(await page.evaluate(() => 'isFirstDocument' in window), Boolean(isRouterReady));
         await page.reload();
+        // Docusaurus replaces its blocks, and so their embeds, once it has hydrated.
+        if (generator.hydrates) await page.waitForFunction(isRouterReady);
         await playAll(page);
       },
       expectedError,
@@ -261,6 +263,21 @@ async function gotoUntilIdle(page, url) {
   }
 }
 
+/** Runs in a page, and logs an error if a script changes how one of its nodes leads to others. */
+function reportRedefinedNodes() {
+  Object.defineProperty = new Proxy(Object.defineProperty, {
+    apply(define, self, [target, name, descriptor]) {
+      if (
+        ['nextSibling', 'nodeType'].includes(name) &&
+        target instanceof Node &&
+        !Object.hasOwn(target, 'constructor')
+      )
+        console.error(`${name} of ${target.nodeName} was redefined`);
+      return define.call(self, target, name, descriptor);
+    },
+  });
+}
+
 /** Returns the texts of a page once its scripts have run. `loader` says whether the embeds' is `absent`, `first` or `last`. */
 async function readTexts(url, { isRouterReady, hydrates }, loader) {
   let texts;
@@ -270,6 +287,7 @@ async function readTexts(url, { isRouterReady, hydrates }, loader) {
     // An embed that an author wrote as an element is there from the start.
     const waitForEmbed = () =>
       page.locator('fault-scope[data-from-block]').first().waitFor({ state: 'attached' });
+    await page.addInitScript(reportRedefinedNodes);
     await page.route(/\.m?js(\?|$)/, async (route) => {
       const request = route.request();
       const isLoader = request.url().includes('/fault-scope.js');
@@ -288,7 +306,14 @@ async function readTexts(url, { isRouterReady, hydrates }, loader) {
     }
     await gotoUntilIdle(page, url);
     await waitForHost();
-    if (loader !== 'absent') await waitForEmbed();
+    if (loader !== 'absent') {
+      await waitForEmbed();
+      // The page's own scripts find each embed, as an element.
+      await page.waitForFunction(() => {
+        const embeds = [...document.querySelectorAll('fault-scope[data-from-block]')];
+        return embeds.length > 0 && embeds.every((embed) => embed.nodeType === Node.ELEMENT_NODE);
+      });
+    }
     texts = await textsOf(page);
   });
   return texts;
@@ -420,6 +445,45 @@ test('Svelte', async (t) => {
   await writeSveltePage(OUTPUT);
   await checkText(SITE_URL, { isRouterReady: () => 'isHydrated' in window, hydrates: true });
 });
+
+// Each library's file, and a script that hydrates `app` with `elements`, given as pairs of a tag and its text.
+const LIBRARIES = {
+  'Vue from a script tag': {
+    file: 'vue/dist/vue.runtime.global.prod.js',
+    hydrate: `const element = ([tag, text]) => Vue.h(tag, { class: { faultscope: tag === 'pre' } }, text);
+      Vue.createSSRApp({ render: () => Vue.h('main', elements.map(element)) }).mount(app);`,
+  },
+  Preact: {
+    file: 'preact/dist/preact.min.js',
+    hydrate:
+      "preact.hydrate(preact.h('main', null, elements.map(([tag, text]) => preact.h(tag, null, text))), app);",
+  },
+};
+
+for (const [name, { file, hydrate }] of Object.entries(LIBRARIES)) {
+  test(name, async (t) => {
+    prepareFolders(t);
+    run(['python3', '-m', 'zipfile', '--extract', FAULTSCOPE_PLAYER_ARCHIVE, OUTPUT], {});
+    const elements = [1, 2, 3].flatMap((number) => [
+      ['pre', 'lab raft\ncontrol crash-leader'],
+      ['p', `Paragraph ${number}`],
+    ]);
+    const markup = elements.map(
+      ([tag, text]) => `<${tag}${tag === 'pre' ? ' class="faultscope"' : ''}>${text}</${tag}>`,
+    );
+    cpSync(new URL(`node_modules/${file}`, import.meta.url), join(OUTPUT, 'library.js'));
+    writeFileSync(
+      join(OUTPUT, 'client.js'),
+      `const elements = ${JSON.stringify(elements)}; ${hydrate} isHydrated = true;`,
+    );
+    writeFileSync(
+      join(OUTPUT, 'index.html'),
+      `<!doctype html><script src="faultscope/fault-scope.js" async></script><script src="library.js" defer></script>
+      <script src="client.js" defer></script><div id="app"><main>${markup.join('')}</main></div>`,
+    );
+    await checkText(SITE_URL, { isRouterReady: () => 'isHydrated' in window, hydrates: true });
+  });
+}
 
 /** Checks that a `copy` command can update its own copy, but does not overwrite other files. */
 function checkCopy(command, cwd) {

@@ -16,7 +16,12 @@ interface FaultscopeHost {
   notifyStarted(): void;
   // embed-appearance.js replaces this one.
   tokens(): Record<string, string> | undefined;
+  // downloads.js
+  download?(url: string, digest?: string): Promise<ArrayBuffer>;
+  waitForDownload?<T>(promise: Promise<T>): Promise<T | undefined>;
+  waitForPageFile?(promise: Promise<unknown>): Promise<void>;
   // embed-frame.js
+  reportDownloading?(isShown: boolean): void;
   finishCommand?(error: string): void;
   reportOmitted?(chunk: string): boolean;
   reportState?(json: string): void;
@@ -66,7 +71,7 @@ interface EmbedState {
 declare var faultscopeHost: FaultscopeHost;
 declare var faultscopeEmbedChunks: string[] | undefined;
 declare var faultscopeModules: Map<string, Promise<WebAssembly.Module | undefined>> | undefined;
-declare var faultscopePrefetched: Map<string, Promise<Response>> | undefined;
+declare var faultscopePrefetched: Map<string, Promise<ArrayBuffer | undefined>> | undefined;
 declare var faultscopeLoadFailure: 'version-mismatch' | 'network' | undefined;
 declare var faultscopeEditor: (parent: HTMLElement, onInput: (text: string | undefined) => void) => object;
 declare var faultscopeScorm: { launch(assignment: string): string | undefined; report(json: string): void };
@@ -87,6 +92,11 @@ declare const CodeMirror: any, Mediabunny: any;
 
 // What some browsers, documentation generators and learning platforms define.
 declare var __VP_SITE_DATA__: object | undefined;
+declare var __VUE_INSTANCE_SETTERS__:
+  | ((component: { isMounted: boolean; vnode: { el: Node | null } } | null) => void)[]
+  | undefined;
+declare var Vue: object | undefined;
+declare var __svelte: { v?: Set<string> } | undefined;
 interface ArrayBuffer {
   transfer?(length: number): ArrayBuffer;
 }

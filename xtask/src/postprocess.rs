@@ -87,6 +87,7 @@ pub(crate) fn finish_site(
         let tag = Tag::Meta { name: "faultscope-offline", content: &format!("./{}", offline::FILE_NAME) };
         page = html::insert(&page, Position::Before, "title", &tag.render()?)?;
     }
+    embed::write_host_script(site)?;
     if let Some(content) = generated {
         content.write_data(site)?;
         if labs.contains(paths::PLAYGROUND) {

@@ -4,6 +4,7 @@
 //! expressions and in licence comments, which are kept. Edit or search a script before minifying it.
 
 use std::io::Write;
+use std::path::Path;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, ensure};
@@ -17,6 +18,14 @@ use crate::program::ESBUILD;
 pub fn script(source: &str) -> Result<String> {
     // The sources need this version anyway. Without a target, esbuild may introduce newer syntax.
     run_esbuild(&["--loader=js", "--minify", "--target=es2022"], source)
+}
+
+/// Joins a module and its imports into one classic script, which defines no global and is not yet minified.
+///
+/// # Errors
+/// Fails if a module is missing or has a syntax error, or esbuild cannot be installed.
+pub fn bundle(module: &Path) -> Result<String> {
+    run_esbuild(&["--bundle", "--format=iife", &module.to_string_lossy()], "")
 }
 
 /// Removes the comments and white space of a style sheet. No rule is rewritten, merged or moved.

@@ -1,6 +1,6 @@
-//! Generates the page that `<fault-scope>` loads into its frame.
+//! Generates the script that defines `<fault-scope>`, and the page that the element loads into its frame.
 //!
-//! Unlike the home page, it has a file name of its own, because many documentation servers have no directory
+//! Unlike the home page, that page has a file name of its own, because many documentation servers have no directory
 //! indexes or redirect `index.html`. It has no inline scripts, which a host's Content Security Policy may forbid.
 
 use std::path::Path;
@@ -78,6 +78,12 @@ fn write_styles(site: &Path) -> Result<String> {
         links += &Tag::Link { relation, file }.render()?;
     }
     Ok(links)
+}
+
+/// Writes the script that host pages load, with the modules that it imports.
+pub(super) fn write_host_script(site: &Path) -> Result<()> {
+    let script = minify::bundle(&workspace::root().join("static/js/fault-scope.js"))?;
+    Ok(fs::write(site.join("fault-scope.js"), script)?)
 }
 
 /// Inserts the titles that `<fault-scope>` shows on its title card. It requests first frames only for these labs.
