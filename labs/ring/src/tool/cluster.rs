@@ -9,7 +9,8 @@ use faultscope_protocol::ring::placement::{
     Algorithm, KETAMA_DIGESTS, MovedKey, Placement, PlacementScheme, SLOTS, moved,
 };
 
-use super::input::{InputLine, input_lines};
+use super::input::input_lines;
+use crate::setup::clients::plain::{Entry, read_entries};
 use crate::setup::clients::rebalance::rebalance;
 use crate::setup::clients::{Client, ListError, Options, Pool, Program, Server, detect, read};
 
@@ -35,7 +36,14 @@ pub(super) struct Cluster {
 impl Cluster {
     /// Parses the text of a file. `path` only names it in errors.
     pub(super) fn parse(format: Format<'_>, path: &str, text: &str) -> Result<Self, ToolError> {
-        let mut lines = input_lines(path, text)?;
+        // Excel's “CSV (Macintosh)” ends its lines with a carriage return alone.
+        let text = &text.replace("\r\n", "\n").replace('\r', "\n");
+        // This refuses control characters.
+        input_lines(path, text)?;
+        let list_error = |ListError { line, reason, .. }| {
+            let line = line.map(|line| format!(":{line}")).unwrap_or_default();
+            ToolError::Input(format!("{path}{line}: {}", reason.en))
+        };
         let (client, options) = match (format, detect(text)) {
             (Format::Client(client, options), _) => (client, options),
             (Format::Nodes(scheme), Some(Program::Redis)) if scheme.algorithm == Algorithm::Slots => {
@@ -48,14 +56,11 @@ impl Cluster {
                 )));
             }
             (Format::Nodes(scheme), None) => {
-                lines.retain(|line| !line.text.starts_with('#'));
-                return Ok(Self { placement: parse_node_list(scheme, path, &lines)?, pool: None });
+                let entries = read_entries(text).map_err(list_error)?;
+                return Ok(Self { placement: parse_node_list(scheme, path, &entries)?, pool: None });
             }
         };
-        let pool = Pool::new(read(client, text, options).map_err(|ListError { line, reason, .. }| {
-            let line = line.map(|line| format!(":{line}")).unwrap_or_default();
-            ToolError::Input(format!("{path}{line}: {}", reason.en))
-        })?);
+        let pool = Pool::new(read(client, text, options).map_err(list_error)?);
         Ok(Self { placement: pool.placement.clone(), pool: Some(pool) })
     }
 
@@ -98,26 +103,21 @@ impl Cluster {
     }
 }
 
-/// Parses a node list in libketama's format: a name and an optional weight per line.
-fn parse_node_list(
-    scheme: PlacementScheme,
-    path: &str,
-    lines: &[InputLine<'_>],
-) -> Result<Placement, ToolError> {
+/// Places the nodes of a list. Unlike a client, an algorithm takes any name as it is written.
+fn parse_node_list(scheme: PlacementScheme, path: &str, entries: &[Entry]) -> Result<Placement, ToolError> {
     let mut nodes: Vec<(String, Option<u32>)> = Vec::new();
-    for line in lines {
-        let (name, weight) = parse_node(line)?;
+    for Entry { line, text } in entries {
+        let error = |reason: &str| ToolError::Input(format!("{path}:{line}: {reason}"));
+        let (name, weight) = parse_node(text).map_err(error)?;
         if nodes.iter().any(|(known, _)| known == name) {
-            return Err(line.error(&format!("duplicate node “{name}”")));
+            return Err(error(&format!("duplicate node “{name}”")));
         }
         if weight.is_some() && scheme.algorithm != Algorithm::Ketama {
             let algorithm = scheme.algorithm.name();
-            return Err(
-                line.error(&format!("--algo {algorithm} does not support weights; use --algo ketama"))
-            );
+            return Err(error(&format!("--algo {algorithm} does not support weights; use --algo ketama")));
         }
         if nodes.first().is_some_and(|(_, first)| first.is_some() != weight.is_some()) {
-            return Err(line.error("give weights for all servers or for none"));
+            return Err(error("give weights for all servers or for none"));
         }
         nodes.push((name.to_owned(), weight));
     }
@@ -132,24 +132,25 @@ fn parse_node_list(
     })
 }
 
-fn parse_node<'a>(line: &InputLine<'a>) -> Result<(&'a str, Option<u32>), ToolError> {
-    let mut tokens = line.text.split_whitespace();
+fn parse_node(entry: &str) -> Result<(&str, Option<u32>), &'static str> {
+    let mut tokens = entry.split_whitespace();
     let name = tokens.next().unwrap_or_default();
     if name == "-" || name.contains([',', ';', '"', '\'', '{', '}', '<', '>', '=']) {
-        return Err(line.error("expected one name per line, optionally followed by a weight"));
+        return Err("expected one name per line, optionally followed by a weight");
     }
     if let [_, port, weight] = name.split(':').collect::<Vec<_>>()[..] {
         // Reject twemproxy's `host:port:weight` syntax: hashing the weight as part of the name would change
         // every owner.
         if [port, weight].iter().all(|part| part.parse::<u32>().is_ok()) {
-            return Err(line.error("separate the weight with a space, as in “10.0.1.1:11211 600”"));
+            return Err("separate the weight with a space, as in “10.0.1.1:11211 600”");
         }
     }
     let Some(token) = tokens.next() else { return Ok((name, None)) };
+    let token = token.trim_start_matches("weight=");
     let weight = token.parse().ok().filter(|&weight: &u32| weight > 0 && !token.starts_with('+'));
     match (weight, tokens.next()) {
         (Some(weight), None) => Ok((name, Some(weight))),
-        _ => Err(line.error("invalid weight; expected a single positive integer after the name")),
+        _ => Err("invalid weight; expected a single positive integer after the name"),
     }
 }
 

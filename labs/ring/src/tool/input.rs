@@ -4,12 +4,12 @@ use faultscope_lab::cli_tool::ToolError;
 
 /// A non-blank input line, with its `path:line` location for errors.
 pub(super) struct InputLine<'a> {
-    pub(super) text: &'a str,
+    text: &'a str,
     location: String,
 }
 
 impl InputLine<'_> {
-    pub(super) fn error(&self, reason: &str) -> ToolError {
+    fn error(&self, reason: &str) -> ToolError {
         ToolError::Input(format!("{}: {reason}", self.location))
     }
 }

@@ -1,7 +1,8 @@
 //! `faultscope tool ring`: prints the owner of each key, and the keys that move when the node list changes.
 //!
 //! Input files have one name per line; blank lines and `#` comments are ignored. For `ketama`, a weight may
-//! follow a server's name, as in libketama's server lists. For `slots`, the file may be the output of `CLUSTER NODES`.
+//! follow a server's name, as in libketama's server lists, and a node list may be a spreadsheet's table.
+//! For `slots`, the file may be the output of `CLUSTER NODES`.
 //!
 //! With `--client` or `--as`, the list or config is read and the keys are placed by `setup::clients`, as in the page.
 //!
@@ -222,6 +223,14 @@ fn write_json(
     Ok(writeln!(out, "{}", Value::Object(output))?)
 }
 
+/// Puts an apostrophe before a key or name that a spreadsheet would read as a formula or as the start of a quotation
+/// (OWASP, "CSV Injection"). A negative integer is neither.
+fn text_cell(text: &str) -> String {
+    let is_negative = text.strip_prefix('-').is_some_and(|rest| rest.bytes().all(|it| it.is_ascii_digit()));
+    let is_text = is_negative || !text.starts_with(|ch| "=+-@＝＋－＠\"".contains(ch));
+    if is_text { text.to_owned() } else { format!("'{text}") }
+}
+
 fn write_text(
     placement: &Placement,
     before: &Owners<'_>,
@@ -230,10 +239,9 @@ fn write_text(
     out: &mut dyn Write,
 ) -> Result<(), ToolError> {
     for (key, node) in before {
-        match change.and_then(|change| change.after.get(key)) {
-            None => writeln!(out, "{key}\t{node}")?,
-            Some(later) => writeln!(out, "{key}\t{node}\t{later}")?,
-        }
+        let mut cells = vec![text_cell(key), text_cell(node)];
+        cells.extend(change.and_then(|change| change.after.get(key)).map(|later| text_cell(later)));
+        writeln!(out, "{}", cells.join("\t"))?;
     }
     writeln!(out, "# {note}")?;
     let loads = placement.loads(before);

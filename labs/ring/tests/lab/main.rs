@@ -10,6 +10,7 @@ mod range;
 mod replicas;
 mod setup;
 mod skills;
+mod tables;
 mod tokens;
 mod tool;
 

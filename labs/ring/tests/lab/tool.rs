@@ -353,7 +353,7 @@ fn invalid_lists_are_rejected_with_line_numbers() {
         ("ring", "a 1\nb 2", "0", "nodes:1: --algo ring does not support weights"),
         ("ketama", "a 1\nb", "0", "nodes:2: give weights for all servers or for none"),
         ("ketama", "a 1\nb 0", "0", "nodes:2: invalid weight"),
-        ("ketama", "a 1 # first", "0", "nodes:1: invalid weight"),
+        ("ketama", "a 1 first", "0", "nodes:1: invalid weight"),
         ("ketama", "a:11211:1", "0", "nodes:1: separate the weight with a space"),
         ("ring", "[\"a\", \"b\"]", "0", "nodes:1: expected one name per line"),
         ("ring", "[hosts]\na=1", "0", "nodes:2: expected one name per line"),

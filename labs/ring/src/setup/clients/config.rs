@@ -10,7 +10,8 @@ mod twemproxy;
 
 use faultscope_practice::text;
 
-use super::list::{List, ListError, lines, parse_list};
+use super::list::{List, ListError, lines};
+use super::plain::{has_header, parse_list};
 use super::rules::{Client, Program};
 use crate::setup::strings;
 
@@ -29,7 +30,10 @@ pub(crate) struct Options<'a> {
 pub(crate) fn detect(text: &str) -> Option<Program> {
     let lines = lines(text);
     let has = |is_own: fn(&[&str]) -> bool| lines.iter().any(|line| is_own(&line.words));
-    if has(redis::is_own) {
+    // A header such as `server weight` would pass for a line of nginx.
+    if has_header(text) {
+        None
+    } else if has(redis::is_own) {
         Some(Program::Redis)
     } else if has(nodetool::is_own) {
         Some(Program::Cassandra)

@@ -1,7 +1,7 @@
-//! Server lists: what every reader produces, the parts that the readers share, and the plain notation.
+//! Server lists: what every reader produces, the parts that the readers share, and the notation of one server.
 //!
-//! A plain list has one `NAME [WEIGHT]` per line or comma, such as `10.0.1.1:11211 2`. Clients hash a server's name, so
-//! one stray character gives other owners. Whatever looks like a slip of copying is therefore refused, and not guessed.
+//! A server is written as `NAME [WEIGHT]`, such as `10.0.1.1:11211 2`. Clients hash its name, so one stray character gives
+//! other owners. Whatever looks like a slip of copying is therefore refused, and not guessed.
 
 use faultscope_lab::i18n::{excerpt, unknown_name_message};
 use faultscope_practice::tokens::without_heading;
@@ -13,7 +13,7 @@ use crate::setup::strings;
 
 const MEMCACHED_PORT: u16 = 11211;
 /// The ports that need no privileges.
-const USER_PORTS: std::ops::RangeInclusive<u32> = 1024..=65_535;
+pub(super) const USER_PORTS: std::ops::RangeInclusive<u32> = 1024..=65_535;
 /// The largest total of [`Weights::Absolute`], which bounds the ring's memory.
 const MAX_TOTAL_WEIGHT: u64 = 100_000;
 pub(super) const MAX_HAPROXY_WEIGHT: u32 = 256;
@@ -217,20 +217,6 @@ pub(crate) fn entries(text: &str) -> impl Iterator<Item = (usize, &str)> {
         let parts = line.split('#').next().unwrap_or_default().split([',', ';', '，', '；']);
         parts.map(str::trim).filter(|entry| !entry.is_empty()).map(move |entry| (number, entry))
     })
-}
-
-/// Adds the servers of a plain list.
-pub(super) fn parse_list(list: &mut List, text: &str) -> Result<(), ListError> {
-    // In `cache#1`, the `#` could belong to the name or start a comment.
-    let cuts_name =
-        |line: &str| line.split_once('#').is_some_and(|(before, _)| before.ends_with(char::is_alphanumeric));
-    if let Some(index) = text.lines().position(cuts_name) {
-        return Err(ListError::at(index + 1, text!(strings::LIST_AMBIGUOUS_COMMENT)));
-    }
-    for (line, entry) in entries(text) {
-        list.push(line, Server::parse(list.client, entry).map_err(|reason| ListError::at(line, reason))?)?;
-    }
-    Ok(())
 }
 
 impl Server {

@@ -6,6 +6,7 @@
 mod config;
 mod key;
 mod list;
+pub(crate) mod plain;
 mod points;
 mod pool;
 pub(crate) mod rebalance;

@@ -18,7 +18,8 @@ use faultscope_protocol::ring::placement::{crc32_short, fnv1a_64};
 
 use super::Options;
 use crate::setup::clients::key::{KeyRule, Part};
-use crate::setup::clients::list::{Line, List, ListError, Server, lines, parse_list, select_pool};
+use crate::setup::clients::list::{Line, List, ListError, Server, lines, select_pool};
+use crate::setup::clients::plain::parse_list;
 use crate::setup::clients::rules::{KeyHash, crc, jenkins, md5};
 use crate::setup::strings;
 
