@@ -21,14 +21,15 @@ pub(crate) struct GradeArgs {
     /// Output format.
     #[arg(long, value_enum, default_value_t = GradeFormat::Text)]
     pub(crate) format: GradeFormat,
-    /// Student who submitted to Gradescope. The hand-in, or a line of --seeds, must have this name.
+    /// Student who submitted to Gradescope. The hand-in, or a line of --seeds, must have this name. Repeat it for
+    /// each member of a group.
     #[arg(long, value_name = "NAME")]
-    pub(crate) student: Option<String>,
+    pub(crate) student: Vec<String>,
     /// Hardest fault level that a program must pass: none, loss, partitions or crashes (default: crashes, or for a
     /// compiled program the last that its challenge demands).
     #[arg(long, value_parser = parse_level)]
     pub(crate) level: Option<FaultLevel>,
-    /// Give each student in FILE their own seed. Each line has a name, and optionally a tab and a seed.
+    /// Give each student in FILE their own seed. Each line has a name and optionally a seed, typed or as CSV.
     #[arg(long, value_name = "FILE")]
     pub(crate) seeds: Option<String>,
     /// Output JSON Lines.
@@ -64,7 +65,7 @@ pub(super) fn option_rules(args: &GradeArgs) -> Vec<Rule> {
         (&["student"], has_assignment || args.seeds.is_some(), "without --assignment or --seeds".to_owned()),
         (
             &["seeds"],
-            !is_gradescope || args.student.is_some(),
+            !is_gradescope || !args.student.is_empty(),
             "with --format gradescope unless --student is given".to_owned(),
         ),
     ]

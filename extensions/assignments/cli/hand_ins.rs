@@ -2,12 +2,15 @@
 
 use std::io;
 
-use faultscope_assignment::{Assignment, Error, Gradebook, MAX_FILE_BYTES, Name, RefusedFile, Row, TaskList};
+use faultscope_assignment::{
+    Assignment, Error, Gradebook, MAX_FILE_BYTES, RefusedFile, Row, TaskList, tab_separated,
+};
 use faultscope_lab::i18n::fill;
 use rayon::iter::{IntoParallelRefMutIterator, ParallelIterator};
 
 use super::arguments::{GradeArgs, GradeFormat};
 use super::gradescope::{self, Test};
+use super::links;
 use super::submissions::load_submissions;
 use crate::input::{read_bytes, read_file};
 use crate::prelude::*;
@@ -22,16 +25,22 @@ pub(super) fn execute(
 ) -> Result<CliOutcome, CliError> {
     let is_link = link.contains(Assignment::PREFIX) || link.contains("://");
     let link = if is_link { link.to_owned() } else { read_file(link)? };
-    let list = Assignment::parse(&link).and_then(TaskList::new);
-    let mut book = Gradebook::new(list.map_err(|error| CliError::Input(format!("--assignment: {error}")))?);
+    let invalid = |reason: String| CliError::Input(format!("--assignment: {reason}"));
+    let assignment = links::find_assignment(&link).map_err(invalid)?;
+    let mut book = Gradebook::new(TaskList::new(assignment));
+    for (number, item) in (1..).zip(&book.list.items) {
+        if let Some(note) = item.unknown_note() {
+            let lang = args.lang.into();
+            eprintln!("faultscope: {number}. {}: {}", item.title.get(lang), note.get(lang));
+        }
+    }
     for submission in load_submissions(folder, args)? {
-        // Gradescope shows the names to the student, who knows nothing of the directory.
-        let name = submission.path.strip_prefix(folder).ok().filter(|name| *name != Path::new(""));
         let content = match submission.is_empty {
             true => Err(strings::NO_SUBMISSION.get(args.lang.into()).to_owned()),
             false => read_bytes(&submission.path, MAX_FILE_BYTES as u64).map_err(|error| error.to_string()),
         };
-        book.add(&name.unwrap_or(&submission.path).to_string_lossy(), content.map_err(Error::Unreadable));
+        // Gradescope shows the names to the student, who knows nothing of the directory.
+        book.add(&submission.inner_path, content.map_err(Error::Unreadable));
     }
     let bar = progress::bar(book.rows.len() as u64, "grading");
     book.rows.par_iter_mut().for_each(|row| {
@@ -62,7 +71,7 @@ fn write_lines(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> io::R
             });
             writeln!(out, "{line}")?;
         } else {
-            writeln!(out, "{name}\t{points}/{max}\t{}\t{reason}", row.file)?;
+            writeln!(out, "{}", tab_separated(&[&name, &format!("{points}/{max}"), &row.file, &reason]))?;
         }
     }
     for RefusedFile { file, error } in &book.refused {
@@ -70,7 +79,7 @@ fn write_lines(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> io::R
         if args.json {
             writeln!(out, "{}", json!({"name": "", "file": file, "result": "refused", "reason": reason}))?;
         } else {
-            writeln!(out, "-\trefused\t{file}\t{reason}")?;
+            writeln!(out, "-\trefused\t{}", tab_separated(&[file, &reason]))?;
         }
     }
     Ok(())
@@ -78,7 +87,7 @@ fn write_lines(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> io::R
 
 fn write_gradescope(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let lang = args.lang.into();
-    let row = sole_row(book, args.student.as_deref(), lang);
+    let row = sole_row(book, &args.student, lang);
     let mut remarks = match &row {
         Ok(row) => {
             let owner = fill!(strings::HAND_IN_OF, lang, name = row.card.work().name);
@@ -92,15 +101,18 @@ fn write_gradescope(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> 
     gradescope::write(&tests(&book.list, row.ok(), lang), &remarks, out)
 }
 
-/// Returns the hand-in of one student's submission, or the reason why none counts.
-fn sole_row<'a>(book: &'a Gradebook, student: Option<&str>, lang: Lang) -> Result<&'a Row, String> {
-    match (&book.rows[..], student) {
-        ([], _) => Err(strings::NO_HAND_IN.get(lang).to_owned()),
-        ([row], Some(student)) if Name::new(student).as_ref() != Ok(&row.card.work().name) => {
-            Err(fill!(strings::OTHER_STUDENT, lang, name = row.card.work().name, student))
-        }
-        ([row], _) => Ok(row),
-        _ => Err(strings::SEVERAL_HAND_INS.get(lang).to_owned()),
+/// Returns the hand-in of one submission, or the reason why none counts. It must be by one of the `members`, if any are given.
+fn sole_row<'a>(book: &'a Gradebook, members: &[String], lang: Lang) -> Result<&'a Row, String> {
+    let row = match &book.rows[..] {
+        [] => return Err(strings::NO_HAND_IN.get(lang).to_owned()),
+        [row] => row,
+        _ => return Err(strings::SEVERAL_HAND_INS.get(lang).to_owned()),
+    };
+    let name = &row.card.work().name;
+    if members.is_empty() || members.iter().any(|member| name.is_called(member)) {
+        Ok(row)
+    } else {
+        Err(fill!(strings::OTHER_STUDENT, lang, name, student = members.join("; ")))
     }
 }
 
@@ -110,13 +122,17 @@ fn notes(book: &Gradebook, row: &Row, lang: Lang) -> Vec<String> {
 
 /// Returns the result of each task. Without a hand-in, each scores zero.
 fn tests(list: &TaskList, row: Option<&Row>, lang: Lang) -> Vec<Test> {
-    let tasks = list.items.iter().flat_map(|item| item.tasks.clone().map(move |task| (item, task)));
-    Vec::from_iter(tasks.map(|(item, task)| {
-        let mark = row.and_then(|row| row.card.mark(task));
-        Test {
-            name: format!("{} {}", list.tasks[task].id, item.title.get(lang)),
-            score: mark.map_or(0.0, |mark| mark.points.as_f64()),
-            output: mark.map_or("", |mark| mark.reason.get(lang)).to_owned(),
+    let mut tests = Vec::new();
+    for (number, item) in (1..).zip(&list.items) {
+        for part in 0..item.max_points {
+            let mark = row.zip(item.tasks.clone().nth(part)).and_then(|(row, task)| row.card.mark(task));
+            let reason = item.unknown_note().or_else(|| Some(mark?.reason.clone())).unwrap_or_default();
+            tests.push(Test {
+                name: format!("{number}.{} {}", part + 1, item.title.get(lang)),
+                score: mark.map_or(0.0, |mark| mark.points.as_f64()),
+                output: reason.get(lang).to_owned(),
+            });
         }
-    }))
+    }
+    tests
 }

@@ -1,44 +1,43 @@
 //! `faultscope grade`: grades a directory of submissions by replaying them, or prints the starting links.
 
 mod arguments;
+mod authors;
 mod gradescope;
 mod hand_ins;
+mod links;
 mod program;
+mod report;
+mod roster;
 mod submissions;
+mod uploads;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
+use std::collections::BTreeMap;
 
 use faultscope_assignment::exercise::candidate_seeds;
+use faultscope_assignment::{escape_controls, tab_separated};
 use faultscope_catalogue::{LABS, lab_of};
-use faultscope_framework::run::link;
+use faultscope_lab::i18n::fill;
 use faultscope_lesson::exercise::grade::{Assignment, Grade, Rejection};
-use faultscope_lesson::import::{ImportError, check_size, link_for_lesson, resolve_link, spec_from_bytes};
+use faultscope_lesson::import::link_for_lesson;
 use faultscope_lesson::lesson::counterexample_lessons;
 use faultscope_lesson::puzzle::{Puzzle, is_puzzle};
 use faultscope_lesson::{Lesson, LessonError};
 use faultscope_sim::hash_text;
-use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
+use rayon::iter::{IndexedParallelIterator, IntoParallelRefIterator, ParallelIterator};
 
 pub(super) use self::arguments::GradeArgs;
-use self::arguments::GradeFormat;
+use self::authors::{Author, find_authors};
+use self::report::{GradeRow, print_rows};
+use self::roster::{Roster, Student};
 use self::submissions::{Submission, load_submissions};
 use crate::hooks::ExtensionCommand;
-use crate::input::{load_lesson, read_file};
+use crate::input::load_lesson;
 use crate::prelude::*;
 use crate::strings;
 use crate::unused_options::Rule;
 
 /// The number of replacement seeds to try when the lesson's claims fail under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;
-
-/// The result for one submission, or for a student who submitted nothing.
-struct GradeRow {
-    name: String,
-    file: String,
-    result: &'static str,
-    reason: String,
-}
 
 impl ExtensionCommand for GradeArgs {
     fn execute(&self, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
@@ -78,41 +77,86 @@ fn grade_goal(args: &GradeArgs, goal: &str, out: &mut dyn Write) -> Result<CliOu
     }
     let lesson = Lesson::parse(&text).map_err(invalid)?;
     let lab = lab_of(&lesson.run)?;
-    let mut roster = args.seeds.as_deref().map(read_roster).transpose()?;
-    if let Some((roster, student)) = roster.as_mut().zip(args.student.as_ref()) {
-        roster.retain(|name, _| name == student);
-    }
-    let lang = Lang::from(args.lang);
-    let mut tasks = TaskCache { lab, lesson, by_seed: BTreeMap::new(), lang };
-    let seeds: Option<BTreeMap<String, u64>> = roster.map(|roster| {
-        let with_seed = |(name, seed): (String, Option<u64>)| {
-            let seed = seed.unwrap_or_else(|| tasks.pick_seed(&name));
-            (name, seed)
-        };
-        roster.into_iter().map(with_seed).collect()
-    });
-    let Some(folder) = &args.directory else { return print_starting_links(&mut tasks, seeds.as_ref(), out) };
+    let roster = args.seeds.as_deref().map(Roster::read).transpose()?;
+    let mut tasks = TaskCache { lab, lesson, by_seed: BTreeMap::new(), lang: args.lang.into() };
+    let Some(folder) = &args.directory else { return print_starting_links(&mut tasks, roster.as_ref(), out) };
     let submissions = load_submissions(folder, args)?;
-    if seeds.is_none() {
-        tasks.get_or_create(tasks.lesson.run.seed);
-    }
-    let mut rows: Vec<GradeRow> =
-        submissions.par_iter().map(|submission| tasks.grade(submission, seeds.as_ref())).collect();
-    for name in seeds.iter().flat_map(BTreeMap::keys) {
-        if !submissions.iter().any(|submission| submission.name == *name) {
-            let (result, reason) = missing_result(lang);
-            rows.push(GradeRow { name: name.clone(), file: String::new(), result, reason });
+    let rows = match &roster {
+        Some(roster) => grade_class(&mut tasks, roster, &submissions, &args.student),
+        None => {
+            let seed = tasks.lesson.run.seed;
+            tasks.get_or_create(seed);
+            let grade =
+                |it: &Submission| grade_row(it, &it.name, tasks.lang, &|path| tasks.grade(path, &[seed]));
+            submissions.par_iter().map(grade).collect()
         }
-    }
+    };
     print_rows(&rows, args, out)
+}
+
+/// Grades each submission with its author's seed, and adds a row for each student without one. `members` are the students
+/// who submitted to Gradescope, if any.
+fn grade_class(
+    tasks: &mut TaskCache,
+    roster: &Roster,
+    submissions: &[Submission],
+    members: &[String],
+) -> Vec<GradeRow> {
+    let lang = tasks.lang;
+    let authors = find_authors(roster, submissions, members, lang);
+    let mut seeds = BTreeMap::new();
+    for &student in authors.iter().flat_map(Author::students) {
+        seeds.entry(student).or_insert_with(|| tasks.seed_of(&roster.students[student]));
+    }
+    let grade = |(submission, author): (&Submission, &Author)| {
+        let refuse = |reason: &str| {
+            grade_row(submission, &submission.name, lang, &|_| Ok(("refused", reason.to_owned())))
+        };
+        match author {
+            Author::Known(students) => {
+                let seeds = Vec::from_iter(students.iter().map(|student| seeds[student]));
+                let name = &roster.students[students[0]].label;
+                grade_row(submission, name, lang, &|path| tasks.grade(path, &seeds))
+            }
+            Author::Unclear(_, reason) => refuse(reason),
+            Author::Unlisted => refuse(strings::NOT_IN_ROSTER.get(lang)),
+        }
+    };
+    let mut rows: Vec<GradeRow> = submissions.par_iter().zip(&authors).map(grade).collect();
+    if !members.is_empty() {
+        return rows;
+    }
+    for (index, student) in roster.students.iter().enumerate().filter(|(index, _)| !seeds.contains_key(index))
+    {
+        let is_possible =
+            |author: &Author| matches!(author, Author::Unclear(them, _) if them.contains(&index));
+        let reason = match authors.iter().position(is_possible) {
+            Some(file) => fill!(strings::POSSIBLE_SUBMISSION, lang, file = submissions[file].inner_path),
+            None => strings::NO_SUBMISSION.get(lang).to_owned(),
+        };
+        rows.push(GradeRow { name: student.label.clone(), file: String::new(), result: "missing", reason });
+    }
+    rows
+}
+
+fn grade_row(
+    submission: &Submission,
+    name: &str,
+    lang: Lang,
+    grade_file: &dyn Fn(&Path) -> FileGrade,
+) -> GradeRow {
+    let (result, reason) = match submission.is_empty {
+        true => ("missing", strings::NO_SUBMISSION.get(lang).to_owned()),
+        false => grade_file(&submission.path).unwrap_or_else(|error| ("unreadable", error)),
+    };
+    GradeRow { name: name.to_owned(), file: submission.path.display().to_string(), result, reason }
 }
 
 /// The result and the reason for a file, or why it is unreadable.
 type FileGrade = Result<(&'static str, String), String>;
 
 fn grade_puzzle(puzzle: &Puzzle, path: &Path, lang: Lang) -> FileGrade {
-    let (run, _) = resolve_link(&read_submission(path, lang)?).map_err(|error| error.message(lang))?;
-    let grade = puzzle.grade(&link::decode_link(&run).map_err(|error| error.message(lang))?);
+    let grade = puzzle.grade(&links::read_run(path, lang)?);
     // An exercise's reasons speak of time, which stands still in a puzzle.
     let reason = match grade {
         Grade::Reached(_) => strings::PUZZLE_SOLVED.get(lang).to_owned(),
@@ -139,64 +183,8 @@ fn grade_files(
         writeln!(out, "#{link}")?;
         return Ok(CliOutcome::Passed);
     };
-    let lang = args.lang.into();
-    let grade = |Submission { name, path, is_empty }: &Submission| {
-        let (result, reason) = match *is_empty {
-            true => missing_result(lang),
-            false => grade_file(path).unwrap_or_else(|error| ("unreadable", error)),
-        };
-        GradeRow { name: name.clone(), file: path.display().to_string(), result, reason }
-    };
+    let grade = |it: &Submission| grade_row(it, &it.name, args.lang.into(), grade_file);
     print_rows(&load_submissions(folder, args)?.iter().map(grade).collect::<Vec<_>>(), args, out)
-}
-
-/// Reports one student's files as one test, which passes if any of them reaches the goal.
-fn write_gradescope(
-    rows: &[GradeRow],
-    args: &GradeArgs,
-    out: &mut dyn Write,
-) -> Result<CliOutcome, CliError> {
-    let line = |row: &GradeRow| {
-        let file = Path::new(&row.file).file_name().unwrap_or_default().display();
-        escape_controls(&format!("{file}: {}: {}", row.result, row.reason))
-    };
-    let output = match rows {
-        [] | [GradeRow { result: "missing", .. }] => strings::NO_SUBMISSION.get(args.lang.into()).to_owned(),
-        _ => Vec::from_iter(rows.iter().map(line)).join("\n"),
-    };
-    let score = f64::from(rows.iter().any(|row| row.result == "reached"));
-    gradescope::write(
-        &[gradescope::Test { name: args.goal.clone().unwrap_or_default(), score, output }],
-        &[],
-        out,
-    )
-}
-
-fn print_rows(rows: &[GradeRow], args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    if args.format == GradeFormat::Gradescope {
-        return write_gradescope(rows, args, out);
-    }
-    for GradeRow { name, file, result, reason } in rows {
-        if args.json {
-            writeln!(out, "{}", json!({"name": name, "file": file, "result": result, "reason": reason}))?;
-        } else {
-            writeln!(out, "{}\t{result}\t{}", escape_controls(name), escape_controls(reason))?;
-        }
-    }
-    let students: BTreeSet<&str> = rows.iter().map(|row| row.name.as_str()).collect();
-    let has_reached = |name: &&&str| rows.iter().any(|row| row.name == **name && row.result == "reached");
-    eprintln!(
-        "faultscope: {} of {} reached the goal",
-        students.iter().filter(has_reached).count(),
-        students.len()
-    );
-    Ok(CliOutcome::Passed)
-}
-
-/// Escapes tabs, line breaks and other control characters, with which a file name could forge a result line.
-fn escape_controls(text: &str) -> String {
-    let escape = |ch: char| if ch.is_control() { ch.escape_default().to_string() } else { ch.to_string() };
-    text.chars().map(escape).collect()
 }
 
 /// Returns the text of a lesson or puzzle (`LAB/ID` or a file), or of the goal of breaking a naive variant (`LAB:VARIANT`).
@@ -215,29 +203,6 @@ fn load_goal(name: &str) -> Result<String, CliError> {
         }
         None => load_lesson(name),
     }
-}
-
-/// Reads a file with one name per line, each optionally followed by a tab and a seed.
-fn read_roster(file: &str) -> Result<BTreeMap<String, Option<u64>>, CliError> {
-    let mut seeds = BTreeMap::new();
-    for (number, line) in read_file(file)?.trim_start_matches('\u{feff}').lines().enumerate() {
-        let invalid = |reason: &str| CliError::Input(format!("{file}, line {}: {reason}", number + 1));
-        if line.trim().is_empty() {
-            continue;
-        }
-        let (name, seed) = line.split_once('\t').unwrap_or((line, ""));
-        let seed = Some(seed.trim()).filter(|seed| !seed.is_empty()).map(str::parse).transpose();
-        let seed = seed.map_err(|_| invalid("the seed must be a non-negative integer"))?;
-        if seeds.insert(name.trim().to_owned(), seed).is_some() {
-            return Err(invalid("duplicate name; list each student once"));
-        }
-    }
-    Ok(seeds)
-}
-
-/// Returns the result and reason for a missing submission.
-fn missing_result(lang: Lang) -> (&'static str, String) {
-    ("missing", strings::NO_SUBMISSION.get(lang).to_owned())
 }
 
 /// The grading task for each seed, built on demand.
@@ -274,35 +239,26 @@ impl TaskCache {
         })
     }
 
-    fn grade(&self, submission: &Submission, seeds: Option<&BTreeMap<String, u64>>) -> GradeRow {
-        let lang = self.lang;
-        let (result, reason) = match seeds.map(|seeds| seeds.get(&submission.name)) {
-            _ if submission.is_empty => missing_result(lang),
-            Some(None) => ("refused", "this name is not in the --seeds file".to_owned()),
-            seed => match read_submission(&submission.path, lang) {
-                Err(error) => ("unreadable", error),
-                Ok(text) => self.grade_link(&text, seed.flatten().copied().unwrap_or(self.lesson.run.seed)),
-            },
-        };
-        let file = submission.path.display().to_string();
-        GradeRow { name: submission.name.clone(), file, result, reason }
+    fn seed_of(&mut self, student: &Student) -> u64 {
+        student.seed.unwrap_or_else(|| self.pick_seed(&student.label))
     }
 
-    /// Returns the result and reason for a submitted link. A task that is not cached is built for this link alone.
-    fn grade_link(&self, text: &str, seed: u64) -> (&'static str, String) {
+    /// Grades the run in a file, which must have one of the `seeds`. A task that is not cached is built for this file alone.
+    fn grade(&self, path: &Path, seeds: &[u64]) -> FileGrade {
+        let run = links::read_run(path, self.lang)?;
+        let seed = if seeds.contains(&run.seed) { run.seed } else { seeds[0] };
         let mut created = None;
         let task = match self.by_seed.get(&seed) {
             Some(task) => task,
             None => created.insert(self.create(seed)),
         };
-        match (task, link::decode_link(text)) {
-            (Err(error), _) => ("refused", error.clone()),
-            (_, Err(error)) => ("unreadable", error.message(self.lang)),
-            (Ok(task), Ok(run)) => {
+        Ok(match task {
+            Ok(task) => {
                 let grade = task.grade(&run);
                 (grade_name(&grade), grade.message(self.lang))
             }
-        }
+            Err(error) => ("refused", error.clone()),
+        })
     }
 }
 
@@ -314,40 +270,33 @@ const fn grade_name(grade: &Grade) -> &'static str {
     }
 }
 
-/// Reads the run spec from a submission file.
-fn read_submission(path: &Path, lang: Lang) -> Result<String, String> {
-    let describe = |error: ImportError| error.message(lang);
-    let size = fs::metadata(path).map_err(|error| error.to_string())?.len();
-    check_size(size).map_err(describe)?;
-    spec_from_bytes(&fs::read(path).map_err(|error| error.to_string())?).map_err(describe)
-}
-
 /// Prints each student's starting link, or one shared link if there are no per-student seeds.
 fn print_starting_links(
     tasks: &mut TaskCache,
-    seeds: Option<&BTreeMap<String, u64>>,
+    roster: Option<&Roster>,
     out: &mut dyn Write,
 ) -> Result<CliOutcome, CliError> {
     let default_task = tasks
         .get_or_create(tasks.lesson.run.seed)
         .as_ref()
         .map_err(|error| CliError::Input(error.clone()))?;
-    let Some(seeds) = seeds else {
+    let Some(roster) = roster else {
         writeln!(out, "#{}", default_task.link())?;
         return Ok(CliOutcome::Passed);
     };
+    let seeds = Vec::from_iter(roster.students.iter().map(|it| (&it.label, tasks.seed_of(it))));
     // A lesson describes a specific run, so its claims may not hold under every seed.
-    let mut unused_seeds = (1..).filter(|seed| seeds.values().all(|taken| taken != seed));
+    let mut unused_seeds = (1..).filter(|seed| seeds.iter().all(|(_, taken)| taken != seed));
     let (mut failures, mut has_replacement) = (0, true);
-    for (name, seed) in seeds {
+    for (name, seed) in &seeds {
         match tasks.get_or_create(*seed).as_ref().map(Assignment::link).map_err(String::clone) {
-            Ok(link) => writeln!(out, "{name}\t#{link}")?,
+            Ok(link) => writeln!(out, "{}", tab_separated(&[name, &format!("#{link}")]))?,
             Err(error) => {
                 let tries = if has_replacement { MAX_REPLACEMENT_SEEDS } else { 0 };
                 let replacement =
                     unused_seeds.by_ref().take(tries).find(|&seed| tasks.get_or_create(seed).is_ok());
                 let advice = replacement.map(|seed| format!("; use seed {seed} instead")).unwrap_or_default();
-                eprintln!("faultscope: {name}: {error}{advice}");
+                eprintln!("faultscope: {}: {error}{advice}", escape_controls(name));
                 failures += 1;
                 has_replacement = replacement.is_some();
             }

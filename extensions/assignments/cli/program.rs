@@ -8,6 +8,7 @@ use faultscope_lesson::import;
 use faultscope_practice::text::Localize;
 use faultscope_program_check::{DEFAULT_DURATION_US, FaultLevel};
 
+use super::links;
 use crate::extensions::playground::file::{encode_source, is_javascript, load_binary};
 use crate::extensions::playground::levels::{LevelReport, plan};
 use crate::input::read_bytes;
@@ -66,11 +67,13 @@ fn read_submission(path: &Path, lang: Lang) -> Result<Submitted, String> {
     if !is_javascript(path, &bytes) {
         return load_binary(bytes, lang).map(Submitted::Program);
     }
-    import::check_size(bytes.len() as u64).map_err(|error| error.message(lang))?;
-    let text = String::from_utf8(bytes).map_err(|error| error.to_string())?;
-    let Some(linked) = import::spec_from_text(&text).ok().and_then(|text| link::decode_link(&text).ok())
-    else {
-        return encode_source(&text, lang).map(Submitted::Program);
+    let linked = match linked_run(path, &bytes, lang) {
+        Some(run) => run?,
+        None => {
+            import::check_size(bytes.len() as u64).map_err(|error| error.message(lang))?;
+            let text = String::from_utf8(bytes).map_err(|error| error.to_string())?;
+            return encode_source(&text, lang).map(Submitted::Program);
+        }
     };
     // Only the program is taken from a link, so that its settings cannot make the task easier. A digest is refused even
     // if its binary is loaded, because that would be another student's.
@@ -81,4 +84,14 @@ fn read_submission(path: &Path, lang: Lang) -> Result<Submitted, String> {
         Some(source) => encode_source(&source, lang).map(Submitted::Program),
         None => Ok(Submitted::Refused(reason.get(lang).to_owned())),
     }
+}
+
+/// Returns the run that a file links to, unless the file is a program, whose comments may also have links.
+fn linked_run(path: &Path, bytes: &[u8], lang: Lang) -> Option<Result<RunSpec, String>> {
+    let text = String::from_utf8_lossy(bytes);
+    if let Some(run) = import::spec_from_text(&text).ok().and_then(|text| link::decode_link(&text).ok()) {
+        return links::find_run(bytes, lang).or(Some(Ok(run)));
+    }
+    let has_code = text.contains("onMessage") && text.contains('{') && text.contains("export");
+    if has_code || binary::is_script(&path.to_string_lossy()) { None } else { links::find_run(bytes, lang) }
 }

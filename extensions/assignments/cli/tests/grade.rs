@@ -1,6 +1,13 @@
 //! Tests the grading of hand-ins, and the results for Gradescope.
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
+#[path = "grade/links.rs"]
+mod links;
+#[path = "grade/names.rs"]
+mod names;
+#[path = "grade/rosters.rs"]
+mod rosters;
+
 use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, Output};
@@ -9,6 +16,16 @@ use faultscope_assignment::{Assignment, Item, Name, Scorecard, TaskList, Work};
 use faultscope_lab::Correctness;
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::Value;
+
+const GOAL: &str = "lock:setnx";
+
+/// Returns the link of a run that reaches [`GOAL`], without the site's address.
+fn solution(seed: u64) -> String {
+    let run = format!("{GOAL};r1;s{seed};@18000crash.c1;@50000restart.c1");
+    let output =
+        Command::new(env!("CARGO_BIN_EXE_faultscope")).args(["run", &run, "--format", "run"]).output();
+    String::from_utf8(output.unwrap().stdout).unwrap().trim().to_owned()
+}
 
 /// A working directory whose subdirectory `in` holds the submissions.
 struct Folder(PathBuf);
@@ -21,8 +38,22 @@ impl Folder {
     }
 
     fn submit(&self, file: &str, content: impl AsRef<[u8]>) {
-        fs::create_dir_all(self.0.join("in")).unwrap();
-        fs::write(self.0.join("in").join(file), content).unwrap();
+        self.write(&format!("in/{file}"), content);
+    }
+
+    fn write(&self, file: &str, content: impl AsRef<[u8]>) {
+        let path = self.0.join(file);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, content).unwrap();
+    }
+
+    /// Grades runs for [`GOAL`]. Returns each line's name and result, as in `Ada: reached`, and all that was printed.
+    fn results(&self, args: &[&str]) -> (Vec<String>, String) {
+        let output = self.grade(&[&["--goal", GOAL], args].concat());
+        assert!(output.status.success(), "{output:?}");
+        let text = String::from_utf8(output.stdout).unwrap();
+        let results = text.lines().map(|line| Vec::from_iter(line.split('\t').take(2)).join(": ")).collect();
+        (results, text + &String::from_utf8(output.stderr).unwrap())
     }
 
     fn grade(&self, args: &[&str]) -> Output {
@@ -60,7 +91,7 @@ fn assignment(id: u32) -> Assignment {
 
 fn hand_in(id: u32, name: &str, right_answers: usize) -> String {
     let work = Work::new(assignment(id), Name::new(name).unwrap());
-    let mut card = Scorecard::new(TaskList::new(assignment(id)).unwrap(), work).unwrap();
+    let mut card = Scorecard::new(TaskList::new(assignment(id)), work).unwrap();
     while card.step() {}
     for task in 0..right_answers {
         card.submit(task, card.question(task, 0).unwrap().answer.key().into());

@@ -1,4 +1,4 @@
-//! Writes a gradebook as CSV (RFC 4180).
+//! Writes a gradebook as CSV (RFC 4180), and tab-separated lines. Users' text stays text in a spreadsheet.
 
 use csv::{Terminator, WriterBuilder};
 use faultscope_framework::analysis::csv::format_csv;
@@ -47,8 +47,26 @@ impl Gradebook {
 /// Puts an apostrophe before anything that could start a formula (OWASP, "CSV Injection"). That includes the text after
 /// a semicolon.
 fn guard_formulas(field: &str) -> String {
-    let is_formula =
-        |text: &str| text.trim_start_matches([' ', '"']).starts_with(|ch| "=+-@＝＋－＠".contains(ch));
     let parts = field.split(';').map(|part| format!("{}{part}", if is_formula(part) { "'" } else { "" }));
     Vec::from_iter(parts).join(";")
+}
+
+fn is_formula(text: &str) -> bool {
+    text.trim_start_matches([' ', '"']).starts_with(|ch| "=+-@＝＋－＠".contains(ch))
+}
+
+/// Joins fields with tabs. One that a spreadsheet would read as a formula, or as a quotation that takes in the next
+/// fields, starts with an apostrophe.
+pub fn tab_separated(fields: &[&str]) -> String {
+    let cells = fields.iter().map(|field| {
+        let guard = if is_formula(field) || field.starts_with('"') { "'" } else { "" };
+        format!("{guard}{}", escape_controls(field))
+    });
+    Vec::from_iter(cells).join("\t")
+}
+
+/// Escapes tabs, line breaks and other control characters, with which a file name could forge a result line.
+pub fn escape_controls(text: &str) -> String {
+    let escape = |ch: char| if ch.is_control() { ch.escape_default().to_string() } else { ch.to_string() };
+    text.chars().map(escape).collect()
 }

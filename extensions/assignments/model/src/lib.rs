@@ -38,7 +38,7 @@ pub use hand_in::CompactWork;
 pub use lab_run::Visit;
 pub use limits::{MAX_FILE_BYTES, MAX_ITEMS};
 pub use mark::{Mark, Points, Status};
-pub use name::Name;
+pub use name::{Name, NameFinder};
 pub use offer::Offer;
 pub use route::AssignmentRoute;
 pub use saved::SavedAssignments;

@@ -1,9 +1,12 @@
 //! Students' names.
 
+mod matching;
+
 use std::fmt;
 
 use unicode_normalization::UnicodeNormalization;
 
+pub use self::matching::NameFinder;
 use crate::Error;
 use crate::limits::{MAX_NAME_CHARS, printable};
 
@@ -31,16 +34,6 @@ impl Name {
     /// Returns the form in which names are compared, and from which seeds are derived.
     pub fn key(&self) -> &str {
         &self.key
-    }
-
-    /// Counts the occurrences of the name's words in a path. Learning platforms add the uploader's name to a file or its
-    /// folder, in any order of words.
-    pub(crate) fn mentions_in(&self, path: &str) -> usize {
-        let name = self.shown.to_lowercase();
-        let path = path.nfkc().collect::<String>().to_lowercase();
-        // An initial would match almost any path.
-        let words = name.split(|ch: char| !ch.is_alphanumeric()).filter(|word| word.len() > 1);
-        words.map(|word| path.matches(word).count()).sum()
     }
 }
 
