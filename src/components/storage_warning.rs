@@ -14,6 +14,7 @@ pub(crate) struct StorageWarningProps {
 #[component]
 pub(crate) fn StorageWarning(props: &StorageWarningProps) -> Html {
     let lang = props.lang;
+    use_memo((), |()| work::guard_unsaved());
     let is_blocked = use_state(|| false);
     let message = match props.risk {
         Risk::Unsaved => strings::WORK_UNSAVED,

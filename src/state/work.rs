@@ -1,7 +1,7 @@
 //! The page's only access to stored work. Each kind is declared in [`kinds`](super::kinds), or by an extension.
 
 use faultscope_store::{FileError, Format, Kind, ProgressFile, Registration, Store};
-use gloo::events::EventListener;
+use gloo::events::{EventListener, EventListenerOptions};
 
 use crate::platform::files;
 use crate::platform::storage::{self, LocalStorage};
@@ -14,8 +14,10 @@ thread_local! {
     static STORE: RefCell<Store<LocalStorage>> = const { RefCell::new(Store::new(LocalStorage)) };
     /// Whether this tab has changed any work.
     static HAS_WRITTEN: Cell<bool> = const { Cell::new(false) };
-    /// Whether the page that frames this one stores the work too.
-    static IS_KEPT_BY_HOST: Cell<bool> = const { Cell::new(false) };
+    /// Whether the user has exported the work since then.
+    static IS_EXPORTED: Cell<bool> = const { Cell::new(false) };
+    /// The key of the work that the page around this one stores too, if any.
+    static KEPT_BY_HOST: Cell<Option<&'static str>> = const { Cell::new(None) };
 }
 
 /// The reason why work may be lost.
@@ -37,6 +39,7 @@ pub(crate) fn edit<T: Format, R>(kind: &Kind<T>, suffix: &str, change: impl FnOn
     let old_risk = risk();
     let result = STORE.with_borrow_mut(|store| store.edit(kind, suffix, change));
     HAS_WRITTEN.set(true);
+    IS_EXPORTED.set(false);
     if risk() != old_risk {
         announce_change();
     }
@@ -47,22 +50,34 @@ pub(crate) fn edit<T: Format, R>(kind: &Kind<T>, suffix: &str, change: impl FnOn
 pub(crate) fn risk() -> Option<Risk> {
     if !HAS_WRITTEN.get() || host::is_embedded() {
         None
-    } else if !STORE.with_borrow(Store::is_saved) {
+    } else if STORE.with_borrow(|store| store.unsaved_keys().any(|key| Some(key) != KEPT_BY_HOST.get())) {
         Some(Risk::Unsaved)
     } else {
-        (!IS_KEPT_BY_HOST.get() && storage::is_in_foreign_frame()).then_some(Risk::Temporary)
+        (KEPT_BY_HOST.get().is_none() && storage::is_in_foreign_frame()).then_some(Risk::Temporary)
     }
 }
 
-/// Records that the page around this one, such as a learning platform's, stores the work and reports its own failures.
-pub(crate) fn set_kept_by_host() {
-    IS_KEPT_BY_HOST.set(true);
+/// Records that the page around this one, such as a learning platform's, stores a kind of work and reports its own
+/// failures.
+pub(crate) fn set_kept_by_host<T>(kind: &Kind<T>) {
+    KEPT_BY_HOST.set(Some(kind.key));
+}
+
+/// Makes the browser ask before it leaves a page whose work is neither saved nor exported, until the result is dropped.
+pub(crate) fn guard_unsaved() -> EventListener {
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::new_with_options(&gloo::utils::window(), "beforeunload", options, |event| {
+        if risk() == Some(Risk::Unsaved) && !IS_EXPORTED.get() {
+            event.prevent_default();
+        }
+    })
 }
 
 /// Downloads all work. Returns whether the browser allowed that.
 pub(crate) fn export() -> bool {
     let text = STORE.with_borrow(Store::export).to_text();
-    files::download_text(ProgressFile::NAME, "application/json", &text).is_ok()
+    IS_EXPORTED.set(files::download_text(ProgressFile::NAME, "application/json", &text).is_ok());
+    IS_EXPORTED.get()
 }
 
 /// Adds a file's work to the stored work.

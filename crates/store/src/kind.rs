@@ -43,12 +43,13 @@ pub trait Format: Sized {
 /// A kind of work. It is stored under its key or, if there are many pieces, under the key and a suffix that starts with
 /// `.` or `@`.
 pub struct Kind<T> {
-    pub(crate) key: &'static str,
+    /// The key, which is also its name in a progress file.
+    pub key: &'static str,
     format: PhantomData<fn() -> T>,
 }
 
 impl<T: Format> Kind<T> {
-    /// Declares a kind. Its key is also its name in a progress file.
+    /// Declares a kind.
     pub const fn new(key: &'static str) -> Self {
         Self { key, format: PhantomData }
     }

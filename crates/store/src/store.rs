@@ -54,9 +54,9 @@ impl<D: Device> Store<D> {
         result
     }
 
-    /// Returns whether all work has reached the device.
-    pub const fn is_saved(&self) -> bool {
-        self.unsaved.is_empty()
+    /// Returns the keys of the work that has not reached the device.
+    pub fn unsaved_keys(&self) -> impl Iterator<Item = &str> {
+        self.unsaved.iter().map(|unsaved| unsaved.key.as_str())
     }
 
     fn retry(&mut self) {
@@ -70,9 +70,9 @@ impl<D: Device> Store<D> {
     pub fn export(&self) -> ProgressFile {
         let mut keys = self.device.keys();
         keys.retain(|key| !key.starts_with(HISTORY_PREFIX) && !Preference::has_key(key));
-        keys.retain(|key| !self.unsaved.iter().any(|unsaved| unsaved.key == *key));
+        keys.retain(|key| !self.unsaved_keys().any(|unsaved| unsaved == key));
         let mut file = ProgressFile::default();
-        for key in keys.iter().chain(self.unsaved.iter().map(|unsaved| &unsaved.key)) {
+        for key in keys.iter().map(String::as_str).chain(self.unsaved_keys()) {
             file.push(key, self.load(key));
         }
         file

@@ -1,7 +1,7 @@
 //! Downloads an assignment as a SCORM package, and talks to the launch page when running inside one.
 
 use faultscope_assignment::scorm::{APP_FILE, Launch, package};
-use faultscope_assignment::{Assignment, Error, Scorecard, Work};
+use faultscope_assignment::{Assignment, Error, SavedAssignments, Scorecard, Work};
 use js_sys::{Array, Function, Reflect, Uint8Array};
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, BlobPropertyBag};
@@ -26,7 +26,7 @@ pub(super) fn launch(assignment: &Assignment) -> Option<Launch> {
 /// Returns the work that the platform holds for its student, if there is a platform.
 pub(super) fn resume(assignment: &Assignment) -> Option<Result<Work, Error>> {
     let launch = launch(assignment)?;
-    work::set_kept_by_host();
+    work::set_kept_by_host(&SavedAssignments::KIND);
     Some(launch.work(assignment))
 }
 

@@ -140,7 +140,10 @@ fn full_storage_is_reported_with_a_way_out() {
     );
     type_program_in_editor(&mut page, "// unsaved");
     wait_for_text(&mut page, ".storage-warning", "not saved");
+    let may_leave = "dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+    assert_eq!(page.eval(may_leave), false);
     assert!(download(&mut page, ".storage-warning button").contains("// unsaved"));
+    assert_eq!(page.eval(may_leave), true);
     page.eval("localStorage.clear(), true");
     type_program(&mut page, "// saved");
     page.wait_for("!document.querySelector('.storage-warning')");

@@ -122,7 +122,7 @@ fn play_at_random(list: &Arc<TaskList>, seed: u64) {
             6 if !files.is_empty() => import(store, &files[draw(4, files.len())]).unwrap(),
             7 => browsers[tab / 2].is_full.set(draw(4, 2) == 0),
             _ => {
-                files.extend((!store.is_saved()).then(|| store.export().to_text()));
+                files.extend((store.unsaved_keys().count() > 0).then(|| store.export().to_text()));
                 *store = open(tab);
                 editors[tab] = store.read(&PROGRAM, "").text().unwrap_or_default().to_owned();
             }
@@ -160,11 +160,11 @@ fn full_storage_is_reported_until_the_work_is_written() {
     store.edit(&PROGRAM, "", |it| it.edit("", "old".to_owned(), 1));
     browser.is_full.set(true);
     store.edit(&PROGRAM, "", |it| it.edit("old", "newer".to_owned(), 2));
-    assert!(!store.is_saved() && store.export().to_text().contains("newer"));
+    assert!(store.unsaved_keys().eq(["code"]) && store.export().to_text().contains("newer"));
     assert_eq!(Store::new(browser.clone()).read(&PROGRAM, "").text(), Some("old"));
     browser.is_full.set(false);
     store.edit(&SAVED, "", |_| ());
-    assert!(store.is_saved());
+    assert_eq!(store.unsaved_keys().count(), 0);
     assert_eq!(Store::new(browser).read(&PROGRAM, "").text(), Some("newer"));
 }
 
