@@ -13,9 +13,8 @@ pub(crate) fn from_event(event: &KeyboardEvent) -> Option<Shortcut> {
     };
     let shortcut = lookup(&event.key(), modifiers)?;
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let is_consumed = event.default_prevented()
-        || event.is_composing()
-        || target.is_some_and(|target| consumes_key(&target, shortcut));
+    let is_consumed =
+        event.default_prevented() || target.is_some_and(|target| consumes_key(&target, shortcut));
     (!is_consumed).then_some(shortcut)
 }
 

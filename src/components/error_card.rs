@@ -56,7 +56,7 @@ pub(crate) enum LoadFailure {
 }
 
 impl LoadFailure {
-    /// Returns the last failure recorded by `static/js/chunk-loader.js`.
+    /// Returns the last failure recorded by `static/js/downloads.js`.
     pub(crate) fn last() -> Self {
         let reason = Reflect::get(&js_sys::global(), &"faultscopeLoadFailure".into()).ok();
         match reason.and_then(|reason| reason.as_string()).as_deref() {

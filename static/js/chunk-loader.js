@@ -33,12 +33,19 @@ addEventListener('pageshow', () => {
 /** @param {unknown} reason @returns {Promise<never>} */
 const rejectUnlessUnloading = (reason) => new Promise((_, reject) => setTimeout(reject, 0, reason));
 
+// The keys of the modules that this frame has listed.
+/** @type {Set<string>} */
+const ownKeys = new Set();
+
 // Compiles the packed module that `download` returns, unless it is listed under `key`.
 /** @param {string} key @param {() => Promise<ArrayBuffer>} download @returns {Promise<WebAssembly.Module>} */
 const compileOnce = async (key, download) => {
   const modules = sharedScope.faultscopeModules;
   try {
-    const module = modules.has(key) && (await modules.get(key));
+    let listed = modules.get(key);
+    // Another frame's download shows its progress in that frame, which may be out of view.
+    if (listed && !ownKeys.has(key)) listed = faultscopeHost.waitForDownload(listed);
+    const module = listed && (await listed);
     // A clone shares the code, but does not keep the other frame in memory.
     if (module) return module instanceof WebAssembly.Module ? module : structuredClone(module);
   } catch (reason) {
@@ -46,6 +53,7 @@ const compileOnce = async (key, download) => {
   }
   const compiled = download().then(compilePacked, rejectUnlessUnloading);
   if (isPageHidden) return compiled;
+  ownKeys.add(key);
   modules.set(
     key,
     new sharedScope.Promise((resolve) => {
@@ -70,12 +78,8 @@ const compilePacked = (packed) => {
   return module;
 };
 
-/** @param {string | URL} url @param {RequestInit} [options] */
-const fetchBytes = async (url, options) => {
-  const response = await fetch(url, options);
-  if (!response.ok) throw new Error(`${url}: ${response.status}`);
-  return response.arrayBuffer();
-};
+/** @param {string | URL} path @param {string} [digest] */
+const fetchBytes = (path, digest) => faultscopeHost.download(new URL(path, import.meta.url).href, digest);
 
 // Returns a chunk's load function, which calls function table entry `callbackIndex` with `data` and 1 on success or 0
 // on failure.
@@ -112,20 +116,10 @@ const loadChunkFile = ([path, digest]) => {
 const fetchChunkFile = async (path, digest) => {
   const prefetched = globalThis.faultscopePrefetched?.get(path);
   globalThis.faultscopePrefetched?.delete(path);
-  const url = new URL(path, import.meta.url);
   try {
-    const response = await (prefetched ?? fetch(url, { integrity: digest }));
-    if (response.ok) return await response.arrayBuffer();
-  } catch {
-    // Retry below, bypassing the HTTP cache.
-  }
-  try {
-    return await fetchBytes(url, { integrity: digest, cache: 'reload' });
+    return (await prefetched) ?? (await fetchBytes(path, digest));
   } catch (reason) {
-    // Browsers report network and integrity errors alike; a fetch without the digest distinguishes them.
-    const response = await fetch(url, { cache: 'reload' }).catch(() => false);
-    globalThis.faultscopeLoadFailure = response ? 'version-mismatch' : 'network';
-    if (response) globalThis.dispatchEvent(new Event('faultscope-stale'));
+    if (reason.cause === 'version-mismatch') globalThis.dispatchEvent(new Event('faultscope-stale'));
     throw reason;
   }
 };
@@ -141,7 +135,7 @@ for (const [chunk, files] of Object.entries(CHUNKS)) {
   const narrator = `lessons/${chunk}-narrator.txt`;
   if (chunk === document.documentElement.dataset.figureLab) faultscopeHost.prefetchText(narrator, narrator);
   for (const [path, integrity] of files) {
-    compileOnce(integrity, () => fetchBytes(new URL(path, import.meta.url), { integrity })).catch(() => {});
+    compileOnce(integrity, () => fetchBytes(path, integrity)).catch(() => {});
   }
 }
 

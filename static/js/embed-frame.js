@@ -2,7 +2,8 @@
 // parent's side is `static/js/fault-scope.js`, and the commands are in the controller's `script_api.rs`.
 //
 // To the parent: `hello`, `state`, `done` (a command has run), `error`, `prompt` (the run waits for the reader before it
-// opens), `height` and `release` (give up the focus). From the parent: `command`, `preference` and `visible`.
+// opens), `downloading` (whether the status line of `static/js/downloads.js` is shown), `height` and `release` (give up the
+// focus). From the parent: `command`, `preference` and `visible`.
 // `static/js/embed-appearance.js` handles `appearance` and `picture`.
 
 if (document.documentElement.dataset.embed !== undefined) {
@@ -27,6 +28,7 @@ if (document.documentElement.dataset.embed !== undefined) {
       pending.push((error) => (error ? reject(new Error(error)) : resolve()));
       dispatchEvent(new CustomEvent('faultscope-command', { detail: command }));
     });
+  faultscopeHost.reportDownloading = (isShown) => post('downloading', { isShown });
   faultscopeHost.finishCommand = (error) => pending.shift()?.(error);
 
   /** @param {string} time */

@@ -24,7 +24,16 @@ document.addEventListener('click', async (event) => {
     return isSingleFile() && !globalThis.DecompressionStream && 'DecompressionStream';
   };
   const statusElement = () => document.getElementById('loading');
-  /** @param {unknown} reason */
+  // Returns the English and the Chinese explanation. An element that fails to load gives no reason.
+  /** @param {string | Error | undefined} reason */
+  const describe = (reason) => {
+    if (missingFeature())
+      return [`this browser has no ${missingFeature()}`, `浏览器不支持 ${missingFeature()}`];
+    if (!reason || (reason instanceof Error && reason.cause === 'network'))
+      return ['a file cannot be loaded. Check your connection.', '有文件无法加载，请检查网络连接。'];
+    return [reason, reason];
+  };
+  /** @param {string | Error | undefined} reason */
   const reportStartupError = (reason) => {
     // The running app has its own error screen.
     if (!statusElement()) return;
@@ -37,15 +46,24 @@ document.addEventListener('click', async (event) => {
     }
     // A cached page may not match the files of a newer deployment.
     dispatchEvent(new Event('faultscope-stale'));
-    const messages = missingFeature()
-      ? [`this browser has no ${missingFeature()}`, `浏览器不支持 ${missingFeature()}`]
-      : [reason, reason];
+    const messages = describe(reason);
+    const isFirst = statusElement().dataset.failed === undefined;
     statusElement().dataset.failed = '';
     statusElement().textContent = `Faultscope cannot start: ${messages[0]} · Faultscope 无法启动：${messages[1]}`;
+    if (!isFirst || missingFeature()) return;
+    const reload = Object.assign(document.createElement('button'), { className: 'btn' });
+    reload.dataset.recovery = 'reload';
+    reload.textContent = 'Reload · 重新加载';
+    statusElement().after(reload);
   };
   const needsSingleFile = () =>
     !isSingleFile() &&
     (location.protocol === 'file:' || (self.origin === 'null' && /^http/.test(location.protocol)));
-  addEventListener('error', (event) => reportStartupError(event.message ?? 'a file cannot be loaded'), true);
+  addEventListener(
+    'error',
+    // The app starts without its pictures.
+    ({ target, message }) => target instanceof HTMLImageElement || reportStartupError(message),
+    true,
+  );
   addEventListener('unhandledrejection', (event) => reportStartupError(event.reason));
 }

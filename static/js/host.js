@@ -21,9 +21,10 @@
     const script = document.querySelector('link[rel=modulepreload]')?.href;
     instance.postMessage({ script, program });
     instance.addEventListener('message', async ({ data }) => {
-      /** @type {{ call?: 'loadInterpreter' | 'readBinary', argument?: string }} */
-      const { call, argument } = data;
-      if (call) instance.postMessage({ result: await faultscopeHost[call]?.(argument).catch(ignoreFailure) });
+      /** @type {{ call?: 'download' | 'loadInterpreter' | 'readBinary', callId: number, values: [string] }} */
+      const { call, callId, values } = data;
+      if (!call) return;
+      instance.postMessage({ callId, result: await faultscopeHost[call]?.(...values).catch(ignoreFailure) });
     });
     return instance;
   };
@@ -40,13 +41,13 @@
     }
   };
 
-  /** @type {Map<string, Promise<Response | null>>} */
+  /** @type {Map<string, Promise<ArrayBuffer | null>>} */
   const prefetchedFiles = new Map();
 
   // Requests `url` now, to answer the next `fetchText(path)` if it succeeds. Returns a function that cancels this.
   /** @param {string} path @param {string} url */
   const prefetchText = (path, url) => {
-    prefetchedFiles.set(path, fetch(url).catch(ignoreFailure));
+    prefetchedFiles.set(path, faultscopeHost.download(url).catch(ignoreFailure));
     return () => prefetchedFiles.delete(path);
   };
 
@@ -58,9 +59,7 @@
       return JSON.parse(inlineFiles)[path] ?? Promise.reject(new Error(`${path}: not in this file`));
     const prefetched = await prefetchedFiles.get(path);
     prefetchedFiles.delete(path);
-    const response = prefetched?.ok ? prefetched : await fetch(path);
-    if (!response.ok) throw new Error(`${path}: ${response.status}`);
-    return response.text();
+    return new TextDecoder().decode(prefetched ?? (await faultscopeHost.download(path)));
   };
 
   // Returns a function that calls `load` once, or again after a failure.
@@ -81,14 +80,17 @@
   // Returns the compiled JavaScript interpreter. `static/js/single-file-bootstrap.js` defines `inlineModule`.
   const loadInterpreter = once(async () => {
     if (inlineText('interpreter')) return faultscopeHost.inlineModule('interpreter');
-    return WebAssembly.compile(await (await fetch(metaContent('interpreter'))).arrayBuffer());
+    return WebAssembly.compile(await faultscopeHost.download(metaContent('interpreter')));
   });
 
-  /** @param {string} tag @param {object} properties */
-  const loadElement = (tag, properties) =>
-    new Promise((onload, onerror) => {
+  // An element reports no progress, and cannot be restarted. It is therefore added once its file is in the cache.
+  /** @param {string} tag @param {{ src?: string, href?: string, rel?: string }} properties */
+  const loadElement = async (tag, properties) => {
+    await faultscopeHost.download(properties.src ?? properties.href);
+    return new Promise((onload, onerror) => {
       document.head.append(Object.assign(document.createElement(tag), properties, { onload, onerror }));
     });
+  };
   const loadEditor = once(
     async () =>
       inlineText('editor') ??

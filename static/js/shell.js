@@ -66,7 +66,9 @@
   for (const link of document.querySelectorAll('link[rel=chunk]')) {
     if (!link.dataset.for.split(' ').some((chunk) => neededChunks.includes(chunk))) continue;
     // After a failure, the chunk loader tries again and reports it.
-    const content = faultscopeHost.download(link.href, link.integrity).catch(/** @returns {undefined} */ () => {});
+    const content = faultscopeHost
+      .download(link.href, link.integrity)
+      .catch(/** @returns {undefined} */ () => {});
     faultscopePrefetched.set(link.getAttribute('href'), content);
   }
 }

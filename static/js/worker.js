@@ -34,16 +34,22 @@ async function handleRequest(glue, text) {
   return JSON.stringify(Err === undefined ? { Ok: `${elapsedMs} ${Ok}` } : { Err });
 }
 
-// The page supplies the JavaScript interpreter, which it has already compiled, and the user's binaries.
-/** @type {ReturnType<typeof deferred>} */
-let pendingCall;
-/** @type {(call: string) => (argument?: string) => Promise<unknown>} */
-const callPage = (call) => async (argument) => {
-  pendingCall = deferred();
-  postMessage({ call, argument });
-  return (await pendingCall.promise) ?? Promise.reject(new Error(`${call} failed in the page`));
-};
+// The page supplies the JavaScript interpreter, which it has already compiled, and the user's binaries. It also makes the
+// downloads, because it shows their progress.
+/** @type {Map<number, (result: unknown) => void>} */
+const pendingCalls = new Map();
+let callCount = 0;
+/** @type {(call: string) => (...values: string[]) => Promise<unknown>} */
+const callPage =
+  (call) =>
+  async (...values) => {
+    const callId = callCount++;
+    const answer = new Promise((resolve) => pendingCalls.set(callId, resolve));
+    postMessage({ call, callId, values });
+    return (await answer) ?? Promise.reject(new Error(`${call} failed in the page`));
+  };
 globalThis.faultscopeHost = {
+  download: callPage('download'),
   loadInterpreter: callPage('loadInterpreter'),
   readBinary: callPage('readBinary'),
 };
@@ -58,7 +64,8 @@ addEventListener('message', ({ data }) => {
     return;
   }
   if ('result' in data) {
-    pendingCall.resolve(data.result);
+    pendingCalls.get(data.callId)(data.result);
+    pendingCalls.delete(data.callId);
     return;
   }
   queue = queue

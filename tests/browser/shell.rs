@@ -100,6 +100,7 @@ fn load_failure_is_reported_in_both_languages() {
             message.contains("Faultscope cannot start") && message.contains("Faultscope 无法启动"),
             "{message}"
         );
+        assert_eq!(page.eval("document.querySelectorAll('#loading ~ [data-recovery=reload]').length"), 1);
         drop(page.close());
     }
 }

@@ -8,7 +8,10 @@ interface AppScript {
 
 /** The app's script in the single-file build. */
 declare var faultscope: AppScript | undefined;
-declare var faultscopeHost: Record<'loadInterpreter' | 'readBinary', (argument?: string) => Promise<unknown>>;
+declare var faultscopeHost: Record<
+  'download' | 'loadInterpreter' | 'readBinary',
+  (...values: string[]) => Promise<unknown>
+>;
 
 /** The manifest that the build prepends to the service worker. */
 declare const site: { version: string } & Record<'files' | 'optional', [url: string, digest: string][]>;

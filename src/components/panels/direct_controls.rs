@@ -166,7 +166,7 @@ fn text_field(
     // While the run is paused, the effect of the text may still lie ahead.
     let play = on_intent.reform(|()| Intent::Play);
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        if event.key() == "Enter" && !event.is_composing() {
+        if event.key() == "Enter" {
             play.emit(());
         }
     });

@@ -112,6 +112,7 @@
       [window, ['fetch']],
       [Response.prototype, ['arrayBuffer', 'json', 'text']],
       [Blob.prototype, ['arrayBuffer', 'text']],
+      ...(crypto.subtle ? [/** @type {[object, string[]]} */ ([crypto.subtle, ['digest']])] : []),
       [WebAssembly, ['compile', 'compileStreaming', 'instantiate', 'instantiateStreaming']],
     ];
     for (const [owner, names] of slowMethods) {

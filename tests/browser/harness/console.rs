@@ -100,7 +100,7 @@ impl Console {
         let field = |name: &str| entry[name].as_str().unwrap_or_default().to_owned();
         let line = format!("{}: {} {}", field("level"), field("text"), field("url"));
         self.lines.push(line.clone());
-        if entry["level"] == "error" && !is_cancelled_fetch(&field("text")) {
+        if entry["level"] == "error" {
             self.record_error(&format!("browser {line}"));
         }
     }
@@ -138,13 +138,6 @@ impl Console {
             self.record_error(&format!("request failed: {url}: {reason}"));
         }
     }
-}
-
-/// Returns whether a log entry reports that navigation cancelled a fetch with an integrity digest. Chromium logs
-/// that as an error without a reason. A network or digest failure has one, and also fails the request.
-fn is_cancelled_fetch(text: &str) -> bool {
-    let rest = text.strip_prefix("Fetch API cannot load ");
-    rest.is_some_and(|rest| rest.trim_end().ends_with('.') && !rest.trim_end().contains(' '))
 }
 
 fn describe_exception(params: &Value) -> String {
