@@ -7,6 +7,8 @@ const CACHE_PREFIX = `faultscope ${registration.scope} `;
 const CACHE = CACHE_PREFIX + site.version;
 const START_URL = new URL('./', registration.scope).href;
 const BOOK_URL = `${START_URL}book/`;
+// The page that stands in for one that is neither cached nor reachable.
+const UNAVAILABLE_URL = `${START_URL}unavailable.html`;
 // A published site keeps each release in a folder such as `v1.2.0/`, which is in this scope but has its own worker.
 const RELEASE_FOLDER = /^v\d+\.\d+\.\d+/;
 
@@ -14,15 +16,15 @@ addEventListener('install', (event) => event.waitUntil(precache()));
 addEventListener('activate', (event) => event.waitUntil(deleteOldCaches()));
 addEventListener('message', (event) => {
   if (event.data === 'take over if alone') event.waitUntil(activateIfOnlyClient());
-  if (event.data?.chapter) event.waitUntil(Promise.all(event.data.chapter.map(cacheBookFile)));
+  if (event.data?.chapter) event.waitUntil(cacheChapter(event.data.chapter));
 });
 addEventListener('fetch', (event) => {
   const { request } = event;
   if (request.method !== 'GET' || !request.url.startsWith(START_URL)) return;
-  if (RELEASE_FOLDER.test(request.url.slice(START_URL.length))) return;
-  event.respondWith(
-    respond(request.mode === 'navigate' && isStartUrl(request.url) ? new Request(START_URL) : request),
-  );
+  const isInRelease = RELEASE_FOLDER.test(request.url.slice(START_URL.length));
+  if (request.mode === 'navigate')
+    event.respondWith((isInRelease ? fetch(request) : respond(event)).catch(explainUnavailable));
+  else if (!isInRelease) event.respondWith(respond(event));
 });
 
 /** @param {string} url */
@@ -31,27 +33,57 @@ function isStartUrl(url) {
   return page === START_URL || page === `${START_URL}index.html`;
 }
 
-/** @param {Request} request */
-async function respond(request) {
-  const cache = await caches.open(CACHE);
-  // The book has hundreds of files and no digests, so the server's copy comes first.
-  if (request.url.startsWith(BOOK_URL)) {
-    return fetch(request).catch(
-      async () => (await cache.match(request, { ignoreVary: true, ignoreSearch: true })) ?? Response.error(),
-    );
-  }
-  const cached = await cache.match(request, { ignoreVary: true });
-  const optional = site.optional.find(([name]) => new URL(name, START_URL).href === request.url);
-  if (cached || !optional) return cached ?? fetch(request);
-  const response = await fetchVerified(...optional);
-  await cache.put(request, response.clone());
-  return response;
+// Unlike `caches.open`, this needs no free storage.
+/** @param {Request | string} request @param {boolean} ignoreSearch */
+function findCached(request, ignoreSearch) {
+  return caches.match(request, { cacheName: CACHE, ignoreVary: true, ignoreSearch });
 }
 
-/** @param {string} url */
-async function cacheBookFile(url) {
-  const cache = await caches.open(CACHE);
-  if (url.startsWith(BOOK_URL) && !(await cache.match(url, { ignoreVary: true }))) await cache.add(url);
+/** @param {FetchEvent} event */
+async function respond(event) {
+  const { request } = event;
+  // The book has hundreds of files and no digests, so the server's copy comes first.
+  if (request.url.startsWith(BOOK_URL))
+    return fetch(request).catch(async (error) => (await findCached(request, true)) ?? Promise.reject(error));
+  const isPage = request.mode === 'navigate';
+  const cached = await findCached(isPage && isStartUrl(request.url) ? START_URL : request, isPage);
+  if (cached) return cached;
+  const response = await fetch(request);
+  const [, digest] = site.optional.find(([name]) => new URL(name, START_URL).href === request.url) ?? [];
+  if (!digest || !response.ok) return response;
+  // The page gets the file as it arrives, to show the progress, and checks the digest itself (`static/js/downloads.js`).
+  const headers = { 'Content-Type': response.headers.get('Content-Type') ?? '' };
+  const copy = new Response(response.clone().body, { headers });
+  // The file is of use even if storage is full. The page reports a failed download.
+  event.waitUntil(
+    cacheIfCurrent(request, copy, digest).catch((reason) => console.debug('not cached:', reason)),
+  );
+  return new Response(response.body, { headers: { ...headers, 'Faultscope-Digest': `sha256-${digest}` } });
+}
+
+/** @param {Request} request @param {Response} response @param {string} digest */
+async function cacheIfCurrent(request, response, digest) {
+  if ((await computeDigest(await response.clone().arrayBuffer())) === digest)
+    await (await caches.open(CACHE)).put(request, response);
+  // The site was updated. The page advises a reload, which helps once the new version is installed.
+  else await registration.update();
+}
+
+// Returns the page that says that this address needs a connection. Its links must work from any folder.
+/** @param {unknown} error */
+async function explainUnavailable(error) {
+  const page = await findCached(UNAVAILABLE_URL, false);
+  if (!page) throw error;
+  const markup = (await page.text()).replaceAll('href="./', `href="${START_URL}`);
+  return new Response(markup, { headers: { 'Content-Type': 'text/html; charset=utf-8' } });
+}
+
+// Caches all files of a chapter or none, so that a cached chapter has its pictures.
+/** @param {string[]} urls */
+async function cacheChapter(urls) {
+  const files = urls.filter((url) => url.startsWith(BOOK_URL));
+  const cached = await Promise.all(files.map((url) => findCached(url, false)));
+  await (await caches.open(CACHE)).addAll(files.filter((_, index) => !cached[index]));
 }
 
 async function precache() {

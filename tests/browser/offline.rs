@@ -2,13 +2,17 @@
 
 use std::path::Path;
 
-use super::harness::{dist_dir, serve};
+use super::harness::{Server, dist_dir, serve};
 use super::site_fixtures::site_copy;
 use crate::prelude::*;
 
 checks![
     Once(home_lab_and_lesson_work_offline),
     Once(chapter_is_cached_on_first_use),
+    Once(page_that_is_not_cached_explains_itself),
+    Once(home_has_its_pictures_although_it_was_never_visited),
+    Once(playground_opens_although_storage_is_full),
+    Once(optional_file_of_a_newer_version_advises_a_reload),
     Once(update_applies_atomically_after_old_tabs_close),
     Once(site_is_cached_although_the_host_adds_to_its_pages),
     Once(root_does_not_answer_for_the_folder_of_a_release),
@@ -95,6 +99,83 @@ fn chapter_is_cached_on_first_use() {
     page.eval("document.querySelector('fault-scope').scrollIntoView(), true");
     page.wait_for("document.querySelector('fault-scope').ready");
     drop(page.close()); // Network errors are expected while offline.
+}
+
+fn page_that_is_not_cached_explains_itself() {
+    let site = serve(dist_dir());
+    let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
+    wait_until_cached(&mut page);
+    let url = site.url();
+    drop(site);
+    for path in ["book/ring.html#keys", "book/zh/raft.html", "faultscope.html", "v1.0.0/#play:raft"] {
+        page.navigate(&format!("{url}{path}"));
+        page.wait_for(&format!("location.href === '{url}{path}' && document.readyState === 'complete'"));
+        assert_eq!(
+            page.eval("document.querySelector('h1').innerText"),
+            "This page needs a connection",
+            "{path}"
+        );
+        let links = page.eval("[...document.querySelectorAll('main a')].map(it => it.href)");
+        assert_eq!(links, json!([format!("{url}{}", path.split('#').next().unwrap()), url]));
+    }
+    page.click("main a:last-child");
+    page.wait_for_app();
+    page.navigate(&format!("{url}glossary.html?from=course"));
+    page.wait_for("document.querySelector('.term-filter')");
+    drop(page.close()); // Network errors are expected while offline.
+}
+
+fn home_has_its_pictures_although_it_was_never_visited() {
+    let site = serve(dist_dir());
+    let mut page = Page::open_with_service_worker(&site, "#play:raft", View::DESKTOP);
+    wait_until_cached(&mut page);
+    let url = site.url();
+    drop(site);
+    page.navigate(&format!("{url}?again"));
+    page.wait_for("location.search && document.querySelector('.thumbnail img')");
+    let shown = page.eval(
+        "Promise.all([...document.querySelectorAll('.thumbnail img')]
+            .map(it => Object.assign(it, { loading: 'eager' }).decode().then(() => true, () => it.src)))",
+    );
+    assert!(shown.as_array().unwrap().iter().all(|it| it == true), "{shown}");
+    drop(page.close()); // Network errors are expected while offline.
+}
+
+/// Opens the home page under the control of the service worker.
+fn open_controlled(site: &Server) -> Page {
+    let mut page = Page::open_with_service_worker(site, "", View::DESKTOP);
+    wait_until_cached(&mut page);
+    reload(&mut page);
+    page
+}
+
+const IS_EDITOR_CACHED_JS: &str =
+    "caches.match(document.querySelector('meta[name=faultscope-editor-style]').content).then(Boolean)";
+
+fn playground_opens_although_storage_is_full() {
+    let site = serve(dist_dir());
+    for is_full in [true, false] {
+        let mut page = open_controlled(&site);
+        if is_full {
+            page.call("Storage.overrideQuotaForOrigin", json!({ "origin": site.origin(), "quotaSize": 1 }));
+        }
+        page.set_hash("playground:broadcast");
+        page.fast_forward_until("document.querySelector('.CodeMirror')");
+        page.wait_for(&format!("(await {IS_EDITOR_CACHED_JS}) !== {is_full}"));
+        page.finish();
+    }
+}
+
+fn optional_file_of_a_newer_version_advises_a_reload() {
+    let folder = site_copy();
+    let site = serve(folder.path().to_owned());
+    let mut page = open_controlled(&site);
+    fs::write(folder.path().join("code-editor.css"), ".newer {}").unwrap();
+    page.set_hash("playground:broadcast");
+    page.fast_forward_until("document.querySelector('.error-card [data-recovery=reload]')");
+    assert!(text_content(&mut page, ".error-card p").contains("the site was updated"));
+    assert_eq!(page.eval(IS_EDITOR_CACHED_JS), false, "versions should not be mixed");
+    drop(page.close()); // The rejected file causes an expected console error.
 }
 
 /// Simulates a new release: edits a lesson and the home page, and updates the cache manifest. Returns the new

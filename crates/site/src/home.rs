@@ -76,7 +76,7 @@ pub(crate) fn render(labs: &[&SiteLab], groups: &[Group<'_>], featured: &[Featur
     Ok(Home { cards, groups }.render()?)
 }
 
-/// Returns the path in the site and the SVG of a figure's first frame, in each width and language. Unlike other
+/// Returns the path in the site and the SVG of a figure's first frame, in each width and language. Unlike most
 /// pictures, they are cached for offline use.
 pub(crate) fn stills(run: &FeaturedRun) -> Result<Vec<(String, String)>> {
     let mut files = Vec::new();

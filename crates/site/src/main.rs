@@ -107,6 +107,7 @@ fn generate(Options { output, base_url, cards, stamps }: Options) -> Result<()> 
         (static_page::GLOSSARY, glossary::render(&labs)?),
         (static_page::TUTORIALS, tutorials::render(&labs)?),
         (static_page::AUTHORS, gallery::render(&all_labs)?),
+        (static_page::UNAVAILABLE, static_page::UnavailableBody.render()?),
     ] {
         write(page.path, page.render(&header("./")?, &body, &metadata)?.as_bytes())?;
     }

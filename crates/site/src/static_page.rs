@@ -8,6 +8,7 @@ use fs_err as fs;
 
 use crate::metadata::{Metadata, Page};
 use crate::strings;
+use crate::text::Localized;
 
 pub(crate) const TEACHERS: StaticPage = StaticPage {
     path: paths::TEACHERS_PAGE,
@@ -29,6 +30,17 @@ pub(crate) const AUTHORS: StaticPage = StaticPage {
     title: strings::AUTHORS_TITLE,
     description: strings::AUTHORS_DESCRIPTION,
 };
+/// What `static/js/offline.js` shows in place of a page that it can neither download nor find in its cache.
+pub(crate) const UNAVAILABLE: StaticPage = StaticPage {
+    path: "unavailable.html",
+    title: strings::UNAVAILABLE_TITLE,
+    description: strings::UNAVAILABLE_ADVICE,
+};
+
+/// The body of [`UNAVAILABLE`].
+#[derive(Template)]
+#[template(path = "unavailable.html")]
+pub(crate) struct UnavailableBody;
 
 /// A page that contains both languages.
 pub(crate) struct StaticPage {

@@ -9,7 +9,6 @@ use faultscope_lab::i18n::Lang;
 use faultscope_scene::{SvgOptions, Theme, svg};
 use faultscope_site_shared::Bilingual;
 use faultscope_site_shared::fields::{bilingual, field, fields};
-use faultscope_site_shared::paths::POSTERS_FOLDER;
 
 use crate::labs::{self, SiteLab};
 use crate::pictures::{DarkWhen, paused_options, shorten, with_variables};
@@ -42,7 +41,8 @@ pub(crate) struct Topic<'a> {
 impl Topic<'_> {
     /// Returns the path in the site of the picture, which has the theme of the page that shows it.
     pub(crate) fn picture_path(&self, lang: Lang) -> String {
-        format!("{POSTERS_FOLDER}/{}.small.{}.svg", self.lab.id, lang.tag())
+        // Unlike the folders of the other pictures, this one is cached for offline use.
+        format!("thumbnails/{}.{}.svg", self.lab.id, lang.tag())
     }
 
     /// Returns the path and the SVG of the picture in each language.
