@@ -1,5 +1,6 @@
 //! Wrappers around browser facilities: storage, history, files, focus and the hosting page.
 
+pub(crate) mod canvas_reads;
 pub(crate) mod embed;
 pub(crate) mod events;
 pub(crate) mod files;

@@ -4,6 +4,7 @@ use faultscope_export::{AnimationOptions, Timeline};
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_lab::appearance::RenderOptions;
 
+use super::embed::EmbedFixture;
 use super::harness::{is_exhaustive, serve};
 use crate::prelude::*;
 
@@ -13,6 +14,8 @@ checks![
     Once(gif_export_is_loaded_on_demand_and_decodes),
     Once(video_export_has_its_duration_and_is_seekable),
     Once(export_can_be_cancelled_and_explains_a_missing_encoder),
+    Once(exports_refuse_a_scrambled_canvas),
+    Once(download_in_a_frame_offers_another_way),
     Once(share_sheet_imports_run_file),
     Once(animation_respects_reduced_motion),
     Once(mermaid_parses_export_of_every_lesson),
@@ -201,6 +204,77 @@ fn export_can_be_cancelled_and_explains_a_missing_encoder() {
     page.finish();
 }
 
+/// Returns a script that flips these bits of each byte that is read from a canvas.
+fn scramble_canvas_js(bits: u8) -> String {
+    format!(
+        "window.readPixels ??= CanvasRenderingContext2D.prototype.getImageData;
+        CanvasRenderingContext2D.prototype.getImageData = function (...area) {{
+            const pixels = readPixels.apply(this, area);
+            pixels.data.set(pixels.data.map(it => it ^ {bits}));
+            return pixels;
+        }}, true"
+    )
+}
+
+fn exports_refuse_a_scrambled_canvas() {
+    for button in ["[data-export=picture-2x]", "[data-format=gif]", "[data-format=video]"] {
+        let mut page = open_share(raft(), 20);
+        page.eval(&scramble_canvas_js(0x55));
+        page.click(button);
+        page.wait_for("document.querySelector('.downloads').textContent.includes('Export SVG instead')");
+        assert_eq!(page.eval("window.blobs.length"), 0, "{button}");
+        assert!(download(&mut page, "picture").1.contains("<svg"));
+        // Noise in the lowest bit is invisible.
+        page.eval(&scramble_canvas_js(1));
+        page.click("[data-export=picture-2x]");
+        page.wait_for("window.downloadName.endsWith('.png')");
+        page.finish();
+    }
+}
+
+fn download_in_a_frame_offers_another_way() {
+    let mut page = open_share(raft(), 20);
+    let (name, text) = download(&mut page, "picture");
+    assert_eq!(page.eval("document.querySelector('.manual-save')"), Value::Null, "only a frame needs it");
+    page.finish();
+
+    let fixture = EmbedFixture::new();
+    let frame = format!(
+        "<!doctype html><link rel=icon href=data:,><iframe sandbox='allow-scripts allow-same-origin allow-forms allow-popups'
+            width=1200 height=700 src='faultscope/#{}'></iframe>",
+        spec_at_step(raft(), 20)
+    );
+    fs::write(fixture.folder.path().join("frame.html"), frame).unwrap();
+    let url = format!("{}frame.html", fixture.site.url());
+    let mut page = Page::open_url(&fixture.site.origin(), &url, View::DESKTOP);
+    let find = |selector: &str| format!("frames[0].document.querySelector('{selector}')");
+    let press = |page: &mut Page, selector: &str| {
+        page.wait_for(&find(selector));
+        page.eval(&format!("{}.click()", find(selector)));
+    };
+    page.wait_for(&find("canvas[data-painted]"));
+    press(&mut page, ".toolbar .share");
+    press(&mut page, "[data-export=picture]");
+    press(&mut page, ".manual-save summary");
+    let offered = page.eval(&format!("{}.value", find(".manual-save textarea")));
+    // The picture names the site's address, which differs.
+    let shapes = |svg: &str| svg.matches('<').count();
+    assert_eq!(shapes(offered.as_str().unwrap()), shapes(&text));
+    page.wait_for(&format!("{}.textContent.includes('{name}')", find(".manual-save label")));
+    press(&mut page, ".manual-save .copy");
+    page.wait_for(&format!("{}.textContent", find(".manual-save [role=status]")));
+    assert_eq!(
+        page.eval(&format!("(it => it.selectionEnd === it.value.length)({})", find(".manual-save textarea"))),
+        true
+    );
+
+    press(&mut page, "[data-export=picture-2x]");
+    page.wait_for(&format!("{}.value === frames[0].location.href", find(".manual-save textarea")));
+    press(&mut page, ".manual-save > button");
+    page.wait_for(&format!("!{}", find(".manual-save")));
+    drop(page.close()); // The browser reports the blocked downloads in the console.
+}
+
 fn share_sheet_imports_run_file() {
     let last = LABS[LABS.len() - 1];
     let mut page = open_share(raft(), 20);
@@ -216,6 +290,8 @@ fn share_sheet_imports_run_file() {
             Value::from(text)
         ))
     };
+    let filtered = page.eval("document.querySelector('input[type=file][accept]')");
+    assert_eq!(filtered, Value::Null, "iOS would not offer a file whose extension it does not know");
     choose_file(&mut page, "nowhere:x");
     page.wait_for("document.querySelector('.open-file .error-text').textContent.includes('nowhere')");
     assert_eq!(current_step(&mut page), 20, "an invalid file should leave the run unchanged");

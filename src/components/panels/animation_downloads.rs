@@ -4,7 +4,7 @@ use faultscope_controller::view::panels::downloads::EncodedFormat;
 use faultscope_export::Timeline;
 
 use super::animation_files::{Job, encode_gif, encode_video};
-use crate::platform::files;
+use crate::platform::{canvas_reads, files};
 use crate::prelude::*;
 use crate::state::preferences;
 
@@ -95,6 +95,9 @@ pub(super) fn AnimationDownloads(props: &AnimationDownloadsProps) -> Html {
 
 /// Encodes and downloads the animation. Returns the error to show, if there is one.
 async fn save(props: &AnimationDownloadsProps, format: EncodedFormat, job: &Job) -> Option<String> {
+    if !canvas_reads::are_faithful() {
+        return Some(strings::CANVAS_SCRAMBLED.get(props.lang).to_owned());
+    }
     let timeline = match props.plan.emit(format) {
         Ok(timeline) => timeline,
         Err(message) => return Some(message),

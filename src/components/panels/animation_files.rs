@@ -6,12 +6,13 @@
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_export::{AnimationError, GifEncoder, Timeline};
 use js_sys::{Array, Uint8Array};
-use wasm_bindgen::Clamped;
 use wasm_bindgen::prelude::*;
 use wasm_split_helpers::wasm_split;
 use web_sys::{Blob, BlobPropertyBag, CanvasRenderingContext2d, HtmlCanvasElement};
 
+use crate::components::error_card::LoadFailure;
 use crate::components::painter::Painter;
+use crate::platform::canvas_reads::PixelSource;
 use crate::prelude::*;
 
 /// The pixels of a video for each pixel of the diagram. It also makes the size even, as H.264 requires.
@@ -29,21 +30,13 @@ extern "C" {
     async fn finish(this: &VideoEncoder) -> Result<JsValue, JsValue>;
     #[wasm_bindgen(method, catch)]
     async fn close(this: &VideoEncoder) -> Result<JsValue, JsValue>;
-
-    /// A canvas context whose pixels are read.
-    type PixelSource;
-    type Pixels;
-    #[wasm_bindgen(method, catch, js_name = getImageData)]
-    fn read(this: &PixelSource, x: u32, y: u32, width: u32, height: u32) -> Result<Pixels, JsValue>;
-    #[wasm_bindgen(method, getter)]
-    fn data(this: &Pixels) -> Clamped<Vec<u8>>;
 }
 
 /// The reason why no file was made.
 pub(super) enum Failure {
     Cancelled,
     /// The encoder could not be downloaded.
-    NotLoaded,
+    NotLoaded(LoadFailure),
     /// The browser cannot encode video.
     NoVideoCodec,
     Animation(AnimationError),
@@ -67,7 +60,8 @@ impl Failure {
     pub(super) fn message(&self, lang: Lang) -> Option<String> {
         match self {
             Self::Cancelled => None,
-            Self::NotLoaded => Some(strings::ENCODER_NOT_LOADED.get(lang).to_owned()),
+            Self::NotLoaded(LoadFailure::Network) => Some(strings::ENCODER_NOT_LOADED.get(lang).to_owned()),
+            Self::NotLoaded(failure) => Some(failure.message().get(lang).to_owned()),
             Self::NoVideoCodec => Some(strings::NO_VIDEO_CODEC.get(lang).to_owned()),
             Self::Animation(error) => Some(error.message(lang)),
         }
@@ -106,7 +100,7 @@ fn load_gif_chunk() -> Result<GifMethods, ChunkLoadError> {
 
 /// Encodes a timeline as a GIF.
 pub(super) async fn encode_gif(timeline: Timeline, theme: Theme, job: &Job) -> Result<Blob, Failure> {
-    let methods = load_gif_chunk().await.map_err(|_| Failure::NotLoaded)?;
+    let methods = load_gif_chunk().await.map_err(|_| Failure::NotLoaded(LoadFailure::last()))?;
     let ((width, height), frame_ms) = (timeline.size(), timeline.frame_ms());
     // A canvas in the graphics card's memory is slow to read.
     let context = create_canvas(width, height, r#"{"willReadFrequently":true}"#)?.1;
@@ -129,7 +123,7 @@ pub(super) async fn encode_gif(timeline: Timeline, theme: Theme, job: &Job) -> R
 
 /// Encodes a timeline as MP4, or as WebM if the browser cannot encode H.264.
 pub(super) async fn encode_video(timeline: Timeline, theme: Theme, job: &Job) -> Result<Blob, Failure> {
-    host::load_video_encoder().await.map_err(|_| Failure::NotLoaded)?;
+    host::load_video_encoder().await.map_err(|_| Failure::NotLoaded(LoadFailure::last()))?;
     let (width, height) = timeline.size();
     let (canvas, context) = create_canvas(width * VIDEO_SCALE, height * VIDEO_SCALE, "{}")?;
     let encoder = create_video_encoder(&canvas, timeline.frame_ms()).await?;

@@ -11,7 +11,7 @@ use faultscope_lesson::Lesson;
 use super::PanelProps;
 use super::animation_downloads::AnimationDownloads;
 use crate::components::icons::icon;
-use crate::platform::files;
+use crate::platform::{canvas_reads, files};
 use crate::prelude::*;
 use crate::state::preferences;
 
@@ -30,6 +30,9 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
         Callback::from(move |export: ExportFormat| {
             let session = handle.read();
             match export {
+                ExportFormat::Png if !canvas_reads::are_faithful() => {
+                    error_text.set(Some(strings::CANVAS_SCRAMBLED.get(lang).to_owned()));
+                }
                 ExportFormat::Png => download_png(&session, lang, error_text.clone()),
                 _ => error_text.set(download(&session, export, window, lang).err()),
             }

@@ -44,7 +44,7 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
                 <li>
                     <label class="btn">
                         { icon(Icon::File) }<span>{ strings::OPEN_FILE_CHOOSE.get(lang) }</span>
-                        <input class="visually-hidden" type="file" accept=".run,.lesson,.txt,.faultscope,.wasm,.js,.mjs,.cjs,.ts,text/plain" {onchange}
+                        <input class="visually-hidden" type="file" {onchange}
                             aria-describedby="open-file-help" />
                     </label>
                     <span class="help" id="open-file-help">{ strings::OPEN_FILE_HELP.get(lang) }</span>

@@ -17,7 +17,7 @@ use super::menu::Menu;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
 use crate::components::sentence::unbroken;
-use crate::platform::{files, styles};
+use crate::platform::{canvas_reads, files, styles};
 use crate::prelude::*;
 use crate::worker;
 
@@ -370,7 +370,7 @@ fn copy_sheet(
 
 /// Copies a picture or, failing that, downloads it as `name`. Returns what to tell the user.
 async fn copy_picture(name: &str, svg: &str) -> LocalizedText {
-    if host::copy_as_png(svg).await.is_ok() {
+    if canvas_reads::are_faithful() && host::copy_as_png(svg).await.is_ok() {
         return strings::PUZZLE_DIAGRAM_COPIED;
     }
     files::download_text(name, "image/svg+xml", svg)

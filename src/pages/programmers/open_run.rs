@@ -58,7 +58,7 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
                 <button type="submit" class="btn">{ strings::OPEN.get(lang) }</button>
                 <label class="btn">
                     { icon(Icon::File) }<span>{ strings::OPEN_FILE_CHOOSE.get(lang) }</span>
-                    <input class="visually-hidden" type="file" accept=".run,.lesson,.txt,.faultscope,.wasm,.js,.mjs,.cjs,.ts,text/plain" {onchange} />
+                    <input class="visually-hidden" type="file" {onchange} />
                 </label>
             </form>
             <p id="open-run-error" class="error-text" role="alert">{ message }</p>

@@ -4,11 +4,49 @@ use faultscope_editor::program_file::{BUILD_COMMAND, format_size};
 use faultscope_lab::coding_task::CodingTask;
 
 use super::draft;
+use crate::components::error_card::LoadFailure;
 use crate::extensions::playground::binary_picker::binary_picker;
 use crate::extensions::playground::binary_store;
 use crate::page_context::PanelProps;
+use crate::platform::files;
 use crate::prelude::*;
 use crate::site_content::has_static_pages;
+
+#[derive(PartialEq, Properties)]
+struct BuilderLinkProps {
+    /// The file's name in the site.
+    file: &'static str,
+    lang: Lang,
+}
+
+/// A link that saves a file of the site. The page downloads it, because a browser's own download bypasses the offline
+/// copy, and fails silently in a sandbox.
+#[component]
+fn BuilderLink(props: &BuilderLinkProps) -> Html {
+    let BuilderLinkProps { file, lang } = *props;
+    let error = use_state(|| None::<LocalizedText>);
+    let onclick = callback!([error = error.setter()], move |event: MouseEvent| {
+        event.prevent_default();
+        let error = error.clone();
+        spawn_local(async move { error.set(save_site_file(file).await.err()) });
+    });
+    html! {
+        <>
+            <p><a class="text-btn" href={format!("./{file}")} download={file} {onclick}>{ fill!(strings::BINARY_DOWNLOAD, lang, file = file) }</a></p>
+            if let Some(error) = *error { <p class="error-text" role="alert">{ error.get(lang) }</p> }
+        </>
+    }
+}
+
+async fn save_site_file(name: &str) -> Result<(), LocalizedText> {
+    let text = host::fetch_text(name).await.ok().and_then(|text| text.as_string());
+    let text = text.ok_or_else(|| match LoadFailure::last() {
+        LoadFailure::Network => strings::BINARY_DOWNLOAD_FAILED,
+        failure @ LoadFailure::VersionMismatch => failure.message(),
+    })?;
+    // With a text type, some browsers would add `.txt` to the name.
+    files::download_text(name, "application/octet-stream", &text).map_err(|_| strings::DOWNLOAD_BLOCKED)
+}
 
 /// Renders the command that builds a program for the task, after a link to the file that it needs, if any.
 fn build_command(task: &CodingTask, lang: Lang) -> Html {
@@ -17,7 +55,7 @@ fn build_command(task: &CodingTask, lang: Lang) -> Html {
     html! {
         <>
             if let Some(builder) = download {
-                <p><a class="text-btn" href={format!("./{}", builder.file_name)} download={builder.file_name}>{ fill!(strings::BINARY_DOWNLOAD, lang, file = builder.file_name) }</a></p>
+                <BuilderLink file={builder.file_name} {lang} />
             }
             <pre class="build-command">{ download.map_or(command, |builder| builder.command) }</pre>
         </>
