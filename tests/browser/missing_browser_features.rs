@@ -10,6 +10,8 @@ checks![
     Once(missing_clipboard_falls_back_to_selection),
     Once(missing_canvas_falls_back_to_list),
     Once(restored_canvas_context_is_repainted),
+    Once(canvases_follow_the_pixel_ratio),
+    Once(keys_of_an_input_method_are_ignored),
     Once(missing_webassembly_shows_error),
     Once(missing_or_invalid_lesson_shows_inline_error)
 ];
@@ -116,6 +118,35 @@ fn restored_canvas_context_is_repainted() {
     assert_eq!(page.eval(is_painted_js), false, "the reset canvas should be blank");
     page.eval("document.querySelector('.diagram-canvas').dispatchEvent(new Event('contextrestored')), true");
     page.wait_for(is_painted_js);
+    page.finish();
+}
+
+fn canvases_follow_the_pixel_ratio() {
+    let mut page = open_lab_with_script("", View::DESKTOP);
+    open_tab(&mut page, "spacetime");
+    page.wait_for("document.querySelector('.diagram-canvas') && document.querySelector('.spacetime canvas')");
+    for scale in [2, 3, 1] {
+        page.set_view(View { scale, ..View::DESKTOP });
+        page.wait_for(&format!(
+            "[...document.querySelectorAll('canvas')].every(it => it.width === {scale} * it.clientWidth)"
+        ));
+    }
+    page.finish();
+}
+
+fn keys_of_an_input_method_are_ignored() {
+    let mut page = open_lab_with_script("", View::DESKTOP);
+    choose_from_menu(&mut page, ".share");
+    page.wait_for("document.querySelector('#span-from')");
+    // Safari marks the key only by its code.
+    for (mark, stays_open) in [("isComposing: true", true), ("keyCode: 229", true), ("keyCode: 27", false)] {
+        page.eval(&format!(
+            "document.querySelector('#span-from')
+                .dispatchEvent(new KeyboardEvent('keydown', {{ key: 'Escape', bubbles: true, {mark} }}))"
+        ));
+        page.settle();
+        assert_eq!(page.eval("document.querySelector('.sheet') !== null"), stays_open, "{mark}");
+    }
     page.finish();
 }
 

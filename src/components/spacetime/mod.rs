@@ -17,6 +17,7 @@ use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::closure::Closure;
 use web_sys::{HtmlElement, WheelEvent};
 
+use crate::platform::size_observer::PixelRatioObserver;
 use crate::platform::test_api;
 use crate::prelude::*;
 
@@ -53,6 +54,7 @@ pub(crate) enum Msg {
     Zoom(f64),
     ZoomToFit,
     ToggleCut,
+    PixelRatioChanged,
 }
 
 /// The space-time panel.
@@ -61,6 +63,7 @@ pub(crate) struct SpaceTime {
     lane_names: NodeRef,
     surface: NodeRef,
     wheel_listener: Option<(Element, EventListener)>,
+    _pixel_ratio: PixelRatioObserver,
 }
 
 impl Component for SpaceTime {
@@ -72,11 +75,14 @@ impl Component for SpaceTime {
         spacetime.enable_repaint();
         let state_json = Closure::<dyn FnMut() -> String>::new(move || spacetime.state_json());
         test_api::expose("faultscope_spacetime", state_json.into_js_value());
+        let link = ctx.link().clone();
+        let on_ratio = Rc::new(move || link.send_message(Msg::PixelRatioChanged));
         Self {
             gestures: GestureTracker::default(),
             lane_names: NodeRef::default(),
             surface: NodeRef::default(),
             wheel_listener: None,
+            _pixel_ratio: PixelRatioObserver::new(on_ratio),
         }
     }
 
@@ -101,6 +107,8 @@ impl Component for SpaceTime {
             Msg::Zoom(factor) => spacetime.zoom(None, factor),
             Msg::ZoomToFit => spacetime.toggle_fit(),
             Msg::ToggleCut => spacetime.toggle_cut(),
+            // Each render refits the canvas.
+            Msg::PixelRatioChanged => return true,
         }
         false
     }
