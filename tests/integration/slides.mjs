@@ -33,7 +33,7 @@ async function turnTo(page, key, title) {
       fits: boxes.every(({ top, bottom }) => top >= bounds.top - 1 && bottom <= bounds.bottom + 1),
       isLarge: embed.width > 0.7 * bounds.width && embed.height > 0.5 * bounds.height,
       hasCodeBox: [...slide.querySelectorAll('pre, marp-pre, .sourceCode, .code-copy-button')].some((box) =>
-        box.checkVisibility(),
+        box.checkVisibility({ visibilityProperty: true }),
       ),
     };
   });
