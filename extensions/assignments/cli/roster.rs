@@ -10,23 +10,11 @@ use std::collections::BTreeMap;
 
 use csv::ReaderBuilder;
 use faultscope_assignment::{Name, NameFinder};
-use faultscope_lab::i18n::excerpt;
+use faultscope_lab::i18n::{LocalizedText, excerpt};
 
 use crate::input::read_file;
 use crate::prelude::*;
-
-// Headings and labels, in lower case and without spaces or punctuation. Of several headings, the first that is found counts.
-const NAME_HEADINGS: &str =
-    "fullname studentname name names student students studentnames 姓名 学生姓名 名字 学生";
-const GIVEN_NAME_HEADINGS: &str = "firstname givenname forename first 名";
-const FAMILY_NAME_HEADINGS: &str = "lastname familyname surname last 姓 姓氏";
-const NUMBER_HEADINGS: &str =
-    "studentnumber studentno studentid 学号 sid sisuserid idnumber id username 用户名 number";
-const SEED_HEADINGS: &str = "seed seeds 种子 随机种子";
-/// Canvas has a row `Points Possible`.
-const TOTAL_LABELS: &str = "total totals subtotal grandtotal totalstudents students count average \
-    pointspossible 合计 总计 小计 总人数 共人";
-const TITLE_WORDS: [&str; 7] = ["roster", "students", "course ", "semester", "class list", "名单", "名册"];
+use crate::strings;
 
 const HEADER_ADVICE: &str = "add a header that names the columns, such as “name,student number,seed”";
 
@@ -191,7 +179,7 @@ fn check_title(rows: &[Row]) -> Result<(), RowError> {
         && others.windows(2).all(|pair| pair[1].line == pair[0].line + 1);
     if is_set_apart
         || text.ends_with([':', '：'])
-        || TITLE_WORDS.iter().any(|word| text.to_lowercase().contains(word))
+        || words(strings::TITLE_WORDS).any(|word| letters(text).contains(word))
         || has_year(first) && !others.iter().any(has_year)
     {
         let advice = "remove it, or put the header “name” directly above the first student";
@@ -212,7 +200,7 @@ impl Row {
     /// Returns whether the row starts like `Total`, `Total: 25` or `25 students`.
     fn is_total(&self) -> bool {
         let label = self.cells.iter().find(|cell| !cell.is_empty()).map(|cell| letters(cell));
-        TOTAL_LABELS.split(' ').any(|total| Some(total) == label.as_deref())
+        words(strings::TOTAL_LABELS).any(|total| Some(total) == label.as_deref())
     }
 }
 
@@ -222,18 +210,22 @@ impl Columns {
         // `Student 1` is a name.
         let is_heading =
             |cell: &str, heading: &str| letters(cell) == heading && !cell.contains(char::is_numeric);
-        let column = |headings: &str| {
-            headings.split(' ').find_map(|heading| row.cells.iter().position(|it| is_heading(it, heading)))
+        let column = |headings: LocalizedText| {
+            words(headings).find_map(|heading| row.cells.iter().position(|it| is_heading(it, heading)))
         };
-        let name = match (column(GIVEN_NAME_HEADINGS), column(NAME_HEADINGS), column(FAMILY_NAME_HEADINGS)) {
+        let name = match (
+            column(strings::GIVEN_NAME_HEADINGS),
+            column(strings::NAME_HEADINGS),
+            column(strings::FAMILY_NAME_HEADINGS),
+        ) {
             (Some(given), _, Some(family)) | (None, Some(given), Some(family)) => vec![given, family],
             (_, Some(name), None) => vec![name],
             _ => return None,
         };
         Some(Self {
             name,
-            number: column(NUMBER_HEADINGS),
-            seed: column(SEED_HEADINGS),
+            number: column(strings::NUMBER_HEADINGS),
+            seed: column(strings::SEED_HEADINGS),
             count: row.cells.len(),
         })
     }
@@ -286,6 +278,11 @@ impl Columns {
 /// Returns whether a cell is a seed, a student number or a mail address, and so not a part of a name.
 fn is_value(cell: &str) -> bool {
     cell.contains(|ch: char| ch.is_ascii_digit() || ch == '@') && !cell.contains([' ', '\t', '('])
+}
+
+/// Returns the words of a list in both languages. The Chinese ones are more specific, and so come first.
+fn words(list: LocalizedText) -> impl Iterator<Item = &'static str> {
+    list.get(Lang::Zh).split(' ').chain(list.get(Lang::En).split(' '))
 }
 
 fn letters(text: &str) -> String {

@@ -6,15 +6,15 @@
 
 use std::ops::Range;
 
+use faultscope_lab::i18n::Lang;
 use unicode_normalization::UnicodeNormalization;
 
 use super::Name;
 use crate::limits::printable;
+use crate::strings;
 
 /// The least length of a number that identifies a student. A shorter one could count exercises or downloads.
 const MIN_NUMBER_CHARS: usize = 4;
-/// What Chinese students add to their name in a file's name, without a space.
-const CHINESE_FILLERS: [&str; 6] = ["作业", "练习", "实验", "提交", "的", "第"];
 
 /// The names of a class, prepared for finding them in paths.
 pub struct NameFinder {
@@ -167,7 +167,7 @@ impl Pattern {
 /// zeros, as they do in a spreadsheet.
 fn words(text: &str) -> Vec<String> {
     let mut text = printable(text).nfkc().collect::<String>().to_lowercase();
-    for filler in CHINESE_FILLERS {
+    for filler in Lang::ALL.into_iter().flat_map(|lang| strings::FILE_NAME_WORDS.get(lang).split(' ')) {
         text = text.replace(filler, " ");
     }
     let chars = Vec::from_iter(text.chars());

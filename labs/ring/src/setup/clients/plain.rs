@@ -11,18 +11,11 @@
 //! is therefore refused, and not guessed.
 
 use csv::ReaderBuilder;
-use faultscope_lab::i18n::excerpt;
+use faultscope_lab::i18n::{Lang, LocalizedText, excerpt};
 use faultscope_practice::{Text, text};
 
 use super::list::{List, ListError, Server, USER_PORTS};
 use crate::setup::strings;
-
-// Headings and labels, in lower case and without spaces or punctuation.
-const SERVER_HEADINGS: &str = "server servers servername serveraddress host hosts hostname hostport address \
-    ip ipaddress node nodes nodename name endpoint 服务器 服务器地址 主机 主机名 地址 ip地址 节点 名称";
-const PORT_HEADINGS: &str = "port ports 端口 端口号";
-const WEIGHT_HEADINGS: &str = "weight weights 权重";
-const TOTAL_LABELS: &str = "total totals subtotal grandtotal sum 合计 总计 小计";
 
 /// The number of rows in which a header is looked for. Those above it are a title.
 const HEADER_ROWS: usize = 6;
@@ -82,7 +75,7 @@ pub(crate) fn read_entries(text: &str) -> Result<Vec<Entry>, ListError> {
         }
         remove_heading(&mut entries)?;
     }
-    match entries.iter().find(|entry| is_one_of(first_word(&entry.text), TOTAL_LABELS)) {
+    match entries.iter().find(|entry| is_one_of(first_word(&entry.text), strings::TABLE_TOTAL_LABELS)) {
         Some(Entry { line, text }) => {
             Err(ListError::at(*line, text!(strings::LIST_TOTAL, entry = excerpt(first_word(text)))))
         }
@@ -133,9 +126,10 @@ fn find_header(rows: &[Row<'_>]) -> Option<(usize, Header)> {
         for delimiter in *b",;\t" {
             let headings = cells(row.text, delimiter);
             let column = |known| headings.iter().position(|heading| is_one_of(heading, known));
-            let (port, weight) = (column(PORT_HEADINGS), column(WEIGHT_HEADINGS));
+            let (port, weight) =
+                (column(strings::TABLE_PORT_HEADINGS), column(strings::TABLE_WEIGHT_HEADINGS));
             let has_columns = headings.iter().filter(|heading| !heading.is_empty()).count() > 1;
-            if let Some(server) = column(SERVER_HEADINGS)
+            if let Some(server) = column(strings::TABLE_SERVER_HEADINGS)
                 && has_columns
             {
                 return Some((index, Header { delimiter, headings, server, port, weight }));
@@ -156,7 +150,7 @@ impl Header {
             let Some(heading) = self.headings.get(index) else {
                 return Err(text!(strings::LIST_UNCLEAR_ROW, row = excerpt(row)));
             };
-            if is_number(cell) || is_one_of(heading, SERVER_HEADINGS) {
+            if is_number(cell) || is_one_of(heading, strings::TABLE_SERVER_HEADINGS) {
                 return Err(text!(strings::LIST_UNCLEAR_COLUMN, heading = excerpt(heading)));
             }
         }
@@ -218,7 +212,7 @@ fn remove_heading(entries: &mut Vec<Entry>) -> Result<(), ListError> {
     let all_others_have = |is_mark: fn(char) -> bool| others.iter().all(|entry| entry.text.contains(is_mark));
     let are_others_numbered = all_others_have(|ch| ch.is_ascii_digit());
     let are_others_addresses = all_others_have(|ch| ch == '.' || ch == ':');
-    let is_heading = is_one_of(&first.text, SERVER_HEADINGS);
+    let is_heading = is_one_of(&first.text, strings::TABLE_SERVER_HEADINGS);
     if is_heading && (are_others_numbered || are_others_addresses) {
         entries.remove(0);
         return Ok(());
@@ -239,10 +233,10 @@ fn first_word(text: &str) -> &str {
     text.split_whitespace().next().unwrap_or_default()
 }
 
-/// Returns whether `text` is among the `known` words, apart from case, spaces and punctuation.
-fn is_one_of(text: &str, known: &str) -> bool {
+/// Returns whether `text` is among the `known` words of any language, apart from case, spaces and punctuation.
+fn is_one_of(text: &str, known: LocalizedText) -> bool {
     let word = text.to_ascii_lowercase().replace(|ch: char| !ch.is_alphanumeric(), "");
-    known.split(' ').any(|known| known == word)
+    Lang::ALL.into_iter().any(|lang| known.get(lang).split(' ').any(|known| known == word))
 }
 
 /// Returns whether a cell is a number such as `2`, `-1` or `0.5`, unlike `10.0.1.1`.
