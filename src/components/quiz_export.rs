@@ -59,7 +59,7 @@ impl Form {
     }
 
     fn download(&self, lab: &'static Lab, format: Format, lang: Lang) -> Result<(), String> {
-        let has_one = faultscope_catalogue::skill(lab.id, &self.skill).is_some();
+        let has_one = skills(lab.id).iter().any(|skill| skill.id == self.skill);
         let chosen = skills(lab.id).iter().filter(|skill| !has_one || skill.id == self.skill);
         let quiz = Quiz::generate(lab, chosen, self.seeds(lang)?).map_err(|error| error.to_string())?;
         let (extension, text) = match format {

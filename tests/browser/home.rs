@@ -76,12 +76,13 @@ fn gallery_has_a_picture_of_each_topic_and_shows_progress() {
     for language in [Language::English, Language::Chinese] {
         let mut page = Page::open("", View { language, ..View::PHONE });
         page.eval(
-            "localStorage.setItem('faultscope.lessons', 'raft/two-leaders raft/figure-8 raft/other'), true",
+            "localStorage.setItem('faultscope.lessons', 'raft/two-leaders raft/figure-8 raft/other queue/redelivery queue/other'), true",
         );
         page.set_hash("#programmers");
         page.wait_for("!document.querySelector('.home')");
         page.click(".brand");
         page.wait_for("/2 (of|\\/) 8/.test(document.querySelector('.topic-list small')?.innerText)");
+        page.wait_for("document.querySelector('[data-topic=queue]').dataset.done?.startsWith('✓ 1 /')");
         let shown = "[...document.querySelectorAll('.topic-list img')].filter(it => it.checkVisibility())";
         page.wait_for(&format!("{shown}.length === {}", LABS.len()));
         page.eval(&format!("{shown}.forEach(it => it.loading = 'eager'), true"));

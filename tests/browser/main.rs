@@ -9,6 +9,7 @@
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
 mod accessibility;
+mod addresses;
 #[path = "../../extensions/assignments/page/tests/assignments.rs"]
 mod assignments;
 mod axe;
@@ -21,6 +22,7 @@ mod controls;
 mod diagram;
 mod embed;
 mod embed_api;
+mod embed_blocks;
 mod embed_hosts;
 mod exercises;
 mod experiments;
@@ -70,8 +72,12 @@ mod sheets;
 mod shell;
 mod single_file;
 mod site_fixtures;
+mod slow_downloads;
 mod smoke;
 mod spacetime;
+mod stored;
+#[path = "../../extensions/assignments/page/tests/stored_work.rs"]
+mod stored_work;
 mod time_travel;
 mod translation;
 mod user_lessons;
@@ -99,12 +105,16 @@ fn main() -> std::process::ExitCode {
         time_travel::CHECKS,
         translation::CHECKS,
         assignments::CHECKS,
+        stored::CHECKS,
+        stored_work::CHECKS,
+        addresses::CHECKS,
         chapters::CHECKS,
         compare::CHECKS,
         controls::CHECKS,
         diagram::CHECKS,
         embed::CHECKS,
         embed_api::CHECKS,
+        embed_blocks::CHECKS,
         embed_hosts::CHECKS,
         user_lessons::CHECKS,
         exercises::CHECKS,
@@ -143,6 +153,7 @@ fn main() -> std::process::ExitCode {
         sheets::CHECKS,
         shell::CHECKS,
         single_file::CHECKS,
+        slow_downloads::CHECKS,
         smoke::CHECKS,
         spacetime::CHECKS,
         benchmarks::CHECKS,

@@ -31,9 +31,10 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     findings
 }
 
-/// Returns whether a file is a lesson or a narrator, which share their syntax.
+/// Returns whether a file is a built-in lesson or narrator, which share their syntax. Those in `tests/stored` stand
+/// for users' files.
 fn is_script(path: &str) -> bool {
-    path.ends_with(".lesson") || path.ends_with(".narrator")
+    (path.ends_with(".lesson") || path.ends_with(".narrator")) && !path.starts_with("tests/stored/")
 }
 
 /// Finds texts whose English has a term, and whose Chinese has a rejected translation instead of the standard one.

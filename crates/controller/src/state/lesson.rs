@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::{CursorPosition, Session, SessionEvent};
+use faultscope_framework::run::view::View;
 use faultscope_lab::LessonSource;
 use faultscope_lab::i18n::unknown_name_message;
 use faultscope_lesson::lesson::progress::LessonProgress;
@@ -39,6 +40,8 @@ pub(crate) struct CurrentLesson {
     pub(crate) is_linked: bool,
     /// Whether the lesson plays its own runs, instead of one from a link, which may have a student's seed.
     pub(crate) has_own_runs: bool,
+    /// Where the attempt at the step's exercise [has stopped](faultscope_lesson::exercise::attempt::Attempt::linked_stop).
+    pub(crate) exercise_stop: Option<[u64; 3]>,
     /// Whether an overlay has paused the step's beats.
     is_paused_by_overlay: bool,
     /// Whether an embed shows only the current step's exercise.
@@ -59,7 +62,7 @@ impl SharedState {
     /// Returns whether a puzzle is open, or its file is on its way.
     pub fn expects_puzzle(&self) -> bool {
         let LessonState::Loading(source, _) = self.lesson.state else { return self.has_puzzle() };
-        self.run.read().lab().puzzles.iter().any(|puzzle| puzzle.id == source.id)
+        self.run.read().lab().puzzle(source.id).is_some()
     }
 
     /// Starts to load the lab's lesson or puzzle with this id, if there is one.
@@ -74,6 +77,7 @@ impl SharedState {
     fn load_lesson(&mut self, source: &'static LessonSource, step: Option<usize>) {
         self.lesson.state = LessonState::Loading(source, step);
         self.lesson.user_text = None;
+        self.lesson.exercise_stop = None;
         self.lesson.needs_text = true;
         self.leave_play_to_teach();
         if self.layout.overlay == Some(Overlay::About) {
@@ -131,7 +135,8 @@ impl SharedState {
         session.lab().lesson(id).or_else(|| walkthroughs.find(|source| source.id == id))
     }
 
-    /// Opens the lesson that the link carries or names, or else the one that is `requested` as `ID` or `ID/STEP`.
+    /// Opens the lesson that the link carries or names, or else the one that is `requested` as `ID`, `ID/STEP` or
+    /// `ID/STEP/VIEW`.
     pub(crate) fn open_requested_lesson(&mut self, requested: Option<&str>) {
         let lang = self.environment.lang;
         let panels = self.run.read().panels().to_vec();
@@ -147,10 +152,11 @@ impl SharedState {
         if let Some(param) = progress::find_link_token(&panels) {
             self.notice = Some(SessionEvent::FieldsDropped(vec![param.clone()]).message(lang).into());
         }
-        let Some((id, step)) = requested.map(url::split_lesson_step) else { return };
+        let Some((id, step, view)) = requested.map(url::split_lesson_step) else { return };
         let run = self.run.read().spec_without_cursor();
         let Some(source) = self.find_lesson(id) else {
-            let known: Vec<&str> = self.run.read().lab().lessons.iter().map(|source| source.id).collect();
+            let lab = self.run.read().lab();
+            let known: Vec<&str> = lab.lessons.iter().chain(lab.puzzles).map(|source| source.id).collect();
             self.lesson.state =
                 LessonState::Failed(unknown_name_message(strings::UNKNOWN_LESSON, id, &known, lang));
             return;
@@ -160,17 +166,19 @@ impl SharedState {
             self.notice = Some(strings::LESSON_HAS_OWN_RUN.fill(lang, &[("run", &run.to_string())]).into());
         }
         self.lesson.is_linked = true;
+        self.linked_view = Some(view);
         self.load_lesson(source, step);
     }
 
-    /// Returns the link `LAB/LESSON` or `LAB/LESSON/STEP`, if that leads to everything that the page shows.
-    pub(crate) fn short_lesson_link(&self) -> Option<String> {
+    /// Returns the link `LAB/LESSON`, `LAB/LESSON/STEP` or `LAB/LESSON/STEP/VIEW`, if that leads to everything that the page
+    /// shows.
+    pub(crate) fn short_lesson_link(&self, view: &View) -> Option<String> {
         let session = self.run.read();
         let (id, step) = match &self.lesson.state {
             LessonState::Loading(source, Some(step)) if self.lesson.is_linked => (source.id, Some(*step)),
             LessonState::Open(lesson) if self.lesson.has_own_runs && lesson.is_as_scripted(&session) => {
                 // Without a step, the lesson starts afresh.
-                let is_fresh = lesson.position() == 0 && lesson.choices().is_empty() && !lesson.has_ended();
+                let is_fresh = lesson.position() == 0 && view.is_empty();
                 (session.lab().lesson(&lesson.lesson().id)?.id, (!is_fresh).then_some(lesson.position() + 1))
             }
             _ => return None,
@@ -184,7 +192,8 @@ impl SharedState {
         }
         let link = format!("{}/{id}", session.lab().id);
         Some(match step {
-            Some(step) => format!("{link}/{step}"),
+            Some(step) if view.is_empty() => format!("{link}/{step}"),
+            Some(step) => format!("{link}/{step}/{}", view.words().join(".")),
             None => link,
         })
     }

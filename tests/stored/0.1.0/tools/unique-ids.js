@@ -1,0 +1,5 @@
+// Second try
+let count = 0;
+export function onMessage(node, msg) {
+  node.reply(msg, { type: 'generate_ok', id: `${node.id}-${++count}` });
+}
