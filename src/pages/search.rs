@@ -2,6 +2,7 @@
 
 use faultscope_catalogue::TITLES;
 use faultscope_catalogue::places::{self, Place};
+use faultscope_controller::url::{self, HistoryEntry};
 use faultscope_controller::view::search::{fragment_for, query_of, result_url, take_exact_term};
 use faultscope_search::{Index, Kind, Target};
 
@@ -39,11 +40,15 @@ pub(crate) fn SearchPage(props: &PageProps) -> Html {
     use_effect_with(lang, |lang| {
         gloo::utils::document().set_title(&format!("{} – Faultscope", places::SEARCH.get(*lang)));
     });
-    let oninput = callback!([set_query = query.setter()], move |event: InputEvent| {
-        let text = field_value(&event);
-        route::replace_fragment(&fragment_for(&text));
-        set_query.set(text);
-    });
+    let oninput = callback!(
+        [set_query = query.setter(), url_writer = props.url_writer.clone()],
+        move |event: InputEvent| {
+            let text = field_value(&event);
+            let fragment = url::fragment(&fragment_for(&text));
+            url_writer.schedule(move || HistoryEntry { fragment, state: String::new() });
+            set_query.set(text);
+        }
+    );
     let onsubmit = |event: SubmitEvent| {
         event.prevent_default();
         focus::set_within(&gloo::utils::document_element(), ".search-result");

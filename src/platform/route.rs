@@ -1,11 +1,11 @@
 //! URL routing. The fragment holds the displayed run's spec, and an empty fragment means the home page.
 //!
 //! Only this module reads and writes the fragment. Updates replace the history entry and are debounced,
-//! because browsers silently drop rapid ones.
+//! because browsers drop rapid ones: WebKit allows 100 in 10 s.
 
 use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::url;
 use faultscope_controller::url::{HistoryEntry, Route, fragment};
 use faultscope_framework::run::session::Session;
@@ -56,12 +56,7 @@ fn replace(entry: &HistoryEntry) {
 
 /// Replaces the fragment, given without its `#`, but does not navigate.
 pub(crate) fn replace_fragment(text: &str) {
-    replace_with_state(text, String::new());
-}
-
-/// Like [`replace_fragment`], and stores a text in the history entry.
-pub(crate) fn replace_with_state(text: &str, state: String) {
-    replace(&HistoryEntry { fragment: fragment(text), state });
+    replace(&HistoryEntry { fragment: fragment(text), state: String::new() });
 }
 
 /// Returns the text stored in the current history entry.
@@ -84,10 +79,22 @@ fn write_history(entry: &HistoryEntry, update: impl FnOnce(&History, &JsValue, &
     }
 }
 
+/// An update that waits: the route that it replaces, and the function that gives the new entry.
+type Update = Rc<Cell<Option<(Route, Box<dyn FnOnce() -> HistoryEntry>)>>>;
+
+fn perform(update: &Update) {
+    // Do not overwrite a navigation whose `hashchange` event is still pending.
+    if let Some((route, entry)) = update.take()
+        && current() == route
+    {
+        replace(&entry());
+    }
+}
+
 /// Debounces URL updates.
 #[derive(Default)]
 pub(crate) struct UrlWriter {
-    pending: RefCell<Option<Timeout>>,
+    pending: RefCell<Option<(Update, Timeout)>>,
     /// Whether updates are suspended because the URL names a page that is still loading.
     is_suspended: Cell<bool>,
 }
@@ -100,19 +107,21 @@ impl PartialEq for UrlWriter {
 }
 
 impl UrlWriter {
-    /// Schedules a URL update, replacing any pending one.
-    pub(crate) fn schedule(&self, run: SessionHandle) {
+    /// Schedules a URL update, replacing any pending one. `entry` is called only when it is due.
+    pub(crate) fn schedule(&self, entry: impl FnOnce() -> HistoryEntry + 'static) {
         if self.is_suspended.get() {
             return;
         }
-        let route = current();
-        let write = move || {
-            // Do not overwrite a navigation whose `hashchange` event is still pending.
-            if current() == route {
-                replace(&HistoryEntry::new(&run.read()));
-            }
-        };
-        *self.pending.borrow_mut() = Some(Timeout::new(DEBOUNCE_MS, write));
+        let update: Update = Rc::new(Cell::new(Some((current(), Box::new(entry)))));
+        let due = update.clone();
+        *self.pending.borrow_mut() = Some((update, Timeout::new(DEBOUNCE_MS, move || perform(&due))));
+    }
+
+    /// Performs a scheduled update at once, before the URL is read or left.
+    pub(crate) fn finish(&self) {
+        if let Some((update, _timer)) = self.pending.take() {
+            perform(&update);
+        }
     }
 
     /// Updates the URL immediately, before navigating away.

@@ -92,7 +92,7 @@ fn setup_is_typed_tapped_and_played() {
         wait_for_element(&mut page, &format!("[name=logs][aria-invalid={is_invalid}]:focus"));
     }
     page.click("[aria-label=\"Add a server\"]");
-    page.wait_for("location.hash.includes('logs=1.2_0')");
+    wait_for_url(&mut page, "logs=1.2_0", true);
     page.click(".question-actions .primary");
     page.fast_forward_until("document.querySelector('.narrator')?.textContent.startsWith('Your setup')");
     page.fast_forward_until("document.querySelector('.narrator')?.textContent.includes('won term 3')");

@@ -39,6 +39,7 @@ pub(crate) fn run_at(address: &str) -> Result<Option<RunSpec>, CliError> {
         return Err(input_error("the address shows practice questions, not a run; use `faultscope quiz`"));
     }
     let text = match text.strip_prefix(LINK_PREFIX) {
+        Some(entries) if entries.contains('&') => return run_of_editor(&text).map(Some),
         Some(_) if open_editor(&text).is_ok_and(|form| form.setup.link_spec() != form.setup.spec()) => {
             return run_of_editor(&text).map(Some);
         }

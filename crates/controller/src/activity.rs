@@ -23,6 +23,7 @@ use std::rc::Rc;
 use faultscope_framework::render::diagram::Board;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::TickOutcome;
+use faultscope_framework::run::view::View;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::exercise::attempt::AttemptState;
 use faultscope_scene::HitTarget;
@@ -124,6 +125,8 @@ pub enum Event<'a> {
     Edited(Option<&'a MoveKind>),
     /// Another run is displayed.
     RunReplaced,
+    /// The link's run, lesson or puzzle has loaded, and the screen should show these facts.
+    ViewLinked(&'a View),
     /// An animation has reached its end, or has been stopped.
     AnimationEnded,
     /// Playback has had a frame of this many microseconds.

@@ -106,6 +106,7 @@ impl Controller {
         state.lesson = CurrentLesson::default();
         state.beat_clip = None;
         state.reset_for_run();
+        state.linked_view = Some(state.run.handle.read().view().clone());
         self.activity.on_event(state, Event::RunReplaced);
         if !state.is_reopening {
             state.notice = None;
@@ -114,6 +115,7 @@ impl Controller {
         let linked = self.registrations.iter().find(|entry| entry.is_linked(state.run.read().panels()));
         state.open_view_for_link(linked.map(|entry| entry.id));
         state.open_requested_lesson(requested_lesson);
+        state.restore_mode();
         state.restore_panels();
         state.leave_play_to_teach();
         state.open_comparison();

@@ -302,7 +302,7 @@ fn describe_refused_press(script: &Script, session: &Session, index: usize, lang
     Some(fill!(strings::PRESSED_TOO_EARLY, lang, label = control_label(session, index, lang)?))
 }
 
-fn control_label(session: &Session, index: usize, lang: Lang) -> Option<String> {
+pub(crate) fn control_label(session: &Session, index: usize, lang: Lang) -> Option<String> {
     let control = session.variant().controls(session.world(), session.settings()).into_iter().nth(index)?;
     Some(session.with_custom_names(control.label.get(lang), lang))
 }

@@ -10,6 +10,7 @@
 //!
 //! The form also appears in documents, as a `setup` *block* that shows only the fields that its author names.
 
+mod address;
 mod unused;
 
 use faultscope_framework::run::names::{parse_spec, resolve_arguments};
@@ -17,11 +18,13 @@ use faultscope_lab::Lab;
 use faultscope_lab::i18n::{Lang, unknown_name_message};
 use faultscope_lab::open_error::OpenError;
 use faultscope_practice::setup::{
-    Edit, Editor, Field, FieldKind, LINK_PREFIX, Panel, Setup, SetupResult, finish, words,
+    Edit, Editor, Field, LINK_PREFIX, Panel, Setup, SetupResult, finish, words,
 };
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 
+pub use self::address::Address;
+use self::address::{Effect, Entry, Trail};
 use self::unused::UnusedParts;
 use crate::puzzle::STEPS_PARAM;
 use crate::strings;
@@ -39,7 +42,7 @@ pub fn block_fragment(spec: &RunSpec, fields: &str) -> String {
 /// # Errors
 /// Returns a message if no lab with setups has that id.
 pub fn lab_id(fragment: &str) -> Result<&'static str, Text> {
-    let id = fragment.trim_start_matches(LINK_PREFIX).split([':', '/', ';']).next().unwrap_or_default();
+    let id = fragment.trim_start_matches(LINK_PREFIX).split([':', '/', ';', '&']).next().unwrap_or_default();
     let labs = faultscope_catalogue::SETUP_LABS;
     labs.iter()
         .copied()
@@ -76,6 +79,8 @@ pub struct SetupForm {
     unused: UnusedParts,
     /// The keys of the fields that a block shows, or `None` on the full page.
     block_keys: Option<Vec<&'static str>>,
+    /// How the form came to be as it is.
+    trail: Trail,
 }
 
 impl SetupForm {
@@ -83,14 +88,15 @@ impl SetupForm {
     /// [pending](Setup::is_pending).
     ///
     /// # Errors
-    /// Returns a message if it names no editor, or its run spec is invalid.
+    /// Returns a message if it names no editor, or its run spec or one of its entries is invalid.
     pub fn open(lab: &'static Lab, fragment: &str) -> Result<Self, Text> {
-        // The fragment is `setup:LINK[/EDITOR][ FIELDS]`, and only a block has the last part.
+        // The fragment is `setup:LINK[/EDITOR][&ENTRY…][ FIELDS]`, and only a block has the last part.
         let (fragment, block_fields) = match fragment.split_once(' ') {
             Some((fragment, fields)) => (fragment, Some(fields)),
             None => (fragment, None),
         };
-        let link = fragment.trim_start_matches(LINK_PREFIX);
+        let (start, entries) = fragment.split_once('&').unwrap_or((fragment, ""));
+        let link = start.trim_start_matches(LINK_PREFIX);
         let (link, editor_id) = link.split_once('/').unwrap_or((link, ""));
         let editor = find_editor(lab, editor_id)?;
         let spec = parse_link(lab, link)?;
@@ -107,7 +113,10 @@ impl SetupForm {
             refusal: None,
             drafts: Vec::new(),
             block_keys: None,
+            trail: Trail::new(start),
         };
+        form.note_case();
+        form.replay(entries)?;
         if let Some(fields) = block_fields {
             // The full page only remarks on an unused part of its link. In a block it is an error, since the author can remove it.
             if let Some(key) = form.unused.first() {
@@ -159,14 +168,6 @@ impl SetupForm {
         }
     }
 
-    /// Returns the fragment that reopens the setup or, if that is not a run, its editor.
-    pub fn link(&self) -> String {
-        match self.setup.link_spec() {
-            Some(spec) => self.link_with(&spec.to_string()),
-            None => self.link_to(self.editor),
-        }
-    }
-
     /// Returns the fragment that opens the case in *Step by step*, if it is a run.
     pub fn steps_link(&self) -> Option<String> {
         Some(RunSpec { panels: vec![STEPS_PARAM.to_owned()], ..self.setup.start()? }.to_string())
@@ -175,34 +176,6 @@ impl SetupForm {
     /// Returns the fragment that opens a run spec in this editor.
     pub fn link_with(&self, spec: &str) -> String {
         format!("{LINK_PREFIX}{}", faultscope_catalogue::editor_link(self.lab.id, self.editor, spec))
-    }
-
-    /// Returns what the form shows and [`link`](Self::link) may omit: each key, a tab and the text, ended by a NUL.
-    pub fn unlinked_text(&self) -> String {
-        let is_linked = self.setup.link_spec().is_some() && self.mistake.is_none();
-        let mut saved = String::new();
-        for field in &self.panel.fields {
-            let (text, _) = self.content(field);
-            let is_refused = self.drafts.iter().any(|it| it.edit.key == field.key && it.error.is_some());
-            if !is_linked || is_refused || matches!(field.kind, FieldKind::Choice(_)) {
-                saved.extend([field.key, "\t", text, "\0"]);
-            }
-        }
-        if let Some(Edit { key, text }) = self.setup.selection() {
-            saved.extend([key, "\t", text.as_str(), "\0"]);
-        }
-        saved
-    }
-
-    /// Enters the result of [`unlinked_text`](Self::unlinked_text). Skips unknown fields, which may come from another build.
-    pub fn restore(&mut self, saved: &str) {
-        for (key, text) in saved.split('\0').filter_map(|field| field.split_once('\t')) {
-            if let Some(field) = self.panel.fields.iter().find(|it| it.key == key && it.value != text) {
-                self.enter(Edit { key: field.key, text: text.to_owned() });
-            } else if let Some(selection) = self.setup.selection().filter(|it| it.key == key) {
-                self.tap(&Edit { key: selection.key, text: text.to_owned() });
-            }
-        }
     }
 
     /// Returns the fragment of one of the lab's editors.
@@ -279,17 +252,21 @@ impl SetupForm {
     /// Applies the new content of a field. Whatever has been typed in the others still applies, or is marked.
     pub fn enter(&mut self, edit: Edit) {
         self.drafts.retain(|draft| draft.edit.key != edit.key);
-        self.drafts.push(Draft { edit, error: None, accepted_value: String::new() });
+        self.drafts.push(Draft { edit: edit.clone(), error: None, accepted_value: String::new() });
         self.refusal = None;
+        let mut effect = Effect::Refused;
         if self.apply_draft(self.drafts.len() - 1) {
             self.apply_other_drafts();
+            effect = if self.mistake.is_some() { Effect::Mistaken } else { Effect::Answered };
         }
+        self.trail.push(Entry::Typed(edit), effect);
     }
 
     /// Applies the edit of a target in the picture, which replaces the text of any field that it changes.
     pub fn tap(&mut self, edit: &Edit) {
         match edited(&*self.setup, edit) {
             Ok(setup) => {
+                self.trail.push(Entry::Tapped(edit.clone()), Effect::Answered);
                 self.set_setup(setup);
                 self.refusal = None;
                 let panel = &self.panel;
@@ -326,6 +303,7 @@ impl SetupForm {
         self.panel = setup.panel();
         self.mistake = setup.mistake();
         self.setup = setup;
+        self.note_case();
     }
 
     /// Applies the draft at `index`, and returns whether it was accepted.

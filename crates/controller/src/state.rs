@@ -6,6 +6,7 @@ pub(crate) mod beat_clip;
 mod comparison;
 pub(crate) mod embed;
 pub(crate) mod lesson;
+pub(crate) mod linked_view;
 mod links;
 pub(crate) mod moves;
 mod opening;
@@ -20,6 +21,7 @@ use faultscope_catalogue::places::Place;
 use faultscope_core::NodeId;
 use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
+use faultscope_framework::run::view::View;
 use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_sim::RunSpec;
@@ -62,8 +64,10 @@ pub struct SharedState {
     pub(crate) is_figure: bool,
     /// The id of the activity that the user has switched on in *Play*, such as *Step by step*.
     pub(crate) switch: Option<&'static str>,
-    /// The link to a puzzle's position, which the displayed run may have left for a replay.
-    pub(crate) puzzle_link: Option<String>,
+    /// The run of a puzzle's position, and what the page shows of that. The displayed run may have left it for a replay.
+    pub(crate) puzzle_link: Option<(RunSpec, View)>,
+    /// The view of the opened link, until the page has restored it.
+    pub(crate) linked_view: Option<View>,
     /// The section of the lab that the link names, such as *Play*, and the run with which it opens, for as long as that plays
     /// untouched.
     pub(crate) opening: Option<(Place, RunSpec)>,
@@ -149,6 +153,7 @@ impl SharedState {
             is_figure: false,
             switch: None,
             puzzle_link: None,
+            linked_view: None,
             opening: None,
             resumes_playback: false,
             is_reopening: false,

@@ -11,6 +11,7 @@
 use faultscope_catalogue::OPENINGS;
 use faultscope_catalogue::places::{PLAY_PREFIX, Place};
 use faultscope_framework::run::session::{SavedBranch, Session};
+use faultscope_framework::run::view::View;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::import::decode_fragment;
@@ -24,8 +25,8 @@ use crate::panel_params;
 pub struct HistoryEntry {
     /// The URL fragment, with its `#`. It holds only the current branch.
     pub fragment: String,
-    /// What the fragment omits, such as the inactive branches. It survives a reload and back navigation, but does not
-    /// carry over to a new tab.
+    /// What is not on the screen, such as the undo history and the inactive branches. It survives a reload and back navigation,
+    /// but does not carry over to a new tab.
     pub state: String,
 }
 
@@ -94,11 +95,13 @@ impl Route {
     }
 }
 
-/// Splits `LESSON/STEP` into the lesson's id and the one-based step. Any other text is only an id.
-pub fn split_lesson_step(text: &str) -> (&str, Option<usize>) {
-    match text.split_once('/').map(|(id, step)| (id, step.parse())) {
-        Some((id, Ok(step))) => (id, Some(step)),
-        _ => (text, None),
+/// Splits `LESSON/STEP` or `LESSON/STEP/VIEW` into the lesson's id, the one-based step and the view. Any other text is only
+/// an id.
+pub fn split_lesson_step(text: &str) -> (&str, Option<usize>, View) {
+    let mut parts = text.splitn(3, '/');
+    match (parts.next(), parts.next().map(str::parse)) {
+        (Some(id), Some(Ok(step))) => (id, Some(step), View::parse(parts.flat_map(|view| view.split('.')))),
+        _ => (text, None, View::default()),
     }
 }
 

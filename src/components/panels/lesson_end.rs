@@ -1,11 +1,11 @@
-//! The end of a lesson: its recap, the reader's predictions, a link to their solution, and what to do next.
+//! The end of a lesson: what is still open, its recap, the reader's predictions, a link to their solution, and what to do next.
 
 use faultscope_catalogue::places::Place;
 use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::LessonSource;
-use faultscope_lesson::lesson::progress::{LessonProgress, Prediction};
+use faultscope_lesson::lesson::progress::{LessonProgress, LessonTask, Prediction};
 
 use super::PanelProps;
 use super::copy_field::CopyField;
@@ -38,19 +38,23 @@ pub(super) fn end_view(
     // A lab's first skill needs only its first lesson.
     let has_practice = current == Some(0) && !panel.handle.read().traits().has_editor && !host::is_embedded();
     let play = panel.on_intent.reform(|_: MouseEvent| Intent::SetViewMode(ViewMode::Play));
+    let is_completed = current.is_some() && progress::completed_lessons().contains(lab, &lesson.lesson().id);
+    let missing = if is_completed { Vec::new() } else { lesson.missing_tasks() };
+    // The way back to an open task comes first.
+    let next_class = if missing.is_empty() { "btn primary" } else { "btn" };
     html! {
         <>
-            { summary(lesson, panel) }
+            { summary(lesson, &missing, panel) }
             <div class="lesson-end">
                 <button type="button" class="btn open-play" onclick={play}>{ strings::PLAY_AFTER_LESSON.get(lang) }</button>
                 if has_practice {
                     <a class="btn practise-lesson" href={Place::Practice.url(lab.id, lang)}>{ strings::PRACTISE_LESSON.get(lang) }</a>
                 }
                 { chapter_link(lab, lang) }
-                if let Some(link) = next_lab_link(lab, &lesson.lesson().id, lang) {
+                if let Some(link) = next_lab_link(lab, &lesson.lesson().id, lang).filter(|_| missing.is_empty()) {
                     { link }
                 } else if let Some(next) = next {
-                    { button("btn primary", LessonIntent::Open(next.id), &fill!(strings::NEXT_LESSON, lang, title = next.title.get(lang)), panel) }
+                    { button(next_class, LessonIntent::Open(next.id), &fill!(strings::NEXT_LESSON, lang, title = next.title.get(lang)), panel) }
                 }
             </div>
         </>
@@ -61,7 +65,7 @@ pub(super) fn end_view(
 pub(super) fn standalone_end_view(lesson: &LessonProgress, panel: &PanelProps) -> Html {
     html! {
         <>
-            { summary(lesson, panel) }
+            { summary(lesson, &lesson.missing_tasks(), panel) }
             <div class="lesson-end">
                 { button("btn leave-lesson", LessonIntent::Leave, strings::LEAVE.get(panel.lang), panel) }
                 { button("btn", LessonIntent::GoTo(0), strings::REPLAY_LESSON.get(panel.lang), panel) }
@@ -75,8 +79,24 @@ fn button(class: &'static str, intent: LessonIntent, label: &str, panel: &PanelP
     html! { <button type="button" {class} {onclick}>{ label }</button> }
 }
 
-/// Renders the heading, the recap, the predictions and the link to the solution.
-fn summary(lesson: &LessonProgress, panel: &PanelProps) -> Html {
+/// Renders the button that leads to a task that is still open.
+fn task_button(lesson: &LessonProgress, task: LessonTask, panel: &PanelProps) -> Html {
+    let source = panel.handle.read().lab().lesson(&lesson.lesson().id);
+    let is_answer_shown = lesson.predictions().iter().any(|prediction| prediction.step == task.step());
+    let (label, intent) = match (task, source) {
+        (LessonTask::Goal(step), _) => (strings::OPEN_EXERCISE, LessonIntent::GoTo(step)),
+        // An answer that has been shown counts only in a new reading.
+        (LessonTask::Question(_), Some(source)) if is_answer_shown => {
+            (strings::OPEN_SHOWN_QUESTION, LessonIntent::Open(source.id))
+        }
+        (LessonTask::Question(step), _) => (strings::OPEN_QUESTION, LessonIntent::GoTo(step)),
+    };
+    let class = if lesson.missing_tasks().first() == Some(&task) { "btn primary" } else { "btn" };
+    button(class, intent, &fill!(label, panel.lang, step = task.step() + 1), panel)
+}
+
+/// Renders the heading, the `missing` tasks, the recap, the predictions and the link to the solution.
+fn summary(lesson: &LessonProgress, missing: &[LessonTask], panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let recap = &lesson.lesson().recap;
     let has_solution =
@@ -84,11 +104,17 @@ fn summary(lesson: &LessonProgress, panel: &PanelProps) -> Html {
     html! {
         <>
             <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
-            if recap.is_empty() {
+            if !missing.is_empty() {
+                <h2 tabindex="-1">{ strings::LESSON_UNFINISHED.get(lang) }</h2>
+                <div class="open-tasks">{ for missing.iter().map(|&task| task_button(lesson, task, panel)) }</div>
+                if !recap.is_empty() { <h3 class="label">{ strings::RECAP.get(lang) }</h3> }
+            } else if recap.is_empty() {
                 <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
                 if !host::is_embedded() { <p class="narration">{ strings::LESSON_ENDED_HELP.get(lang) }</p> }
             } else {
                 <h2 tabindex="-1">{ strings::RECAP.get(lang) }</h2>
+            }
+            if !recap.is_empty() {
                 <ul class="recap">{ for recap.iter().map(|line| html! { <li class="narration">{ unbroken(&lesson.interpolate(line, lang)) }</li> }) }</ul>
             }
             if !lesson.predictions().is_empty() {

@@ -4,6 +4,7 @@ use faultscope_catalogue::places::Place;
 use faultscope_controller::narrator::{Advice, NarratorView};
 use faultscope_controller::url;
 use faultscope_controller::view::panels::action_row;
+use faultscope_controller::view::panels::share::omission_note;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lesson::narrator::{Remark, Traffic};
 
@@ -186,9 +187,13 @@ fn CopyLink(panel: &PanelProps) -> Html {
         let set_copied = set_copied.clone();
         let spec = spec.clone();
         let link = route::base_url() + &url::fragment(&panel.handle.read().link());
+        let omission = omission_note(&panel.handle.read(), false, panel.lang);
         spawn_local(async move {
             if copy_to_clipboard(&link).await {
                 set_copied.set(Some(spec));
+                if let Some(omission) = omission {
+                    panel.on_intent.emit(Intent::Notify(omission));
+                }
             } else {
                 panel.on_intent.emit(Intent::Overlay(Some(Overlay::Share)));
             }

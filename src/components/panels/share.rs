@@ -2,7 +2,9 @@
 
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::url;
-use faultscope_controller::view::panels::share::{block_text, clip, element_snippet, iframe_snippet};
+use faultscope_controller::view::panels::share::{
+    block_text, clip, element_snippet, iframe_snippet, omission_note,
+};
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
 use faultscope_lab::i18n::LocalizedString;
@@ -46,10 +48,12 @@ pub(crate) fn ShareSheet(lesson_props: &LessonProps) -> Html {
     let link = route::base_url() + &url::fragment(&session.link());
     let open_lesson = lesson_state.lesson().map(|progress| progress.lesson().clone());
     let warning = assumption_warning(&session, lang);
+    let shows_hints = lesson_props.exercise.as_ref().is_some_and(|exercise| !exercise.hints.is_empty());
+    let omission = omission_note(&session, shows_hints, lang);
     let note = if session.settings().needs_file() { strings::SHARE_BINARY_NOTE } else { strings::SHARE_NOTE };
     html! {
         <Sheet title={strings::SHARE.get(lang)} class="sharing" {lang} on_intent={props.on_intent.clone()}>
-            <p class="note">{ note.get(lang) }</p>
+            <p class="note">{ note.get(lang) }{ for omission.map(|omission| format!(" {omission}")) }</p>
             if let Some(warning) = warning { <p class="assumption-warning">{ warning }</p> }
             <CopyField id="share-link" title={strings::LINK} help={strings::LINK_HELP} text={link} {lang} />
             <details class="more share-code" {ontoggle}>

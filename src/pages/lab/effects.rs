@@ -1,6 +1,7 @@
 //! Performs the controller's effects in the browser.
 
 use faultscope_controller::narrator::script_path;
+use faultscope_controller::url::HistoryEntry;
 use faultscope_controller::{Effect, Input};
 use faultscope_framework::run::link::{MAX_PLAIN_LEN, has_codec};
 use gloo::render::request_animation_frame;
@@ -58,7 +59,8 @@ impl LabPage {
                 Effect::ScheduleUrlUpdate | Effect::ReplaceUrl(_) | Effect::PushUrl(_)
                     if props.observer.is_some() => {}
                 Effect::ScheduleUrlUpdate => {
-                    props.url_writer.schedule(self.controller.state.session().clone());
+                    let run = self.controller.state.session().clone();
+                    props.url_writer.schedule(move || HistoryEntry::new(&run.read()));
                 }
                 Effect::ReplaceUrl(entry) => props.url_writer.flush(&entry),
                 Effect::PushUrl(entry) => route::push(&entry),

@@ -2,8 +2,8 @@
 
 use faultscope_catalogue as catalogue;
 use faultscope_catalogue::places::Place;
-use faultscope_controller::setup::{SetupForm, lab_id};
-use faultscope_controller::url::{self, Route};
+use faultscope_controller::setup::{Address, SetupForm, lab_id};
+use faultscope_controller::url::{self, HistoryEntry, Route};
 use faultscope_practice::Text;
 use faultscope_practice::setup::{DRAGGABLE, Drawing, Edit, Field, FieldKind, LINK_PREFIX, Target};
 use faultscope_scene::{Point, Rect, SvgOptions, svg};
@@ -37,6 +37,8 @@ pub(crate) enum Msg {
     Tap(Edit),
     /// A request to work on the pending answer.
     Resume,
+    /// The URL has been updated to this address.
+    Addressed(Address),
 }
 
 type Content = Result<Rc<RefCell<SetupForm>>, Unopened>;
@@ -48,6 +50,10 @@ pub(crate) struct SetupPage {
     route: Route,
     /// Whether the form has yet to be rendered.
     is_new: bool,
+    /// Whether the form has changed since an update of the URL was last scheduled.
+    needs_address: bool,
+    /// Whether the URL holds less than the form.
+    is_address_partial: bool,
     timer: Option<Timeout>,
 }
 
@@ -58,6 +64,20 @@ impl SetupPage {
         let link = ctx.link().clone();
         self.timer = is_pending.then(|| Timeout::new(0, move || link.send_message(Msg::Resume)));
     }
+
+    /// Updates the URL once the user has stopped typing.
+    fn schedule_address(&self, ctx: &Context<Self>) {
+        let Ok(form) = &self.content else { return };
+        let (form, link) = (form.clone(), ctx.link().clone());
+        ctx.props().url_writer.schedule(move || {
+            let address = form.borrow().address();
+            link.send_message(Msg::Addressed(address.clone()));
+            HistoryEntry {
+                fragment: url::fragment(&address.fragment),
+                state: address.unlinked_text.unwrap_or_default(),
+            }
+        });
+    }
 }
 
 impl Component for SetupPage {
@@ -67,11 +87,24 @@ impl Component for SetupPage {
     fn create(ctx: &Context<Self>) -> Self {
         adopt_styles();
         panic_screen::set_run_spec(&ctx.props().fragment);
-        Self { content: load(ctx), route: route::current(), is_new: true, timer: None }
+        Self {
+            content: load(ctx),
+            route: route::current(),
+            is_new: true,
+            needs_address: true,
+            is_address_partial: false,
+            timer: None,
+        }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        self.needs_address |= !matches!(msg, Msg::Addressed(_));
         match (msg, &self.content) {
+            (Msg::Addressed(address), _) => {
+                self.route = Route::Run(address.fragment);
+                let is_partial = address.unlinked_text.is_some();
+                return std::mem::replace(&mut self.is_address_partial, is_partial) != is_partial;
+            }
             (Msg::Reopen, _) => *self = <Self as Component>::create(ctx),
             (Msg::LoadFailed(failure), _) => self.content = Err(Unopened::LoadFailed(failure)),
             (Msg::Enter(edit), Ok(form)) => form.borrow_mut().enter(edit),
@@ -118,7 +151,7 @@ impl Component for SetupPage {
             Err(Unopened::Invalid(message)) if host::is_embedded() => {
                 return mistake_card(message.get(lang), lang);
             }
-            Ok(form) => view_form(ctx, form),
+            Ok(form) => view_form(ctx, form, self.is_address_partial),
             Err(reason) => reason.view(lang, &ctx.link().callback(|()| Msg::Reopen), &error_card),
         };
         let lab = catalogue::LAB_SUMMARIES.iter().find(|lab| Some(lab.id) == id);
@@ -158,11 +191,8 @@ impl Component for SetupPage {
             ".setup-fields :focus-within > .bad:not(:empty)",
         );
         // The route differs while a navigation is under way, which must not be undone.
-        if let Ok(form) = &self.content
-            && self.route == route::current()
-        {
-            route::replace_with_state(&form.borrow().link(), form.borrow().unlinked_text());
-            self.route = route::current();
+        if self.route == route::current() && std::mem::take(&mut self.needs_address) {
+            self.schedule_address(ctx);
         }
     }
 }
@@ -176,7 +206,7 @@ fn load(ctx: &Context<SetupPage>) -> Content {
     Ok(Rc::new(RefCell::new(form)))
 }
 
-fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html {
+fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>, is_address_partial: bool) -> Html {
     let form = shared.borrow();
     let lang = ctx.props().lang;
     let on_enter = ctx.link().callback(Msg::Enter);
@@ -185,12 +215,19 @@ fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html 
         .borrow()
         .setup
         .drag(&target, to, lang, width));
+    // Back must return to the form as it is now.
+    let leave = |navigate: fn(&str), link: String| {
+        callback!([url_writer = ctx.props().url_writer.clone()], move |_: MouseEvent| {
+            url_writer.finish();
+            navigate(&link);
+        })
+    };
     let play = form.panel.play.as_ref().map(|(label, spec)| {
-        let link = spec.to_string();
-        html! { <button type="button" class="btn primary" disabled={form.is_outdated()} onclick={move |_| lab_views::open_in_play(&link, true)}>{ label.get(lang) }</button> }
+        let onclick = leave(|link| lab_views::open_in_play(link, true), spec.to_string());
+        html! { <button type="button" class="btn primary" disabled={form.is_outdated()} {onclick}>{ label.get(lang) }</button> }
     });
     let steps = form.steps_link().map(|link| {
-        html! { <button type="button" class="btn" title={strings::SETUP_STEPS_HELP.get(lang)} disabled={form.is_outdated()} onclick={move |_| route::navigate(&link)}>{ strings::SETUP_STEPS.get(lang) }</button> }
+        html! { <button type="button" class="btn" title={strings::SETUP_STEPS_HELP.get(lang)} disabled={form.is_outdated()} onclick={leave(route::navigate, link)}>{ strings::SETUP_STEPS.get(lang) }</button> }
     });
     let quiet = form.setup.spec().map_or_else(|| form.lab.id.to_owned(), |spec| spec.to_string());
     let examples = form.editor.examples.iter().map(|(title, spec)| (*title, form.link_with(spec)));
@@ -215,7 +252,10 @@ fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html 
             <div class="question-panel">
                 if editors.len() > 1 { <div class="setup-editors">{ for tabs }</div> }
                 <h2 id="question-prompt" aria-live="polite">{ form.heading(lang) }</h2>
-                <p class="setup-remarks" aria-live="polite">{ remarks(&form, lang) }</p>
+                <p class="setup-remarks" aria-live="polite">
+                    if is_address_partial { <b>{ strings::SETUP_NOT_IN_ADDRESS.get(lang) }{ " " }</b> }
+                    { remarks(&form, lang) }
+                </p>
                 <div class="question-figure"><SetupPicture key={form.editor.id} {draw} {drag} {lang} on_tap={ctx.link().callback(Msg::Tap)} /></div>
                 <div class="setup-fields">
                     { fields(false) }
@@ -230,7 +270,7 @@ fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html 
                     <p id="question-error" class="bad" role="alert">{ for form.refusal.iter().map(|it| it.get(lang)) }</p>
                     { play }
                     { steps }
-                    <button type="button" class="btn" onclick={move |_| lab_views::open_in_play(&quiet, false)}>{ strings::SETUP_DONE.get(lang) }</button>
+                    <button type="button" class="btn" onclick={leave(|link| lab_views::open_in_play(link, false), quiet)}>{ strings::SETUP_DONE.get(lang) }</button>
                 </div>
                 <div class="question-footer">
                     <p class="question-assumptions">{ form.panel.hint.get(lang) }</p>

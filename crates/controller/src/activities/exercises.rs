@@ -251,7 +251,8 @@ impl Exercises {
         if lesson.is_in_transition() || session.is_loading() {
             return;
         }
-        if self.current.is_none() {
+        let is_new = self.current.is_none();
+        if is_new {
             self.current = lesson.exercise(&session).map(|exercise| CurrentExercise {
                 step: lesson.position(),
                 attempt: Attempt::new(Rc::new(exercise)),
@@ -261,7 +262,11 @@ impl Exercises {
             });
         }
         if let Some(current) = &mut self.current {
+            if let Some(stop) = state.lesson.exercise_stop.filter(|_| is_new) {
+                current.attempt.resume_at(stop, &session);
+            }
             current.attempt.follow(lesson, &session);
+            state.lesson.exercise_stop = current.attempt.linked_stop(&session);
             current.will_play &= current.attempt.is_planning();
             let is_playing = current.will_play || state.player.playback.is_moving();
             let can_move = current.attempt.state(&session, is_playing).can_wait();

@@ -39,6 +39,8 @@ pub(super) struct Play {
     press: Press,
     /// Each press whose fault has been made early, with the run just before that. Undoing to that run resumes the press.
     hastened: Vec<(RunSpec, Press)>,
+    /// Whether the link had a press whose fault is still to strike. That is then among the run's own actions.
+    is_press_linked: bool,
     /// The latest attempt, if it was impossible.
     pub(super) refusal: Option<Refusal>,
     /// Whether a refused press came before the result of the latest move had appeared.
@@ -99,9 +101,11 @@ impl Activity for Play {
             Event::BeforeMove(actions) => self.hasten_fault(state, actions),
             Event::Acted if !state.is_inspecting() => state.close_menu(),
             Event::Edited(kind) => self.on_edit(state, kind),
+            Event::ViewLinked(view) => self.announce_linked_press(state, view),
             Event::RunReplaced => *self = Self::default(),
             Event::Played(real_us, _) => self.played_us += real_us,
             Event::Closed => {
+                self.schedule_pending_fault(state);
                 end_edit_group(state);
                 state.forget_story();
                 self.update_label(state);
@@ -120,6 +124,8 @@ impl Activity for Play {
         self.open_pending_start(state);
         self.continue_press(state);
         end_edit_group(state);
+        self.link_planned_moves(state);
+        self.follow_pending_fault(state);
         let has_changed = self.update_narrator(state, is_frame);
         self.update_label(state);
         PanelChange::text_if(has_changed)
@@ -147,7 +153,7 @@ impl Play {
         }
         *self = Self::default();
         // The short link leads to one variant, without the user's names or program.
-        let start = state.run.read().spec_without_cursor();
+        let start = state.run.read().spec_at_cursor();
         let is_usual = lab.opening.parse::<RunSpec>().is_ok_and(|opening| opening.variant == start.variant);
         if is_usual && start.names.is_empty() && !state.run.read().traits().has_editor {
             state.opening = Some((Place::Play, start));
@@ -276,6 +282,7 @@ impl Play {
         self.played_us = 0;
         self.waited_us = 0;
         self.press.plan.clear();
+        self.is_press_linked = false;
         // The user may not have noticed that an attempt just before this move was refused, and would look for its result.
         let is_move = matches!(kind, Some(MoveKind::Actions(..) | MoveKind::Automatic { .. }));
         let is_unread = self

@@ -13,8 +13,8 @@ use std::any::Any;
 use std::rc::Rc;
 
 use faultscope_framework::render::diagram::Board;
-use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
+use faultscope_framework::run::view::View;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::LessonError;
@@ -109,9 +109,13 @@ impl Activity for Game {
     }
 
     fn on_event(&mut self, state: &mut SharedState, event: Event<'_>) {
-        if matches!(event, Event::RunReplaced | Event::Closed) {
-            *self = Self::default();
-            state.puzzle_link = None;
+        match event {
+            Event::RunReplaced | Event::Closed => {
+                *self = Self::default();
+                state.puzzle_link = None;
+            }
+            Event::ViewLinked(view) if self.is_won() => self.restore_ending(state, view),
+            _ => {}
         }
     }
 
@@ -266,7 +270,7 @@ impl Game {
                     self.made[..self.position].iter().map(|(made, _)| made.actions.clone()).collect();
                 self.panel.moves = format_moves(&moves);
                 let panels = state.lesson.state.url_param().into_iter().collect();
-                state.puzzle_link = Some(link::encode_link(&RunSpec { panels, ..spec }));
+                state.puzzle_link = Some((RunSpec { panels, ..spec }, View::default()));
                 self.legal = standing.moves.clone();
                 self.standing = Some(standing);
             }
@@ -290,6 +294,9 @@ impl Game {
             }
             self.show_result(state, is_new);
             self.read_run(state);
+        }
+        if let Some((_, view)) = &mut state.puzzle_link {
+            *view = self.ending_view();
         }
         self.panel.has_used_hint |= self.hint == HintState::Shown;
         state.store_panels();

@@ -7,10 +7,11 @@
 //! - A *refresh* also marks the session as changed, so that the panels recompute their content.
 //!
 //! The input's [`Cause`] chooses among them. For example, every frame of playback paints, but only some refresh. Besides, the URL
-//! follows edits and a cursor that has come to rest, and a frame is requested while anything moves.
+//! follows edits, the view, new sentences and verdicts, and a cursor that has come to rest. A frame is requested while anything moves.
 
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::CursorPosition;
+use faultscope_framework::run::view::View;
 
 use super::Controller;
 use crate::activity::{Event, PanelChange};
@@ -52,6 +53,8 @@ impl From<FrameChange> for Cause {
 /// The state before an input, apart from the run's content.
 pub(super) struct Snapshot {
     panels: LinkedPanels,
+    view: View,
+    violations: usize,
     cursor: CursorPosition,
     is_moving: bool,
     is_loading_link: bool,
@@ -88,10 +91,17 @@ impl Controller {
     pub(super) fn snapshot(&self) -> Snapshot {
         Snapshot {
             panels: self.linked_panels(),
+            view: self.state.run.read().view().clone(),
+            violations: self.violations(),
             cursor: self.state.run.read().cursor_position(),
             is_moving: self.state.player.playback.is_moving(),
             is_loading_link: matches!(self.state.player.playback.target(), PlaybackTarget::LinkCursor),
         }
+    }
+
+    /// Returns the number of properties that are violated at the cursor.
+    fn violations(&self) -> usize {
+        self.state.run.read().state().properties.iter().filter(|property| property.is_violated()).count()
     }
 
     fn linked_panels(&self) -> LinkedPanels {
@@ -120,7 +130,10 @@ impl Controller {
         if refreshes {
             self.refresh_panels();
         }
-        if self.needs_url_update(before, cause, is_edited) {
+        if cause == Cause::Request {
+            self.state.store_panels();
+        }
+        if self.needs_url_update(before, cause, is_edited, change) {
             self.state.store_panels();
             self.state.effects.push(Effect::ScheduleUrlUpdate);
         }
@@ -148,13 +161,23 @@ impl Controller {
         }
     }
 
-    fn needs_url_update(&self, before: &Snapshot, cause: Cause, is_edited: bool) -> bool {
+    fn needs_url_update(
+        &self,
+        before: &Snapshot,
+        cause: Cause,
+        is_edited: bool,
+        change: PanelChange,
+    ) -> bool {
         match cause {
             Cause::Load => false,
             Cause::Scrub => true,
             // The URL already names the cursor that a link is loading.
             Cause::Frame { .. } if before.is_loading_link => false,
-            _ => is_edited || self.has_come_to_rest(before),
+            // A run may play for ever. Browsers record every address, so it follows only what playback has to tell.
+            Cause::Frame { .. } if self.state.opening.is_none() && self.state.player.is_continuous() => {
+                is_edited || change != PanelChange::None || self.violations() != before.violations
+            }
+            _ => is_edited || self.has_come_to_rest(before) || *self.state.run.read().view() != before.view,
         }
     }
 
@@ -192,8 +215,16 @@ impl Controller {
         }
         self.select_activity();
         let change = self.activity.update(&mut self.state, is_frame);
+        let view = self.state.restore_view().filter(|view| !view.is_empty());
+        if let Some(view) = &view {
+            self.activity.on_event(&mut self.state, Event::ViewLinked(view));
+        }
         // A puzzle whose file is invalid closes at once.
-        if self.select_activity() { self.activity.update(&mut self.state, is_frame) } else { change }
+        if self.select_activity() || view.is_some() {
+            self.activity.update(&mut self.state, is_frame)
+        } else {
+            change
+        }
     }
 
     /// Returns whether the cursor was moving before the input, or has moved since.

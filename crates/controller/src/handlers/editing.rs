@@ -70,7 +70,12 @@ pub(crate) fn edit(activity: &mut dyn Activity, state: &mut SharedState, edit: E
             }
             activity.on_event(state, Event::BeforeMove(actions));
         }
-        Edit::Insert(_) | Edit::Setting(..) | Edit::Variant(_) | Edit::ListedVariant(_) => {
+        Edit::Insert(_)
+        | Edit::Setting(..)
+        | Edit::Variant(_)
+        | Edit::ListedVariant(_)
+        | Edit::RestartWithSetting(..)
+        | Edit::RestartWithSeed(_) => {
             activity.on_event(state, Event::BeforeMove(&[]));
         }
         _ => {}

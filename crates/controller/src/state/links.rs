@@ -1,4 +1,8 @@
-//! The panels and the lesson that a run's link records.
+//! The panels, the lesson and the view that a run's link records.
+
+use faultscope_framework::run::link;
+use faultscope_framework::run::view::View;
+use faultscope_sim::RunSpec;
 
 use super::SharedState;
 use crate::lesson::RECORDER_PARAM;
@@ -34,14 +38,26 @@ impl SharedState {
         self.store_lesson_link();
     }
 
-    /// Stores the user's lesson in the link, and the shorter link that the address bar shows for a lesson's step or
-    /// the opening scenario, if any.
+    /// Stores the view and the user's lesson in the link, and the shorter link that the address bar shows for a lesson's step,
+    /// a puzzle or the opening scenario, if any.
     pub(crate) fn store_lesson_link(&mut self) {
-        let link = self.short_lesson_link().or_else(|| self.lesson.state.active()?.scenario_link());
-        let link = link.or(self.opening_link()).or_else(|| self.puzzle_link.clone());
+        let view = self.current_view();
+        let link = self.short_lesson_link(&view).or_else(|| self.scenario_link(&view));
+        let link = link.or(self.opening_link(&view));
         self.run.handle.write(|session| {
+            session.set_view(view);
             session.set_scenario_link(link);
             session.set_user_lesson(self.lesson.user_text.clone());
         });
+    }
+
+    /// Returns the link to a lesson's step or a puzzle's position, if the displayed run must not stand for that.
+    fn scenario_link(&self, view: &View) -> Option<String> {
+        let mut spec: RunSpec = match &self.puzzle_link {
+            Some((spec, _)) => spec.clone(),
+            None => self.lesson.state.active()?.scenario_link()?.parse().ok()?,
+        };
+        view.append_to(&mut spec.panels);
+        Some(link::encode_link(&spec))
     }
 }

@@ -25,6 +25,8 @@ pub(crate) struct UserMoves {
     pub(crate) adjusted: Option<&'static str>,
     /// How the displayed run gives way to the start of *Play*, once the narrator's file has arrived.
     pub(crate) pending_start: Option<PendingStart>,
+    /// The index of the button whose fault is still to strike, and the number of the run's actions up to that fault.
+    pub(crate) pending_press: Option<[u64; 2]>,
     /// The run before a group of edits which one undo must take back, while that group is open.
     before_group: Option<Box<Session>>,
 }

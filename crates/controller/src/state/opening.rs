@@ -8,9 +8,12 @@
 
 use faultscope_catalogue::places::{PLAY_PREFIX, Place};
 use faultscope_framework::run::opening;
+use faultscope_framework::run::view::View;
+use faultscope_sim::RunSpec;
 
 use super::SharedState;
 use super::embed::Clip;
+use super::linked_view::PICKED;
 
 impl SharedState {
     /// Skips the scenario's warm-up and, unless the user prefers reduced motion, starts playback. An embed plays
@@ -24,19 +27,23 @@ impl SharedState {
             *clip = Clip::new(&self.run.read());
         } else if !self.environment.prefers_reduced_motion && !self.environment.is_play_link {
             self.play();
-            self.opening = Some((Place::Lessons, self.run.read().spec_without_cursor()));
+            self.opening = Some((Place::Lessons, self.run.read().spec_at_cursor()));
         }
     }
 
     /// Returns the place's short link while its first run plays untouched, and `None` from then on.
-    pub(crate) fn opening_link(&mut self) -> Option<String> {
+    pub(crate) fn opening_link(&mut self, view: &View) -> Option<String> {
         let session = self.run.read();
         let (place, opening) = self.opening.as_ref()?;
         let is_play = *place == Place::Play;
-        // The start of *Play* is quiet, so its cursor matters only in the drawer.
-        let is_as_opened = if is_play { !self.is_inspecting() } else { self.player.is_continuous() };
+        // The start of *Play* is quiet, so its cursor matters only in the drawer, or once the user has paused it.
+        let is_paused =
+            !self.player.is_continuous() && !self.player.is_idle && opening.cursor != Some(session.step());
+        let is_as_opened =
+            if is_play { !self.is_inspecting() && !is_paused } else { self.player.is_continuous() };
         let is_untouched = is_as_opened
-            && *opening == session.spec_without_cursor()
+            && RunSpec { cursor: None, ..opening.clone() } == session.spec_without_cursor()
+            && !view.has(PICKED)
             && session.panels().is_empty()
             && session.comparison().is_none();
         if !is_untouched {

@@ -1,4 +1,5 @@
-//! What a history entry keeps besides the link and the branches, so that Back and a reload find the page as it was left.
+//! What a history entry keeps besides the link and the branches: the undo history, and whether the run was playing. Whatever
+//! is on the screen belongs in the [link](super::linked_view) instead.
 //!
 //! The state is a list of words, each a name and its numbers, as in `playing undo.1.40.250000`. Unknown words, which may
 //! come from another build, are skipped. Each earlier run to which *Undo* leads follows as three fields, each after a
@@ -12,7 +13,7 @@ use super::SharedState;
 use crate::lesson::LessonState;
 
 /// Returns the name and the numbers of each word.
-pub(crate) fn words(state: &str) -> impl Iterator<Item = (&str, Vec<u64>)> {
+fn words(state: &str) -> impl Iterator<Item = (&str, Vec<u64>)> {
     state.split(' ').map(|word| {
         let mut parts = word.split('.');
         (parts.next().unwrap_or_default(), parts.map_while(|part| part.parse().ok()).collect())
@@ -47,20 +48,7 @@ impl SharedState {
         {
             return;
         }
-        if let Some(lesson) = self.lesson.state.lesson() {
-            for (step, choice) in lesson.choices() {
-                state += &match choice {
-                    Some(choice) => format!("choice.{step}.{choice} "),
-                    None => format!("choice.{step} "),
-                };
-            }
-            if lesson.has_ended() {
-                state += "ended";
-            }
-        } else if self.shows_play_panel() && self.opening.is_none() {
-            if self.moves.log.is_own_setup {
-                state += "setup ";
-            }
+        if self.shows_play_panel() && self.opening.is_none() {
             if self.player.is_continuous() {
                 state += "playing ";
             }
@@ -84,8 +72,6 @@ impl SharedState {
             self.run.handle.write(|session| restore_undo(session, &state));
             self.moves.log.restore(&self.run.read());
         }
-        let has = |word: &str| words(&state).any(|(name, _)| name == word);
-        self.moves.log.is_own_setup |= has("setup");
-        has("playing")
+        words(&state).any(|(name, _)| name == "playing")
     }
 }

@@ -119,6 +119,15 @@ impl SharedState {
         }
     }
 
+    /// Returns the mode in which the displayed run's link opens in a fresh page, unless its view names one.
+    pub(super) fn mode_of_link(&self) -> ViewMode {
+        let session = self.run.read();
+        if self.switched_activity().is_some() && session.panels().len() == 1 {
+            return ViewMode::Play;
+        }
+        initial_mode(&session, self.lesson.state != LessonState::About, &Environment::default())
+    }
+
     fn close_drawer_to(&mut self, view_mode: ViewMode) {
         self.layout.view_mode = view_mode;
         self.layout.tab = Tab::default();

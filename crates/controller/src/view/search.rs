@@ -1,20 +1,32 @@
 //! The addresses of the search page and of its results.
 
 use faultscope_catalogue::places::{Place, SEARCH_FRAGMENT};
+use faultscope_framework::run::link::trim_punctuation;
 use faultscope_lab::i18n::Lang;
 use faultscope_practice::setup;
 use faultscope_search::{Kind, Target};
 
 use crate::url;
 
+/// What follows a query that ends in punctuation, which would otherwise pass for that of a sentence around the link.
+const QUERY_END: char = '=';
+
 /// Returns the query in the page's decoded fragment.
 pub fn query_of(fragment: &str) -> &str {
-    fragment.split_once(':').map_or("", |(_, query)| query)
+    let query = fragment.split_once(':').map_or("", |(_, query)| query);
+    query.strip_suffix(QUERY_END).filter(|query| needs_end(query)).unwrap_or(query)
+}
+
+fn needs_end(query: &str) -> bool {
+    let query = query.trim_end_matches(QUERY_END);
+    trim_punctuation(query) != query
 }
 
 /// Returns the fragment of the page for a query, without its `#`.
 pub fn fragment_for(query: &str) -> String {
-    format!("{SEARCH_FRAGMENT}:{query}")
+    let mut fragment = format!("{SEARCH_FRAGMENT}:{query}");
+    fragment.extend(needs_end(query).then_some(QUERY_END));
+    fragment
 }
 
 /// Removes and returns the best term whose name is the whole query, which the page shows first.
@@ -63,6 +75,16 @@ mod tests {
             let hit = Target { kind, lab: "ring", lesson, ..Target::default() };
             assert_eq!(result_url(&hit, has_essays, Lang::Zh), expected);
         }
-        assert_eq!(query_of(&fragment_for("a: b")), "a: b");
+    }
+
+    #[test]
+    fn address_holds_any_query() {
+        for query in
+            ["", "a: b", "what is split brain?", "脑裂？", "2pc ", "r+w=", "why?=", "50%", "a/b/", "(a)"]
+        {
+            let address = url::fragment(&fragment_for(query)) + ").";
+            let url::Route::Run(fragment) = url::Route::from_fragment(&address) else { panic!("{address}") };
+            assert_eq!(query_of(&fragment), query);
+        }
     }
 }

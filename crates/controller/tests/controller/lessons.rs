@@ -184,7 +184,7 @@ fn url_records_lesson_and_step() {
     for lab in LABS {
         let mut page = open_lesson(lab, reduced_motion());
         page.leave_step();
-        assert_eq!(page.url(), format!("{}/{}/2", lab.id, lab.lessons[0].id));
+        assert_eq!(Vec::from_iter(page.url().split('/').take(3)), [lab.id, lab.lessons[0].id, "2"]);
         let before = (page.narration(), page.session().step());
         page.reload();
         assert_eq!((page.narration(), page.session().step()), before, "{}", lab.id);

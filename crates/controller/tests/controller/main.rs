@@ -1,6 +1,7 @@
 //! Tests of the lab page's behaviour, which drive its controller on a virtual clock, without a browser.
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
+mod addresses;
 mod beats;
 mod blocks;
 mod boards;
@@ -30,6 +31,7 @@ mod random_player;
 mod ring_gestures;
 mod screen;
 mod setup;
+mod setup_addresses;
 mod setup_input;
 mod smoothness;
 mod state_search;

@@ -98,6 +98,9 @@ fn tapping_what_hints_light_wins_every_puzzle() {
             for offer in &won.offers {
                 page.send(offer.intent.clone());
                 assert!(view(page).is_replay && view(page).note.is_some(), "{}", won.link);
+                page.reload();
+                assert!(view(page).is_replay, "{}", won.link);
+                page.send(offer.intent.clone());
             }
             page.reload();
             assert!(view(page).is_won && view(page).lines == won.lines, "{}", won.link);

@@ -8,7 +8,7 @@ mod game;
 mod headline;
 mod hints;
 mod lab_rules;
-mod moves;
+pub(crate) mod moves;
 mod picture;
 mod wording;
 

@@ -22,7 +22,7 @@ fn bad_input_keeps_its_text_and_the_last_good_setup() {
     let (text, error) = form.content(&form.panel.fields[0]);
     assert!(text == "0 1 " && error.unwrap().get(Lang::En).contains("n1"));
     enter(&mut form, "logs", "1.1 1.2");
-    assert_eq!(form.link(), link);
+    assert_eq!(form.link().split_once("&logs=").unwrap().0, link);
 }
 
 #[test]
@@ -48,16 +48,13 @@ fn every_variant_and_example_opens_and_plays_without_a_notice() {
 }
 
 #[test]
-fn history_entry_restores_server_lists_and_refused_text() {
+fn link_restores_server_lists_and_refused_text() {
     let texts =
         |form: &SetupForm| Vec::from_iter(form.fields().map(|field| form.content(field).0.to_owned()));
     for link in ["setup:ring", "setup:ring/servers"] {
         let mut form = open(link);
         enter(&mut form, "servers", "10.9.9.8:11211\n10.9.9.9:11211");
-        let mut reopened = open(&form.link());
-        assert_ne!(texts(&reopened), texts(&form), "{link}");
-        reopened.restore(&form.unlinked_text());
-        assert_eq!(texts(&reopened), texts(&form), "{link}");
+        assert_eq!(texts(&open(&form.link())), texts(&form), "{link}");
     }
 }
 
@@ -94,9 +91,7 @@ fn only_the_first_refused_field_is_marked() {
     enter(&mut form, "servers", "10.0.0.2:11211");
     let errors = Vec::from_iter(form.panel.fields.iter().filter_map(|field| form.content(field).1));
     assert!(
-        errors[0].en.contains("Real server list")
-            && errors.len() == 1
-            && form.unlinked_text().contains("size\t16"),
+        errors[0].en.contains("Real server list") && errors.len() == 1 && form.link().contains("&size=16"),
         "{errors:?}"
     );
 }
@@ -140,11 +135,10 @@ fn choice_that_does_not_fit_the_list_is_kept_without_an_answer() {
 }
 
 #[test]
-fn history_entry_restores_the_selection() {
+fn link_restores_the_selection() {
     let mut form = open("setup:raft");
     form.tap(&Edit { key: "candidate", text: "4".to_owned() });
-    let mut reopened = open(&form.link());
-    reopened.restore(&form.unlinked_text());
+    let reopened = open(&form.link());
     assert!(reopened.panel.answer.en.contains("n5 cannot win"), "{}", reopened.panel.answer.en);
 }
 

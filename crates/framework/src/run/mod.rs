@@ -19,3 +19,4 @@ pub(crate) mod renaming;
 pub mod session;
 pub mod step_range;
 pub mod vector_clock;
+pub mod view;

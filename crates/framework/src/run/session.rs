@@ -6,6 +6,7 @@
 mod alignment;
 mod branch_state;
 mod branches;
+mod links;
 mod moves;
 mod node_names;
 mod node_roles;
@@ -45,8 +46,9 @@ pub use violations::DescribedViolation;
 
 use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::focus::Focus;
+use crate::run::lesson_link;
 use crate::run::names::resolve_arguments;
-use crate::run::{lesson_link, link};
+use crate::run::view::View;
 use crate::strings;
 
 /// The least virtual time that opening a run simulates, in microseconds.
@@ -92,6 +94,8 @@ pub struct Session {
     active: BranchState,
     tree: BranchTree,
     panels: Vec<String>,
+    view: View,
+    planned: Option<links::PlannedRun>,
     /// The link displayed instead of the run's, which names only a lab or a step of a lesson.
     scenario_link: Option<String>,
     /// One line that the page stores in its history entry, but not in the link.
@@ -111,6 +115,8 @@ pub struct Session {
 #[derive(Clone, Copy)]
 struct PendingLoad {
     cursor: u64,
+    /// The cursor's virtual time in microseconds, if the link gives one.
+    now_us: Option<u64>,
     /// Whether the run spec specified the cursor.
     has_explicit_cursor: bool,
     expected_fingerprint: Option<u64>,
@@ -232,6 +238,8 @@ impl Session {
         if cursor > MAX_LINK_CURSOR {
             return Err(OpenError::CursorTooFar(MAX_LINK_CURSOR));
         }
+        let (panels, mut view) = View::split(&spec.panels);
+        let now_us = view.remove(links::TIME_FACT).and_then(|numbers| numbers.first().copied());
         Ok(Self {
             lab,
             variant,
@@ -246,7 +254,9 @@ impl Session {
                 variant.recorder(),
             )),
             tree: BranchTree::new(),
-            panels: spec.panels.clone(),
+            panels,
+            view,
+            planned: None,
             scenario_link: None,
             page_state: String::new(),
             user_lesson: None,
@@ -255,6 +265,7 @@ impl Session {
             comparison: None,
             loading: Some(PendingLoad {
                 cursor,
+                now_us,
                 has_explicit_cursor: spec.cursor.is_some(),
                 expected_fingerprint: spec.fingerprint,
             }),
@@ -290,7 +301,9 @@ impl Session {
     ///
     /// Loading covers the variant's initial duration, one second past the last action, and the cursor.
     pub fn continue_loading(&mut self, max_steps: u64) -> bool {
-        let Some(PendingLoad { cursor, expected_fingerprint, .. }) = self.loading else { return true };
+        let Some(PendingLoad { cursor, now_us, expected_fingerprint, .. }) = self.loading else {
+            return true;
+        };
         let lookahead = MAX_LOOKAHEAD_STEPS.saturating_sub(self.len());
         let mut played = self.play_ahead(self.initial_span_end_us(&self.active), max_steps.min(lookahead));
         if played < max_steps {
@@ -305,6 +318,9 @@ impl Session {
             self.events.push(SessionEvent::ActionNotReached { at_us: last_us, steps: self.len() });
         }
         self.active.seek_step(cursor);
+        if let Some(now_us) = now_us {
+            self.wait_before_next_step(now_us);
+        }
         if expected_fingerprint
             .is_some_and(|expected_fingerprint| expected_fingerprint != self.end_fingerprint())
         {
@@ -428,25 +444,6 @@ impl Session {
     /// Returns the current branch's run.
     pub fn run(&self) -> &Run {
         &self.active.run
-    }
-
-    /// Returns the full run spec, including the cursor, the panels and a fingerprint for detecting behaviour
-    /// changes.
-    pub fn spec(&self) -> RunSpec {
-        RunSpec {
-            panels: self.panels.clone(),
-            fingerprint: if self.is_loading() { None } else { Some(self.end_fingerprint()) },
-            ..self.spec_at_cursor()
-        }
-    }
-
-    /// Returns the link for this run, with its comparison and the user's lesson, if any. Long runs are compressed.
-    pub fn link(&self) -> String {
-        let link = link::encode_link(&self.spec());
-        self.with_user_lesson(match &self.comparison {
-            Some(comparison) => comparison::join(&link, comparison),
-            None => link,
-        })
     }
 
     /// Returns the link to display in an address bar: the scenario's if one is set, and otherwise the run's.

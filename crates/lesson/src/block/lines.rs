@@ -107,7 +107,9 @@ pub(super) fn parse_link(
     if !fragment.contains([':', '.']) {
         return Ok(None);
     }
-    let (first, second) = comparison::split(fragment.trim_start_matches("setup:"));
+    // The address of *Your case* may end in what is selected there, which a block leaves to its reader.
+    let setup = fragment.strip_prefix("setup:").map(|it| it.split_once("&tap.").map_or(it, |(case, _)| case));
+    let (first, second) = comparison::split(setup.unwrap_or(&fragment));
     let parse = || -> Result<_, OpenError> {
         let spec = link::decode_with_names(first, names)?;
         let comparison = second.map(ComparisonSpec::parse).transpose()?;

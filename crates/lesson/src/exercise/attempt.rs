@@ -42,6 +42,10 @@ const FRAME_US: u64 = 16_000;
 /// A slower frame simulates more steps ahead, in proportion to its duration up to this limit, in microseconds.
 const MAX_FRAME_US: u64 = 4 * FRAME_US;
 
+/// The stops that the run does not determine. A link names each by its index, so add any new one at the end.
+const LINKED_STOPS: [StopReason; 4] =
+    [StopReason::Turn, StopReason::Settled, StopReason::Missed, StopReason::Expired];
+
 /// The state of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AttemptState {
@@ -146,6 +150,24 @@ impl Attempt {
         if self.feedback.is_none() && self.forecast.is_none() && self.has_arrived(session) {
             self.feedback = Some(self.describe(status, session));
         }
+    }
+
+    /// Returns the numbers by which a link names the stop that the cursor has reached, if the run does not determine that: its
+    /// kind, whether it is undecided, and the step after which the learner last let time pass.
+    pub fn linked_stop(&self, session: &Session) -> Option<[u64; 3]> {
+        let kind = LINKED_STOPS.iter().position(|reason| *reason == self.plan.outcome)?;
+        let is_at_stop = self.feedback.is_some() && self.has_arrived(session);
+        is_at_stop.then_some([kind as u64, self.plan.is_undecided.into(), self.waited_step])
+    }
+
+    /// Makes the cursor the stop that [`Self::linked_stop`] has named, in a new attempt. Planning from there would find a later one.
+    pub fn resume_at(&mut self, [kind, is_undecided, waited_step]: [u64; 3], session: &Session) {
+        let Some(&outcome) = usize::try_from(kind).ok().and_then(|kind| LINKED_STOPS.get(kind)) else {
+            return;
+        };
+        self.moves = self.exercise.moves(session).to_vec();
+        self.waited_step = waited_step.min(session.step());
+        self.plan = Plan { is_undecided: is_undecided != 0, ..Plan::new(session.cursor_position(), outcome) };
     }
 
     fn describe(&self, status: &GoalStatus, session: &Session) -> Feedback {

@@ -4,6 +4,7 @@
 //! A lesson plays in the reader's session. Actions that the reader takes between steps are kept as a branch.
 //! Rendering is left to the page.
 
+mod reader_view;
 mod sentences;
 
 use faultscope_core::NodeId;
@@ -34,6 +35,8 @@ pub struct LessonProgress {
     is_revealed: bool,
     /// The latest goal status. An achieved goal stays achieved when the reader seeks backwards.
     goal_status: Option<GoalStatus>,
+    /// The cursor's step when the goal was found to be achieved. Later moves do not count against it.
+    solved_step: Option<u64>,
     last_checked: CheckedStep,
     /// Whether the goal was reached by showing the solution.
     is_solution_shown: bool,
@@ -64,17 +67,43 @@ pub struct Prediction {
     pub question: LocalizedString,
     /// The option that the reader chose, or `None` if the answer was revealed without a choice.
     pub choice: Option<LocalizedString>,
+    /// The zero-based index of that option.
+    option: Option<usize>,
     /// The correct option.
     pub answer: LocalizedString,
     /// Whether the reader chose a correct option.
     pub is_correct: bool,
 }
 
-/// A question or goal, identified by its step's index.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum LessonTask {
+/// A question or goal, identified by its step's zero-based index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LessonTask {
+    /// The step's question.
     Question(usize),
+    /// The step's exercise.
     Goal(usize),
+}
+
+impl LessonTask {
+    /// Returns the zero-based index of the step.
+    pub const fn step(self) -> usize {
+        let (Self::Question(step) | Self::Goal(step)) = self;
+        step
+    }
+
+    /// Returns all tasks of a lesson, in order.
+    fn all(lesson: &Lesson) -> Vec<Self> {
+        let mut tasks = Vec::new();
+        for (index, step) in lesson.steps.iter().enumerate() {
+            if step.question.is_some() {
+                tasks.push(Self::Question(index));
+            }
+            if step.goal.is_some() {
+                tasks.push(Self::Goal(index));
+            }
+        }
+        tasks
+    }
 }
 
 /// A lesson that has been played to the step that a link names.
@@ -102,15 +131,8 @@ impl Resumed {
 
 impl LessonProgress {
     fn new(player: Player) -> Self {
-        let mut open_tasks = Vec::new();
-        for (index, step) in player.lesson().steps.iter().enumerate().skip(player.position().unwrap_or(0)) {
-            if step.question.is_some() {
-                open_tasks.push(LessonTask::Question(index));
-            }
-            if step.goal.is_some() {
-                open_tasks.push(LessonTask::Goal(index));
-            }
-        }
+        let mut open_tasks = LessonTask::all(player.lesson());
+        open_tasks.retain(|task| task.step() >= player.position().unwrap_or(0));
         Self {
             player,
             open_tasks,
@@ -122,6 +144,7 @@ impl LessonProgress {
             choice: None,
             is_revealed: false,
             goal_status: None,
+            solved_step: None,
             last_checked: CheckedStep::default(),
             is_solution_shown: false,
             is_diagram_revealed: false,
@@ -155,6 +178,14 @@ impl LessonProgress {
         self.open_tasks.is_empty()
     }
 
+    /// Returns the tasks that keep the lesson from being completed, in order. Solving its exercises completes a lesson, so
+    /// questions count only in one that has none.
+    pub fn missing_tasks(&self) -> Vec<LessonTask> {
+        let has_goals = self.lesson().steps.iter().any(|step| step.goal.is_some());
+        let counts = |task: &LessonTask| !has_goals || matches!(task, LessonTask::Goal(_));
+        self.open_tasks.iter().copied().filter(counts).collect()
+    }
+
     /// Opens a lesson, returning its session and the transition to the first step.
     ///
     /// # Errors
@@ -169,7 +200,7 @@ impl LessonProgress {
     /// Opens a lesson at the one-based `step`, alongside a session opened from a link.
     ///
     /// A session that is still at the start of the lesson, or of the step's run, moves to that step. Any other keeps its
-    /// run. If that run is the lesson's own, the exact cursor time, which links do not store, is restored.
+    /// run. If that run is the lesson's own, the cursor gets the lesson's time, unless the link gives one.
     ///
     /// # Errors
     /// Returns [`LessonError`] if the lesson cannot be parsed or played.
@@ -191,7 +222,8 @@ impl LessonProgress {
         }
         linked.set_custom_names(session.custom_names().to_vec());
         linked.set_focus(session.focus().clone());
-        let has_arrived = !linked.is_loading() && linked.step() == session.step();
+        let has_arrived =
+            !linked.is_loading() && linked.cursor_position() == linked.position_after(session.step());
         if has_arrived && linked_run == session.spec_without_cursor() {
             linked.go_to(session.cursor_position(), 0);
         }
@@ -239,6 +271,7 @@ impl LessonProgress {
         if self.is_solution_shown {
             self.is_solution_shown = false;
             self.goal_status = None;
+            self.solved_step = None;
         }
         Ok(self.player.transition(session))
     }
@@ -278,6 +311,7 @@ impl LessonProgress {
         session.discard_future();
         self.is_solution_shown = false;
         self.goal_status = None;
+        self.solved_step = None;
         self.last_checked = CheckedStep::default();
         Ok(())
     }
@@ -458,36 +492,6 @@ impl LessonProgress {
         }
     }
 
-    /// Returns the index of each step whose answer has been revealed, and of the chosen option, if any.
-    pub fn choices(&self) -> &[(usize, Option<usize>)] {
-        &self.choices
-    }
-
-    /// Restores one of [`Self::choices`] in a lesson that has been resumed in `session`.
-    ///
-    /// # Errors
-    /// Returns [`LessonError`] if the step cannot be played.
-    pub fn restore_choice(
-        &mut self,
-        step: usize,
-        choice: Option<usize>,
-        session: &Session,
-    ) -> Result<(), LessonError> {
-        // A question's placeholders take their values from its own step.
-        let mut then = self.clone();
-        then.go_to_step(step, &mut session.fork())?;
-        match choice {
-            Some(choice) => then.choose(choice),
-            None => then.reveal(),
-        }
-        self.predictions = then.predictions;
-        self.open_tasks = then.open_tasks;
-        self.choices.push((step, choice));
-        self.reset_step();
-        self.finish_transition();
-        Ok(())
-    }
-
     fn prediction(&self) -> Option<Prediction> {
         let question = self.question()?;
         let fill = |text: &LocalizedString| LocalizedString {
@@ -499,6 +503,7 @@ impl LessonProgress {
             step: self.position(),
             question: fill(&question.text),
             choice: chosen.map(|option| fill(&option.text)),
+            option: self.choice,
             answer: fill(&question.options.iter().find(|option| option.is_correct)?.text),
             is_correct: chosen.is_some_and(|option| option.is_correct),
         })
@@ -605,6 +610,11 @@ impl LessonProgress {
         if !self.has_open_goal() {
             return;
         }
+        // While the goal is open, only a link has set this.
+        if let Some(then) = self.solved_step.take().and_then(|step| self.player.session_at(session, step)) {
+            self.update_goal_status(&then);
+            return self.update_goal_status(session);
+        }
         let CheckedStep { step, fingerprint } = self.last_checked;
         let is_same_past =
             step <= session.step() && session.run().state_after(step).world.fingerprint() == fingerprint;
@@ -615,6 +625,7 @@ impl LessonProgress {
             self.goal_status = self.player.evaluate_goal_from(session, checked_until);
         }
         self.last_checked = CheckedStep { step: session.step(), fingerprint: session.world().fingerprint() };
+        self.solved_step = (!self.has_open_goal()).then_some(session.step());
         if !self.has_open_goal() && !self.is_solution_shown {
             self.complete_task(LessonTask::Goal(self.position()));
         }

@@ -295,6 +295,15 @@ impl Setup for LogSetup {
         self.case.contradictions.is_none().then(|| with_names(&self.spec, &self.case.initial))
     }
 
+    /// Terms that these logs imply must not pass for typed ones, which get another verdict.
+    fn link_spec(&self) -> Option<RunSpec> {
+        let mut spec = self.spec()?;
+        if self.progress.further_term(&self.case).is_some() {
+            spec.settings.retain(|(key, _)| key != setting::TERMS.key);
+        }
+        Some(spec)
+    }
+
     fn panel(&self) -> Panel {
         if let Some(found) = &self.case.contradictions {
             // The reading and the other fields are left out, because they would describe the last valid logs.

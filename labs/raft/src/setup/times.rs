@@ -153,7 +153,7 @@ impl Setup for TimeSetup {
                 text.lines().map(|line| TextForm::VERBATIM.normalize(line)).filter(|line| !line.is_empty());
             link += &format!(";{key}={}", text_setting::encode(&lines.collect::<Vec<_>>().join("\n")));
         }
-        // Text that is too long for a link, or has a mistake, stays in the history entry.
+        // The form adds text that is too long for a run spec, or has a mistake, to its address.
         if self.mistake.is_some() { None } else { link.parse().ok() }
     }
 

@@ -189,7 +189,7 @@ impl Setup for Positions {
             (format!("{TYPED_PREFIX}{}", field.key), text_setting::encode(&field.value.replace('\n', " ")))
         });
         let link = RunSpec { settings: settings.collect(), ..RunSpec::new(self.lab.id, "ring") };
-        // Text that is too long for a link stays in the history entry.
+        // The form adds text that is too long for a run spec to its address.
         link.to_string().parse::<RunSpec>().is_ok().then_some(link)
     }
 

@@ -10,7 +10,7 @@ use faultscope_lesson::lesson::counterexample_lessons;
 use faultscope_lesson::lesson::progress::LessonProgress;
 use faultscope_lesson::{Lesson, LessonClip, LessonError, Player, puzzle};
 
-use super::navigation::show_recap;
+use super::navigation::{pause_step_at, show_recap};
 use crate::activity::Activity;
 use crate::effect::Effect;
 use crate::handlers::playback;
@@ -18,7 +18,7 @@ use crate::intent::{Intent, LessonIntent};
 use crate::lesson::LessonState;
 use crate::state::SharedState;
 use crate::state::beat_clip::BeatClip;
-use crate::state::page_state::words;
+use crate::state::linked_view::{exercise_stop_in, pause_in};
 use crate::strings;
 use crate::url::HistoryEntry;
 
@@ -86,33 +86,23 @@ fn begin_lesson(activity: &mut dyn Activity, state: &mut SharedState, text: &str
 }
 
 fn resume_lesson(state: &mut SharedState, text: &str, step: usize) -> Result<(), LessonError> {
-    let saved = state.run.read().page_state.clone();
+    let view = state.linked_view.clone().unwrap_or_default();
     state.lesson.has_own_runs = std::mem::take(&mut state.lesson.is_linked);
     if state.lesson.has_own_runs {
         let (start, _) = Player::new(state.run.read().lab(), &Lesson::parse(text)?)?;
         state.replace_run(start);
     }
-    let lesson = state.run.edit(|session| LessonProgress::resume(text, step, session))?;
+    let mut lesson = state.run.edit(|session| LessonProgress::resume(text, step, session))?;
+    lesson.restore_view(&view, &state.run.read())?;
+    let has_ended = lesson.has_ended();
+    state.lesson.exercise_stop = exercise_stop_in(&view);
     state.lesson.state = LessonState::Open(Rc::new(lesson));
     state.hide_future();
     state.highlight_step_nodes();
-    restore_answers(state, &saved)
-}
-
-/// Restores the reader's answers in a lesson that has just been resumed, and its recap if they had reached that.
-pub(crate) fn restore_answers(state: &mut SharedState, saved: &str) -> Result<(), LessonError> {
-    for (name, numbers) in words(saved) {
-        match (name, &numbers[..], state.lesson.state.lesson_mut()) {
-            ("choice", [step, choice @ ..], Some(lesson)) => {
-                lesson.restore_choice(
-                    *step as usize,
-                    choice.first().map(|&it| it as usize),
-                    &state.run.read(),
-                )?;
-            }
-            ("ended", ..) => show_recap(state),
-            _ => {}
-        }
+    if has_ended {
+        show_recap(state);
+    } else if let Some((position, beat)) = pause_in(&view) {
+        pause_step_at(state, position, beat);
     }
     Ok(())
 }

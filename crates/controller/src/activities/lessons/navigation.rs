@@ -4,7 +4,7 @@
 
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::playback::{CursorTransition, PlaybackTarget};
-use faultscope_framework::run::session::Session;
+use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{LocalizedText, fill};
 use faultscope_lesson::LessonError;
 use faultscope_lesson::lesson::progress::LessonProgress;
@@ -136,6 +136,46 @@ fn return_to_beat(state: &mut SharedState, index: usize) {
     state.enter_beats(transition, at_us, false);
 }
 
+/// Pauses the current step with its cursor at `position`. `beat` has the zero-based index of the beat there, and the number of
+/// sentences told. Unlike the real time since the step's start, these do not depend on the reader's language.
+pub(super) fn pause_step_at(state: &mut SharedState, position: CursorPosition, beat: (u64, u64)) {
+    let Some(mut transition) =
+        move_lesson(state, &|lesson, session| Ok(lesson.replay_step(session)?.with_lead_in()))
+    else {
+        return;
+    };
+    transition.set_lang(state.environment.lang, 0);
+    let position = position.min(transition.end());
+    // The cursor stands still both before and after a sentence appears, so its position alone is ambiguous.
+    let from_us = first_moment_us(&transition, &|shown| shown >= beat);
+    let until_us = first_moment_us(&transition, &|shown| shown > beat);
+    let at_us = match transition.beat_at(0) {
+        Some(_) => transition.elapsed_us_at(position).min(until_us.saturating_sub(1)).max(from_us),
+        None => transition.elapsed_us_at(position),
+    };
+    let step = position.step.min(transition.end().step);
+    state.enter_beats(transition, at_us, false);
+    state.run.edit(|session| {
+        session.go_to(CursorPosition { step, now_us: 0 }, u64::MAX);
+        session.wait_before_next_step(position.now_us);
+    });
+}
+
+/// Returns the real time from which the beat's index and the number of sentences told meet a condition, in microseconds.
+fn first_moment_us(transition: &CursorTransition, holds: &dyn Fn((u64, u64)) -> bool) -> u64 {
+    let (mut from_us, mut until_us) = (0, transition.real_us());
+    while from_us < until_us {
+        let middle_us = from_us.midpoint(until_us);
+        let shown = transition.beat_at(middle_us).zip(transition.told_beats_at(middle_us));
+        if shown.is_none_or(|(beat, told)| holds((beat as u64, told as u64))) {
+            until_us = middle_us;
+        } else {
+            from_us = middle_us + 1;
+        }
+    }
+    from_us
+}
+
 /// Tells a screen reader where *Next* has led, when it changed only the picture.
 fn announce_position(state: &mut SharedState, template: LocalizedText) {
     let Some(lesson) = state.lesson.state.active() else { return };
@@ -147,6 +187,7 @@ fn announce_position(state: &mut SharedState, template: LocalizedText) {
 
 /// Moves the open lesson and returns the transition to play. If that fails, the panel shows why.
 fn move_lesson(state: &mut SharedState, navigate: &Navigation) -> Option<CursorTransition> {
+    state.lesson.exercise_stop = None;
     let lesson = state.lesson.state.lesson_mut()?;
     let run_start = |lesson: &LessonProgress| lesson.lesson().run_start(lesson.position());
     let before = run_start(lesson);

@@ -4,18 +4,23 @@
 //! a request that the user did not choose, and crashes the coordinator once playback has reached the banks' votes.
 //!
 //! Any other edit would invalidate the plan. So if the user moves again before then, the fault is *hastened*: it is made at once,
-//! before their move.
+//! before their move. The run's link has the planned moves as ordinary actions, and so has the run itself once *Play* closes.
 
 use faultscope_framework::run::move_log::MoveKind;
-use faultscope_framework::run::session::MAX_LINK_CURSOR;
+use faultscope_framework::run::session::{MAX_LINK_CURSOR, Session};
+use faultscope_framework::run::view::View;
+use faultscope_lab::i18n::fill;
+use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::narrator::{PlannedMove, Script};
 use faultscope_sim::Action;
 
 use super::pacing::FIRST_STOP_US;
 use super::{Play, is_result_pending};
 use crate::handlers::editing::{self, Edit};
-use crate::narrator::Refusal;
+use crate::narrator::{Refusal, control_label};
 use crate::state::SharedState;
+use crate::state::linked_view::PRESSED;
+use crate::strings;
 
 /// A press of a button, which may take several moves. *Crash the coordinator* starts a transfer, and crashes the coordinator
 /// only once the banks have voted.
@@ -31,6 +36,17 @@ impl Press {
     /// Returns whether the press has started its request, but has yet to make its fault.
     fn has_pending_fault(&self) -> bool {
         self.plan.iter().any(|planned| planned.is_chosen)
+    }
+
+    /// Returns a copy of `session` that has the planned moves in its future.
+    fn planned_run(&self, session: &Session) -> Result<Session, OpenError> {
+        let mut planned = session.fork();
+        for next in &self.plan {
+            planned.go_to(next.position, u64::MAX);
+            planned.extend_edit(&next.actions)?;
+        }
+        planned.go_to(session.cursor_position(), u64::MAX);
+        Ok(planned)
     }
 }
 
@@ -97,6 +113,64 @@ impl Play {
                 return;
             }
             self.make_next_move(state);
+        }
+    }
+
+    /// Keeps the moves that have yet to be made in the run's link.
+    pub(super) fn link_planned_moves(&self, state: &SharedState) {
+        if self.press.plan.is_empty() || state.is_figure {
+            state.run.handle.write(|session| session.set_planned_run(None));
+        } else if state.run.is_edited {
+            // An impossible move is reported when it is due.
+            let planned = self.press.planned_run(&state.run.read()).ok();
+            state.run.handle.write(|session| session.set_planned_run(planned.as_ref()));
+        }
+    }
+
+    /// Notes for the link which button's fault is still to strike, and stops announcing a link's once it has.
+    pub(super) fn follow_pending_fault(&mut self, state: &mut SharedState) {
+        let session = state.run.read();
+        if self.is_press_linked {
+            if state
+                .moves
+                .pending_press
+                .is_some_and(|[_, count]| count > session.state().actions_applied() as u64)
+            {
+                return;
+            }
+            self.is_press_linked = false;
+            self.refusal.take_if(|refusal| matches!(refusal, Refusal::Earlier(_)));
+        }
+        state.moves.pending_press =
+            self.press.plan.iter().rposition(|planned| planned.is_chosen).map(|fault| {
+                let planned: usize =
+                    self.press.plan[..=fault].iter().map(|planned| planned.actions.len()).sum();
+                [self.press.button as u64, (session.run().actions().len() + planned) as u64]
+            });
+    }
+
+    /// Names the button whose fault the link has after its cursor, if any.
+    pub(super) fn announce_linked_press(&mut self, state: &mut SharedState, view: &View) {
+        let Some(&[button, count]) = view.get(PRESSED) else { return };
+        let (session, lang) = (state.run.read(), state.environment.lang);
+        let label = usize::try_from(button).ok().and_then(|index| control_label(&session, index, lang));
+        if let Some(label) = label.filter(|_| count <= session.run().actions().len() as u64) {
+            state.moves.pending_press = Some([button, count]);
+            self.is_press_linked = true;
+            self.refusal = Some(Refusal::Earlier(fill!(strings::STILL_TO_STRIKE, lang, label)));
+        }
+    }
+
+    /// Adds a pending fault to the run at its own moment, because no other activity would make it.
+    pub(super) fn schedule_pending_fault(&self, state: &mut SharedState) {
+        state.run.handle.write(|session| session.set_planned_run(None));
+        if self.press.has_pending_fault() {
+            let planned = self.press.planned_run(&state.run.read());
+            match planned {
+                Ok(planned) => state.run.edit(|session| *session = planned),
+                Err(error) => state.report_rejection(&error),
+            }
+            state.player.playback.reset_end_detection();
         }
     }
 

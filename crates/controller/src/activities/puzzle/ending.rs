@@ -8,6 +8,7 @@ use std::ops::RangeInclusive;
 
 use faultscope_framework::run::pacing::{CursorTransition, TimeLimits};
 use faultscope_framework::run::session::Session;
+use faultscope_framework::run::view::View;
 use faultscope_lesson::puzzle::stepping;
 
 use super::Game;
@@ -21,7 +22,42 @@ use crate::state::embed::MAX_SEEK_STEPS;
 /// The least and the most real time for which the clock runs after a win against availability, in microseconds.
 const RESUMED_CLOCK_US: RangeInclusive<u64> = 1_000_000..=6_000_000;
 
+/// The fact of a link that the clock has run on after the win.
+const WAITED: &str = "waited";
+/// The fact that the replay under the real rule is displayed.
+const REPLAY: &str = "replay";
+/// The number of moves at which the user has stopped a playout before its end.
+const STOPPED: &str = "stopped";
+
 impl Game {
+    /// Returns what the page shows after a win, as facts of the link. What is still playing counts as having ended.
+    pub(super) fn ending_view(&self) -> View {
+        let mut view = View::default();
+        view.add_if(WAITED, self.own_run.is_some() && self.playout.is_none());
+        view.add_if(REPLAY, self.is_replay());
+        if !self.is_playing()
+            && self.playout.as_ref().is_some_and(|playout| self.position != playout.total_moves)
+        {
+            view.add(STOPPED, &[self.position as u64]);
+        }
+        view
+    }
+
+    /// Restores [`Self::ending_view`] in a game that a link has won.
+    pub(super) fn restore_ending(&mut self, state: &mut SharedState, view: &View) {
+        if view.has(REPLAY) {
+            self.toggle_replay(state);
+        } else if view.has(WAITED) && self.own_run.is_none() {
+            self.show_result(state, true);
+            playback::skip_animation(self, state);
+        }
+        if let Some(total_moves) = self.playout.as_ref().map(|playout| playout.total_moves) {
+            let stopped = view.get(STOPPED).and_then(|numbers| usize::try_from(*numbers.first()?).ok());
+            self.go_to(state, stopped.unwrap_or(total_moves).min(total_moves));
+        }
+        self.lang = None;
+    }
+
     /// Records the win that a move has just made.
     pub(super) fn on_win(&mut self, state: &mut SharedState) {
         self.toggle = None;

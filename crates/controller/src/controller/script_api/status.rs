@@ -4,7 +4,6 @@ use faultscope_export::property_kind_name;
 use faultscope_framework::analysis::verdict::PropertyResult;
 use faultscope_framework::render::annotated_text::name_declarations;
 use faultscope_framework::render::diagram;
-use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::Lang;
@@ -33,7 +32,7 @@ pub fn state(controller: &Controller) -> String {
     };
     let verdicts = session.state().properties.iter().map(|property| verdict(&session, property, lang));
     // The displayed run may be a puzzle's replay.
-    let own_run = controller.state.puzzle_link.as_ref().and_then(|it| link::decode_link(it).ok());
+    let own_run = controller.state.puzzle_link.as_ref().map(|(spec, _)| spec.clone());
     json!({
         "run": own_run.unwrap_or_else(|| session.spec_without_cursor()).to_string(),
         "step": session.step(),

@@ -1,19 +1,34 @@
-//! Snippets that embed a run in another page.
+//! Snippets that embed a run in another page, and what a link leaves out.
 
 use askama::Template;
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::{Lang, fill, format_list};
 use faultscope_lab::units::format_scaled;
 use faultscope_sim::RunSpec;
 
-use crate::url;
+use crate::{strings, url};
 
 /// The virtual time that a shared clip or animation shows before the first move, in microseconds.
 const LEAD_IN_US: u64 = 50_000;
 
 /// Attributes of the `<fault-scope>` element, and their values.
 pub type Attributes = Vec<(&'static str, String)>;
+
+/// Returns a sentence on what the page may show and the run's link does not hold, if there is anything. `shows_hints` says
+/// whether an exercise has given any.
+pub fn omission_note(session: &Session, shows_hints: bool, lang: Lang) -> Option<String> {
+    let parts = [
+        (!session.saved_branches().is_empty(), strings::LINK_OMITS_BRANCHES),
+        (shows_hints, strings::LINK_OMITS_HINTS),
+        (session.traits().has_editor && !session.settings().needs_file(), strings::LINK_OMITS_DRAFT),
+        (!session.link_holds_view(), strings::LINK_OMITS_VIEW),
+    ];
+    let omitted = parts.iter().filter(|(applies, _)| *applies).map(|(_, part)| part.get(lang).to_owned());
+    let omitted = Vec::from_iter(omitted);
+    (!omitted.is_empty()).then(|| fill!(strings::LINK_OMITS, lang, what = format_list(&omitted, lang)))
+}
 
 /// Returns the time of the user's first move in microseconds or, if the run only has those of its link, of its first action.
 fn first_move_us(session: &Session) -> Option<u64> {

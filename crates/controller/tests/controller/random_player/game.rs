@@ -396,10 +396,11 @@ impl Game {
 
     /// Opens the link, which names a step, and goes on to the cursor's time within it.
     fn check_link(&mut self) {
-        let session = self.screen.page.session().fork();
-        let mut reopened = faultscope_catalogue::open(&session.link()).unwrap();
-        let is_at_step = reopened.step() == session.step();
-        reopened.go_to(session.cursor_position(), u64::MAX);
+        let mut session = self.screen.page.session().fork();
+        // The moves that a press has yet to make have their own tests, in `addresses`.
+        session.set_planned_run(None);
+        let reopened = faultscope_catalogue::open(&session.link()).unwrap();
+        let is_at_step = reopened.cursor_position() == session.cursor_position();
         if let Some(difference) = self.difference(&reopened, &session).or((!is_at_step).then(String::new)) {
             self.report(format!("the link opens another frame\n{difference}"));
         }

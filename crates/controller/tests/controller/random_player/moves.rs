@@ -30,7 +30,7 @@ const KINDS: [(Kind, usize); 12] = [
 const PACES_MS: [Option<f64>; 6] = [Some(0.0), Some(300.0), Some(1_500.0), None, None, None];
 
 #[derive(Clone, Copy)]
-pub(super) struct Move {
+pub(crate) struct Move {
     seed: u64,
     index: u64,
     /// The kind to make if the page offers it, instead of a random one.
@@ -38,7 +38,7 @@ pub(super) struct Move {
 }
 
 impl Move {
-    pub(super) const fn draw(seed: u64, index: u64) -> Self {
+    pub(crate) const fn draw(seed: u64, index: u64) -> Self {
         Self { seed, index, preferred: None }
     }
 
@@ -47,7 +47,7 @@ impl Move {
         Self { preferred: Some(Self::drag_along_ring), ..self }
     }
 
-    pub(super) fn pick<T>(self, purpose: &'static str, items: impl IntoIterator<Item = T>) -> Option<T> {
+    pub(crate) fn pick<T>(self, purpose: &'static str, items: impl IntoIterator<Item = T>) -> Option<T> {
         let items = Vec::from_iter(items);
         let index = KeyedRandom::new(self.seed, purpose, 0, self.index).bits() % items.len().max(1) as u64;
         items.into_iter().nth(index as usize)
@@ -58,12 +58,12 @@ impl Move {
         self.index == 10
     }
 
-    pub(super) fn pace_ms(self) -> Option<f64> {
+    pub(crate) fn pace_ms(self) -> Option<f64> {
         self.pick("pace", PACES_MS).flatten()
     }
 
     /// Makes the move, and describes it.
-    pub(super) fn make(self, screen: &mut Screen) -> String {
+    pub(crate) fn make(self, screen: &mut Screen) -> String {
         if let Some(description) = self.preferred.and_then(|kind| kind(self, screen)) {
             return description;
         }

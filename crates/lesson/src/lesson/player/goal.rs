@@ -51,6 +51,17 @@ impl Player {
         Some(GoalStatus { reached, is_expired, has_altered_start, objection, usage })
     }
 
+    /// Returns a copy of the session at `step`, without the reader's later moves.
+    pub(crate) fn session_at(&self, session: &Session, step: u64) -> Option<Session> {
+        let mut then = session.fork();
+        then.seek_step(step);
+        let position = then.cursor_position();
+        let count = then.state().actions_applied().max(self.checkpoints.last()?.run.actions.len());
+        then.rewrite(session.run().actions().get(..count)?.to_vec()).ok()?;
+        then.go_to(position, u64::MAX);
+        Some(then)
+    }
+
     /// Sets the referee, who may disqualify a run that reaches a goal.
     pub(crate) fn set_referee(&mut self, referee: Option<Referee>) {
         self.referee = referee;

@@ -1,0 +1,409 @@
+//! The address holds what is on the screen: a fresh page that opens it shows the same run, picture and verdicts.
+
+use faultscope_controller::intent::Tab;
+use faultscope_controller::puzzle::PuzzleIntent;
+use faultscope_controller::view::panels::share::omission_note;
+use faultscope_controller::view_mode::ViewMode;
+use faultscope_framework::render::diagram::{Frame, render_into};
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::focus::Focus;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::control::ControlKind;
+use faultscope_lesson::Lesson;
+use faultscope_lesson::exercise::attempt::AttemptState;
+use faultscope_lesson::lesson::progress::{LessonProgress, LessonTask};
+use faultscope_lesson::puzzle::Puzzle;
+use faultscope_scene::Scene;
+use faultscope_testing::by_tier;
+
+use crate::prelude::*;
+use crate::puzzles::play_randomly;
+use crate::random_player::moves::Move;
+use crate::screen::DESKTOP;
+
+/// The labs of the fast tests. The slow ones take all.
+const SAMPLE_LABS: [&str; 3] = ["commit", "raft", "ring"];
+
+fn sample_labs() -> impl Iterator<Item = &'static Lab> {
+    SAMPLE_LABS.into_iter().map(|id| faultscope_catalogue::lab(id).unwrap())
+}
+
+fn swept_labs() -> impl Iterator<Item = &'static Lab> {
+    faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id))
+}
+
+/// Returns the diagram of a session on the page.
+fn picture(page: &Page, session: &Session) -> Scene {
+    let state = &page.controller.state;
+    let lesson = state.lesson_state().lesson();
+    let options = RenderOptions {
+        width: DESKTOP.0,
+        height: DESKTOP.1,
+        now_us: session.now_us(),
+        accepts_gestures: true,
+        selection: state.selection().in_picture.clone(),
+        masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
+        masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
+        is_dashboard: state.is_on_call(),
+        ..RenderOptions::default()
+    };
+    // An event's label belongs to the narrator, who tells a link's moves as someone else's.
+    let focus = if lesson.is_some() { session.focus() } else { Focus::NONE };
+    // Which messages are routine depends on how long the latest move took to play.
+    let focus = &Focus { ignored_types: Default::default(), ..focus.clone() };
+    // The cards of a board keep their places from move to move, so only the moves that they offer are compared.
+    render_into(Scene::default(), Frame { focus, ..session.into() }, &options)
+}
+
+/// Returns what a page shows, as named parts.
+fn shown(page: &Page) -> Vec<(&'static str, String)> {
+    let (state, session) = (&page.controller.state, page.session());
+    let verdicts = Vec::from_iter(session.state().properties.iter().map(|it| (it.id, it.is_violated())));
+    let listed = session.properties().iter().map(|it| format!("{} {:?}", it.id, it.status));
+    let lesson = state.lesson_state().lesson().map(|lesson| {
+        let answers = (lesson.is_revealed(), lesson.choice(), lesson.predictions(), lesson.missing_tasks());
+        (lesson.position(), lesson.has_ended(), lesson.beat_position(), lesson.told_beats(), answers)
+    });
+    let puzzle = page.controller.puzzle_view().map(|view| {
+        (
+            view.lines[..view.position].to_vec(),
+            view.is_won,
+            view.is_replay,
+            view.result.clone(),
+            Vec::from_iter(view.moves.iter().map(|it| it.label.clone())),
+        )
+    });
+    let exercise = page.controller.exercise_view().map(|view| {
+        // The account of the lesson's solution is written once, and omits the moves that the reader adds.
+        (view.state, view.budget, (view.state != AttemptState::SolutionShown).then_some(view.report))
+    });
+    let comparison = state.comparison().map(|it| picture(page, &it.handle.read()));
+    vec![
+        (
+            "place",
+            format!("{} {:?} {:?}", page.controller.activity_id(), state.visible_mode(), state.layout().tab),
+        ),
+        ("cursor", format!("{:?}", session.cursor_position())),
+        ("run", format!("{:x}", session.world().fingerprint())),
+        ("verdicts", format!("{verdicts:?} {}", session.hides_verdicts())),
+        ("listed verdicts", format!("{:?}", state.is_inspecting().then(|| Vec::from_iter(listed)))),
+        ("lesson", format!("{lesson:?}")),
+        ("exercise", format!("{exercise:?}")),
+        ("puzzle", format!("{puzzle:?}")),
+        ("selection", format!("{:?}", state.is_inspecting().then(|| state.selection().item))),
+        ("picked", format!("{:?}", state.selection().in_picture)),
+        ("picture", format!("{:?}", picture(page, &session))),
+        ("comparison", format!("{comparison:?}")),
+    ]
+}
+
+/// Opens the address of a page that stands still in a fresh one, and describes the first difference.
+fn difference(page: &mut Page) -> Option<String> {
+    let address = page.url();
+    let mut fresh = Page::open(&address);
+    // The start of *Play* is quiet, and its short link promises no moment of it.
+    if address.starts_with("play:") {
+        return (fresh.session().spec_without_cursor() != page.session().spec_without_cursor())
+            .then_some(address);
+    }
+    fresh.settle();
+    let ((name, sent), (_, received)) = shown(page).into_iter().zip(shown(&fresh)).find(|(a, b)| a != b)?;
+    let common = sent.chars().zip(received.chars()).take_while(|(a, b)| a == b).count();
+    let [sent, received] = [sent, received]
+        .map(|text| String::from_iter(text.chars().skip(common.saturating_sub(80)).take(200)));
+    Some(format!("{address}\n  {name}: {sent}\n  became: {received}"))
+}
+
+#[track_caller]
+fn assert_none(differences: &[String]) {
+    assert!(differences.is_empty(), "{} differ:\n{}", differences.len(), differences.join("\n"));
+}
+
+fn watch(page: &mut Page, duration_ms: f64) {
+    let end_ms = page.now_ms + duration_ms;
+    while page.now_ms < end_ms && page.frame() {}
+}
+
+/// Makes random moves in *Play*, then in *Inspect*, in a comparison or step by step, and tries the address after each.
+fn try_game(lab: &'static Lab, seed: u64) -> Option<String> {
+    let variant =
+        Move::draw(seed, 0).pick("variant", lab.variants).filter(|_| seed > 0).unwrap_or(&lab.variants[0]);
+    let mut screen = Screen::open(&format!("{}:{}", lab.id, variant.info().id), DESKTOP, Lang::En);
+    screen.page.frame_ms = 50.0;
+    for index in 0..9 {
+        let made = Move::draw(seed, index);
+        let page = &mut screen.page;
+        match (index, seed % 3) {
+            (6, 0) => page.send(Intent::SetViewMode(ViewMode::Inspect)),
+            (7, 0) => page.send(Intent::SeekTime(made.pick("time", 0..100).unwrap() * 1_777)),
+            (8, 0) => page.send(Intent::Tab(Tab::Node)),
+            (6, 1) => {
+                let other = made.pick("other", lab.variants).unwrap().info().id;
+                page.send(Intent::Compare(Some(ComparisonSpec::Variant(other.to_owned()))));
+            }
+            (6, 2) if page.controller.state.narrator_view().can_step => {
+                page.send(Intent::SwitchActivity(Some(STEP_BY_STEP)));
+            }
+            _ if page.controller.puzzle_view().is_some() => play_randomly(page, seed + index, 2),
+            _ => {
+                made.make(&mut screen);
+                watch(&mut screen.page, made.pace_ms().unwrap_or(4_000.0));
+                screen.page.send(Intent::Pause);
+            }
+        }
+        screen.page.settle();
+        screen.paint();
+        if let Some(difference) = difference(&mut screen.page) {
+            return Some(format!("game {seed}, move {index}: {difference}"));
+        }
+    }
+    None
+}
+
+#[test]
+fn address_holds_random_games() {
+    assert_none(&Vec::from_iter(sample_labs().zip(0..).filter_map(|(lab, seed)| try_game(lab, seed))));
+}
+
+#[test]
+#[ignore = "slow"]
+fn address_holds_random_games_in_every_lab() {
+    let games = swept_labs().flat_map(|lab| (0..by_tier(6, 100)).map(move |seed| (lab, seed)));
+    assert_none(&Vec::from_iter(games.filter_map(|(lab, seed)| try_game(lab, seed))));
+}
+
+/// Reads a lesson carelessly to its end, and tries the address at every rest.
+fn try_lesson(lab: &Lab, lesson: &Lesson, seed: u64) -> Option<String> {
+    let mut page = Page::open(&format!("{}/{}", lab.id, lesson.id));
+    page.frame_ms = 50.0;
+    for index in 0..60 {
+        let made = Move::draw(seed, index);
+        if made.pick("pause", 0..3) == Some(0) && page.lesson().is_in_transition() {
+            watch(&mut page, f64::from(made.pick("time", 1..80).unwrap()) * 100.0);
+            if page.is_playing() {
+                page.send(Intent::TogglePlay);
+            }
+        }
+        page.settle();
+        if let Some(difference) = difference(&mut page) {
+            return Some(format!("reading {seed}, move {index}: {difference}"));
+        }
+        if page.lesson().has_ended() {
+            break;
+        }
+        let mut intents = vec![Intent::Lesson(LessonIntent::Next); 2];
+        if let Some(question) = page.lesson().question().filter(|_| page.lesson().is_awaiting_answer()) {
+            let choices = (0..question.options.len()).map(LessonIntent::Choose);
+            intents = choices.chain([LessonIntent::RevealAnswers]).map(Intent::Lesson).collect();
+        } else if let Some(exercise) = page.controller.exercise_view() {
+            let buttons = exercise.groups.into_iter().flat_map(|group| group.buttons);
+            let moves = Vec::from_iter(buttons.map(|button| button.intent));
+            intents.extend(
+                ["first", "second", "third"].map(|it| made.pick(it, moves.clone())).into_iter().flatten(),
+            );
+            intents.extend(
+                [LessonIntent::Solve, LessonIntent::Wait, LessonIntent::RevealDiagram].map(Intent::Lesson),
+            );
+        } else if page.lesson().position() > 0 && made.pick("back", 0..4) == Some(0) {
+            intents = [LessonIntent::Back, LessonIntent::GoTo(1)].map(Intent::Lesson).into();
+        }
+        page.send(made.pick("intent", intents).unwrap());
+    }
+    None
+}
+
+#[test]
+fn address_holds_a_careless_reading_of_a_lesson() {
+    let first = |(lab, seed)| try_lesson(lab, &lessons_of(lab).next().unwrap(), seed);
+    assert_none(&Vec::from_iter(sample_labs().zip(0..).filter_map(first)));
+}
+
+#[test]
+#[ignore = "slow"]
+fn address_holds_a_careless_reading_of_every_lesson() {
+    let lessons = swept_labs().flat_map(|lab| lessons_of(lab).map(move |lesson| (lab, lesson)));
+    assert_none(&Vec::from_iter(
+        lessons.zip(0..).filter_map(|((lab, lesson), seed)| try_lesson(lab, &lesson, seed)),
+    ));
+}
+
+#[test]
+#[ignore = "slow"]
+fn address_holds_each_position_of_a_puzzle_and_its_ending() {
+    let mut differences = Vec::new();
+    for (lab, source) in swept_labs().flat_map(|lab| lab.puzzles.iter().map(move |it| (lab, it))) {
+        let mut page = Page::open(&format!("{}/{}", lab.id, source.id));
+        page.frame_ms = 50.0;
+        play_randomly(&mut page, 1, 2);
+        differences.extend(difference(&mut page));
+        let puzzle = Puzzle::open(lab, source.text).unwrap();
+        let moves = puzzle.solution().iter().map(|actions| Intent::ActAndPlay(actions.clone()));
+        let ending = [PuzzleIntent::ToggleReplay, PuzzleIntent::GoTo(2), PuzzleIntent::ToggleReplay];
+        let start = Intent::Puzzle(PuzzleIntent::GoTo(0));
+        for intent in [start].into_iter().chain(moves).chain(ending.map(Intent::Puzzle)) {
+            page.send(intent);
+            page.settle();
+            differences.extend(difference(&mut page));
+        }
+    }
+    assert_none(&differences);
+}
+
+/// Presses each button of a lab's start, and leaves at once in every way. Returns the number of buttons with moves still to come.
+fn check_pending_moves(lab: &Lab) -> usize {
+    let start = || Page::open(&format!("play:{}", lab.id));
+    let page = start();
+    let controls = page.session().variant().controls(page.session().world(), page.session().settings());
+    let actions = |page: &Page| page.session().run().actions().to_vec();
+    let mut count = 0;
+    for (index, control) in
+        controls.iter().enumerate().filter(|(_, it)| matches!(it.kind, ControlKind::Button(_)))
+    {
+        let pressed = || {
+            let mut page = start();
+            page.frame_ms = 50.0;
+            page.send(Intent::Press(index));
+            page.frame();
+            page
+        };
+        let mut page = pressed();
+        let (address, made) = (page.url(), actions(&page));
+        page.wait_until(|page| {
+            page.controller.state.narrator_view().is_finished || !page.is_frame_requested()
+        });
+        count += usize::from(actions(&page) != made);
+        let mut fresh = Page::open(&address);
+        let mut reloaded = pressed();
+        reloaded.reload();
+        let mut returned = pressed();
+        returned.navigate(lab.id);
+        returned.go_back();
+        for other in [&fresh, &reloaded, &returned] {
+            assert_eq!(actions(other), actions(&page), "{} in {address}", control.id);
+            assert_eq!(other.controller.state.notice().map(|it| it.message().to_owned()), None, "{address}");
+        }
+        let end = page.session().cursor_position();
+        fresh.send(Intent::SeekTime(end.now_us));
+        fresh.send(Intent::SeekStep(end.step));
+        assert_eq!(fresh.session().world().fingerprint(), page.session().world().fingerprint(), "{address}");
+    }
+    count
+}
+
+#[test]
+fn fault_that_is_still_to_strike_is_in_the_address() {
+    assert!(check_pending_moves(faultscope_catalogue::lab("commit").unwrap()) > 0);
+}
+
+#[test]
+#[ignore = "slow"]
+fn moves_that_are_still_to_come_are_in_the_address_in_every_lab() {
+    swept_labs().for_each(|lab| _ = check_pending_moves(lab));
+}
+
+#[test]
+fn pending_fault_strikes_and_is_told_after_a_reload_or_in_another_view() {
+    const CRASH_COORDINATOR: usize = 1;
+    let compare = Intent::Compare(Some(ComparisonSpec::Setting("participants".to_owned(), "3".to_owned())));
+    for intent in [None, Some(compare), Some(Intent::Seed(9)), Some(Intent::SetViewMode(ViewMode::Learn))] {
+        let mut page = Page::open("play:commit");
+        page.send(Intent::Press(CRASH_COORDINATOR));
+        assert!(!page.session().spec_without_cursor().to_string().contains("crash.n1"));
+        if let Some(intent) = intent {
+            page.send(intent);
+        } else {
+            let announced = Page::open(&page.url()).refusal();
+            assert_eq!(
+                announced.as_deref(),
+                Some("“Crash the coordinator” takes effect as the run plays on.")
+            );
+            page.reload();
+            assert_eq!(page.refusal(), announced);
+            page.wait_until(|page| page.said().contains("You crashed the coordinator"));
+            assert_eq!(page.refusal(), None);
+        }
+        assert!(page.session().spec_without_cursor().to_string().contains("crash.n1"), "{}", page.url());
+    }
+}
+
+#[test]
+fn address_follows_the_result_of_a_run_that_plays_on() {
+    let mut page = Page::open("play:raft");
+    page.send(Intent::Press(0));
+    page.flush_url();
+    while !page.controller.state.narrator_view().is_finished {
+        page.frame();
+        page.flush_url();
+    }
+    assert!(page.is_playing());
+    assert_eq!(Page::open(&page.url()).diagram(), page.diagram());
+}
+
+#[test]
+fn recap_knows_a_skipped_exercise_also_after_a_reload() {
+    let lesson = lessons_of(raft()).next().unwrap();
+    let exercise = lesson.steps.iter().position(|step| step.goal.is_some()).unwrap();
+    let mut page = Page::open_in("raft/first-election", None, reduced_motion());
+    while !page.lesson().has_ended() {
+        page.leave_step();
+        page.reload();
+    }
+    assert_eq!(page.lesson().missing_tasks().first(), Some(&LessonTask::Goal(exercise)));
+    page.send_lesson(LessonIntent::GoTo(exercise));
+    assert!(page.controller.exercise_view().is_some());
+    // Nor does a reload turn the lesson's own solution into the reader's.
+    page.send_lesson(LessonIntent::Solve);
+    page.settle();
+    page.reload();
+    assert_eq!(page.lesson().missing_tasks().first(), Some(&LessonTask::Goal(exercise)));
+    assert!(!page.controller.state.environment.completed_lessons.contains(raft(), &lesson.id));
+}
+
+/// An assignment and an embed open a lesson by such a link.
+#[test]
+fn no_run_of_a_lesson_has_a_setting_that_its_variant_lacks() {
+    for lab in LABS {
+        for lesson in lessons_of(lab) {
+            for index in 0..lesson.steps.len() {
+                let mut session = Session::at_start(lab, lesson.run_at(index)).unwrap();
+                assert_eq!(session.drain_events(), [], "{}/{}", lab.id, lesson.id);
+            }
+        }
+    }
+}
+
+#[test]
+fn copied_link_names_the_branches_that_it_leaves_out() {
+    let mut page = Page::open(&link_at(raft(), 60));
+    assert_eq!(omission_note(&page.session(), false, Lang::En), None);
+    page.send(Intent::Act(Action::crash(NodeId::server(1))));
+    page.send(Intent::SeekStep(30));
+    page.send(Intent::Act(Action::crash(NodeId::server(2))));
+    let note = omission_note(&page.session(), true, Lang::En);
+    assert_eq!(note.as_deref(), Some("The link does not include the other branches and the hints."));
+}
+
+#[test]
+#[ignore = "slow"]
+fn any_numbers_in_a_view_open() {
+    const MAX: u64 = u64::MAX;
+    for lab in swept_labs() {
+        for numbers in
+            ["0", "1_2_3", "2_0", "99_99_99_99", "4294967295_4294967295_4294967295", &MAX.to_string()]
+        {
+            for variant in lab.variants {
+                let view = ["at", "picked", "node", "message", "pressed"]
+                    .map(|name| format!("{name}_{numbers}"))
+                    .join(".");
+                let page =
+                    Page::open(&format!("{}:{};r1;s1;t60;pnode.view.{view}", lab.id, variant.info().id));
+                assert!(!picture(&page, &page.session()).is_empty());
+            }
+            let view = ["answers", "shown", "skipped", "done", "solved", "paused", "attempt"]
+                .map(|name| format!("{name}_{numbers}"))
+                .join(".");
+            let Some(lesson) = lab.lessons.first() else { continue };
+            assert!(Page::open(&format!("{}/{}/2/{view}.solution", lab.id, lesson.id)).has_lesson());
+        }
+    }
+}

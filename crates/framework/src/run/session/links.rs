@@ -1,0 +1,93 @@
+//! The link of a session: its run with the moves that are still to come, its cursor, its panels and its view.
+
+use faultscope_sim::{MAX_TIME_US, RunSpec, ScheduledAction};
+
+use super::{CursorPosition, MAX_LOOKAHEAD_STEPS, Session};
+use crate::run::view::View;
+use crate::run::{comparison, link};
+
+/// The fact that gives the cursor's virtual time in microseconds, if that is later than its step.
+pub(super) const TIME_FACT: &str = "at";
+
+/// The run as it will be once the page has made the moves that it has promised.
+#[derive(Clone)]
+pub(super) struct PlannedRun {
+    actions: Vec<ScheduledAction>,
+    /// The last step that opening it simulates, and the fingerprint after that.
+    initial_span_end: (u64, u64),
+}
+
+impl Session {
+    /// Returns the full run spec, including any [planned moves](Self::set_planned_run), the cursor, the panels and a
+    /// fingerprint for detecting behaviour changes.
+    pub fn spec(&self) -> RunSpec {
+        let mut spec = RunSpec { panels: self.panels.clone(), ..self.spec_at_cursor() };
+        if let Some(PlannedRun { actions, initial_span_end: (step, fingerprint) }) = &self.planned {
+            spec.actions.clone_from(actions);
+            // Up to the cursor, both runs are the same.
+            let is_within_span = self.link_cursor() <= *step;
+            spec.fingerprint = Some(if is_within_span { *fingerprint } else { self.end_fingerprint() });
+        } else if !self.is_loading() {
+            spec.fingerprint = Some(self.end_fingerprint());
+        }
+        spec
+    }
+
+    /// Returns the link for this run, with its view, its comparison and the user's lesson, if any. Long runs are compressed.
+    pub fn link(&self) -> String {
+        let mut spec = self.spec();
+        self.view_with_time().append_to(&mut spec.panels);
+        let link = link::encode_link(&spec);
+        self.with_user_lesson(match &self.comparison {
+            Some(comparison) => comparison::join(&link, comparison),
+            None => link,
+        })
+    }
+
+    /// Returns whether [`Self::link`] has room for the whole view.
+    pub fn link_holds_view(&self) -> bool {
+        self.view_with_time().append_to(&mut self.panels.clone())
+    }
+
+    fn view_with_time(&self) -> View {
+        let mut view = self.view.clone();
+        let is_between_steps =
+            self.link_cursor() == self.step() && self.cursor_position() != self.position_after(self.step());
+        let now_us = self.loading.map_or(is_between_steps.then(|| self.now_us()), |loading| loading.now_us);
+        if let Some(now_us) = now_us {
+            view.add(TIME_FACT, &[now_us]);
+        }
+        view
+    }
+
+    /// Returns what the link says about the screen, apart from the cursor's time.
+    pub const fn view(&self) -> &View {
+        &self.view
+    }
+
+    /// Sets what the link says about the screen.
+    pub fn set_view(&mut self, view: View) {
+        self.view = view;
+    }
+
+    /// Makes the link name the actions of `planned`, which is a fork with further actions after the cursor. A fault that is
+    /// still to strike is then part of the link. `None` returns to the session's own actions.
+    pub fn set_planned_run(&mut self, planned: Option<&Self>) {
+        self.planned = planned.map(|planned| PlannedRun {
+            actions: planned.run().actions().to_vec(),
+            initial_span_end: planned
+                .active
+                .initial_span_end(planned.initial_span_end_us(&planned.active), MAX_LOOKAHEAD_STEPS),
+        });
+    }
+
+    /// Lets the cursor's time pass until `now_us`, in microseconds, but not beyond that of the next step.
+    pub fn wait_before_next_step(&mut self, now_us: u64) {
+        let (step, now_us) = (self.step(), now_us.min(MAX_TIME_US));
+        if step == self.len() {
+            self.play_ahead(now_us, 1);
+        }
+        let next_us = if step < self.len() { self.position_after(step + 1).now_us } else { now_us };
+        self.active.set_position(CursorPosition { step, now_us: now_us.min(next_us) });
+    }
+}

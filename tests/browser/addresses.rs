@@ -1,0 +1,64 @@
+//! The wiring of the address: when the page writes it, and that it needs nothing of the sender's tab. What it holds is tested
+//! natively.
+
+use crate::lab_page::final_hash;
+use crate::prelude::*;
+
+checks![
+    Once(typing_writes_the_address_once_and_a_fresh_page_shows_the_case),
+    Once(pending_fault_outlasts_a_visit_to_the_lessons),
+    Once(recap_leads_to_a_skipped_exercise)
+];
+
+const COUNT_WRITES_JS: &str = "window.writes = 0;
+    history.replaceState = (...args) => (writes++, History.prototype.replaceState.apply(history, args)), true";
+
+fn typing_writes_the_address_once_and_a_fresh_page_shows_the_case() {
+    for (link, field, text, result) in [
+        ("#setup:raft", "[name=logs]", "2 1", "#question-prompt"),
+        ("#search", "#find", "what is a quorum?", ".search-results"),
+    ] {
+        let shown = format!(
+            "[document.querySelector('{field}').value, document.querySelector('{result}').textContent]"
+        );
+        let mut page = Page::open(link, View::DESKTOP);
+        page.wait_for(&format!("document.querySelector('{field}:focus')"));
+        page.eval(&format!("document.querySelector('{field}').select(), {COUNT_WRITES_JS}"));
+        for ch in text.chars() {
+            page.type_text(&ch.to_string());
+        }
+        let address = final_hash(&mut page);
+        assert_eq!(page.eval("writes"), 1, "{link}");
+        let sent = page.eval(&shown);
+        page.finish();
+
+        let mut fresh = Page::open_in_new_context(&address, View::DESKTOP);
+        fresh.fast_forward_until(&format!(
+            "document.querySelector('{field}') && String({shown}) === String({sent})"
+        ));
+        fresh.finish();
+    }
+}
+
+fn pending_fault_outlasts_a_visit_to_the_lessons() {
+    let mut page = Page::open("#play:commit", View::DESKTOP);
+    page.wait_for("document.querySelector('.challenges')");
+    page.eval("[...document.querySelectorAll('button')].find(it => it.textContent.includes('Crash the coordinator')).click(), true");
+    open_place(&mut page, "lessons");
+    open_place(&mut page, "play");
+    page.fast_forward_until(
+        "document.querySelector('.narrator')?.textContent.includes('You crashed the coordinator')",
+    );
+    page.finish();
+}
+
+fn recap_leads_to_a_skipped_exercise() {
+    let lesson = Lesson::parse(raft().lessons[0].text).unwrap();
+    let step = 1 + lesson.steps.iter().position(|step| step.goal.is_some()).unwrap();
+    let link = format!("#raft/{}/{}/ended.skipped_{step}", lesson.id, lesson.steps.len());
+    let mut page = Page::open(&link, View { reduced_motion: true, ..View::DESKTOP });
+    page.wait_for(&format!("document.querySelector('.open-tasks')?.textContent.endsWith('step {step}')"));
+    page.click(".open-tasks button");
+    page.fast_forward_until("document.querySelector('#task')");
+    page.finish();
+}
