@@ -57,7 +57,9 @@ fn recap_leads_to_a_skipped_exercise() {
     let step = 1 + lesson.steps.iter().position(|step| step.goal.is_some()).unwrap();
     let link = format!("#raft/{}/{}/ended.skipped_{step}", lesson.id, lesson.steps.len());
     let mut page = Page::open(&link, View { reduced_motion: true, ..View::DESKTOP });
-    page.wait_for(&format!("document.querySelector('.open-tasks')?.textContent.endsWith('step {step}')"));
+    page.wait_for(&format!(
+        "document.querySelector('.open-tasks button')?.textContent.endsWith('step {step}')"
+    ));
     page.click(".open-tasks button");
     page.fast_forward_until("document.querySelector('#task')");
     page.finish();
