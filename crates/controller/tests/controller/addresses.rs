@@ -50,7 +50,7 @@ fn picture(page: &Page, session: &Session) -> Scene {
     // An event's label belongs to the narrator, who tells a link's moves as someone else's.
     let focus = if lesson.is_some() { session.focus() } else { Focus::NONE };
     // Which messages are routine depends on how long the latest move took to play.
-    let focus = &Focus { ignored_types: Default::default(), ..focus.clone() };
+    let focus = &Focus { ignored_types: Vec::new(), ..focus.clone() };
     // The cards of a board keep their places from move to move, so only the moves that they offer are compared.
     render_into(Scene::default(), Frame { focus, ..session.into() }, &options)
 }
