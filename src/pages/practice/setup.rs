@@ -102,7 +102,7 @@ impl Component for SetupPage {
         match (msg, &self.content) {
             (Msg::Addressed(address), _) => {
                 self.route = Route::Run(address.fragment);
-                let is_partial = address.unlinked_text.is_some();
+                let is_partial = !address.is_faithful;
                 return std::mem::replace(&mut self.is_address_partial, is_partial) != is_partial;
             }
             (Msg::Reopen, _) => *self = <Self as Component>::create(ctx),

@@ -14,7 +14,7 @@
 use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::link::MAX_LINK_BYTES;
 use faultscope_lab::i18n::{Lang, excerpt};
-use faultscope_practice::setup::{Edit, Field};
+use faultscope_practice::setup::{Edit, Field, Setup};
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 
@@ -33,7 +33,9 @@ const PICTURE_WIDTH_PX: f64 = 880.0;
 pub struct Address {
     /// The fragment, without its `#`.
     pub fragment: String,
-    /// If no address can hold the form, as when its text is too long, what [`SetupForm::restore`] needs besides.
+    /// Whether it shows the same as the form. It does not if, for example, the text is too long.
+    pub is_faithful: bool,
+    /// If it omits any text, what [`SetupForm::restore`] needs besides.
     pub unlinked_text: Option<String>,
 }
 
@@ -91,14 +93,15 @@ impl Trail {
     }
 
     /// Returns the fragment that repeats the trail, unless that is too long for a link.
-    fn fragment(&self) -> Option<String> {
+    fn fragment(&self, setup: &dyn Setup) -> Option<String> {
         let mut fragment = self.start.clone();
         for (entry, _) in &self.entries {
             let (prefix, Edit { key, text }) = match entry {
                 Entry::Typed(edit) => ("", edit),
                 Entry::Tapped(edit) => (TAP_PREFIX, edit),
             };
-            let text = if is_word(text) { text.clone() } else { lesson_link::encode(text) };
+            let text = setup.linked_text(text);
+            let text = if is_word(&text) { text } else { lesson_link::encode(&text) };
             fragment += &format!("&{prefix}{key}={text}");
         }
         (self.entries.len() <= MAX_ENTRIES && fragment.len() <= MAX_LINK_BYTES).then_some(fragment)
@@ -122,12 +125,22 @@ impl SetupForm {
             Some(spec) => self.link_with(&spec.to_string()),
             None => self.link_to(self.editor),
         };
-        let shortest = self.rebuilt_from(&start).and_then(|other| other.trail.fragment());
+        let shortest = self.rebuilt_from(&start).and_then(|other| other.trail.fragment(&*self.setup));
         let is_faithful =
             |fragment: &String| Self::open(self.lab, fragment).is_ok_and(|it| self.looks_like(&it));
-        match shortest.into_iter().chain(self.trail.fragment()).find(is_faithful) {
-            Some(fragment) => Address { fragment, unlinked_text: None },
-            None => Address { fragment: start, unlinked_text: Some(self.unlinked_text()) },
+        match shortest.into_iter().chain(self.trail.fragment(&*self.setup)).find(is_faithful) {
+            Some(fragment) => {
+                let mut texts = self.panel.fields.iter().map(|field| self.content(field).0);
+                let is_reduced = texts.any(|text| self.setup.linked_text(text) != text);
+                Address {
+                    fragment,
+                    is_faithful: true,
+                    unlinked_text: is_reduced.then(|| self.unlinked_text()),
+                }
+            }
+            None => {
+                Address { fragment: start, is_faithful: false, unlinked_text: Some(self.unlinked_text()) }
+            }
         }
     }
 
@@ -249,7 +262,12 @@ impl SetupForm {
             let mut case = form.case();
             let is_determined = case.spec.is_some();
             case.values.retain(|(_, reading)| reading.is_none() || !is_determined);
-            (case, form.refused_edits(), form.marked_field())
+            for (edit, _) in &mut case.values {
+                edit.text = form.setup.linked_text(&edit.text);
+            }
+            let refused =
+                form.refused_edits().into_iter().map(|it| (it.key, form.setup.linked_text(&it.text)));
+            (case, Vec::from_iter(refused), form.marked_field())
         });
         let shown = |form: &Self| {
             let drawing = form.setup.draw(Lang::En, PICTURE_WIDTH_PX);

@@ -69,7 +69,7 @@ fn check(form: &mut SetupForm, inputs: &[String]) {
     let early = form.setup.is_pending().then(|| form.address());
     while !form.resume() {}
     for address in early.into_iter().chain([form.address()]) {
-        assert_eq!(address.unlinked_text, None, "{inputs:#?}");
+        assert!(address.is_faithful, "{inputs:#?}");
         let Route::Run(fragment) = Route::from_fragment(&(url::fragment(&address.fragment) + ").")) else {
             panic!("{address:?}")
         };
@@ -202,6 +202,34 @@ fn text_that_is_too_long_for_an_address_stays_in_the_history_entry() {
     let mut reloaded = open(&address.fragment);
     reloaded.restore(&address.unlinked_text.unwrap());
     assert!(reloaded.fields().any(|field| reloaded.content(field).0 == keys));
+}
+
+#[test]
+fn address_holds_no_secret_of_a_pasted_config() {
+    for config in [
+        "# SECRET\nhttp {\n upstream a { hash $request_uri consistent; server a:1; server b:1 weight=2; }\n \
+         server { listen 80; location / { proxy_set_header X-Key \"a; SECRET\"; proxy_pass http://u:SECRET@a; } }\n}",
+        "defaults\n  mode http\nuserlist staff\n  user ada insecure-password SECRET\nbackend a\n  stats auth ada:SECRET\n  \
+         option httpchk GET /SECRET\n  balance uri\n  hash-type consistent\n  server a 10.0.0.1:80 # SECRET\n  server b 10.0.0.2:80",
+        "a:\n  redis_auth: SECRET\n  hash: md5 # SECRET\n  distribution: ketama\n  servers:\n    - 10.0.0.1:6379:1\n    - 10.0.0.2:6379:2",
+        "$ redis-cli -a SECRET cluster nodes\n07c37dfeb235213a872192d90877d0cd55635b91 10.0.0.1:6379@16379 master - 0 0 1 connected 0-16383",
+    ] {
+        let mut form = open("setup:ring/servers");
+        enter(&mut form, "servers", config);
+        assert!(form.fields().all(|field| form.content(field).1.is_none()), "{config}");
+        let address = form.address();
+        let mut fresh = open(&address.fragment);
+        assert_eq!(shown(&fresh)[0], shown(&form)[0], "{config}");
+        assert!(
+            address.is_faithful && fresh.fields().all(|field| !fresh.content(field).0.contains("SECRET"))
+        );
+        assert_eq!(fresh.link(), address.fragment, "{config}");
+        fresh.restore(&address.unlinked_text.unwrap());
+        assert!(
+            fresh.fields().any(|field| fresh.content(field).0 == config),
+            "a reload should keep the whole text"
+        );
+    }
 }
 
 #[test]

@@ -104,6 +104,10 @@ impl Setup for ServerList {
         None
     }
 
+    fn linked_text(&self, text: &str) -> String {
+        super::clients::excerpt(text)
+    }
+
     fn panel(&self) -> Panel {
         let form = &self.form;
         let clients = CLIENTS.iter().map(|client| (client.id.to_owned(), client.title.to_text())).collect();

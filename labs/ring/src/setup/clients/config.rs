@@ -2,6 +2,7 @@
 //!
 //! Each program's reader lists the directives that it may skip, so that one it has never seen is refused too.
 
+mod excerpt;
 mod haproxy;
 mod nginx;
 mod nodetool;
@@ -10,6 +11,7 @@ mod twemproxy;
 
 use faultscope_practice::text;
 
+pub(crate) use self::excerpt::excerpt;
 use super::list::{List, ListError, lines};
 use super::plain::{has_header, parse_list};
 use super::rules::{Client, Program};

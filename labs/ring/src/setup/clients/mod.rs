@@ -12,7 +12,7 @@ mod pool;
 pub(crate) mod rebalance;
 mod rules;
 
-pub(crate) use self::config::{Options, detect, read};
+pub(crate) use self::config::{Options, detect, excerpt, read};
 pub(crate) use self::list::{List, ListError, Server, entries};
 pub(crate) use self::pool::Pool;
 pub(crate) use self::rules::{CLIENTS, Client, Names, Program, Weights};

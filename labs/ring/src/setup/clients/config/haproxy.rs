@@ -18,6 +18,7 @@ mod sections;
 use faultscope_practice::text;
 
 use self::hashing::{key_part, key_rule, rewrites_key};
+pub(super) use self::keywords::SECTIONS;
 use self::keywords::{HARMLESS, HARMLESS_FLAGS, HARMLESS_OPTIONS};
 use self::sections::{backends, sections};
 use crate::setup::clients::key::{KeyRule, Part};

@@ -15,7 +15,7 @@ mod syntax;
 use faultscope_practice::text;
 use faultscope_protocol::ring::placement::crc32;
 
-use self::syntax::directives;
+pub(super) use self::syntax::directives;
 use crate::setup::clients::key::{KeyRule, Part};
 use crate::setup::clients::list::{Line, List, ListError, Server, select_pool};
 use crate::setup::strings;

@@ -1,7 +1,7 @@
 //! The words of HAProxy's config that the reader knows.
 
 /// The words that start a section.
-pub(super) const SECTIONS: &[&str] = &[
+pub(crate) const SECTIONS: &[&str] = &[
     "backend",
     "cache",
     "crt-store",

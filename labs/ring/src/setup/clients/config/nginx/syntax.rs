@@ -9,7 +9,7 @@ use crate::setup::clients::list::{Line, ListError};
 use crate::setup::strings;
 
 /// Splits a config into directives, without quotes or comments. A brace is the last word of its directive.
-pub(super) fn directives(text: &str) -> Result<Vec<Line<'_>>, ListError> {
+pub(in crate::setup::clients) fn directives(text: &str) -> Result<Vec<Line<'_>>, ListError> {
     let mut found = Vec::new();
     let mut rest = text;
     let mut line = Line { number: 1, words: Vec::new() };
