@@ -192,6 +192,12 @@
     await started;
     if (waiting && isControlled) waiting.postMessage('take over if alone');
     await serviceWorker.register(script, { updateViaCache: 'none' });
+    if (isControlled) return;
+    // On a first visit the worker sees none of this page's requests, some of which are for files that it caches on first use.
+    const { active } = await serviceWorker.ready;
+    new PerformanceObserver((list) =>
+      active.postMessage({ used: list.getEntries().map(({ name }) => name) }),
+    ).observe({ type: 'resource', buffered: true });
   };
   if (metaContent('offline') && !isEmbedded) {
     // Registration can fail for many reasons; the page still works online.

@@ -17,6 +17,7 @@ addEventListener('activate', (event) => event.waitUntil(deleteOldCaches()));
 addEventListener('message', (event) => {
   if (event.data === 'take over if alone') event.waitUntil(activateIfOnlyClient());
   if (event.data?.chapter) event.waitUntil(cacheChapter(event.data.chapter));
+  if (event.data?.used) event.waitUntil(Promise.all(event.data.used.map(cacheOptional)));
 });
 addEventListener('fetch', (event) => {
   const { request } = event;
@@ -49,7 +50,7 @@ async function respond(event) {
   const cached = await findCached(isPage && isStartUrl(request.url) ? START_URL : request, isPage);
   if (cached) return cached;
   const response = await fetch(request);
-  const [, digest] = site.optional.find(([name]) => new URL(name, START_URL).href === request.url) ?? [];
+  const digest = optionalDigest(request.url);
   if (!digest || !response.ok) return response;
   // The page gets the file as it arrives, to show the progress, and checks the digest itself (`static/js/downloads.js`).
   const headers = { 'Content-Type': response.headers.get('Content-Type') ?? '' };
@@ -67,6 +68,19 @@ async function cacheIfCurrent(request, response, digest) {
     await (await caches.open(CACHE)).put(request, response);
   // The site was updated. The page advises a reload, which helps once the new version is installed.
   else await registration.update();
+}
+
+// Caches a file that is cached on first use, and ignores any other.
+/** @param {string} url */
+async function cacheOptional(url) {
+  const digest = optionalDigest(url);
+  if (digest && !(await findCached(url, false)))
+    await cacheIfCurrent(new Request(url), await fetch(url), digest);
+}
+
+/** @param {string} url @returns {string | undefined} */
+function optionalDigest(url) {
+  return site.optional.find(([name]) => new URL(name, START_URL).href === url)?.[1];
 }
 
 // Returns the page that says that this address needs a connection. Its links must work from any folder.

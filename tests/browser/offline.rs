@@ -11,6 +11,7 @@ checks![
     Once(chapter_is_cached_on_first_use),
     Once(page_that_is_not_cached_explains_itself),
     Once(home_has_its_pictures_although_it_was_never_visited),
+    Once(playground_of_a_first_visit_works_offline),
     Once(playground_opens_although_storage_is_full),
     Once(optional_file_of_a_newer_version_advises_a_reload),
     Once(update_applies_atomically_after_old_tabs_close),
@@ -151,6 +152,20 @@ fn open_controlled(site: &Server) -> Page {
 
 const IS_EDITOR_CACHED_JS: &str =
     "caches.match(document.querySelector('meta[name=faultscope-editor-style]').content).then(Boolean)";
+
+fn playground_of_a_first_visit_works_offline() {
+    let site = serve(dist_dir());
+    let mut page = Page::open_with_service_worker(&site, "#playground:echo", View::DESKTOP);
+    page.fast_forward_until("document.querySelector('.CodeMirror')");
+    page.wait_for(
+        "Promise.all(performance.getEntriesByType('resource').filter(it => /\\.(wasm|js|css)/.test(it.name))
+            .map(it => caches.match(it.name, { ignoreVary: true }))).then(copies => copies.every(Boolean))",
+    );
+    drop(site);
+    reload(&mut page);
+    page.fast_forward_until("document.querySelector('.CodeMirror')");
+    page.finish();
+}
 
 fn playground_opens_although_storage_is_full() {
     let site = serve(dist_dir());
