@@ -78,6 +78,9 @@ pub struct Attempt {
     /// The number of the task's solutions that the student had seen. It selects the [seed](crate::Work::seed).
     #[serde(default)]
     pub round: u8,
+    /// The number of attempts at the task that the page knew to be used up. Version 1 of the format has none.
+    #[serde(default)]
+    pub number: u8,
     /// When it was made, in seconds since 1970, and later than every attempt at the task that the page knew of. It is 0 for
     /// an attempt from version 1 of the format.
     #[serde(default)]

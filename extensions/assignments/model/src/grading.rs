@@ -1,7 +1,8 @@
 //! Decides which attempts at one task count, and grades them.
 //!
 //! Attempts count in the order in which they were made, until one is right. An answer to a question whose solution the student
-//! had already seen on another device does not count. Of several programs, the last one counts.
+//! had already seen on another device does not count. Of several programs, the last one counts. Where attempts have no time,
+//! so that several orders are possible, the one with the best mark counts.
 
 use std::collections::VecDeque;
 
@@ -12,6 +13,88 @@ use crate::{Answer, Attempt, Mark, Status, Task, TaskKind, Work, exercise, progr
 
 /// The grading of one task, which proceeds in bounded steps.
 pub(crate) struct Grading {
+    /// The attempts in their recorded order.
+    recorded: Sequence,
+    /// The other orders in which they may have been made.
+    alternatives: Vec<Sequence>,
+    has_several_programs: bool,
+}
+
+impl Grading {
+    pub(crate) fn new(task: &Task, work: &Work) -> Self {
+        let attempts = work.attempts_at(task.id);
+        if let (TaskKind::Challenge(..), [earlier @ .., last]) = (&task.kind, &attempts[..]) {
+            let undated = earlier.iter().filter(|attempt| attempt.time_s == 0);
+            return Self {
+                recorded: Sequence::new(&[last]),
+                alternatives: undated.map(|attempt| Sequence::new(&[attempt])).collect(),
+                has_several_programs: earlier.iter().any(|attempt| attempt.answer != last.answer),
+            };
+        }
+        let alternatives = with_undated_last(&attempts).iter().map(|order| Sequence::new(order)).collect();
+        Self { recorded: Sequence::new(&attempts), alternatives, has_several_programs: false }
+    }
+
+    fn sequences(&self) -> impl Iterator<Item = &Sequence> {
+        [&self.recorded].into_iter().chain(&self.alternatives)
+    }
+
+    /// Returns the first sequence with the most points.
+    fn best(&self) -> &Sequence {
+        self.sequences()
+            .fold(&self.recorded, |best, it| if it.mark.points > best.mark.points { it } else { best })
+    }
+
+    /// Returns whether [`Self::step`] has left a slow attempt half graded.
+    pub(crate) fn is_running(&self) -> bool {
+        self.sequences().any(|sequence| sequence.running.is_some())
+    }
+
+    /// Returns the mark, once every attempt has been looked at.
+    pub(crate) fn mark(&self) -> Option<&Mark> {
+        self.sequences().all(|it| it.running.is_none() && it.queue.is_empty()).then_some(&self.best().mark)
+    }
+
+    pub(crate) fn counted(&self) -> &[Attempt] {
+        &self.best().counted
+    }
+
+    pub(crate) fn has_conflict(&self) -> bool {
+        self.has_several_programs || self.best().has_conflict
+    }
+
+    /// Returns the [round](Attempt::round) of the next attempt.
+    pub(crate) fn round(&self) -> usize {
+        self.best().round()
+    }
+
+    /// Returns the number of attempts that have been used up.
+    pub(crate) fn used_count(&self) -> usize {
+        self.best().used_count()
+    }
+
+    /// Grades attempts, until one needs more than a question or a run to be simulated.
+    pub(crate) fn step(&mut self, task: &Task, work: &Work) {
+        for sequence in [&mut self.recorded].into_iter().chain(&mut self.alternatives) {
+            sequence.step(task, work);
+        }
+    }
+}
+
+/// Returns the order in which the undated attempts came last, apart from those that the first dated one is known to follow.
+/// Returns `None` if there are no others.
+fn with_undated_last<'a>(attempts: &[&'a Attempt]) -> Option<Vec<&'a Attempt>> {
+    let (provisional, used): (Vec<_>, Vec<_>) =
+        attempts.iter().copied().partition(|it| it.answer.is_provisional());
+    let (undated, dated): (Vec<_>, Vec<_>) = used.into_iter().partition(|attempt| attempt.time_s == 0);
+    let (known, unknown) = undated.split_at_checked(dated.first()?.number.into())?;
+    let mut order = [known, &dated, unknown, &provisional].concat();
+    order.sort_by_key(|attempt| attempt.round);
+    (!unknown.is_empty()).then_some(order)
+}
+
+/// The grading of a task's attempts in one order.
+struct Sequence {
     /// The attempts that have not been looked at.
     queue: VecDeque<Attempt>,
     running: Option<(Attempt, Job)>,
@@ -23,57 +106,28 @@ pub(crate) struct Grading {
     has_conflict: bool,
 }
 
-impl Grading {
-    pub(crate) fn new(task: &Task, work: &Work) -> Self {
-        let mut queue = VecDeque::from_iter(work.attempts_at(task.id).into_iter().cloned());
-        let mut has_conflict = false;
-        if let TaskKind::Challenge(..) = task.kind {
-            has_conflict = queue.iter().any(|it| Some(&it.answer) != queue.back().map(|last| &last.answer));
-            // Programs without a time cannot be ordered, so any of them may earn the point.
-            let latest_s = queue.back().map(|attempt| attempt.time_s);
-            queue.retain(|attempt| Some(attempt.time_s) == latest_s);
-        }
+impl Sequence {
+    fn new(attempts: &[&Attempt]) -> Self {
+        let queue = attempts.iter().map(|&attempt| attempt.clone()).collect();
         let mark = Mark::zero(Status::Unanswered, text!(strings::UNANSWERED));
-        Self { queue, running: None, counted: Vec::new(), mark, has_conflict }
+        Self { queue, running: None, counted: Vec::new(), mark, has_conflict: false }
     }
 
-    /// Returns whether [`Self::step`] has left a slow attempt half graded.
-    pub(crate) const fn is_running(&self) -> bool {
-        self.running.is_some()
-    }
-
-    /// Returns the mark, once every attempt has been looked at.
-    pub(crate) fn mark(&self) -> Option<&Mark> {
-        (self.running.is_none() && self.queue.is_empty()).then_some(&self.mark)
-    }
-
-    pub(crate) fn counted(&self) -> &[Attempt] {
-        &self.counted
-    }
-
-    pub(crate) const fn has_conflict(&self) -> bool {
-        self.has_conflict
-    }
-
-    /// Returns the [round](Attempt::round) of the next attempt.
-    pub(crate) fn round(&self) -> usize {
+    fn round(&self) -> usize {
         self.counted.iter().filter(|attempt| attempt.answer.ends_round()).count()
     }
 
-    /// Returns the number of attempts that have been used up.
-    pub(crate) fn used_count(&self) -> usize {
+    fn used_count(&self) -> usize {
         self.counted.iter().filter(|attempt| !attempt.answer.is_provisional()).count()
     }
 
-    /// Grades attempts, until one needs more than a question or a run to be simulated.
-    pub(crate) fn step(&mut self, task: &Task, work: &Work) {
+    fn step(&mut self, task: &Task, work: &Work) {
         while let Some((attempt, mut job)) = self.running.take().or_else(|| self.start_next(task, work)) {
             let Some(mark) = job() else {
                 self.running = Some((attempt, job));
                 return;
             };
             if mark.status != Status::Unverified {
-                self.counted.retain(|earlier| !earlier.answer.is_provisional());
                 self.counted.push(attempt);
             }
             self.mark = mark;

@@ -146,7 +146,8 @@ impl Work {
 /// The attempts of the compact text, with one list per field, which compresses better than one object per attempt.
 #[derive(Default, Serialize, Deserialize)]
 struct Columns {
-    tasks: Vec<(TaskId, u8)>,
+    /// Each task, round and number.
+    tasks: Vec<(TaskId, u8, u8)>,
     /// The difference of each attempt's time from the previous one's, in seconds.
     delays_s: Vec<i32>,
     key_hashes: Vec<Option<u16>>,
@@ -158,7 +159,7 @@ impl Columns {
         let mut columns = Self::default();
         let mut previous_s = 0;
         for attempt in attempts {
-            columns.tasks.push((attempt.task, attempt.round));
+            columns.tasks.push((attempt.task, attempt.round, attempt.number));
             columns.delays_s.push(attempt.time_s.wrapping_sub(previous_s).cast_signed());
             columns.key_hashes.push(attempt.key_hash);
             columns.answers.push((attempt.answer.clone(), attempt.replaces.clone()));
@@ -171,9 +172,9 @@ impl Columns {
         let mut attempts = Vec::new();
         let mut time_s = 0_u32;
         let rows = self.tasks.into_iter().zip(self.delays_s).zip(self.key_hashes).zip(self.answers);
-        for ((((task, round), delay_s), key_hash), (answer, replaces)) in rows {
+        for ((((task, round, number), delay_s), key_hash), (answer, replaces)) in rows {
             time_s = time_s.wrapping_add_signed(delay_s);
-            attempts.push(Attempt { task, round, time_s, key_hash, answer, replaces });
+            attempts.push(Attempt { task, round, number, time_s, key_hash, answer, replaces });
         }
         attempts
     }
@@ -185,7 +186,7 @@ pub(crate) fn is_undated(file: &Value) -> bool {
 }
 
 const fn undated_attempt(task: TaskId, answer: Answer) -> Attempt {
-    Attempt { task, round: 0, time_s: 0, key_hash: None, answer, replaces: Vec::new() }
+    Attempt { task, round: 0, number: 0, time_s: 0, key_hash: None, answer, replaces: Vec::new() }
 }
 
 /// Numbers the rounds of attempts that are listed in the order in which they were made.

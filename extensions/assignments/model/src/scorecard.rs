@@ -132,9 +132,7 @@ impl Scorecard {
 
     /// Records the [next attempt](Self::next_attempt) and starts grading it. Returns `false` if there is none.
     pub fn submit(&mut self, index: usize, answer: Answer) -> bool {
-        if self.next_attempt(index).is_none() {
-            return false;
-        }
+        let Some(number) = self.next_attempt(index) else { return false };
         let task = &self.list.tasks[index];
         let round = self.round(index);
         let Ok((key_hash, _)) = task.pose(self.work.seed(task.id, round)) else { return false };
@@ -147,7 +145,8 @@ impl Scorecard {
         }
         let time_s = self.work.next_time_s(task.id, self.now_s);
         let key_hash = Some(key_hash);
-        self.work.insert(Attempt { task: task.id, round: round as u8, time_s, key_hash, answer, replaces });
+        let (round, number) = (round as u8, number as u8);
+        self.work.insert(Attempt { task: task.id, round, number, time_s, key_hash, answer, replaces });
         self.regrade(index);
         true
     }

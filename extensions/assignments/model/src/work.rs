@@ -51,9 +51,15 @@ impl Work {
         self.attempts.insert(index, attempt);
     }
 
-    /// Returns whether the work has this attempt, or one that replaces it.
+    /// Returns whether the work has this attempt, a dated copy of it, or one that replaces it.
     fn includes(&self, attempt: &Attempt) -> bool {
-        self.attempts.iter().any(|known| known == attempt || attempt.is_replaced_by(known))
+        // An undated miss or hint must stay ahead of the undated win that follows it.
+        let is_undated = attempt.time_s == 0 && !matches!(attempt.answer, Answer::Missed | Answer::HintShown);
+        let is_copy = |known: &Attempt| {
+            is_undated
+                && (known.task, known.round, &known.answer) == (attempt.task, attempt.round, &attempt.answer)
+        };
+        self.attempts.iter().any(|known| known == attempt || is_copy(known) || attempt.is_replaced_by(known))
     }
 
     /// Returns the time of an attempt at `task` that is made now, by a clock that may be behind another device's.
@@ -74,8 +80,7 @@ impl Work {
     /// Adds the attempts of a tab that still runs a release without times. Those that are new were made after the known ones.
     pub(crate) fn merge_as_later(&mut self, undated: &Self) {
         for attempt in &undated.attempts {
-            let is_dated_copy = |it: &&Attempt| it.round == attempt.round && it.answer == attempt.answer;
-            if self.includes(attempt) || self.attempts_at(attempt.task).iter().any(is_dated_copy) {
+            if self.has_answer_of(attempt) {
                 continue;
             }
             let has_dated = self.attempts_at(attempt.task).iter().any(|known| known.time_s > 0);
@@ -84,19 +89,34 @@ impl Work {
         }
     }
 
-    /// Returns whether this is `earlier`, or a continuation of it. A program without a time may precede any other.
+    /// Like [`Self::includes`], but any miss or hint stands for an undated one.
+    fn has_answer_of(&self, attempt: &Attempt) -> bool {
+        let is_copy = |known: &&Attempt| {
+            attempt.time_s == 0 && known.answer == attempt.answer && known.round == attempt.round
+        };
+        self.includes(attempt) || self.attempts_at(attempt.task).iter().any(is_copy)
+    }
+
+    /// Returns whether this is `earlier`, or a continuation of it. An undated program may precede any other undated one.
     pub(crate) fn continues(&self, earlier: &Self) -> bool {
         let is_kept = |attempt: &Attempt| {
-            let is_resubmitted = is_undated_program(attempt) && !self.attempts_at(attempt.task).is_empty();
-            is_resubmitted || self.includes(attempt)
+            let has_undated_program = self.attempts_at(attempt.task).into_iter().any(is_undated_program);
+            self.has_answer_of(attempt) || is_undated_program(attempt) && has_undated_program
         };
         self.has_owner_of(earlier) && earlier.attempts.iter().all(is_kept)
     }
 
-    /// Returns whether both have an attempt that was made at the same recorded time, and so are one person's.
+    /// Returns whether both are one person's: they share an attempt that was made at a recorded time, or one has all of the
+    /// other but for a program that was submitted again.
     pub(crate) fn has_common_origin(&self, other: &Self) -> bool {
-        self.has_owner_of(other)
-            && self.attempts.iter().any(|it| it.time_s > 0 && other.attempts.contains(it))
+        let covers = |one: &Self, two: &Self| {
+            let is_resubmitted =
+                |it: &Attempt| is_undated_program(it) && !one.attempts_at(it.task).is_empty();
+            !two.attempts.is_empty()
+                && two.attempts.iter().all(|it| one.has_answer_of(it) || is_resubmitted(it))
+        };
+        let shares_attempt = self.attempts.iter().any(|it| it.time_s > 0 && other.attempts.contains(it));
+        self.has_owner_of(other) && (shares_attempt || covers(self, other) || covers(other, self))
     }
 }
 

@@ -1,6 +1,6 @@
 //! The teacher's page of one assignment: its link, and the grades of the hand-ins.
 
-use faultscope_assignment::{AssignmentRoute, Error, Gradebook, LoadedItem, MissedItem, Row};
+use faultscope_assignment::{AssignmentRoute, Error, Gradebook, LoadedItem, MissedItem, RefusedFile, Row};
 use gloo::timers::callback::Timeout;
 use web_sys::File;
 
@@ -127,7 +127,8 @@ impl Teacher {
         let lang = ctx.props().page.lang;
         let link = ctx.link();
         let book = &self.book;
-        let counts = [book.graded_count(), book.rows.len() + self.unread, book.refused.len()];
+        let refused_count = book.refused.iter().filter(|file| !is_other_download(file)).count();
+        let counts = [book.graded_count(), book.rows.len() + self.unread, refused_count];
         let has_files = self.has_files();
         let is_running = self.unread > 0 || self.timer.is_some();
         let [graded, total, refused] = counts.map(|count| count.to_string());
@@ -182,16 +183,27 @@ fn link_view(props: &AssignmentProps) -> Html {
     }
 }
 
+/// Returns whether a file needs no attention, because the graded one has all of its work.
+const fn is_other_download(file: &RefusedFile) -> bool {
+    matches!(file.error, Error::Superseded(..) | Error::Combined(..))
+}
+
 fn refused_view(book: &Gradebook, lang: Lang) -> Html {
-    let files = book
-        .refused
-        .iter()
-        .map(|it| html! { <li><b dir="auto">{ &it.file }</b><p>{ it.error.message(lang) }</p></li> });
+    let (downloads, refused): (Vec<_>, Vec<_>) = book.refused.iter().partition(|it| is_other_download(it));
+    let entry = |it: &&RefusedFile| html! { <li><b dir="auto">{ &it.file }</b><p>{ it.error.message(lang) }</p></li> };
     html! {
-        if !book.refused.is_empty() {
-            <h3>{ strings::GRADING_REFUSED.get(lang) }</h3>
-            <ul class="refused-files">{ for files }</ul>
-        }
+        <>
+            if !refused.is_empty() {
+                <h3>{ strings::GRADING_REFUSED.get(lang) }</h3>
+                <ul class="refused-files">{ for refused.iter().map(entry) }</ul>
+            }
+            if !downloads.is_empty() {
+                <details class="other-downloads">
+                    <summary>{ fill!(strings::GRADING_OTHER_COPIES, lang, count = downloads.len()) }</summary>
+                    <ul class="bullets">{ for downloads.iter().map(entry) }</ul>
+                </details>
+            }
+        </>
     }
 }
 

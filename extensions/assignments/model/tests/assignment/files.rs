@@ -107,7 +107,15 @@ fn longest_work_fits_in_suspend_data() {
         let (round, time_s) =
             (u8::from(choices > 2 && index % 2 == 1), 1_800_000_000 + (hash >> 48) as u32 / 4);
         let key_hash = Some(hash as u16);
-        work.attempts.push(Attempt { task, round, time_s, key_hash, answer, replaces: Vec::new() });
+        work.attempts.push(Attempt {
+            task,
+            round,
+            number: round,
+            time_s,
+            key_hash,
+            answer,
+            replaces: Vec::new(),
+        });
     }
     let expected = work.clone();
     let source = (0..1_000_u64).map(|index| stable_hash(&index).to_string()).collect();

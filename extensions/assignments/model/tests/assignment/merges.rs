@@ -232,7 +232,7 @@ fn later_program_counts_and_conflicting_ones_are_both_kept() {
     card.merge(elsewhere.work());
     let book = grade(&list, &[card.work().to_file()]);
     assert_eq!((totals(&book), card.work().attempts.len()), (vec!["Ada 0".to_owned()], 2));
-    assert!(notes(&book)[0].starts_with("Done in more than one place: 1.1."));
+    assert!(notes(&book)[0].starts_with("Done in more than one place: task 1.1."));
 }
 
 #[test]
@@ -242,6 +242,43 @@ fn of_two_programs_without_a_time_the_passing_one_counts() {
     for _ in 0..2 {
         files.reverse();
         assert_eq!(totals(&grade(&list, &files)), ["Ada 1"]);
+    }
+}
+
+#[test]
+fn file_without_times_never_lowers_a_score_unless_its_order_is_known() {
+    let read = |list: &TaskList, answers: &[Answer]| {
+        Work::from_file(undated(list, answers).to_string().as_bytes()).unwrap()
+    };
+    let total = |mut card: Scorecard, other: &Work| {
+        card.merge(other);
+        totals(&grade(card.list(), &[card.work().to_file()])).concat()
+    };
+    let list = tasks("skill.ring.owner.1");
+    let wrong = read(&list, &[Answer::Choices(vec![99])]);
+    assert_eq!(total(graded(&list, completed(&list, "Ada")), &wrong), "Ada 1");
+    let mut card = graded(&list, wrong.clone());
+    answer(&mut card, 0, true);
+    assert_eq!(total(card, &wrong), "Ada 0.5");
+
+    let list = tasks("puzzle.ring.six-transfers");
+    let hinted = read(&list, &[Answer::HintShown]);
+    let win =
+        Answer::Solved("do.n1.move.n2.0.18;do.n1.move.n3.0.6;do.n1.move.n4.0.12;do.n1.move.n5.0.24".into());
+    for (known, expected) in [(read(&list, &[]), "Ada 1"), (hinted.clone(), "Ada 0.5")] {
+        let mut card = graded(&list, known);
+        assert!(card.submit(0, win.clone()));
+        assert_eq!(total(card, &hinted), expected);
+    }
+
+    let list = tasks(CHALLENGE);
+    let [failing, passing] = programs(&list);
+    let passed = read(&list, &[passing]);
+    for (known, expected) in [(read(&list, &[]), "Ada 1"), (passed.clone(), "Ada 0")] {
+        let mut card = graded(&list, known);
+        assert!(card.submit(0, failing.clone()));
+        assert_eq!(totals(&grade(&list, &[passed.to_file(), card.work().to_file()])), [expected]);
+        assert_eq!(total(card, &passed), expected);
     }
 }
 
@@ -256,5 +293,6 @@ fn tab_of_the_earlier_release_adds_its_answers_after_the_known_ones() {
     let mut saved = SavedAssignments::decode(&Stored::new(json.to_string()));
     let card = graded(&list, saved.add(&work));
     assert_eq!((card.points(), card.work().attempts.len()), (Some(Points::whole(1)), 2));
+    assert_eq!(totals(&grade(&list, &[old_tabs.to_string(), card.work().to_file()])), ["Ada 1"]);
     assert!(saved.encode().text().contains(&old_tabs.to_string()), "that release should still find its work");
 }

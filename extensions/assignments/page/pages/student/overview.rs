@@ -105,16 +105,17 @@ fn item_view(card: &Scorecard, index: usize, item: &LoadedItem, lang: Lang) -> H
         ("btn primary", strings::STUDENT_CONTINUE)
     };
     let conflict = match card.work().assignment.items()[index].kind {
-        ItemKind::Challenge(_) => strings::STUDENT_TWO_PROGRAMS,
-        _ => strings::STUDENT_TWO_ANSWERS,
+        ItemKind::Challenge(_) => statuses.contains(&Status::Wrong).then_some(strings::STUDENT_TWO_PROGRAMS),
+        _ => Some(strings::STUDENT_TWO_ANSWERS),
     };
+    let conflict = conflict.filter(|_| item.tasks.clone().any(|task| card.has_conflict(task)));
     html! {
         <li>
             <div>
                 { item_topic(item, lang) }
                 <p>{ item.title.get(lang) }</p>
                 if statuses.contains(&Status::Unverified) { <p class="bad">{ strings::STUDENT_CHANGED.get(lang) }</p> }
-                if item.tasks.clone().any(|task| card.has_conflict(task)) { <p class="note conflict">{ conflict.get(lang) }</p> }
+                if let Some(conflict) = conflict { <p class="note conflict">{ conflict.get(lang) }</p> }
             </div>
             <span>{ item_score(card, item, lang) }</span>
             if !item.tasks.is_empty() { { link(class, &AssignmentRoute::student(&card.work().assignment, &[index]), label.get(lang)) } }
