@@ -4,7 +4,6 @@
 mod arguments;
 mod stored;
 
-
 use faultscope_history::{
     Assumption, Call, Checker, CompletionStatus, Contents, History, Operation, ReadError, ReadErrorKind,
     Reader, Value, Verdict, check,

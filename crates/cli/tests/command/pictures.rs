@@ -61,7 +61,7 @@ fn gif_has_the_theme_and_a_caption_in_each_language() {
     {
         let args =
             ["lesson", &lesson, "--format", "gif", "--size", "400x300", "--lang", lang, "--theme", theme];
-        let Some(file) = export("caption.gif", &args) else { continue };
+        let Some(file) = export(&format!("caption.{lang}.gif"), &args) else { continue };
         let (size, frames) = decode(&file);
         assert_eq!((size, frames.len()), ((400, 378), 1), "a still lesson should be one frame");
         let (pixels, palette) = (&frames[0].buffer, frames[0].palette.as_ref().unwrap());

@@ -8,6 +8,7 @@ use faultscope_framework::render::diagram::render_into;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_practice::{Answer, Choice, ChoiceState, Response, Text};
 use faultscope_scene::{HitTarget, Scene};
+use faultscope_store::Format;
 
 use crate::prelude::*;
 
@@ -66,11 +67,14 @@ fn only_the_first_answer_to_a_seed_counts() {
 #[test]
 fn merging_keeps_the_progress_of_both_and_skips_damaged_entries() {
     let mut streaks = Streaks::parse("a/x:2:false:1,2");
-    faultscope_store::Format::merge(
-        &mut streaks,
-        &Streaks::parse("a/x:0:true:2,3 junk a/z:255:true:1 a/y:1:false:9"),
-    );
-    assert_eq!(streaks.to_string(), "a/x:2:true:1,2,3 a/y:1:false:9");
+    streaks.merge(&Streaks::parse("a/x:0:true:4,3 junk a/z:255:true:1 a/y:1:false:9"));
+    assert_eq!(streaks.to_string(), "a/x:2:true:1,2,4,3 a/y:1:false:9");
+    let (older, newer) = ("a/x:2:false:1,2", "a/x:0:false:1,2,3");
+    for [ours, theirs] in [[older, newer], [newer, older]] {
+        let mut streaks = Streaks::parse(ours);
+        streaks.merge(&Streaks::parse(theirs));
+        assert_eq!(streaks.to_string(), newer, "an older copy should not take back a mistake");
+    }
 }
 
 #[test]

@@ -202,7 +202,7 @@ fn reported_input_gets_its_own_answer_or_is_refused() {
         ("raft", &[("logs", "1: 1 1 2\n2: 1 1 2\n3: 1 1")], "Possible"),
         ("raft", &[("logs", "(1, index=1) (1, index=2)")], "logs: Cannot read"),
         ("ring/servers", &[("servers", "10.0.0.1 11211")], "a port or a weight"),
-        ("ring/servers", &[("servers", "servers\ncache1")], "Remove this heading"),
+        ("ring/servers", &[("servers", "servers\ncache1")], "Read as: servers cache1."),
         ("raft", &[("logs", "- S0: 1\n- S1: 1"), ("terms", "3:n1 3")], "terms: “3:n1” names no server"),
         (
             "election",

@@ -33,7 +33,7 @@ pub(crate) fn keep_program(owner: &str, variant: &str, source: &str) {
     let suffix = format!(".{variant}@{owner}");
     if !work::read(&PROGRAM, &suffix).versions().iter().any(|version| version.text == source) {
         work::edit(&PROGRAM, &suffix, |program| {
-            program.insert(Version { saved_ms: 0, text: source.to_owned() })
+            program.insert(Version { saved_ms: 0, text: source.to_owned() });
         });
     }
 }
