@@ -53,7 +53,23 @@ for (const filter of document.querySelectorAll('.term-filter')) {
       text.textContent = text.textContent.replace('{count}', String(found.size));
     status.replaceChildren(words.length > 0 ? message : '');
   };
-  input.oninput = update;
+  // WebKit refuses more than 100 history writes in 10 s.
+  const ADDRESS_DELAY_MS = 400;
+  /** @type {number | undefined} */
+  let timer;
+  const writeAddress = () => {
+    const url = new URL(location.href);
+    if (input.value) url.searchParams.set('filter', input.value);
+    else url.searchParams.delete('filter');
+    history.replaceState(history.state, '', url);
+  };
+  input.oninput = () => {
+    update();
+    clearTimeout(timer);
+    timer = setTimeout(writeAddress, ADDRESS_DELAY_MS);
+  };
+  input.value = new URLSearchParams(location.search).get('filter') ?? '';
+  if (input.value) update();
   filter.hidden = false;
 }
 

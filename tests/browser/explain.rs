@@ -36,6 +36,11 @@ fn explanation_links_each_cause_to_its_step() {
     let count = page.eval("document.querySelectorAll('.causes ol li').length").as_u64().unwrap();
     assert!(count <= 7, "{count}");
     assert!(text_content(&mut page, ".causes [role=status]").contains("verified"));
+    page.fast_forward_until("location.hash.includes('why_')");
+    let mut receiver = Page::open_in_new_context(page.eval("location.hash").as_str().unwrap(), View::TALL);
+    receiver.fast_forward_until(&format!("document.querySelectorAll('.causes ol li').length === {count}"));
+    assert_eq!(text_content(&mut receiver, ".causes"), text_content(&mut page, ".causes"));
+    receiver.finish();
     for number in 1..=count {
         page.click(&format!(".causes ol li:nth-child({number}) button"));
         open_tab(&mut page, "spacetime");

@@ -116,6 +116,11 @@ fn glossary_filter_matches_either_language() {
         assert_eq!(visible(&mut page, ".initials a, main h2"), json!(["T", "T"]), "{text}");
         assert_eq!(visible(&mut page, "[role=status]"), json!(["Matching terms: 1"]), "{text}");
     }
+    page.fast_forward_until("new URLSearchParams(location.search).get('filter') === '２pc'");
+    let address = page.eval("location.href");
+    page.navigate_to_blank();
+    page.navigate(address.as_str().unwrap());
+    page.wait_for("document.querySelector('[role=status]')?.innerText === 'Matching terms: 1'");
     filter(&mut page, "xylophone");
     assert_eq!(visible(&mut page, ".initials a, main h2, dt"), json!([]));
     page.wait_for("document.querySelector('[role=status]').innerText.startsWith('No term matches')");

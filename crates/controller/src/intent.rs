@@ -161,6 +161,8 @@ pub enum Intent {
     Highlight(Highlight),
     /// Marks the steps cited by an explanation in the space-time diagram.
     MarkSteps(Vec<u64>),
+    /// The causes of the property with this id are being listed, or none are.
+    Explain(Option<&'static str>),
     /// Collapses or expands a side pane.
     TogglePane(Pane),
     /// Reports that a panel has loaded or unfolded, which may change the layout.

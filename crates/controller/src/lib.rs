@@ -46,4 +46,4 @@ pub mod worker;
 pub use controller::{Controller, script_api};
 pub use effect::Effect;
 pub use input::{Environment, Input};
-pub use state::{SelectionState, SharedState};
+pub use state::{Explanation, SelectionState, SharedState};

@@ -5,6 +5,7 @@
 pub(crate) mod beat_clip;
 mod comparison;
 pub(crate) mod embed;
+mod explanation;
 pub(crate) mod lesson;
 pub(crate) mod linked_view;
 mod links;
@@ -28,6 +29,7 @@ use faultscope_sim::RunSpec;
 
 use self::beat_clip::BeatClip;
 use self::embed::Clip;
+pub use self::explanation::Explanation;
 use self::lesson::CurrentLesson;
 use self::moves::{LabNarrator, UserMoves};
 use self::player::Player;
@@ -117,6 +119,8 @@ pub struct SelectionState {
     pub in_picture: Vec<u32>,
     /// Whether `in_picture` is the first half of a drag, which any move ends.
     pub(crate) is_carried: bool,
+    /// The violation whose causes are listed.
+    pub(crate) explanation: Option<Explanation>,
     /// The fault that the next click or drag applies.
     pub tool: Option<Tool>,
 }

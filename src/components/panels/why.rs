@@ -4,6 +4,7 @@
 //! Each cause links to its step and has the same number in the space-time diagram. Changing the run discards
 //! the result.
 
+use faultscope_controller::Explanation;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::run::session::set_node_names;
 use faultscope_lab::failure_trace::TracedStep;
@@ -79,24 +80,30 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
     let query: Query = (named_spec(&handle.read(), lang), id, lang);
     // The cancellation flag of the running analysis.
     let stop = use_mut_ref(|| Rc::new(Cell::new(false)));
-    {
-        let status = status.setter();
-        let stop = stop.clone();
-        use_effect_with(query.clone(), move |query| {
-            status.set(cached_status(query));
-            move || stop.borrow().set(true)
-        });
-    }
-    let start = callback!([status = status.setter(), stop, on_intent], move |_: MouseEvent| {
+    let is_linked = Explanation::is_linked(&handle.read(), id);
+    let start = callback!([status = status.setter(), stop, on_intent, query], move |()| {
         let until_us = handle.read().end_us();
         status.set(Status::Running(0));
         let cancel_flag = Rc::new(Cell::new(false));
         stop.replace(cancel_flag.clone()).set(true);
+        on_intent.emit(Intent::Explain(Some(id)));
         spawn_local(run_analysis(query.clone(), until_us, cancel_flag, status.clone(), on_intent.clone()));
     });
-    let cancel = callback!([status = status.setter()], move |_: MouseEvent| {
+    {
+        let (status, stop, start) = (status.setter(), stop.clone(), start.clone());
+        use_effect_with(query, move |query| {
+            match cached_status(query) {
+                Status::Ready if is_linked => start.emit(()),
+                cached => status.set(cached),
+            }
+            move || stop.borrow().set(true)
+        });
+    }
+    let start = start.reform(|_: MouseEvent| ());
+    let cancel = callback!([status = status.setter(), on_intent], move |_: MouseEvent| {
         stop.borrow().set(true);
         status.set(Status::Ready);
+        on_intent.emit(Intent::Explain(None));
     });
     html! {
         <div class="why causes">

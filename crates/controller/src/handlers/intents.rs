@@ -13,6 +13,7 @@ use crate::highlight::ResolvedHighlight;
 use crate::intent::{Intent, LessonIntent};
 use crate::lesson::LessonState;
 use crate::notice::Notice;
+use crate::state::Explanation;
 use crate::state::SharedState;
 use crate::view_mode::ViewMode;
 use crate::{speed, strings};
@@ -131,6 +132,9 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
             state
                 .effects
                 .push(Effect::HighlightSpacetime(ResolvedHighlight::resolve(highlight, &state.run.read())));
+        }
+        Intent::Explain(property) => {
+            state.selection.explanation = property.map(|id| Explanation::new(&state.run.read(), id));
         }
         Intent::MarkSteps(steps) => {
             state.effects.push(Effect::MarkSteps(steps, Box::new(state.run.read().spec_without_cursor())));

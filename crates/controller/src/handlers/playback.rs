@@ -77,6 +77,7 @@ pub(crate) const fn spares_animation(intent: &Intent) -> bool {
             | Intent::Notify(_)
             | Intent::Title(_)
             | Intent::MarkSteps(_)
+            | Intent::Explain(_)
             | Intent::NodeNames(_)
             | Intent::Lang(_)
             | Intent::Theme(_)

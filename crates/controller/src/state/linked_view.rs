@@ -6,7 +6,7 @@
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_framework::run::view::View;
 
-use super::{SelectionState, SharedState};
+use super::{Explanation, SelectionState, SharedState};
 use crate::intent::Selection;
 use crate::lesson::LessonState;
 use crate::view_mode::ViewMode;
@@ -72,6 +72,7 @@ impl SharedState {
             item,
             in_picture,
             is_carried,
+            explanation,
             // This follows from the lesson's step.
             lesson_nodes: _,
             // These last only while the user points at something.
@@ -102,6 +103,9 @@ impl SharedState {
         let session = self.run.read();
         if self.is_inspecting() || session.traits().has_editor {
             view.add(SEEN, &[session.len()]);
+        }
+        if let Some(explanation) = explanation.filter(|_| self.is_inspecting()) {
+            explanation.add_to(&session, &mut view);
         }
         if let Some(press) = moves.pending_press.filter(|_| self.shows_play_panel()) {
             view.add(PRESSED, &press);
@@ -169,6 +173,7 @@ impl SharedState {
         } else if let Some(&[id]) = view.get(MESSAGE) {
             self.selection.select(Selection::Message(id), false);
         }
+        self.selection.explanation = Explanation::from_view(&session, &view);
         drop(session);
         if let Some(&[len]) = view.get(SEEN) {
             self.run.handle.write(|session| simulate_only(session, len));
