@@ -41,6 +41,7 @@ mod retarget;
 mod script;
 mod situation;
 mod start;
+mod told_moves;
 mod words;
 
 use std::cell::OnceCell;
@@ -70,11 +71,14 @@ use self::situation::{
 };
 pub use self::start::Traffic;
 pub(super) use self::start::open_leniently;
+use self::told_moves::Replay;
+pub use self::told_moves::ToldMoves;
 
 /// What a [`Story`] depends on, besides the script, the move log and the run. It stays valid while this is equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StoryKey {
     moves: usize,
+    linked_moves: usize,
     actions: usize,
     violations: usize,
 }
@@ -82,7 +86,13 @@ pub struct StoryKey {
 impl StoryKey {
     /// Returns the key at the session's cursor.
     pub fn new(log: &MoveLog, session: &Session) -> Self {
+        Self::with_link(log, &ToldMoves::default(), session)
+    }
+
+    /// Returns the key of [`Story::with_link`].
+    pub fn with_link(log: &MoveLog, link: &ToldMoves, session: &Session) -> Self {
         Self {
+            linked_moves: link.leading_to(session).len(),
             moves: log.leading_to(session).len(),
             actions: session.state().actions_applied(),
             violations: session.state().properties.iter().filter(|property| property.is_violated()).count(),
@@ -119,34 +129,53 @@ pub struct Story {
     is_situation_new: bool,
     /// The challenges that the moves meet.
     successes: Vec<Success>,
+    /// What a link needs to tell the same.
+    pub told_moves: ToldMoves,
 }
 
 impl Story {
     /// Follows the latest move before the session's cursor. `is_met` tells whether the challenge with an id has been met
     /// before. This simulates up to a few thousand steps on a copy of the session.
     pub fn new(script: &Script, log: &MoveLog, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Self {
+        Self::with_link(script, log, &ToldMoves::default(), session, is_met)
+    }
+
+    /// Like [`Story::new`], but tells the moves of `link` while they lead to the cursor. Only those of `log` meet challenges.
+    pub fn with_link(
+        script: &Script,
+        log: &MoveLog,
+        link: &ToldMoves,
+        session: &Session,
+        is_met: &dyn Fn(&str) -> bool,
+    ) -> Self {
         let own_moves = log.leading_to(session);
-        let linked = if own_moves.is_empty() { linked_move(script, session) } else { None };
+        let mut known_moves = link.leading_to(session);
+        if known_moves.is_empty() {
+            known_moves.clone_from(&own_moves);
+        }
+        let linked = if known_moves.is_empty() { linked_move(script, session) } else { None };
         let origin = match linked {
             None => Origin::User,
             Some(_) if log.is_own_setup => Origin::OwnSetup,
             Some(_) => Origin::Link,
         };
-        let moves: Vec<&Move> = own_moves.iter().copied().chain(&linked).collect();
+        let moves: Vec<&Move> = known_moves.iter().copied().chain(&linked).collect();
 
         // Simulate the move and judge the challenges. Each forecast moves the cursor of the copy, so those of earlier
         // moves must come first.
         let mut copy = working_copy(session, !moves.is_empty());
         let mut judge = Judge::new(script, session, is_met);
         judge.test_earlier_moves(&mut copy, &own_moves, session.step());
-        let earlier_fault = acknowledge_earlier_fault(script, &mut copy, &own_moves, session.step());
+        let earlier_fault = acknowledge_earlier_fault(script, &mut copy, &known_moves, session.step());
         let forecast = Forecast::new(&mut copy, &moves, session.step());
         if own_moves.first().is_some_and(|it| it.kind.is_chosen()) {
             judge.test(&forecast);
         }
 
         // Choose the events to tell, and the words for the move.
-        let changed_requests = forecast.changed_requests(script.start_actions(session));
+        let replay = link.replay(session);
+        let linked_steps = replay.map(|it| it.changed_steps.as_slice());
+        let changed_requests = forecast.changed_requests(script.start_actions(session), linked_steps);
         let selection = event::choose(script, &forecast, session, changed_requests.last());
         let mut acknowledgement = earlier_fault.or_else(|| {
             let has_events = !selection.events.is_empty();
@@ -156,22 +185,28 @@ impl Story {
             let is_automatic = |made: &&Move| matches!(made.kind, MoveKind::Automatic { .. });
             made.has_request |= forecast.moves_since_rest().iter().any(is_automatic);
         }
-        Self::conclude(
+        let mut story = Self::conclude(
             script,
             &forecast,
-            own_moves.first().copied(),
+            known_moves.first().copied(),
+            replay,
             acknowledgement,
             selection,
             judge.successes,
-        )
+        );
+        let changed_steps = changed_requests.iter().map(|request| request.step).collect();
+        let replay = Replay { changed_steps, is_situation_new: story.is_situation_new };
+        story.told_moves = ToldMoves::new(&known_moves, replay);
+        story
     }
 
     /// Completes a story: finds where the run rests, and whether the result is an event or the situation there.
-    /// `own_move` is the forecast's move, unless that came with a link.
+    /// `own_move` is the forecast's move, unless a link has only its actions.
     fn conclude(
         script: &Script,
         forecast: &Forecast<'_>,
         own_move: Option<&Move>,
+        linked_replay: Option<&Replay>,
         acknowledgement: Option<Acknowledgement>,
         mut selection: Selection,
         successes: Vec<Success>,
@@ -191,8 +226,13 @@ impl Story {
             mark_past_violations(&mut selection.events, &situations, at_rest.as_ref(), forecast);
         }
         // A replay may reach the same words in another way.
-        let is_situation_new = (is_rest_outcome && is_replayed)
-            || own_move.and_then(|made| earlier_situation(script, forecast, made)) != at_rest;
+        let is_situation_new = match linked_replay {
+            Some(replay) => replay.is_situation_new,
+            None => {
+                (is_rest_outcome && is_replayed)
+                    || own_move.and_then(|made| earlier_situation(script, forecast, made)) != at_rest
+            }
+        };
         if is_situation_new && is_rest_outcome {
             selection.demote_outcome(forecast);
         }
@@ -218,6 +258,7 @@ impl Story {
             horizon_situation: OnceCell::new(),
             is_situation_new,
             successes,
+            told_moves: ToldMoves::default(),
         }
     }
 

@@ -178,6 +178,7 @@ impl Play {
 
     /// Brings the narrator to the cursor, and returns whether its panel has changed.
     fn update_narrator(&mut self, state: &mut SharedState, is_frame: bool) -> bool {
+        let has_next_move = self.has_next_move(state);
         let Some(narrator) = &mut state.narrator.narrator else { return false };
         let session = state.run.read();
         if session.is_loading() {
@@ -198,10 +199,10 @@ impl Play {
         let met = narrator.met.clone();
         let has_changed = narrator.update(
             &session,
-            &state.moves.log,
+            &state.moves,
             self.refusal.as_ref(),
             is_playing,
-            !self.press.plan.is_empty(),
+            has_next_move,
             state.environment.lang,
         );
         if narrator.met != met && !state.is_figure {
@@ -229,7 +230,7 @@ impl Play {
 
     /// Puts the label of the narrator's latest event into the picture. A figure tells its events in sentences instead.
     fn update_label(&mut self, state: &SharedState) {
-        let has_labels = !state.is_figure && self.press.plan.is_empty();
+        let has_labels = !state.is_figure && !self.has_next_move(state);
         let story = if has_labels { state.narrator().and_then(Narrator::story) } else { None };
         let session = state.run.read();
         let label = story.and_then(|story| story.label(&session));

@@ -5,10 +5,12 @@
 
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_framework::run::view::View;
+use faultscope_lesson::narrator::ToldMoves;
 
 use super::{Explanation, SelectionState, SharedState};
 use crate::intent::Selection;
 use crate::lesson::LessonState;
+use crate::narrator::Narrator;
 use crate::view_mode::ViewMode;
 
 /// The fact of each view mode. It is written only if the rest of the link would open in another.
@@ -30,6 +32,8 @@ const PAUSED: &str = "paused";
 const SEEN: &str = "seen";
 /// A button whose fault is still to strike: see [`UserMoves::pending_press`](super::moves::UserMoves::pending_press).
 pub(crate) const PRESSED: &str = "pressed";
+/// See [`UserMoves::planned_after`](super::moves::UserMoves::planned_after).
+const PLANNED: &str = "planned";
 /// The most steps after the cursor that a view has simulated at once.
 const MAX_SEEN_STEPS: u64 = 100_000;
 /// Why the attempt at an exercise rests at the cursor.
@@ -54,7 +58,7 @@ impl SharedState {
             comparison: _,
             switch: _,
             opening: _,
-            // These follow from the run.
+            // This follows from the run and the moves that it tells.
             narrator: _,
             // Only an embed has these.
             clip: _,
@@ -117,6 +121,13 @@ impl SharedState {
         if let Some(lesson) = lesson.state.lesson() {
             lesson.write_view(&mut view);
         }
+        if self.shows_play_panel() && puzzle_link.is_none() {
+            if let Some(count) = moves.planned_after {
+                view.add(PLANNED, &[count]);
+            }
+            let story = self.narrator().and_then(Narrator::story);
+            story.map_or(&moves.linked, |story| &story.told_moves).write(&mut view);
+        }
         view
     }
 
@@ -174,6 +185,8 @@ impl SharedState {
             self.selection.select(Selection::Message(id), false);
         }
         self.selection.explanation = Explanation::from_view(&session, &view);
+        self.moves.linked = ToldMoves::read(&view, &session);
+        self.moves.planned_after = view.get(PLANNED).and_then(<[u64]>::first).copied();
         drop(session);
         if let Some(&[len]) = view.get(SEEN) {
             self.run.handle.write(|session| simulate_only(session, len));

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::schema::SettingValue;
-use faultscope_lesson::narrator::Script;
+use faultscope_lesson::narrator::{Script, ToldMoves};
 use faultscope_sim::RunSpec;
 
 use super::SharedState;
@@ -19,6 +19,10 @@ use crate::narrator::{Narrator, NarratorView};
 #[derive(Default)]
 pub(crate) struct UserMoves {
     pub(crate) log: MoveLog,
+    /// The latest moves of the link's author, until the run is edited.
+    pub(crate) linked: ToldMoves,
+    /// The number of the run's actions after which the latest press has another move to make, if it has one.
+    pub(crate) planned_after: Option<u64>,
     /// The log of the next run to open, if that repeats the displayed run's actions.
     next_log: Option<MoveLog>,
     /// The key of the setting whose slider or text field the user has used, with no other request since.
@@ -136,6 +140,8 @@ impl SharedState {
             self.selection.in_picture.clear();
         }
         self.moves.log.record(kind, &self.run.read());
+        self.moves.linked = ToldMoves::default();
+        self.moves.planned_after = None;
         self.moves.pending_start = None;
         self.forget_story();
     }

@@ -12,6 +12,7 @@ use faultscope_lab::control::ControlKind;
 use faultscope_lesson::Lesson;
 use faultscope_lesson::exercise::attempt::AttemptState;
 use faultscope_lesson::lesson::progress::{LessonProgress, LessonTask};
+use faultscope_lesson::narrator::{Remark, RemarkKind};
 use faultscope_lesson::puzzle::Puzzle;
 use faultscope_scene::Scene;
 use faultscope_testing::by_tier;
@@ -47,10 +48,8 @@ fn picture(page: &Page, session: &Session) -> Scene {
         is_dashboard: state.is_on_call(),
         ..RenderOptions::default()
     };
-    // An event's label belongs to the narrator, who tells a link's moves as someone else's.
-    let focus = if lesson.is_some() { session.focus() } else { Focus::NONE };
     // Which messages are routine depends on how long the latest move took to play.
-    let focus = &Focus { ignored_types: Vec::new(), ..focus.clone() };
+    let focus = &Focus { ignored_types: Vec::new(), ..session.focus().clone() };
     // The cards of a board keep their places from move to move, so only the moves that they offer are compared.
     render_into(Scene::default(), Frame { focus, ..session.into() }, &options)
 }
@@ -78,6 +77,8 @@ fn shown(page: &Page) -> Vec<(&'static str, String)> {
         (view.state, view.budget, (view.state != AttemptState::SolutionShown).then_some(view.report))
     });
     let comparison = state.comparison().map(|it| picture(page, &it.handle.read()));
+    let is_told = state.shows_play_panel() && puzzle.is_none();
+    let told = is_told.then(|| state.narrator_view());
     vec![
         (
             "place",
@@ -92,9 +93,17 @@ fn shown(page: &Page) -> Vec<(&'static str, String)> {
         ("puzzle", format!("{puzzle:?}")),
         ("selection", format!("{:?}", state.is_inspecting().then(|| state.selection().item))),
         ("picked", format!("{:?}", state.selection().in_picture)),
+        ("history", format!("{:?}", told.map(|view| Vec::from_iter(view.remarks.iter().map(Remark::text))))),
         ("picture", format!("{:?}", picture(page, &session))),
         ("comparison", format!("{comparison:?}")),
     ]
+}
+
+/// Returns the large sentence of *Play*, unless it says why a move was refused, which no link holds.
+fn sentence(page: &Page) -> Option<String> {
+    let view = page.controller.state.narrator_view();
+    let is_told = page.controller.state.shows_play_panel() && page.controller.puzzle_view().is_none();
+    view.sentence.as_ref().filter(|it| is_told && it.kind != RemarkKind::Refusal).map(Remark::text)
 }
 
 /// Opens the address of a page that stands still in a fresh one, and describes the first difference.
@@ -107,7 +116,10 @@ fn difference(page: &mut Page) -> Option<String> {
             .then_some(address);
     }
     fresh.settle();
-    let ((name, sent), (_, received)) = shown(page).into_iter().zip(shown(&fresh)).find(|(a, b)| a != b)?;
+    let sentences =
+        sentence(page).map(|sent| (("sentence", sent), ("sentence", sentence(&fresh).unwrap_or_default())));
+    let ((name, sent), (_, received)) =
+        shown(page).into_iter().zip(shown(&fresh)).chain(sentences).find(|(a, b)| a != b)?;
     let common = sent.chars().zip(received.chars()).take_while(|(a, b)| a == b).count();
     let [sent, received] = [sent, received]
         .map(|text| String::from_iter(text.chars().skip(common.saturating_sub(80)).take(200)));
@@ -170,6 +182,55 @@ fn address_holds_random_games() {
 fn address_holds_random_games_in_every_lab() {
     let games = swept_labs().flat_map(|lab| (0..by_tier(6, 100)).map(move |seed| (lab, seed)));
     assert_none(&Vec::from_iter(games.filter_map(|(lab, seed)| try_game(lab, seed))));
+}
+
+#[test]
+fn address_tells_the_latest_move_and_meets_no_challenge() {
+    let press = |lab: &str, label: &str| {
+        let page = Page::open(&format!("play:{lab}"));
+        let controls = page.session().variant().controls(page.session().world(), page.session().settings());
+        Intent::Press(controls.iter().position(|it| it.label.get(Lang::En) == label).unwrap())
+    };
+    let set = |key, value: &str| Intent::AdjustSetting(key, value.to_owned());
+    let (write, read) = (press("quorum", "Write a value"), press("quorum", "Read the value"));
+    let crash = Intent::Act(Action::crash(NodeId::server(2)));
+    let games = [
+        (
+            "quorum",
+            vec![(set("write_quorum", "2"), 0.0), (write.clone(), 3_500.0), (read.clone(), 5_000.0)],
+            "reads 2",
+        ),
+        (
+            "quorum",
+            vec![(write.clone(), 300.0), (crash.clone(), 300.0), (read, 9_000.0)],
+            "Without Replica n2",
+        ),
+        ("quorum", vec![(write, 100.0)], "You asked"),
+        ("quorum", vec![(crash, 3_000.0), (Intent::Undo, 100.0)], "n2"),
+        ("ring", vec![(press("ring", "Add server"), 3_000.0), (set("look_up", "banana"), 4_000.0)], "banana"),
+        ("commit", vec![(press("commit", "Crash the coordinator"), 100.0)], "“Crash the coordinator”"),
+        ("commit", vec![(press("commit", "Crash the coordinator"), 6_000.0)], "You crashed the coordinator"),
+    ];
+    let mut differences = Vec::new();
+    for (lab, moves, words) in games {
+        let mut page = Page::open(&format!("play:{lab}"));
+        page.frame_ms = 50.0;
+        for (intent, duration_ms) in moves {
+            page.send(intent);
+            watch(&mut page, duration_ms);
+        }
+        page.send(Intent::Pause);
+        page.settle();
+        assert!(sentence(&page).unwrap().contains(words), "{words}: {:?}", sentence(&page));
+        differences.extend(difference(&mut page));
+        let mut fresh = Page::open(&page.url());
+        fresh.settle();
+        assert_eq!(fresh.url(), page.url());
+        fresh.send(Intent::Play);
+        watch(&mut fresh, 10_000.0);
+        assert!(!fresh.met().contains(&true), "{}", page.url());
+    }
+    assert_none(&differences);
 }
 
 /// Reads a lesson carelessly to its end, and tries the address at every rest.
@@ -398,6 +459,16 @@ fn any_numbers_in_a_view_open() {
                 let page =
                     Page::open(&format!("{}:{};r1;s1;t60;pnode.view.{view}", lab.id, variant.info().id));
                 assert!(!picture(&page, &page.session()).is_empty());
+            }
+            for kind in 0..7 {
+                let moves = format!("moves_{kind}_1_0_9_0_7_{kind}_1_1_0_1_7_{numbers}");
+                let facts =
+                    ["undone", "violated", "changed", "planned"].map(|name| format!("{name}_{numbers}"));
+                let run = format!("{}:{};r1;s1;@9crash.n1;t60", lab.id, lab.variants[0].info().id);
+                for moves in [moves, format!("moves_{kind}_1_1_0_1_7_{kind}_0_0_9_0_7")] {
+                    let page = Page::open(&format!("{run};pview.play.{moves}.{}", facts.join(".")));
+                    assert!(!picture(&page, &page.session()).is_empty());
+                }
             }
             let view = ["answers", "shown", "skipped", "done", "solved", "paused", "attempt"]
                 .map(|name| format!("{name}_{numbers}"))

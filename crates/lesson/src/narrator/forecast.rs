@@ -231,10 +231,14 @@ impl<'a> Forecast<'a> {
     }
 
     /// Returns the requests, after the first `skipped` actions, that the move has replayed with another outcome.
-    pub(super) fn changed_requests(&self, skipped: usize) -> Vec<Request> {
+    /// A link has them as `linked_steps`.
+    pub(super) fn changed_requests(&self, skipped: usize, linked_steps: Option<&[u64]>) -> Vec<Request> {
         let Some(MoveKind::Change(_, baseline)) = self.made().map(|it| &it.kind) else { return Vec::new() };
         let mut requests = Request::recent(self.session, skipped);
-        requests.retain(|request| baseline.differs_from(request));
+        requests.retain(|request| match linked_steps {
+            Some(steps) => steps.contains(&request.step),
+            None => baseline.differs_from(request),
+        });
         requests
     }
 

@@ -22,7 +22,7 @@ use crate::language::moves::has_effect;
 use crate::strings;
 
 /// The maximum number of actions that a sentence lists.
-const MAX_LISTED_ACTIONS: usize = 3;
+pub(super) const MAX_LISTED_ACTIONS: usize = 3;
 /// The maximum number of a burst's moves that a sentence lists. Repetitions count once.
 const MAX_LISTED_MOVES: usize = 4;
 

@@ -116,8 +116,20 @@ impl Play {
         }
     }
 
+    /// Returns whether the latest press has another move to make. That of a link is among the run's own actions.
+    pub(super) fn has_next_move(&self, state: &SharedState) -> bool {
+        let session = state.run.read();
+        let applied = session.state().actions_applied();
+        let is_linked =
+            state.moves.planned_after == Some(applied as u64) && applied < session.run().actions().len();
+        is_linked || !self.press.plan.is_empty()
+    }
+
     /// Keeps the moves that have yet to be made in the run's link.
-    pub(super) fn link_planned_moves(&self, state: &SharedState) {
+    pub(super) fn link_planned_moves(&self, state: &mut SharedState) {
+        if !self.press.plan.is_empty() {
+            state.moves.planned_after = Some(state.run.read().run().actions().len() as u64);
+        }
         if self.press.plan.is_empty() || state.is_figure {
             state.run.handle.write(|session| session.set_planned_run(None));
         } else if state.run.is_edited {
