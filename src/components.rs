@@ -3,6 +3,7 @@
 pub(crate) mod block_view;
 pub(crate) mod chunk_loader;
 pub(crate) mod diagram;
+pub(crate) mod draft;
 pub(crate) mod earlier_versions;
 pub(crate) mod error_card;
 pub(crate) mod header;

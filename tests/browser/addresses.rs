@@ -7,7 +7,8 @@ use crate::prelude::*;
 checks![
     Once(typing_writes_the_address_once_and_a_fresh_page_shows_the_case),
     Once(pending_fault_outlasts_a_visit_to_the_lessons),
-    Once(recap_leads_to_a_skipped_exercise)
+    Once(recap_leads_to_a_skipped_exercise),
+    Once(choices_within_a_tab_reach_a_fresh_page)
 ];
 
 const COUNT_WRITES_JS: &str = "window.writes = 0;
@@ -63,4 +64,45 @@ fn recap_leads_to_a_skipped_exercise() {
     page.click(".open-tasks button");
     page.fast_forward_until("document.querySelector('#task')");
     page.finish();
+}
+
+fn choices_within_a_tab_reach_a_fresh_page() {
+    let zoom_and_cut: fn(&mut Page) = |page| {
+        for key in ["in", "in", "across"] {
+            page.click(&format!(".spacetime-tools [data-key={key}]"));
+        }
+    };
+    let filter: fn(&mut Page) = |page| {
+        page.eval(
+            "document.querySelectorAll('.events select').forEach(menu => {
+                menu.selectedIndex = 2;
+                menu.dispatchEvent(new Event('change', { bubbles: true }));
+            }), true",
+        );
+        page.click(".events header button");
+        page.wait_for("document.querySelector('#log-search:focus')");
+        page.type_text("AppendEntries");
+    };
+    let diagram = "(({ from_us, until_us }) => [from_us, until_us])(JSON.parse(faultscope_spacetime()))
+        + document.querySelector('.spacetime-caption').textContent";
+    let log = "[...document.querySelectorAll('.events :is(select, input)')].map(it => it.value)
+        + document.querySelector('.log').textContent";
+    for (tab, choose, shown) in [("spacetime", zoom_and_cut, diagram), ("events", filter, log)] {
+        let read = |page: &mut Page| {
+            page.wait_for(&format!("document.querySelector('section.{tab}')"));
+            page.settle();
+            page.eval(shown)
+        };
+        let mut page = Page::open(&format!("#raft:basic;r1;s1;t200;p{tab}"), View::TALL);
+        let before = read(&mut page);
+        choose(&mut page);
+        let sent = read(&mut page);
+        assert_ne!(sent, before);
+        let address = final_hash(&mut page);
+        page.finish();
+
+        let mut fresh = Page::open_in_new_context(&address, View::TALL);
+        assert_eq!(read(&mut fresh), sent, "{address}");
+        fresh.finish();
+    }
 }

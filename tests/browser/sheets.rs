@@ -9,6 +9,7 @@ checks![
     Once(random_seed_comes_from_browser_and_goes_into_url),
     SampleLabs(settings_are_validated_and_stored_in_url),
     Once(browser_back_reverts_setting),
+    Once(playback_keeps_what_is_being_typed),
     EveryLab(every_variant_can_be_chosen),
     SampleLabs(language_and_theme_apply_and_persist),
     Once(shortcut_help_opens_and_restores_focus),
@@ -57,6 +58,24 @@ fn browser_back_reverts_setting() {
     wait_for_url(&mut page, ";s7", true);
     page.wait_for("document.querySelector('#set-seed').value === '7'");
     assert_eq!(current_step(&mut page), 20);
+    page.finish();
+}
+
+fn playback_keeps_what_is_being_typed() {
+    let mut page = Page::open("#play:raft", View::DESKTOP);
+    page.wait_for("document.querySelector('.challenges')");
+    page.eval("[...document.querySelectorAll('button')].find(it => it.textContent.includes('Crash the leader')).click(), true");
+    choose_from_menu(&mut page, ".settings-btn");
+    page.click("#set-servers");
+    page.eval("document.querySelector('#set-servers').select(), true");
+    page.type_text("3");
+    let step = current_step(&mut page);
+    page.advance(2_000);
+    assert!(current_step(&mut page) > step);
+    assert_eq!(page.eval("document.querySelector('#set-servers').value"), "3");
+    page.key("Enter");
+    wait_for_url(&mut page, "servers=3", true);
+    wait_for_url(&mut page, "psettings", true);
     page.finish();
 }
 

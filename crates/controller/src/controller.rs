@@ -27,8 +27,9 @@ use crate::effect::Effect;
 use crate::figure::FigureView;
 use crate::handlers::{gestures, playback, shortcuts};
 use crate::input::{Environment, Input};
-use crate::intent::Intent;
+use crate::intent::{Intent, Tab};
 use crate::lesson::LessonState;
+use crate::panel_facts::PanelFacts;
 use crate::puzzle::{PuzzlePanel, PuzzleView};
 use crate::session_handle::SessionHandle;
 use crate::state::lesson::CurrentLesson;
@@ -108,7 +109,11 @@ impl Controller {
         state.reset_for_run();
         state.linked_view = Some(state.run.handle.read().view().clone());
         self.activity.on_event(state, Event::RunReplaced);
-        if !state.is_reopening {
+        let is_reopened = state.is_reopening;
+        if is_reopened {
+            state.panel_facts.remove(Tab::SpaceTime.facts());
+        } else {
+            state.panel_facts = PanelFacts::from_view(state.run.handle.read().view());
             state.notice = None;
             state.player.is_new_link = state.run.read().page_state.is_empty();
         }
@@ -122,6 +127,10 @@ impl Controller {
         self.select_activity();
         self.start_opened_run();
         self.publish(&before, Cause::Load);
+        // Its history entry was made from the run alone, without the panels that have stayed open.
+        if is_reopened {
+            self.state.effects.push(Effect::ScheduleUrlUpdate);
+        }
         self.take_effects()
     }
 

@@ -11,6 +11,7 @@ use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, ScheduledAction};
 
 use crate::highlight::Highlight;
+use crate::panel_facts::PanelFact;
 use crate::panes::Pane;
 use crate::view_mode::ViewMode;
 
@@ -163,6 +164,8 @@ pub enum Intent {
     MarkSteps(Vec<u64>),
     /// The causes of the property with this id are being listed, or none are.
     Explain(Option<&'static str>),
+    /// Records a choice within a tab of *Inspect*, or that it has been taken back.
+    SetPanelFact(PanelFact, Option<Vec<u64>>),
     /// Collapses or expands a side pane.
     TogglePane(Pane),
     /// Reports that a panel has loaded or unfolded, which may change the layout.
@@ -341,6 +344,15 @@ impl Tab {
             Self::Node => "node",
             Self::Events => "events",
             Self::SpaceTime => "spacetime",
+        }
+    }
+
+    /// Returns the choices that can be made within it.
+    pub(crate) const fn facts(self) -> &'static [PanelFact] {
+        match self {
+            Self::Properties | Self::Node => &[],
+            Self::Events => &[PanelFact::LogKind, PanelFact::LogNode, PanelFact::LogText],
+            Self::SpaceTime => &[PanelFact::Window, PanelFact::Cut],
         }
     }
 }

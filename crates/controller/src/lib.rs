@@ -25,6 +25,7 @@ pub mod live_region;
 mod motion_clock;
 pub mod narrator;
 pub mod notice;
+pub mod panel_facts;
 mod panel_params;
 pub mod panes;
 pub mod practice;

@@ -7,15 +7,15 @@
 
 use std::rc::Rc;
 
+use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::{Variant, VariantInfo};
 use faultscope_lesson::LessonError;
-use faultscope_lesson::narrator::{Remark, RemarkKind, Script, Story, StoryKey, Traffic};
+use faultscope_lesson::narrator::{Remark, RemarkKind, Script, Story, StoryKey, ToldMoves, Traffic};
 
 use crate::notice::{NoticeAction, counterexample_actions};
 use crate::progress::CompletedLessons;
-use crate::state::moves::UserMoves;
 use crate::strings;
 
 /// The number of suggestions in a row that the user ignores before they stop.
@@ -191,19 +191,17 @@ impl Narrator {
     pub(crate) fn update(
         &mut self,
         session: &Session,
-        moves: &UserMoves,
+        (log, linked): (&MoveLog, &ToldMoves),
         refusal: Option<&Refusal>,
         is_playing: bool,
         has_next_move: bool,
         lang: Lang,
     ) -> bool {
         let lab = session.lab();
-        let key = StoryKey::with_link(&moves.log, &moves.linked, session);
+        let key = StoryKey::with_link(log, linked, session);
         let story = match self.story.take() {
             Some((known_key, story)) if known_key == key => story,
-            _ => Story::with_link(&self.script, &moves.log, &moves.linked, session, &|id| {
-                self.met.contains(lab, id)
-            }),
+            _ => Story::with_link(&self.script, log, linked, session, &|id| self.met.contains(lab, id)),
         };
         for id in story.met_challenges(session.step()) {
             self.met.insert(lab, id);

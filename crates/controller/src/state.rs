@@ -42,6 +42,7 @@ use crate::layout::Layout;
 use crate::lesson::{LessonOrigin, LessonState};
 use crate::live_region::LiveRegion;
 use crate::notice::Notice;
+use crate::panel_facts::PanelFacts;
 use crate::session_handle::SessionHandle;
 use crate::strings;
 use crate::url::HistoryEntry;
@@ -77,6 +78,8 @@ pub struct SharedState {
     pub(crate) resumes_playback: bool,
     /// Whether the next run to open is the displayed one with such a change, and so stays in its view.
     pub(crate) is_reopening: bool,
+    /// What the user has chosen within the tabs of *Inspect*.
+    pub(crate) panel_facts: PanelFacts,
     pub(crate) notice: Option<Notice>,
     pub(crate) live_region: LiveRegion,
     /// Whether [`Self::report`] does anything. It does not in a figure, whose sentence takes the place of all reports.
@@ -161,6 +164,7 @@ impl SharedState {
             opening: None,
             resumes_playback: false,
             is_reopening: false,
+            panel_facts: PanelFacts::default(),
             notice: None,
             live_region: LiveRegion::default(),
             has_reports,

@@ -8,6 +8,7 @@ use faultscope_sim::{ActionTime, ScheduledAction};
 use web_sys::HtmlInputElement;
 
 use super::PanelProps;
+use crate::components::draft::{Draft, with_draft};
 use crate::components::icons::icon;
 use crate::prelude::*;
 
@@ -53,9 +54,12 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
                 None => field.set_value(&format_scaled(at_us, 3)),
             }
         });
+        let time = with_draft(format_scaled(at_us, 3), onchange, move |Draft { text, oninput, onchange }| {
+            html! { <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label} value={text} {oninput} {onchange} /> }
+        });
         html! {
             <li key={format!("{index} {}", scheduled.action)} class={(at_us > now_us).then_some("later")}>
-                <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label} value={format_scaled(at_us, 3)} {onchange} />
+                { time }
                 <button type="button" class="action-text" onclick={seek} title={fill!(strings::ACTION_LIST_SEEK, lang, what = description)}>{ &description }</button>
                 <button type="button" class="close" onclick={remove} aria-label={fill!(strings::ACTION_LIST_REMOVE, lang, what = description)}>{ icon(Icon::Close) }</button>
             </li>

@@ -8,6 +8,7 @@ use faultscope_sim::{MonitorStatus, PropertyKind};
 
 use super::PanelProps;
 use super::sheet::Sheet;
+use crate::components::draft::{Draft, with_draft};
 use crate::components::icons::icon;
 use crate::prelude::*;
 
@@ -92,10 +93,13 @@ fn RenameField(props: &RenameFieldProps) -> Html {
         let name = field_value(&event);
         on_intent.emit(Intent::Branch(BranchIntent::Rename(id, name)));
     });
-    html! {
-        <input class="field name" type="text" autocomplete="off" maxlength="60" aria-label={strings::BRANCH_NAME.get(props.lang)}
-            placeholder={props.title.clone()} value={props.name.clone()} {onchange} />
-    }
+    let (label, title) = (strings::BRANCH_NAME.get(props.lang), props.title.clone());
+    with_draft(props.name.clone(), onchange, move |Draft { text, oninput, onchange }| {
+        html! {
+            <input class="field name" type="text" autocomplete="off" maxlength="60" aria-label={label}
+                placeholder={title.clone()} value={text} {oninput} {onchange} />
+        }
+    })
 }
 
 /// Renders two branches side by side.

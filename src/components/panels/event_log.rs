@@ -4,10 +4,12 @@
 //! spacers. Their text comes from replaying those few dozen steps, which is fast anywhere in the run.
 
 use faultscope_controller::highlight::ResolvedHighlight;
+use faultscope_controller::panel_facts::PanelFact;
 use faultscope_controller::view::panels::event_log::{
-    DEFAULT_ROW_HEIGHT_PX, FilterCache, REPLAY_RADIUS_STEPS, Viewport, visible_range,
+    DEFAULT_ROW_HEIGHT_PX, FilterCache, LogChoice, REPLAY_RADIUS_STEPS, Viewport, categories, visible_range,
 };
 use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lines, search};
+use faultscope_framework::run::view::text_to_numbers;
 use faultscope_lab::units::format_log_time;
 use faultscope_scene::ColorToken;
 use faultscope_sim::{IndexEntry, StepKind};
@@ -23,27 +25,26 @@ const SEARCH_FIELD_ID: &str = "log-search";
 /// The event log pane.
 #[component]
 pub(crate) fn EventLog(props: &PanelProps) -> Html {
-    let filter = use_state(Filter::default);
-    let hides_background = use_state(|| true);
-    let is_search_open = use_state(|| false);
     let viewport = use_state(Viewport::default);
     let cache = use_state(|| Rc::new(RefCell::new(FilterCache::default())));
     let list = use_node_ref();
     let lang = props.lang;
     let highlight = use_context::<ResolvedHighlight>().unwrap_or_default();
     let session = props.handle.read();
-    cache.borrow_mut().update(&session, &filter, *hides_background);
+    let choice = LogChoice::new(&session);
+    let filter = &choice.filter;
+    cache.borrow_mut().update(&session, filter, choice.hides_background());
     let matching = cache.borrow();
     let cursor = session.step();
     let index = matching.line_index(cursor);
     use_viewport(&list, &viewport);
     use_follow_cursor(&list, &viewport, index, cursor);
     // Browsers honour `autofocus` only while nothing has the focus.
-    use_effect_with(*is_search_open, |_| focus::set_by_id(SEARCH_FIELD_ID));
+    use_effect_with(choice.is_search_open, |_| focus::set_by_id(SEARCH_FIELD_ID));
 
     let is_search = filter.needs_replay();
     let visible = if is_search {
-        search_results(&session, &filter, lang)
+        search_results(&session, filter, lang)
     } else {
         visible_lines(&session, &matching, *viewport, lang)
     };
@@ -54,12 +55,12 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
     });
     html! {
         <section class="section events" aria-label={strings::LOG.get(lang)}>
-            { filter_header(&session, &filter, &hides_background, &is_search_open, props) }
+            { filter_header(&session, &choice, props) }
             <div class="log" ref={list} {onscroll} onkeydown={arrow_key_handler(&props.on_intent)}>
                 <svg class="gap" width="1" height={format_length(visible.above)} aria-hidden="true" />
                 <ol>{ for visible.lines.iter().map(|row| render_line(row, &session, &highlight, props.lang, &props.on_intent)) }</ol>
                 <svg class="gap" width="1" height={format_length(visible.below)} aria-hidden="true" />
-                if visible.lines.is_empty() { <p class="note" role="status">{ empty_message(&session, &filter, *hides_background, lang) }</p> }
+                if visible.lines.is_empty() { <p class="note" role="status">{ empty_message(&session, filter, choice.hides_background(), lang) }</p> }
             </div>
         </section>
     }
@@ -114,41 +115,30 @@ fn search_results(session: &Session, filter: &Filter, lang: Lang) -> VisibleLine
     VisibleLines { lines, above: 0.0, below: 0.0 }
 }
 
-fn filter_header(
-    session: &Session,
-    filter: &UseStateHandle<Filter>,
-    hides_background: &UseStateHandle<bool>,
-    is_search_open: &UseStateHandle<bool>,
-    props: &PanelProps,
-) -> Html {
+fn filter_header(session: &Session, choice: &LogChoice, props: &PanelProps) -> Html {
     let lang = props.lang;
-    let toggle = callback!([filter, is_search_open], move |_: MouseEvent| {
-        is_search_open.set(!*is_search_open);
-        if *is_search_open {
-            filter.set(Filter { text: String::new(), ..(*filter).clone() });
-        }
+    let LogChoice { filter, kind_index, is_search_open } = choice;
+    let toggled = (!is_search_open).then(Vec::new);
+    let toggle = props
+        .on_intent
+        .reform(move |_: MouseEvent| Intent::SetPanelFact(PanelFact::LogText, toggled.clone()));
+    let pick_node = props.on_intent.reform(|event: Event| {
+        let node = field_value(&event).parse::<NodeId>().ok();
+        Intent::SetPanelFact(PanelFact::LogNode, node.map(|node| vec![node.code().into()]))
     });
-    let names = session.lab().kinds.iter().map(|kind| EventCategory::MessageType(kind.name));
-    let categories: Rc<[EventCategory]> = EventCategory::COMMON.into_iter().chain(names).collect();
-    let pick_node = callback!([filter], move |event: Event| {
-        let node = field_value(&event).parse().ok();
-        filter.set(Filter { node, ..(*filter).clone() });
+    let pick_category = props.on_intent.reform(|event: Event| {
+        let index = selected_index(&event) as u64;
+        Intent::SetPanelFact(PanelFact::LogKind, (index > 0).then(|| vec![index]))
     });
-    let pick_category = callback!([filter, categories, hides_background], move |event: Event| {
-        // The first two options are the main events and all events.
-        hides_background.set(selected_index(&event) == 0);
-        let category = selected_index(&event).checked_sub(2).and_then(|index| categories.get(index).copied());
-        filter.set(Filter { category, ..(*filter).clone() });
-    });
-    let on_query_input = callback!([filter], move |event: InputEvent| {
-        filter.set(Filter { text: field_value(&event), ..(*filter).clone() });
+    let on_query_input = props.on_intent.reform(|event: InputEvent| {
+        Intent::SetPanelFact(PanelFact::LogText, Some(text_to_numbers(&field_value(&event))))
     });
     let node_option = |id: NodeId| {
         let is_selected = filter.node == Some(id);
         html! { <option value={id.to_string()} selected={is_selected}>{ session.node_name(id, lang) }</option> }
     };
-    let category_option = |category: &EventCategory| {
-        let is_selected = filter.category == Some(*category);
+    let category_option = |category: EventCategory| {
+        let is_selected = filter.category == Some(category);
         html! { <option selected={is_selected}>{ category.label(lang) }</option> }
     };
     html! {
@@ -156,9 +146,9 @@ fn filter_header(
             <header>
                 <h2 class="visually-hidden">{ strings::LOG.get(lang) }</h2>
                 <select class="borderless log-kind" onchange={pick_category} aria-label={strings::LOG_KIND_FILTER.get(lang)}>
-                    <option selected={**hides_background}>{ strings::MAIN_EVENTS.get(lang) }</option>
-                    <option selected={filter.category.is_none() && !**hides_background}>{ strings::ALL_KINDS.get(lang) }</option>
-                    { for categories.iter().map(category_option) }
+                    <option selected={*kind_index == 0}>{ strings::MAIN_EVENTS.get(lang) }</option>
+                    <option selected={*kind_index == 1}>{ strings::ALL_KINDS.get(lang) }</option>
+                    { for categories(session).map(category_option) }
                 </select>
                 <select class="borderless" onchange={pick_node} aria-label={strings::LOG_NODE_FILTER.get(lang)}>
                     <option value="" selected={filter.node.is_none()}>{ strings::ALL_NODES.get(lang) }</option>
@@ -167,7 +157,7 @@ fn filter_header(
                 <button type="button" class="borderless" onclick={toggle} aria-expanded={is_search_open.to_string()}
                     aria-label={strings::LOG_SEARCH.get(lang)}>{ icon(Icon::Search) }</button>
             </header>
-            if **is_search_open {
+            if *is_search_open {
                 <input class="field" type="search" value={filter.text.clone()} oninput={on_query_input} id={SEARCH_FIELD_ID}
                     aria-label={strings::LOG_SEARCH.get(lang)} placeholder={strings::LOG_SEARCH.get(lang)} />
             }

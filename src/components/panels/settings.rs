@@ -9,6 +9,7 @@ use faultscope_lab::units::parse_scaled;
 
 use super::PanelProps;
 use super::sheet::Sheet;
+use crate::components::draft::{Draft, with_draft};
 use crate::components::icons::icon;
 use crate::prelude::*;
 
@@ -110,21 +111,26 @@ fn control(
     let unit = setting.unit;
     let id = id.to_owned();
     let number = |id: Option<String>, label: Option<&'static str>, value: u64, onchange: Callback<Event>| {
-        html! {
-            <input class="field num" {id} aria-label={label} type="text" inputmode="decimal" autocomplete="off"
-                value={format_value(value, unit)} {onchange} aria-describedby={help_id.to_owned()}
-                aria-invalid={is_invalid.then_some("true")} />
-        }
+        let help_id = help_id.to_owned();
+        with_draft(format_value(value, unit), onchange, move |Draft { text, oninput, onchange }| {
+            html! {
+                <input class="field num" id={id.clone()} aria-label={label} type="text" inputmode="decimal" autocomplete="off"
+                    value={text} {oninput} {onchange} aria-describedby={help_id.clone()}
+                    aria-invalid={is_invalid.then_some("true")} />
+            }
+        })
     };
     match (setting.kind, value) {
         (SettingKind::Number { min, max, .. }, SettingValue::Number(current)) => {
             let slider = slider_step(min, max, unit).map(|step| {
-                let oninput = number_handler(submit);
                 let label = setting.title.get(lang);
-                html! {
-                    <input class="slider" type="range" min={format_value(min, unit)} max={format_value(max, unit)} {step}
-                        value={format_value(current, unit)} onchange={oninput} aria-label={label} />
-                }
+                let slider = move |Draft { text, oninput, onchange }| {
+                    html! {
+                        <input class="slider" type="range" min={format_value(min, unit)} max={format_value(max, unit)} {step}
+                            value={text} {oninput} {onchange} aria-label={label} />
+                    }
+                };
+                with_draft(format_value(current, unit), number_handler(submit), slider)
             });
             html! {
                 <div class="control">{ slider }{ number(Some(id), None, current, number_handler(submit)) }<span class="unit">{ unit_symbol(unit) }</span></div>
@@ -181,12 +187,15 @@ fn control(
         }
         (SettingKind::FreeText { .. }, SettingValue::FreeText(text)) => {
             let onchange = submit.reform(|event: Event| RawInput::FreeText(field_value(&event)));
-            html! {
-                <div class="control">
-                    <textarea class="field code" {id} rows="4" autocomplete="off" spellcheck="false" value={text}
-                        {onchange} aria-describedby={help_id.to_owned()} aria-invalid={is_invalid.then_some("true")} />
-                </div>
-            }
+            let help_id = help_id.to_owned();
+            with_draft(text.to_owned(), onchange, move |Draft { text, oninput, onchange }| {
+                html! {
+                    <div class="control">
+                        <textarea class="field code" id={id.clone()} rows="4" autocomplete="off" spellcheck="false" value={text}
+                            {oninput} {onchange} aria-describedby={help_id.clone()} aria-invalid={is_invalid.then_some("true")} />
+                    </div>
+                }
+            })
         }
         // The session parses each value with its schema, so the kinds always match.
         _ => html! {},
@@ -251,14 +260,19 @@ fn SeedField(props: &SeedFieldProps) -> Html {
             }
         })
     };
+    let aria_invalid = is_invalid.then_some("true");
+    let field = with_draft(props.seed.to_string(), onchange, move |Draft { text, oninput, onchange }| {
+        html! {
+            <input class="field num" id="set-seed" type="text" inputmode="numeric" autocomplete="off"
+                value={text} {oninput} {onchange} aria-describedby="set-seed-help" aria-invalid={aria_invalid} />
+        }
+    });
     let help = if *is_invalid { strings::EXPECTED_SEED } else { strings::SEED_HELP };
     html! {
         <div class={classes!("setting", is_invalid.then_some("wrong"))}>
             <label for="set-seed">{ strings::SEED.get(lang) }</label>
             <div class="control">
-                <input class="field num" id="set-seed" type="text" inputmode="numeric" autocomplete="off"
-                    value={props.seed.to_string()} {onchange} aria-describedby="set-seed-help"
-                    aria-invalid={is_invalid.then_some("true")} />
+                { field }
                 <button type="button" class="btn" onclick={on_next}>{ icon(Icon::Seed) }{ strings::ANOTHER_SEED.get(lang) }</button>
                 <button type="button" class="btn" id="random-seed" onclick={on_random}>{ strings::RANDOM_SEED.get(lang) }</button>
             </div>

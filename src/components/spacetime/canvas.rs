@@ -3,6 +3,8 @@
 //! The canvas repaints on change, and during playback no more often than the panels. Only the cursor line
 //! moves every frame.
 
+mod link;
+
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::puzzle::STEPS_PARAM;
 use faultscope_controller::view::spacetime::window::{panned, scrolled_to, with_margins, zoomed};
@@ -62,6 +64,8 @@ pub(crate) struct SpacetimeCanvas {
     /// The repaint function, set when the panel mounts so that the timeline's chunk does not include the
     /// drawing code.
     repaint_fn: Cell<Option<fn(&Self)>>,
+    /// Receives the window and the cut, for the link.
+    pub(super) on_intent: RefCell<Callback<Intent>>,
 }
 
 /// The part of the timeline bracket being dragged.
@@ -82,6 +86,10 @@ struct ViewState {
     is_playing: bool,
     highlight: ResolvedHighlight,
     window: Option<TimeWindow>,
+    /// Whether the user has zoomed or moved it.
+    is_window_chosen: bool,
+    /// Whether the window and the cut of the run's link have been read.
+    has_read_link: bool,
     /// Whether the window was sized for a run that goes step by step.
     is_manual: bool,
     /// Whether the window scrolls with the cursor.
@@ -143,6 +151,8 @@ impl SpacetimeCanvas {
             is_playing: false,
             highlight: ResolvedHighlight::default(),
             window: None,
+            is_window_chosen: false,
+            has_read_link: false,
             is_manual: false,
             follows_cursor: true,
             last_cursor_us: 0,
@@ -170,6 +180,7 @@ impl SpacetimeCanvas {
             dom_cache: RefCell::default(),
             paint_ms: Cell::new(0.0),
             repaint_fn: Cell::new(None),
+            on_intent: RefCell::default(),
         }
     }
 
@@ -177,6 +188,8 @@ impl SpacetimeCanvas {
     pub(crate) fn reset(&self) {
         let mut state = self.state.borrow_mut();
         state.window = None;
+        state.is_window_chosen = false;
+        state.has_read_link = false;
         state.hovered = None;
         state.focused = None;
         state.follows_cursor = true;
@@ -219,6 +232,7 @@ impl SpacetimeCanvas {
             }
             self.fit(&mut state);
             follow_cursor(&mut state, &session);
+            state.read_link(&session);
         }
         self.repaint();
     }
@@ -287,6 +301,7 @@ impl SpacetimeCanvas {
             web_sys::console::warn_2(&"failed to paint the space-time diagram:".into(), &reason);
         }
         state.scene = Some(scene);
+        state.write_link(&session, &self.on_intent.borrow());
         drop(state);
         self.set_caption(&self.caption, caption);
         self.update_cursor(&session);
@@ -508,9 +523,7 @@ impl SpacetimeCanvas {
             let by_us = -(delta_px / state.size.0.max(1.0) * window.length_us() as f64) as i64;
             let session = handle.read();
             let window = panned(window, by_us, session.end_us());
-            state.window = Some(window);
-            state.follows_cursor = window.contains(session.now_us());
-            state.cone = None;
+            state.choose_window(window, &session);
         }
         self.repaint();
     }
@@ -527,9 +540,7 @@ impl SpacetimeCanvas {
             let middle_us = u64::midpoint(window.from_us, window.until_us);
             let around_us = around.map(|x| frame.time(x)).or(cursor_us).unwrap_or(middle_us);
             let window = zoomed(window, around_us, factor, session.end_us());
-            state.window = Some(window);
-            state.follows_cursor = window.contains(session.now_us());
-            state.cone = None;
+            state.choose_window(window, &session);
         }
         self.repaint();
     }
@@ -541,8 +552,9 @@ impl SpacetimeCanvas {
             let Some(handle) = state.handle.clone() else { return };
             let session = handle.read();
             let whole = TimeWindow { from_us: 0, until_us: session.end_us().max(1) };
+            state.is_window_chosen = state.window != Some(whole);
             state.window =
-                Some(if state.window == Some(whole) { default_window(&state, &session) } else { whole });
+                Some(if state.is_window_chosen { whole } else { default_window(&state, &session) });
             state.follows_cursor = true;
             state.cone = None;
         }
@@ -577,9 +589,7 @@ impl SpacetimeCanvas {
                     TimeWindow { until_us: to_us.max(window.from_us + min_length_us), ..window }
                 }
             };
-            state.window = Some(window);
-            state.follows_cursor = window.contains(session.now_us());
-            state.cone = None;
+            state.choose_window(window, &session);
         }
         self.repaint_if_loaded();
         true
@@ -736,6 +746,13 @@ fn marker_labels(scene: &Scene) -> Vec<&str> {
 }
 
 impl ViewState {
+    fn choose_window(&mut self, window: TimeWindow, session: &Session) {
+        self.window = Some(window);
+        self.is_window_chosen = true;
+        self.follows_cursor = window.contains(session.now_us());
+        self.cone = None;
+    }
+
     fn chart(&self) -> Option<&SpacetimeChart> {
         match &self.cache.as_ref()?.data {
             WindowData::Chart(chart) => Some(chart),

@@ -134,7 +134,8 @@ impl Component for SpaceTime {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
-        let SpaceTimeProps { handle, lang, theme, is_playing, spacetime, .. } = ctx.props();
+        let SpaceTimeProps { handle, lang, theme, is_playing, spacetime, on_intent, .. } = ctx.props();
+        spacetime.on_intent.replace(on_intent.clone());
         let surface = self.surface.cast::<Element>();
         if self.wheel_listener.as_ref().map(|(element, _)| element) != surface.as_ref() {
             spacetime.release_canvas();

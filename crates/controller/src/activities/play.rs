@@ -199,7 +199,7 @@ impl Play {
         let met = narrator.met.clone();
         let has_changed = narrator.update(
             &session,
-            &state.moves,
+            (&state.moves.log, &state.moves.linked),
             self.refusal.as_ref(),
             is_playing,
             has_next_move,

@@ -79,9 +79,12 @@ impl Controller {
             Input::Intent(Intent::Highlight(item)) if *item == self.state.selection.highlight => {
                 Cause::Invisible
             }
-            Input::Intent(Intent::TogglePane(_) | Intent::PanelLoaded) | Input::RefreshPanels => {
-                Cause::Refresh
+            // That diagram has already painted itself.
+            Input::Intent(Intent::SetPanelFact(fact, _)) if Tab::SpaceTime.facts().contains(fact) => {
+                Cause::Invisible
             }
+            Input::Intent(Intent::TogglePane(_) | Intent::PanelLoaded | Intent::SetPanelFact(..))
+            | Input::RefreshPanels => Cause::Refresh,
             Input::Intent(Intent::SeekTime(_) | Intent::SeekClip(_)) => Cause::Scrub,
             Input::LessonLoaded(_, Err(_)) | Input::LessonFailed(_) => Cause::Load,
             _ => Cause::Request,

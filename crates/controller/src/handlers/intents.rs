@@ -136,6 +136,10 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         Intent::Explain(property) => {
             state.selection.explanation = property.map(|id| Explanation::new(&state.run.read(), id));
         }
+        Intent::SetPanelFact(fact, numbers) => {
+            state.panel_facts.set(fact, numbers);
+            state.store_lesson_link();
+        }
         Intent::MarkSteps(steps) => {
             state.effects.push(Effect::MarkSteps(steps, Box::new(state.run.read().spec_without_cursor())));
         }

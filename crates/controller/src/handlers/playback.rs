@@ -78,6 +78,7 @@ pub(crate) const fn spares_animation(intent: &Intent) -> bool {
             | Intent::Title(_)
             | Intent::MarkSteps(_)
             | Intent::Explain(_)
+            | Intent::SetPanelFact(..)
             | Intent::NodeNames(_)
             | Intent::Lang(_)
             | Intent::Theme(_)

@@ -178,7 +178,8 @@ impl SharedState {
             LessonState::Loading(source, Some(step)) if self.lesson.is_linked => (source.id, Some(*step)),
             LessonState::Open(lesson) if self.lesson.has_own_runs && lesson.is_as_scripted(&session) => {
                 // Without a step, the lesson starts afresh.
-                let is_fresh = lesson.position() == 0 && view.is_empty();
+                let is_playing = self.player.playback.transition().is_some();
+                let is_fresh = lesson.position() == 0 && view.is_empty() && is_playing;
                 (session.lab().lesson(&lesson.lesson().id)?.id, (!is_fresh).then_some(lesson.position() + 1))
             }
             _ => return None,

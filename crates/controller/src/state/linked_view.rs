@@ -50,9 +50,10 @@ impl SharedState {
             puzzle_link,
             selection,
             moves,
-            // See `paused_position` and `add_mode`. The speed and the projector view belong to the device.
+            panel_facts,
+            layout,
+            // See `paused_position`. The speed belongs to the device.
             player: _,
-            layout: _,
             // The link has these in other fields.
             run: _,
             comparison: _,
@@ -127,6 +128,9 @@ impl SharedState {
             }
             let story = self.narrator().and_then(Narrator::story);
             story.map_or(&moves.linked, |story| &story.told_moves).write(&mut view);
+        }
+        if self.is_inspecting() {
+            panel_facts.add_to(&mut view, layout.tab.facts());
         }
         view
     }

@@ -1,5 +1,6 @@
 //! The address holds what is on the screen: a fresh page that opens it shows the same run, picture and verdicts.
 
+use faultscope_controller::intent::Overlay;
 use faultscope_controller::intent::Tab;
 use faultscope_controller::puzzle::PuzzleIntent;
 use faultscope_controller::view::panels::share::omission_note;
@@ -231,6 +232,25 @@ fn address_tells_the_latest_move_and_meets_no_challenge() {
         assert!(!fresh.met().contains(&true), "{}", page.url());
     }
     assert_none(&differences);
+}
+
+#[test]
+fn address_keeps_the_sheet_and_the_sentence_after_a_change_of_setting() {
+    let mut page = Page::open("play:raft");
+    page.send(Intent::Act(Action::crash(NodeId::server(1))));
+    page.send(Intent::Pause);
+    page.send(Intent::Overlay(Some(Overlay::Settings)));
+    page.send(Intent::Setting("servers", "3".to_owned()));
+    assert!(page.url().contains("psettings"), "{}", page.url());
+    assert_eq!(difference(&mut page), None);
+}
+
+#[test]
+fn first_step_of_a_lesson_is_linked_by_its_end_once_it_has_played() {
+    let mut page = Page::open("raft/first-election");
+    assert_eq!(page.url(), "raft/first-election");
+    page.settle();
+    assert_eq!(page.url(), "raft/first-election/1");
 }
 
 /// Reads a lesson carelessly to its end, and tries the address at every rest.

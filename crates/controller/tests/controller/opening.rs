@@ -125,7 +125,7 @@ fn back_returns_to_each_place_as_it_was_left() {
 }
 
 #[test]
-fn play_keeps_its_moves_and_playback_in_the_history_but_not_in_the_link() {
+fn play_keeps_its_undo_and_playback_in_the_history_but_not_in_the_link() {
     let is_anothers = |page: &Page| {
         page.controller.state.narrator_view().remarks.iter().any(|it| it.text().contains("omeone"))
     };
@@ -144,7 +144,8 @@ fn play_keeps_its_moves_and_playback_in_the_history_but_not_in_the_link() {
             page.key(" ");
         }
         let shared = Page::open(&page.url());
-        assert!(is_anothers(&shared) && !shared.session().can_undo() && !shared.is_playing(), "{link}");
+        assert!(!is_anothers(&shared) && !shared.session().can_undo() && !shared.is_playing(), "{link}");
+        assert!(is_anothers(&Page::open(&page.session().spec_at_cursor().to_string())), "{link}");
         page.navigate("paxos");
         page.go_back();
         assert!(!is_anothers(&page) && page.is_playing() == is_playing, "{link}");

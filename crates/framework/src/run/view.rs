@@ -99,6 +99,18 @@ impl View {
     }
 }
 
+/// Returns a text as the numbers of a fact, each for 8 bytes. Null characters are lost.
+pub fn text_to_numbers(text: &str) -> Vec<u64> {
+    let to_number = |bytes: &[u8]| bytes.iter().fold(0, |number, &byte| number << 8 | u64::from(byte));
+    text.as_bytes().chunks(8).map(to_number).collect()
+}
+
+/// Reads the result of [`text_to_numbers`]. Returns `None` if it is not UTF-8.
+pub fn text_from_numbers(numbers: &[u64]) -> Option<String> {
+    let bytes = numbers.iter().flat_map(|number| number.to_be_bytes());
+    String::from_utf8(bytes.filter(|&byte| byte != 0).collect()).ok()
+}
+
 fn words_of(name: &str, numbers: &[u64]) -> Vec<String> {
     let mut words = Vec::new();
     let mut word = name.to_owned();

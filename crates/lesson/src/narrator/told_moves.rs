@@ -5,7 +5,7 @@
 
 use faultscope_framework::run::move_log::{Move, MoveKind, PressedButton, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::Session;
-use faultscope_framework::run::view::View;
+use faultscope_framework::run::view::{View, text_from_numbers, text_to_numbers};
 use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_sim::{RunSpec, ScheduledAction};
@@ -22,7 +22,7 @@ const VIOLATED: &str = "violated";
 const CHANGED: &str = "changed";
 /// That a replay has left the situation as it was.
 const SAME: &str = "same";
-/// The text of the actions that the latest move took back, in groups of 8 bytes.
+/// The text of the actions that the latest move took back.
 const UNDONE: &str = "undone";
 
 const ACTIONS: u64 = 0;
@@ -100,13 +100,13 @@ impl ToldMoves {
                 view.add(CHANGED, &[step]);
             }
         }
-        if let Some(MoveKind::Undo(undone, _)) = self.moves.first().map(|made| &made.kind) {
+        if let Some(MoveKind::Undo(undone, _)) = self.moves.first().map(|made| &made.kind)
+            && !undone.is_empty()
+        {
             // One more than a sentence lists shows that there are too many.
             let listed = undone.iter().take(MAX_LISTED_ACTIONS + 1);
             let text = Vec::from_iter(listed.map(ToString::to_string)).join(";");
-            for bytes in text.as_bytes().chunks(8) {
-                view.add(UNDONE, &[bytes.iter().fold(0, |number, &byte| number << 8 | u64::from(byte))]);
-            }
+            view.add(UNDONE, &text_to_numbers(&text));
         }
     }
 
@@ -221,8 +221,7 @@ fn read_change(key_code: u64, view: &View, session: &Session) -> Option<MoveKind
 }
 
 fn read_undone(view: &View, session: &Session) -> Option<Vec<ScheduledAction>> {
-    let bytes = view.get(UNDONE)?.iter().flat_map(|number| number.to_be_bytes()).filter(|&byte| byte != 0);
-    let text = String::from_utf8(bytes.collect()).ok()?;
+    let text = text_from_numbers(view.get(UNDONE)?)?;
     let start = RunSpec::new(session.lab().id, session.variant().info().id);
     Some(format!("{start};{text}").parse::<RunSpec>().ok()?.actions)
 }

@@ -9,9 +9,13 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::render::eventlog::Filter;
+use faultscope_core::NodeId;
+use faultscope_framework::render::eventlog::{EventCategory, Filter};
 use faultscope_framework::run::session::Session;
+use faultscope_framework::run::view::text_from_numbers;
 use faultscope_sim::{ScheduledAction, SimConfig};
+
+use crate::panel_facts::PanelFact;
 
 /// The number of extra lines rendered above and below the viewport.
 const OVERSCAN_LINES: u64 = 8;
@@ -21,6 +25,45 @@ pub const REPLAY_RADIUS_STEPS: u64 = 2_000;
 
 /// The assumed line height until one has been measured.
 pub const DEFAULT_ROW_HEIGHT_PX: f64 = 24.0;
+
+/// What the user has chosen above the log.
+pub struct LogChoice {
+    /// The filter that results.
+    pub filter: Filter,
+    /// The option in the menu of kinds, which lists the main events, all events, and then the [`categories`].
+    pub kind_index: usize,
+    /// Whether the search field is shown.
+    pub is_search_open: bool,
+}
+
+impl LogChoice {
+    /// Reads the session's view. A kind or a node that the run does not have filters nothing.
+    pub fn new(session: &Session) -> Self {
+        let number = |fact: PanelFact| u16::try_from(*fact.get(session)?.first()?).ok();
+        let kind_index = number(PanelFact::LogKind).map_or(0, usize::from);
+        let text = PanelFact::LogText.get(session).and_then(text_from_numbers);
+        let node = number(PanelFact::LogNode).and_then(NodeId::from_code);
+        let is_search_open = text.is_some();
+        let filter = Filter {
+            node: node.filter(|&node| session.world().node(node).is_some()),
+            category: kind_index.checked_sub(2).and_then(|index| categories(session).nth(index)),
+            text: text.unwrap_or_default(),
+        };
+        let kind_index = if filter.category.is_some() { kind_index } else { kind_index.min(1) };
+        Self { filter, kind_index, is_search_open }
+    }
+
+    /// Returns whether steps such as heartbeats are left out.
+    pub const fn hides_background(&self) -> bool {
+        self.kind_index == 0
+    }
+}
+
+/// Returns the categories by which the session's log can be filtered.
+pub fn categories(session: &Session) -> impl Iterator<Item = EventCategory> {
+    let types = session.lab().kinds.iter().map(|kind| EventCategory::MessageType(kind.name));
+    EventCategory::COMMON.into_iter().chain(types)
+}
 
 /// The list's scroll position, height and row height, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]

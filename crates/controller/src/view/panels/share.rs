@@ -8,6 +8,7 @@ use faultscope_lab::i18n::{Lang, fill, format_list};
 use faultscope_lab::units::format_scaled;
 use faultscope_sim::RunSpec;
 
+use crate::lesson::RECORDER_PARAM;
 use crate::{strings, url};
 
 /// The virtual time that a shared clip or animation shows before the first move, in microseconds.
@@ -23,6 +24,7 @@ pub fn omission_note(session: &Session, shows_hints: bool, lang: Lang) -> Option
         (!session.saved_branches().is_empty(), strings::LINK_OMITS_BRANCHES),
         (shows_hints, strings::LINK_OMITS_HINTS),
         (session.traits().has_editor && !session.settings().needs_file(), strings::LINK_OMITS_DRAFT),
+        (session.panels().iter().any(|panel| panel == RECORDER_PARAM), strings::LINK_OMITS_RECORDING),
         (!session.link_holds_view(), strings::LINK_OMITS_VIEW),
     ];
     let omitted = parts.iter().filter(|(applies, _)| *applies).map(|(_, part)| part.get(lang).to_owned());
