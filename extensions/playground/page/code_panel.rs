@@ -306,6 +306,13 @@ impl Component for CodePanel {
                 .and_then(|(_, line)| line)
                 .or_else(|| Some((1..).zip(contents.text.lines()).find(declares)?.0))
         });
+        // The run's program may be editable only because it equals the draft, which the next edit would end.
+        if let Some(SettingValue::Code(value)) = session.settings().get(code_setting::KEY)
+            && contents.read_only_code.is_none()
+            && !draft::is_own(value)
+        {
+            draft::record_run(value);
+        }
         drop(session);
         let editor = self.editor.get_or_insert_with(|| create_editor(&parent, &self.on_input));
         let label = strings::CODE_EDITOR_HELP.get(ctx.props().lang);

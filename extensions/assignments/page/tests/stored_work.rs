@@ -12,6 +12,7 @@ checks![
     Once(each_tab_keeps_its_student),
     Once(move_counts_after_another_tabs_hint),
     Once(assigned_lesson_reopens_at_its_step),
+    Once(imported_program_can_be_edited_and_submitted),
     Once(everything_moves_to_another_browser),
     Once(full_storage_is_reported_with_a_way_out),
     Once(unknown_item_leaves_the_others_open)
@@ -92,6 +93,24 @@ fn assigned_lesson_reopens_at_its_step() {
     reload(&mut page);
     page.wait_for(current_step);
     assert_eq!((page.eval(&position), page.eval(&at_second_step)), (json!(1), json!(true)));
+    page.finish();
+}
+
+fn imported_program_can_be_edited_and_submitted() {
+    let set = assignment(&["challenge.playground.echo.none"]);
+    let work = Work::new(set.clone(), Name::new("Eve").unwrap());
+    let mut card = Scorecard::new(TaskList::new(set.clone()), work).unwrap();
+    assert!(card.submit(0, Answer::Program("// first".into())));
+    let mut page = Page::open_in_new_context(&format!("#{set}"), VIEW);
+    sign_in(&mut page, "Eve");
+    page.eval(&drop_js(&[card.work().to_file()]));
+    wait_for_text(&mut page, ".transfer-status", "Eve");
+    page.click(".item-list a");
+    wait_for_program(&mut page, "// first");
+    type_program(&mut page, "// second");
+    wait_for_text(&mut page, ".code-source", "changed since this run");
+    page.click(".submit-program");
+    page.wait_for("localStorage['faultscope.assignments'].includes('// second')");
     page.finish();
 }
 
