@@ -60,7 +60,9 @@ impl Grading {
     }
 
     pub(crate) fn has_conflict(&self) -> bool {
-        self.has_several_programs || self.best().has_conflict
+        let best = self.best();
+        let depends_on_order = self.sequences().any(|it| it.mark.points != best.mark.points);
+        self.has_several_programs || best.has_conflict || depends_on_order
     }
 
     /// Returns the [round](Attempt::round) of the next attempt.

@@ -268,6 +268,9 @@ fn file_without_times_never_lowers_a_score_unless_its_order_is_known() {
     for (known, expected) in [(read(&list, &[]), "Ada 1"), (hinted.clone(), "Ada 0.5")] {
         let mut card = graded(&list, known);
         assert!(card.submit(0, win.clone()));
+        let mut merged = card.work().clone();
+        merged.merge(&hinted);
+        assert_eq!(graded(&list, merged).has_conflict(0), expected == "Ada 1");
         assert_eq!(total(card, &hinted), expected);
     }
 
