@@ -184,7 +184,10 @@ fn errors_are_shown_in_place() {
             "<fault-scope lesson-src=no.lesson></fault-scope>".to_owned(),
             format!("{}no.lesson", fixture.site.url()),
         ),
-        ("<fault-scope lab=raft lesson=ours></fault-scope>".to_owned(), "no lesson “ours”".to_owned()),
+        (
+            "<fault-scope lab=raft lesson=ours></fault-scope>".to_owned(),
+            "no lesson or puzzle “ours”".to_owned(),
+        ),
         (
             "<fault-scope height=640 lab=raft start=2s end=1s></fault-scope>".to_owned(),
             "after its start".to_owned(),

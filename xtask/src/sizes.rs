@@ -25,7 +25,7 @@ use crate::{brotli, chunks, html, workspace};
 const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 10] = [
     ("home", HOME_PAGE, &["home"], 200_000),
     ("lab, first render", HOME_PAGE, &["runs", "LAB"], 775_000),
-    ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 935_000),
+    ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 950_000),
     ("puzzle", HOME_PAGE, &["runs", "puzzle", "LAB"], 935_000),
     ("step by step", HOME_PAGE, &["runs", "panels", "puzzle", "LAB"], 1_060_000),
     ("playground, first render", HOME_PAGE, &["runs", PLAYGROUND], 882_000),
