@@ -44,6 +44,7 @@ fn crash_and_restart_are_recorded_in_url(lab: &'static Lab) {
 
     page.key("Escape");
     page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
+    wait_for_url(&mut page, ".node_", false);
     let crashed = diagram_svg(&mut page);
     let at = current_step(&mut page);
     reload(&mut page, lab.id);

@@ -67,7 +67,8 @@ fn puzzle_is_won_by_keyboard_and_copied() {
         "document.querySelector('#share-puzzle')?.value.endsWith('#raft/{}')",
         puzzles[index].id
     ));
-    assert_eq!(page.eval("document.querySelector('#share-link').value"), link);
+    let replay_link = link.as_str().unwrap().replace("view.waited", "view.replay");
+    assert_eq!(page.eval("document.querySelector('#share-link').value"), replay_link);
     page.key("Escape");
     press(page, ".next-puzzle");
     wait_for_title(page, puzzles[index + 1].title.get(Lang::En));

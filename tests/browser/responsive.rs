@@ -127,6 +127,8 @@ fn every_view_gives_the_diagram_its_size() {
             page.settle();
             assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], json!([]), "{view:?} {button}");
         }
+        // *Play* resumes as it was left, with its drawer.
+        set_inspect(&mut page, false);
     }
     page.finish();
 }

@@ -5,6 +5,7 @@ use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lab::LessonSource;
+use faultscope_lab::i18n::format_list;
 use faultscope_lesson::lesson::progress::{LessonProgress, LessonTask, Prediction};
 
 use super::PanelProps;
@@ -47,7 +48,7 @@ pub(super) fn end_view(
             { summary(lesson, &missing, panel) }
             <div class="lesson-end">
                 <button type="button" class="btn open-play" onclick={play}>{ strings::PLAY_AFTER_LESSON.get(lang) }</button>
-                if has_practice {
+                if has_practice && missing.is_empty() {
                     <a class="btn practise-lesson" href={Place::Practice.url(lab.id, lang)}>{ strings::PRACTISE_LESSON.get(lang) }</a>
                 }
                 { chapter_link(lab, lang) }
@@ -91,22 +92,26 @@ fn task_button(lesson: &LessonProgress, task: LessonTask, panel: &PanelProps) ->
         }
         (LessonTask::Question(step), _) => (strings::OPEN_QUESTION, LessonIntent::GoTo(step)),
     };
-    let class = if lesson.missing_tasks().first() == Some(&task) { "btn primary" } else { "btn" };
-    button(class, intent, &fill!(label, panel.lang, step = task.step() + 1), panel)
+    button("btn primary", intent, &fill!(label, panel.lang, step = task.step() + 1), panel)
 }
 
 /// Renders the heading, the `missing` tasks, the recap, the predictions and the link to the solution.
 fn summary(lesson: &LessonProgress, missing: &[LessonTask], panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let recap = &lesson.lesson().recap;
+    let mut steps = Vec::from_iter(missing.iter().map(|task| (task.step() + 1).to_string()));
+    steps.dedup();
     let has_solution =
         !lesson.is_solution_shown() && lesson.goal().is_some_and(|(_, status)| status.is_achieved());
     html! {
         <>
             <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
-            if !missing.is_empty() {
+            if let Some(&first) = missing.first() {
                 <h2 tabindex="-1">{ strings::LESSON_UNFINISHED.get(lang) }</h2>
-                <div class="open-tasks">{ for missing.iter().map(|&task| task_button(lesson, task, panel)) }</div>
+                if steps.len() > 1 {
+                    <p class="narration">{ fill!(strings::OPEN_STEPS, lang, steps = format_list(&steps, lang)) }</p>
+                }
+                <div class="open-tasks">{ task_button(lesson, first, panel) }</div>
                 if !recap.is_empty() { <h3 class="label">{ strings::RECAP.get(lang) }</h3> }
             } else if recap.is_empty() {
                 <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
