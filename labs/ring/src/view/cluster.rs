@@ -159,6 +159,13 @@ impl<'a> Cluster<'a> {
         self.params.layout.size.position_of(hash << (u64::BITS - self.ownership.ring_bits()))
     }
 
+    /// Returns whether a key has the number of a server that it has passed, which rounding makes possible.
+    pub(super) fn is_just_past(&self, lookup: &KeyLookup) -> bool {
+        let number = self.position_of(lookup.position);
+        let mut points = self.placement().points().iter();
+        points.any(|point| point.position < lookup.position && self.position_of(point.position) == number)
+    }
+
     /// Returns whether positions are the subject, because the user can choose them or has done so.
     pub(super) fn shows_positions(&self, diagram: &Diagram<'_>) -> bool {
         self.has_free_positions() && (diagram.accepts_gestures() || !self.planned.tokens.is_empty())

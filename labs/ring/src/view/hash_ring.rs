@@ -410,11 +410,7 @@ impl RingGeometry {
             widgets.pen().circle(start, 3.5, Style::fill(ColorToken::Accent));
             widgets.reserve(Rect::from_center(start, 7.0, 7.0));
             let number = cluster.position_of(lookup.position);
-            // Positions are rounded, so a key can have the number of a server that it has passed.
-            let has_passed = points
-                .iter()
-                .any(|it| it.position < lookup.position && cluster.position_of(it.position) == number);
-            let position = match is_on_ring && has_passed {
+            let position = match is_on_ring && cluster.is_just_past(lookup) {
                 true => fill!(strings::JUST_PAST, diagram.lang(), number),
                 false => number.to_string(),
             };

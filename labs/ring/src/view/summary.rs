@@ -142,10 +142,8 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     put("newcomer_keys", newcomers.map(|load| load.gained - load.awaited).sum::<u64>().into());
     let is_added = |server: &NodeId| u32::from(server.number()) > cluster.params.members;
     put("added", cluster.members().iter().copied().filter(is_added).map(|it| it.to_string()).collect());
-    // A server that has just left still holds its keys.
-    let added_loads =
-        loads.iter().filter(|it| is_added(&it.server) && cluster.members().contains(&it.server));
-    put("added_keys", added_loads.map(|load| load.held).sum::<u64>().into());
+    let added_loads = loads.iter().filter(|it| is_added(&it.server));
+    put("added_keys", added_loads.map(|load| load.assigned).sum::<u64>().into());
     let lost = cluster.lost.iter().take_while(|_| cluster.has_few_keys());
     put("lost_names", lost.map(|&key| cluster.params.key_name(key)).collect());
     let has_lost_key = |server: &NodeId| cluster.lost.iter().any(|&key| cluster.stores(*server, key));
@@ -176,6 +174,8 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     put("is_lookup_recent", (read.is_some() && cluster.history.is_read_latest && typed.is_none()).into());
     put("has_typed_key", typed.is_some().into());
     put("lookup_position", lookup.as_ref().map(|lookup| cluster.position_of(lookup.position)).into());
+    // A count, so that a text can choose its wording with it.
+    put("lookup_passed", u64::from(lookup.as_ref().is_some_and(|it| cluster.is_just_past(it))).into());
     put("lookup_key", lookup.as_ref().map(|lookup| lookup.name.clone()).into());
     put("load", loads.iter().map(|load| (load.server.to_string(), Value::from(load.held))).collect());
     put("min_load", held().min().into());
