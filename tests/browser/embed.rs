@@ -1,4 +1,4 @@
-//! Embedding runs in third-party pages, using `examples/plain` and small pages that each imitate one kind of host.
+//! Embedding runs in third-party pages, using `examples/embedding/plain` and small pages that each imitate one kind of host.
 
 use tempfile::TempDir;
 
@@ -58,7 +58,10 @@ impl EmbedFixture {
     pub(crate) fn new() -> Self {
         let folder = TempDir::new().unwrap();
         for name in ["plain", "scrolling"] {
-            site_fixtures::copy_dir(&workspace_dir().join("examples").join(name), &folder.path().join(name));
+            site_fixtures::copy_dir(
+                &workspace_dir().join("examples/embedding").join(name),
+                &folder.path().join(name),
+            );
         }
         site_fixtures::copy_dir(&dist_dir(), &folder.path().join("faultscope"));
         let site = serve(folder.path().to_owned());
@@ -75,7 +78,7 @@ impl EmbedFixture {
         self.open_with_script_attributes("data-loading=click", html, view)
     }
 
-    /// Opens `examples/plain` with embeds that wait for a click.
+    /// Opens `examples/embedding/plain` with embeds that wait for a click.
     fn open_example_cards(&self) -> Page {
         let path = self.folder.path().join("plain/index.html");
         fs::write(&path, fs::read_to_string(&path).unwrap().replace(" async>", " async data-loading=click>"))

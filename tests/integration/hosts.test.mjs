@@ -1,4 +1,4 @@
-// Installs the packages into copies of the projects in `examples/`, as the guide for authors describes, and plays their
+// Installs the packages into copies of the projects in `examples/embedding`, as the guide for authors describes, and plays their
 // embeds in Chromium. Run these tests with `cargo xtask test dist hosts`.
 
 import assert from 'node:assert/strict';

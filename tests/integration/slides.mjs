@@ -1,4 +1,4 @@
-// Presents the slide shows in `examples/` with the keyboard and the mouse. They all have the same slides.
+// Presents the slide shows in `examples/embedding` with the keyboard and the mouse. They all have the same slides.
 
 import assert from 'node:assert/strict';
 

@@ -10,7 +10,7 @@ use fs_err as fs;
 use super::runner::Runner;
 use crate::{chromium, package, programs, workspace};
 
-/// The sub-path that the projects in `examples/` are configured for.
+/// The sub-path that the projects in `examples/embedding` are configured for.
 const BASE_PATH: &str = "/handbook/";
 
 /// Runs the packages' `copy` commands and plugins. Their dependencies stay installed in `target/`.
@@ -46,7 +46,7 @@ pub(super) fn test_hosts(runner: &Runner) -> Result<()> {
         Command::new("node")
             .arg(folder.join("hosts.test.mjs"))
             .env("CHROME", chromium::ensure_installed()?)
-            .env("FAULTSCOPE_EXAMPLES", workspace::root().join("examples"))
+            .env("FAULTSCOPE_EXAMPLES", workspace::root().join("examples/embedding"))
             .env("FAULTSCOPE_SITE_ARCHIVE", packages.site)
             .env("FAULTSCOPE_PLAYER_ARCHIVE", packages.player)
             .env("FAULTSCOPE_CLI", programs::build_cli()?)
