@@ -3,6 +3,25 @@
 use std::str::FromStr;
 
 use anyhow::{Context, Result, ensure};
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
+
+/// The characters that RFC 3986, section 3.3, does not allow in a path segment. `%` is allowed, so that existing escapes are kept.
+const NOT_IN_SEGMENT: &AsciiSet = &CONTROLS
+    .add(b' ')
+    .add(b'"')
+    .add(b'#')
+    .add(b'/')
+    .add(b'<')
+    .add(b'>')
+    .add(b'?')
+    .add(b'[')
+    .add(b'\\')
+    .add(b']')
+    .add(b'^')
+    .add(b'`')
+    .add(b'{')
+    .add(b'|')
+    .add(b'}');
 
 /// The absolute URL of the site's directory. It is ASCII and ends with a slash.
 #[derive(Clone, Debug)]
@@ -29,7 +48,8 @@ impl FromStr for BaseUrl {
         let mut url = format!("{scheme}://{}/", authority.to_ascii_lowercase());
         for segment in path.split('/').filter(|segment| !segment.is_empty()) {
             ensure!(!matches!(segment, "." | ".."), "remove “{segment}” from the path");
-            url += &(percent_encode(segment) + "/");
+            url.extend(utf8_percent_encode(segment, NOT_IN_SEGMENT));
+            url.push('/');
         }
         Ok(Self(url))
     }
@@ -46,15 +66,6 @@ fn is_host_and_port(authority: &str) -> bool {
         Some(address) => address.parse::<std::net::Ipv6Addr>().is_ok(),
         None => host.split('.').all(is_label),
     }
-}
-
-/// Encodes the bytes that RFC 3986, section 3.3, does not allow in a path segment. Existing escapes are kept.
-fn percent_encode(segment: &str) -> String {
-    let encode = |byte: u8| {
-        let is_allowed = byte.is_ascii_alphanumeric() || b"-._~!$&'()*+,;=:@%".contains(&byte);
-        if is_allowed { char::from(byte).to_string() } else { format!("%{byte:02X}") }
-    };
-    segment.bytes().map(encode).collect()
 }
 
 #[cfg(test)]
