@@ -293,14 +293,14 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// Parses text into a tree by indentation.
+/// Parses text into a tree by indentation. A byte order mark is ignored.
 ///
 /// # Errors
 /// Returns an error for the first line whose indentation is inconsistent or contains a tab.
 pub fn parse(text: &str) -> Result<Vec<Entry<'_>>, IndentationError> {
     // The entries that can still get children, outermost first. The first is a synthetic root.
     let mut stack = vec![Entry::new(0, "")];
-    for (index, line) in text.lines().enumerate() {
+    for (index, line) in text.trim_start_matches('\u{feff}').lines().enumerate() {
         let trimmed = line.trim();
         if trimmed.is_empty() || trimmed.starts_with('#') {
             continue;

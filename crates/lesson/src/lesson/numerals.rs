@@ -34,7 +34,7 @@ const SCALES: [u32; 4] = [0, 3, 4, 6];
 /// occur in no run spec, action or predicate up to their step. Wrong options, which are meant to be false, and
 /// Chinese texts, which also use digits for ordinals, are not checked.
 pub fn unchecked_numerals(source: &str) -> Vec<UncheckedNumeral> {
-    let entries = faultscope_i18n::parse(source.trim_start_matches('\u{feff}')).unwrap_or_default();
+    let entries = faultscope_i18n::parse(source).unwrap_or_default();
     let mut known = Vec::new();
     let mut found = Vec::new();
     for entry in entries.iter().filter(|entry| entry.keyword == "run") {

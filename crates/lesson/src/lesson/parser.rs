@@ -89,7 +89,7 @@ impl Lesson {
         if text.len() > MAX_LESSON_BYTES {
             return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
         }
-        let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
+        let entries = faultscope_i18n::parse(text);
         let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
         let Header { id, title, run, node_names, recap } = Header::parse(&entries)?;
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));

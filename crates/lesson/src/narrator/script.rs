@@ -395,6 +395,6 @@ impl Challenge {
 }
 
 fn parse_entries(text: &str) -> Result<Vec<Entry<'_>>, LessonError> {
-    let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
+    let entries = faultscope_i18n::parse(text);
     entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))
 }

@@ -122,8 +122,7 @@ pub(super) fn parse_entries(text: &str) -> Result<Vec<Entry<'_>>, LessonError> {
     if text.len() > MAX_LESSON_BYTES {
         return Err(LessonError::new(1, LessonErrorKind::TooLong(MAX_LESSON_BYTES)));
     }
-    faultscope_i18n::parse(text.trim_start_matches('\u{feff}'))
-        .map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))
+    faultscope_i18n::parse(text).map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))
 }
 
 /// Returns the run spec of a puzzle file, which names its lab.
