@@ -122,28 +122,32 @@ fn styled(span: &Span, content: Html) -> Html {
         SpanKind::Plain | SpanKind::Setting(_) => content,
         SpanKind::Withheld => html! { <span class="withheld">{ content }</span> },
         SpanKind::Emphasis => html! { <em class="emphasis">{ content }</em> },
-        SpanKind::Name(style) => html! { <Name {style}>{ content }</Name> },
+        SpanKind::Name(style) => {
+            let name = NodeRef::default();
+            html! { <span class="node-name" ref={name.clone()}>{ content }<NameColors {name} {style} /></span> }
+        }
     }
 }
 
-/// Properties of [`Name`].
+/// Properties of [`NameColors`].
 #[derive(PartialEq, Properties)]
-struct NameProps {
+struct NameColorsProps {
+    /// The element that has the name.
+    name: NodeRef,
     /// The style of the named node or datum in the diagram.
     style: Style,
-    children: Html,
 }
 
-/// A name in the colours of what it names.
+/// Gives a name the colours of what it names. The name itself is no child, because Yew may render a component some frames after its
+/// parent, and the new sentence would meanwhile have the old one's names.
 #[component]
-fn Name(props: &NameProps) -> Html {
-    let name = use_node_ref();
-    use_effect_with((name.clone(), props.style), |(name, style)| {
+fn NameColors(props: &NameColorsProps) -> Html {
+    use_effect_with((props.name.clone(), props.style), |(name, style)| {
         let Some(name) = name.cast::<HtmlElement>() else { return };
         for (property, color) in name_colors(style) {
             // An element's own style is never read-only.
             let _ = name.style().set_property(property, &color);
         }
     });
-    html! { <span class="node-name" ref={name}>{ props.children.clone() }</span> }
+    html! {}
 }
