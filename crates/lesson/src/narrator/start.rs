@@ -118,7 +118,8 @@ impl Script {
         Ok(())
     }
 
-    /// Returns `spec` with another variant. Whatever it still has of its own variant's start becomes that of the other's.
+    /// Returns `spec` with another variant. Whatever it still has of its own variant's start becomes that of the other's. The
+    /// starts' other settings keep their values, even if the variants' defaults differ.
     pub fn with_variant(&self, lab: &Lab, mut spec: RunSpec, variant: &str) -> RunSpec {
         let (Some(old), Some(new)) = (self.start_spec(&spec.variant), self.start_spec(variant)) else {
             return opening::with_variant(lab, spec, variant);
@@ -130,6 +131,11 @@ impl Script {
             let is_untouched = get(&spec, key).is_none_or(|current| Some(current) == old_value);
             if old_value != new_value && is_untouched {
                 set(&mut spec, key, new_value.map(str::to_owned));
+            } else if get(&spec, key).is_none()
+                && let Some(old_default) = default_value(lab, &spec.variant, key)
+                && default_value(lab, variant, key).is_some_and(|new_default| new_default != old_default)
+            {
+                set(&mut spec, key, Some(old_default));
             }
         }
         let are_actions_kept = spec.actions.len() > old.actions.len();
@@ -155,6 +161,12 @@ impl Script {
 
 fn get<'a>(spec: &'a RunSpec, key: &str) -> Option<&'a str> {
     spec.settings.iter().find(|(other, _)| other == key).map(|(_, value)| value.as_str())
+}
+
+/// Returns the default of a variant's setting as in a link, or `None` if it has no such setting.
+fn default_value(lab: &Lab, variant: &str, key: &str) -> Option<String> {
+    let setting = lab.variant(variant)?.settings().into_iter().find(|setting| setting.key == key)?;
+    Some(setting.default_value().to_string())
 }
 
 /// Replaces or removes a setting.
