@@ -36,7 +36,7 @@ jobs:
       - uses: quarto-dev/quarto-actions/setup@v2
         with:
           version: 1.9.38
-      # The runner image has Node, Python, Firefox and geckodriver.
+      # The runner image has Python, Firefox and geckodriver.
       - name: Install WebKit
         run: sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb xauth dbus-x11
       - name: Install actionlint

@@ -1,5 +1,5 @@
 name: Set up
-description: Installs the minimum supported Rust version and the fonts that the tests measure, and restores build caches.
+description: Installs the minimum supported versions of Rust and Node.js and the fonts that the tests measure, and restores build caches.
 
 runs:
   using: composite
@@ -9,6 +9,9 @@ runs:
         version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
         rustup toolchain install "$version" --profile minimal --component clippy,rustfmt --no-self-update
         rustup default "$version"
+    - uses: actions/setup-node@v4
+      with:
+        node-version-file: packages/npm/package.json
     - if: runner.os == 'Linux'
       shell: bash
       run: sudo apt-get update && sudo apt-get install -y --no-install-recommends fonts-liberation fonts-noto-cjk

@@ -6,6 +6,10 @@
 
 #![expect(missing_docs, reason = "as with any test, a check's name says what it asserts")]
 
+// These only enable features, and Cargo would report them as unused; see `Cargo.toml`.
+use crc32fast as _;
+use log as _;
+
 pub mod clock_faults;
 pub mod controls;
 pub mod coordination;

@@ -23,8 +23,8 @@ const PUBLIC_HOST: &str = "npmjs.org";
 /// Mermaid and a page that loads it, used by the browser tests to parse exported diagrams.
 pub const MERMAID: Package = Package {
     name: "mermaid",
-    version: "12.3.0",
-    integrity: "sha512-4113TdXeLAsMruJ79OpFL5O8+LTFXhQqZ260rF3tgUmiNAtRm4Uume04I+65PRN6yZ69J4f8rVYWW8zRk65UYw==",
+    version: "13.0.0",
+    integrity: "sha512-0Uk8PJOpT+swi1Pl+tuja0rpeBFNpC8KXNQwFqyBvggxR3ywmM6fA4JJDSJCTjFvPHSjlly7dsuedjHZR4GGIQ==",
     files: &[("dist/mermaid.min.js", "mermaid.min.js")],
     index_html: Some(
         "<!doctype html><meta charset=\"utf-8\"><title>Mermaid</title><link rel=\"icon\" href=\"data:,\">\
@@ -35,8 +35,8 @@ pub const MERMAID: Package = Package {
 /// The axe accessibility checker.
 pub const AXE: Package = Package {
     name: "axe-core",
-    version: "4.14.1",
-    integrity: "sha512-FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==",
+    version: "4.14.2",
+    integrity: "sha512-POyDiMUcBlYvKLxbdT37keTrHmXPypL5mdSbI3teL1D0hVD4WyRkz/qSZ8xgS+xnHf10W2cd1Ss6VzMWX7cVWA==",
     files: &[("axe.min.js", "axe.min.js")],
     index_html: None,
 };
@@ -63,8 +63,8 @@ pub const DARK_READER: Package = Package {
 pub const FRAMEWORKS: [Package; 4] = [
     Package {
         name: "vue",
-        version: "3.5.13",
-        integrity: "sha512-wmeiSMxkZCSc+PM2w2VRsOYAZC8GdipNFRTsLSfodVqI9mbejKeXEGr8SckuLnrQPGe3oJN5c3K0vpoU9q/wCQ==",
+        version: "3.5.49",
+        integrity: "sha512-J23BSeA2HLRetLV4H2Ed+fsR69h4OO519Nw12apESkst9B08fyK43p2keKD7yrXaPvvlezfi3IGm7xHi2d9aRw==",
         files: &[("dist/vue.runtime.esm-browser.prod.js", "vue.js")],
         index_html: None,
     },
@@ -122,8 +122,8 @@ pub const CODEMIRROR: Package = Package {
 /// Mediabunny, which puts the frames from the browser's video encoder into an MP4 or WebM file.
 pub const MEDIABUNNY: Package = Package {
     name: "mediabunny",
-    version: "1.66.7",
-    integrity: "sha512-5/3j+YXAq0/SfF8jkaCNC9GMoukCGe/hPZxlzGYDubp275Tn3SE8OqfvcESXc5eWCEMBISYz8rSDXCUzfjEJiA==",
+    version: "1.66.10",
+    integrity: "sha512-9T+6C7WsvhvXnhGOsEfMhR/AlW9TT7t3k/xTtYPLasWJoVxXQtPfaHrmom6cQzYtKn7MxhcDFXLHQpUGCyq2IA==",
     files: &[("dist/bundles/mediabunny.min.cjs", "mediabunny.js"), ("LICENSE", "LICENSE")],
     index_html: None,
 };
@@ -131,8 +131,8 @@ pub const MEDIABUNNY: Package = Package {
 /// The declarations of Node.js for TypeScript.
 pub const NODE_TYPES: Package = Package {
     name: "@types/node",
-    version: "22.20.8",
-    integrity: "sha512-HIbu2jGjtyPQptTmB/D/rtGXwdz5ZRxQ9AkMJCT/t7jNNg/+91X+pOBGV9/PC1Qt78QXrnptUfkssoDQyWgsAA==",
+    version: "26.6.13",
+    integrity: "sha512-l6qJyZuwPMJlW/5niZzhnH9UW83NRSWXuEz3XsYuIzFVxIHuH0jiAS3MYjqazAndNeIQ8dcynx1RR413UOgn8A==",
     files: &[("", "node/")],
     index_html: None,
 };

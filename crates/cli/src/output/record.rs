@@ -8,6 +8,7 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Seek};
 use std::path::PathBuf;
 
+use data_encoding::HEXLOWER;
 use sha2::{Digest as _, Sha256};
 
 use crate::prelude::*;
@@ -30,7 +31,7 @@ impl Digest {
         loop {
             let bytes = reader.fill_buf()?;
             if bytes.is_empty() {
-                return Ok(Self(format!("{:x}", hasher.finalize())));
+                return Ok(Self(HEXLOWER.encode(&hasher.finalize())));
             }
             for part in bytes.split(|&byte| byte == b'\r') {
                 hasher.update(part);

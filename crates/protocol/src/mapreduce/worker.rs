@@ -306,7 +306,7 @@ impl Worker {
 
     fn send_reduce_done(&self, part: u16, fx: &mut NodeEffects<'_>) {
         let Some(ReduceOutput { blocks, counts }) = self.reduced.get(&part) else { return };
-        let counts = Some(counts.clone()).filter(|_| fx.params().output == OutputDestination::Memory);
+        let counts = (fx.params().output == OutputDestination::Memory).then(|| counts.clone());
         fx.send(MASTER_ID, Message::ReduceDone { job: self.job, part, blocks: blocks.clone(), counts });
     }
 }

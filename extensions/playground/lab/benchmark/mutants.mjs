@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import babel from '@babel/core';
+import * as babel from '@babel/core';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 
 const read = (...paths) => paths.map((path) => readFileSync(new URL(path, import.meta.url), 'utf8')).join('');

@@ -97,7 +97,7 @@ pub(crate) fn instantiate(digest: &str) -> Option<Box<dyn LiveNode>> {
 
 /// Returns the SHA-256 digest of a file, in lower-case hexadecimal.
 pub fn digest(bytes: &[u8]) -> String {
-    format!("{:x}", Sha256::digest(bytes))
+    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Compiles a file for [`Program::binary`], and returns its digest. Natively, the future is

@@ -72,8 +72,9 @@ fn exchange(generator: &mut Generator, run: &mut Run) -> Result<([Vec<u64>; 3], 
     let quiet_rounds = [generator.in_range(1..4), generator.in_range(5..ROUNDS - 1)];
     run.run_for(HALF_ROUND_US)?;
     for round in 0..ROUNDS {
-        let route = Some(generator.choose(&ROUTES)?).filter(|_| !quiet_rounds.contains(&round));
-        if let Some([from, to]) = route {
+        // A quiet round draws a route too, so that each seed keeps its question.
+        let [from, to] = generator.choose(&ROUTES)?;
+        if !quiet_rounds.contains(&round) {
             run.act(format!("do.c1.transfer.{}.{}.10", BRANCHES[from], BRANCHES[to]))?;
         }
         run.run_for(HALF_ROUND_US)?;

@@ -68,7 +68,7 @@ impl<'a> Body<'a> {
         // This copy's positions are indices into `bytes`.
         let body = FunctionBody::new(BinaryReader::new(bytes, 0));
         let locals = body.get_locals_reader()?;
-        let (declaration_count, start) = (locals.get_count(), locals.original_position());
+        let (declaration_count, start) = (locals.get_count(), locals.original_position() as usize);
         let mut local_count = parameter_count;
         for declaration in locals {
             local_count = local_count.saturating_add(declaration?.0);
@@ -77,17 +77,17 @@ impl<'a> Body<'a> {
             return Err(Invalid);
         }
         let mut reader = body.get_operators_reader()?;
-        let declarations = start..reader.original_position();
+        let declarations = start..reader.original_position() as usize;
         let (mut instructions, mut starts_with_write) = (Vec::new(), false);
         while !reader.eof() {
-            let start = reader.original_position();
+            let start = reader.original_position() as usize;
             if bytes[start] == SIMD_PREFIX {
                 return Err(UnsupportedFeature("simd"));
             }
             let operator = reader.read()?;
             starts_with_write |= instructions.is_empty() && is_write(&operator);
             if let Some(instruction) = classify(&operator)? {
-                instructions.push((instruction, start..reader.original_position()));
+                instructions.push((instruction, start..reader.original_position() as usize));
             }
         }
         Ok(Self { bytes, declaration_count, declarations, local_count, instructions, starts_with_write })

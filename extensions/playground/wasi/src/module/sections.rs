@@ -2,6 +2,8 @@
 //!
 //! The module has not been validated yet, so any index may be out of range.
 
+use std::ops::Range;
+
 use wasmparser::{
     ConstExpr, Data, DataKind, Element, ElementItems, ElementKind, ExternalKind, FuncType, FunctionBody,
     Global, Import, MemoryType, Operator, Parser, Payload, RefType, Table, TableInit, TypeRef, ValType,
@@ -66,7 +68,7 @@ impl<'a> Sections<'a> {
     fn add(&mut self, payload: Payload<'a>, bytes: &'a [u8]) -> Result<(), ModuleError> {
         match payload {
             Payload::TypeSection(types) => {
-                self.type_section = &bytes[types.range()];
+                self.type_section = section(bytes, types.range());
                 self.types = types.into_iter_err_on_gc_types().collect::<Result<_, _>>()?;
             }
             Payload::ImportSection(imports) => {
@@ -88,7 +90,7 @@ impl<'a> Sections<'a> {
                 memories.into_iter().try_for_each(|it| self.add_memory(it?))?;
             }
             Payload::GlobalSection(globals) => {
-                self.global_section = &bytes[globals.range()];
+                self.global_section = section(bytes, globals.range());
                 globals.into_iter().try_for_each(|it| self.add_global(it?))?;
             }
             Payload::ExportSection(exports) => {
@@ -164,6 +166,11 @@ impl<'a> Sections<'a> {
         self.image.write(segment_offset(&offset_expr, data.len() as u64, size.into())?, data);
         Ok(())
     }
+}
+
+/// Returns the part of a module that its parser has reported as a section.
+fn section(bytes: &[u8], range: Range<u64>) -> &[u8] {
+    &bytes[range.start as usize..range.end as usize]
 }
 
 /// Evaluates the offset of a segment of `len` items, which must fit in a table or memory of `size` items.
