@@ -156,10 +156,12 @@ impl ComparisonRun {
         self.checked_lengths = (0, 0);
     }
 
-    /// Looks for the step at which the runs diverge, if either has grown since the last check.
+    /// Looks for the step at which the runs diverge, if either's length has changed since the last check.
     fn update_divergence(&mut self, main: &Session) {
         let comparison = self.handle.read();
         let lengths = (main.len(), comparison.len());
+        // The main run may have discarded the steps in which they differ.
+        self.last_shared_step.take_if(|step| *step >= main.len());
         if self.last_shared_step.is_none() && self.checked_lengths != lengths {
             self.last_shared_step = main.divergence_step(&comparison);
             self.checked_lengths = lengths;

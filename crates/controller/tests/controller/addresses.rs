@@ -78,6 +78,7 @@ fn shown(page: &Page) -> Vec<(&'static str, String)> {
         (view.state, view.budget, (view.state != AttemptState::SolutionShown).then_some(view.report))
     });
     let comparison = state.comparison().map(|it| picture(page, &it.handle.read()));
+    let divergence = state.comparison().map(|it| it.summary(&session, Lang::En).last_shared_step);
     let is_told = state.shows_play_panel() && puzzle.is_none();
     let told = is_told.then(|| state.narrator_view());
     vec![
@@ -97,6 +98,7 @@ fn shown(page: &Page) -> Vec<(&'static str, String)> {
         ("history", format!("{:?}", told.map(|view| Vec::from_iter(view.remarks.iter().map(Remark::text))))),
         ("picture", format!("{:?}", picture(page, &session))),
         ("comparison", format!("{comparison:?}")),
+        ("divergence", format!("{divergence:?}")),
     ]
 }
 
@@ -243,6 +245,24 @@ fn address_keeps_the_sheet_and_the_sentence_after_a_change_of_setting() {
     page.send(Intent::Setting("servers", "3".to_owned()));
     assert!(page.url().contains("psettings"), "{}", page.url());
     assert_eq!(difference(&mut page), None);
+}
+
+#[test]
+fn comparison_diverges_for_the_receiver_when_it_does_for_the_sender() {
+    let mut page = Page::open("play:paxos");
+    page.frame_ms = 50.0;
+    let controls = page.session().variant().controls(page.session().world(), page.session().settings());
+    let propose = controls.iter().position(|it| it.label.get(Lang::En) == "Propose two values");
+    page.send(Intent::Press(propose.unwrap()));
+    watch(&mut page, 1_500.0);
+    page.send(Intent::Pause);
+    page.send(Intent::Compare(Some(ComparisonSpec::Variant("ignores-accepted".to_owned()))));
+    for _ in 0..60 {
+        page.settle();
+        assert_eq!(difference(&mut page), None);
+        let next = page.session().step() + 1;
+        page.send(Intent::SeekStep(next));
+    }
 }
 
 #[test]
