@@ -1,6 +1,6 @@
 //! URL routing. The fragment holds the displayed run's spec, and an empty fragment means the home page.
 //!
-//! Only this module reads and writes the fragment. Updates replace the history entry and are debounced,
+//! In the app, only this module reads and writes the fragment. Updates replace the history entry and are debounced,
 //! because browsers drop rapid ones: WebKit allows 100 in 10 s.
 
 use std::cell::{Cell, RefCell};

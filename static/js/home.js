@@ -61,13 +61,21 @@ for (const home of document.querySelectorAll('.home')) {
   };
 
   /** @param {number} index */
-  const select = (index) => {
+  const markCard = (index) => {
     if (index !== current) actions[current].removeAttribute('aria-busy');
     current = index;
     cards.forEach((card, other) => {
       card.setAttribute('aria-pressed', String(other === index));
       actions[other].parentElement.hidden = other !== index;
     });
+  };
+
+  /** @param {number} index */
+  const select = (index) => {
+    markCard(index);
+    const url = new URL(location.href);
+    url.hash = index === 0 ? '' : `home:${cards[index].dataset.topic}`;
+    history.replaceState(history.state, '', url);
     showStill();
     requestFigure();
     syncAction();
@@ -130,7 +138,8 @@ for (const home of document.querySelectorAll('.home')) {
     // The app empties its element before it first renders.
     if (!app.firstChild) return;
     const isShell = app.querySelector('.shell');
-    if (!app.querySelector('.home-top') || (isShell && location.hash)) {
+    const homeLink = /^(?:$|#home:([a-z-]*))/.exec(location.hash);
+    if (!app.querySelector('.home-top') || (isShell && !homeLink)) {
       if (!home.isConnected) return;
       visibility.disconnect();
       setOffscreen(false);
@@ -143,6 +152,10 @@ for (const home of document.querySelectorAll('.home')) {
     if (!home.isConnected) {
       app.after(home);
       scrollTo(0, history.state?.scrollY ?? 0);
+    }
+    if (homeLink && cards.length) {
+      const linked = cards.findIndex((card) => card.dataset.topic === homeLink[1]);
+      markCard(Math.max(linked, 0));
     }
     showStill();
     showProgress();

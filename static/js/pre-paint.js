@@ -31,5 +31,5 @@
   if (parent !== window) root.dataset.framed = '';
   const lesson = params.get('lesson');
   if (lesson) root.dataset.lesson = lesson;
-  root.dataset.start = location.hash.length > 1 ? 'run' : 'home';
+  root.dataset.start = /^#(?!home:)./.test(location.hash) ? 'run' : 'home';
 }

@@ -54,7 +54,7 @@
   const linkedChunks = () => {
     if (['search', 'programmers', 'progress'].includes(lab)) return [];
     if (block) return ['figure', blockLab];
-    return location.hash.length > 1 ? ['runs', lab] : ['home'];
+    return dataset.start === 'home' ? ['home'] : ['runs', lab];
   };
 
   // Prefetch this URL's chunks while the main module downloads. `static/js/chunk-loader.js` consumes them.

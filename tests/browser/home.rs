@@ -6,6 +6,7 @@ use crate::prelude::*;
 
 checks![
     Once(cards_switch_the_figure_and_the_first_lesson),
+    Once(address_holds_the_topic_of_the_figure),
     Once(leader_is_crashed_until_no_majority_is_left_and_a_puzzle_follows),
     Once(gallery_has_a_picture_of_each_topic_and_shows_progress),
     Once(glossary_filter_matches_either_language),
@@ -43,7 +44,7 @@ fn cards_switch_the_figure_and_the_first_lesson() {
                 "document.querySelector('.figure-sentence').textContent !== {opening}"
             ));
         }
-        assert_eq!(final_hash(&mut page), "");
+        assert_eq!(final_hash(&mut page), "#home:commit");
         let scrolls = "document.body.dispatchEvent(new KeyboardEvent('keydown', { key: ' ', bubbles: true, cancelable: true }))";
         assert_eq!(page.eval(scrolls), true, "the figure should leave the page's keys alone");
         page.click(".topic-cards [data-topic=ring]");
@@ -53,6 +54,21 @@ fn cards_switch_the_figure_and_the_first_lesson() {
         assert_eq!(page.eval("document.querySelector('.home')"), Value::Null);
         page.finish();
     }
+}
+
+fn address_holds_the_topic_of_the_figure() {
+    let shows =
+        |id: &str| format!("document.querySelector('.home #live-figure [data-lab={id}] [data-painted]')");
+    let mut page = Page::open("#home:commit", View::DESKTOP);
+    page.fast_forward_until(&shows("commit"));
+    page.click(".hero-actions:not([hidden]) a");
+    wait_for_lab(&mut page, "commit");
+    page.eval("history.back()");
+    page.fast_forward_until(&shows("commit"));
+    page.click(".topic-cards [data-topic=raft]");
+    page.fast_forward_until(&shows("raft"));
+    assert_eq!(final_hash(&mut page), "");
+    page.finish();
 }
 
 fn leader_is_crashed_until_no_majority_is_left_and_a_puzzle_follows() {

@@ -63,7 +63,7 @@ pub fn restore_state(session: &mut Session, serialized: &str) {
 /// The page that a URL refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Route {
-    /// The home page.
+    /// The home page. Its fragment is empty, or `home:LAB` with the topic of its figure, which `static/js/home.js` keeps.
     Home,
     /// A run, given by an unvalidated spec or by the id of a lab.
     Run(String),
@@ -73,7 +73,7 @@ impl Route {
     /// Parses a fragment, with or without its `#`. The punctuation of a sentence may follow it.
     pub fn from_fragment(fragment: &str) -> Self {
         let spec = decode_fragment(fragment.strip_prefix('#').unwrap_or(fragment));
-        if spec.is_empty() { Self::Home } else { Self::Run(spec) }
+        if spec.is_empty() || spec.starts_with("home:") { Self::Home } else { Self::Run(spec) }
     }
 
     /// Returns whether the URL names a lab but no run.
@@ -234,8 +234,8 @@ mod tests {
     }
 
     #[test]
-    fn empty_fragment_routes_home() {
-        for empty in ["", "#", "#%20", "# "] {
+    fn fragment_without_a_run_routes_home() {
+        for empty in ["", "#", "#%20", "# ", "#home:ring"] {
             assert_eq!(Route::from_fragment(empty), Route::Home, "{empty:?}");
         }
     }
