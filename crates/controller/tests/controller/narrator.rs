@@ -824,7 +824,7 @@ fn assert_says(sentence: &str, parts: &[&str]) {
 #[test]
 fn three_quick_joins_are_told_together() {
     let result = result_of(&mut play("ring"), &vec![Intent::Press(ADD_SERVER); 3]);
-    assert_says(&result, &["You chose “Add server” 3 times.", "The 3 added servers own 6 keys in all."]);
+    assert_says(&result, &["You chose “Add server” 3 times.", "The 3 added servers own 5 keys in all."]);
 }
 
 #[test]

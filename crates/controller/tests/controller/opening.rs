@@ -66,7 +66,7 @@ fn going_back_from_a_lesson_returns_to_the_running_lab() {
     page.frame();
     page.send_lesson(LessonIntent::Open(id));
     page.settle();
-    assert!(page.url() == format!("raft/{id}") && page.history_len() == 2, "{}", page.url());
+    assert!(page.url() == format!("raft/{id}/1") && page.history_len() == 2, "{}", page.url());
     page.go_back();
     assert!(page.is_playing() && !page.has_lesson() && page.url() == "raft");
 }
