@@ -2,6 +2,7 @@
 
 // Cargo would report these as unused.
 use bitflags as _;
+use fnv as _;
 use indexmap as _;
 use log as _;
 use semver as _;

@@ -73,8 +73,9 @@ fn exchange(generator: &mut Generator, run: &mut Run) -> Result<([Vec<u64>; 3], 
     run.run_for(HALF_ROUND_US)?;
     for round in 0..ROUNDS {
         // A quiet round draws a route too, so that each seed keeps its question.
-        let [from, to] = generator.choose(&ROUTES)?;
-        if !quiet_rounds.contains(&round) {
+        let drawn = generator.choose(&ROUTES)?;
+        let route = if quiet_rounds.contains(&round) { None } else { Some(drawn) };
+        if let Some([from, to]) = route {
             run.act(format!("do.c1.transfer.{}.{}.10", BRANCHES[from], BRANCHES[to]))?;
         }
         run.run_for(HALF_ROUND_US)?;

@@ -2,6 +2,8 @@
 
 use std::io::{self, Cursor, Read, Write};
 
+// `cargo test` builds only this program, and would report the other one's dependency as unused.
+use brotli as _;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, DateTime, ZipWriter};
 
