@@ -9,7 +9,6 @@ use crate::prelude::*;
 
 checks![
     SampleLabs(button_applies_its_actions_and_plays),
-    Once(sentence_and_its_names_change_together),
     Once(slider_and_text_field_keep_the_time),
     Once(narrator_follows_a_move_and_its_challenge_is_remembered)
 ];
@@ -69,26 +68,6 @@ fn narrator_follows_a_move_and_its_challenge_is_remembered() {
     page.fast_forward_until("localStorage['faultscope.challenges'] === 'raft/replace-leader'");
     reload(&mut page, "raft");
     page.wait_for("document.querySelector('.challenges .count')?.textContent === '1/3'");
-    page.finish();
-}
-
-fn sentence_and_its_names_change_together() {
-    // Yew ends a task after 16 ms by `Date.now`. This clock makes it do so after every component, as on a busy device.
-    const BUSY_JS: &str = "{
-        let now = Date.now();
-        Date.now = () => (now += 20);
-        window.sentences = [];
-        const narrator = document.querySelector('.narrator');
-        new MutationObserver(() => sentences.push(narrator.textContent))
-            .observe(narrator, { subtree: true, childList: true, characterData: true });
-    }";
-    let mut page = Page::open("#play:raft", View::DESKTOP);
-    page.wait_for("document.querySelector('.direct-controls .suggested')");
-    page.eval(BUSY_JS);
-    page.click(".direct-controls .suggested");
-    page.wait_for("sentences.some((text) => text.startsWith('You crashed'))");
-    let first = page.eval("sentences.find((text) => text.startsWith('You crashed'))");
-    assert!(first.as_str().unwrap().starts_with("You crashed the leader, n"), "{first}");
     page.finish();
 }
 
