@@ -9,6 +9,7 @@ use crate::prelude::*;
 
 checks![
     Once(puzzle_is_won_by_keyboard_and_copied),
+    Once(click_after_a_keyboard_move_reaches_its_button),
     Once(web_build_checks_roles_and_message_fields),
     Once(envelope_opens_on_a_tap),
     Once(every_task_and_hint_is_in_view),
@@ -78,6 +79,17 @@ fn puzzle_is_won_by_keyboard_and_copied() {
     ["ArrowUp", "Enter"].into_iter().for_each(|key| page.key(key));
     wait_for_move(page, count - 1);
     assert_no_violations(&audit.finish());
+}
+
+fn click_after_a_keyboard_move_reaches_its_button() {
+    let view = View { reduced_motion: true, ..View::DESKTOP };
+    let mut page = Page::open(&format!("#raft/{}", raft().puzzles[0].id), view);
+    press(&mut page, ".legal-moves button");
+    wait_for_move(&mut page, 1);
+    wait_for_focus(&mut page, ".legal-moves button");
+    page.click(".puzzle-buttons .undo");
+    page.wait_for("document.querySelector('.puzzle-buttons .undo').ariaDisabled");
+    page.finish();
 }
 
 /// The solution still wins with each of these lines, so only a check of its names can reject it.

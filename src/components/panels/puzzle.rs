@@ -93,7 +93,7 @@ pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
     );
     html! {
         <>
-            <section {class} ref={container} aria-labelledby="puzzle-title">
+            <section {class} ref={container} aria-labelledby="puzzle-title" onmousedown={keep_buttons_in_place}>
                 <div class="puzzle-task">{ task(props, *shows_task, &toggle_task) }</div>
                 { legal_moves(props) }
                 { lines(view, panel) }
@@ -128,6 +128,15 @@ pub(crate) fn PuzzlePanel(props: &PuzzleProps) -> Html {
             <p class="puzzle-instruction">{ &view.instruction }</p>
             if *shows_copy { { copy_sheet(props, &copy_status, show_copy.reform(|_| false)) } }
         </>
+    }
+}
+
+/// Leaves the focus in the list of moves when a button is pressed. The list would otherwise close, and move the button from under the
+/// pointer before the click.
+fn keep_buttons_in_place(event: MouseEvent) {
+    let button = event.target_dyn_into::<Element>().and_then(|target| target.closest("button").ok()?);
+    if button.is_some() && focus::is_within(".legal-moves") {
+        event.prevent_default();
     }
 }
 

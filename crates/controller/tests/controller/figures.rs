@@ -232,7 +232,11 @@ fn settings_and_variants_keep_names_and_setups() {
         ("lab quorum|set latency 7ms|control read-quorum", "latency_us", "7000-7000"),
         ("lab quorum|variant strict, abd|control read-quorum", "read_quorum", "2"),
         ("lab raft|set logs 1 2, 1, 1|control variant basic, prevote", "logs", "1.2_1_1"),
-        ("run raft:fixed-timeout;r1;s1;servers=3;clients=0|control variant fixed-timeout, basic", "clients", "0"),
+        (
+            "run raft:fixed-timeout;r1;s1;servers=3;clients=0|control variant fixed-timeout, basic",
+            "clients",
+            "0",
+        ),
         ("lab commit|look services|control variant 2pc, 3pc", "look", "services"),
         ("lab commit|variant 2pc, 3pc|control traffic", "transfers", "1000000"),
     ] {
