@@ -153,7 +153,7 @@ const unpackModule = (buffer) => {
   const module = new Uint8Array(header[0]);
   const codeEnd = module.length - (packed.length - after);
   const operandStreams = Array.from({ length: 256 }, (_, opcode) => OPERAND_STREAMS[opcode] ?? []);
-  for (let at = after - before, start = at; at < codeEnd; ) {
+  for (let at = after - before, start = at; at < codeEnd;) {
     const opcode = packed[cursors[0]++],
       streams = operandStreams[opcode];
     if (opcode === TERMINATOR) {

@@ -419,7 +419,7 @@ import { hideFromReact } from './fault-scope/hydration.js';
     let low = getComputedStyle(slide).overflowY === 'auto' ? MIN_LAYOUT_HEIGHT_PX : MIN_HEIGHT_ON_SLIDE_PX;
     // Another column may overflow whatever the embeds do.
     const limit = Math.max(available, measureAt(low));
-    for (let high = available; high - low >= 2; ) {
+    for (let high = available; high - low >= 2;) {
       const middle = Math.floor((low + high) / 2);
       if (measureAt(middle) <= limit) low = middle;
       else high = middle;

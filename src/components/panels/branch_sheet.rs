@@ -43,7 +43,7 @@ fn branch_row(
     let emit =
         |intent: BranchIntent| props.on_intent.reform(move |_: MouseEvent| Intent::Branch(intent.clone()));
     let compare =
-        callback!([compared], move |_: MouseEvent| compared.set(Some(id).filter(|_| *compared != Some(id))));
+        callback!([compared], move |_: MouseEvent| compared.set((*compared != Some(id)).then_some(id)));
     let url =
         session.branch_spec(id).map(|text| url::fragment(&link::encode_link(&text))).unwrap_or_default();
     let range_label =

@@ -187,7 +187,7 @@
 
     // Advances the clock by `durationMs`, one frame at a time.
     async advance(durationMs) {
-      for (const endMs = nowMs + durationMs; nowMs < endMs; )
+      for (const endMs = nowMs + durationMs; nowMs < endMs;)
         await (tasks.size > 0 ? finishTasks(1000) : tick());
     },
 
@@ -199,7 +199,7 @@
       };
       await finishAll();
       // Only a load needs another round. Yew yields after any slow frame, and an animation always has another.
-      for (let seenLoads = -1; seenLoads !== loadCount; ) {
+      for (let seenLoads = -1; seenLoads !== loadCount;) {
         seenLoads = loadCount;
         await document.fonts.ready;
         await new Promise(requestAnimationFrame);
