@@ -21,7 +21,7 @@ pub(crate) struct UserMoves {
     pub(crate) log: MoveLog,
     /// The latest moves of the link's author, until the run is edited.
     pub(crate) linked: ToldMoves,
-    /// The number of the run's actions after which the latest press has another move to make, if it has one.
+    /// The number of the run's actions after which the latest press has more moves to make, if it has any.
     pub(crate) planned_after: Option<u64>,
     /// The log of the next run to open, if that repeats the displayed run's actions.
     next_log: Option<MoveLog>,

@@ -383,6 +383,15 @@ fn check_pending_moves(lab: &Lab) -> usize {
             assert_eq!(actions(other), actions(&page), "{} in {address}", control.id);
             assert_eq!(other.controller.state.notice().map(|it| it.message().to_owned()), None, "{address}");
         }
+        if address.contains("pressed") {
+            let mut played = Page::open(&address);
+            played.frame_ms = 50.0;
+            played.send(Intent::Play);
+            played.wait_until(|page| {
+                page.controller.state.narrator_view().is_finished || !page.is_frame_requested()
+            });
+            assert_eq!(sentence(&played), sentence(&page), "{address}");
+        }
         let end = page.session().cursor_position();
         fresh.send(Intent::SeekTime(end.now_us));
         fresh.send(Intent::SeekStep(end.step));

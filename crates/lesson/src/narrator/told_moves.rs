@@ -115,6 +115,9 @@ impl ToldMoves {
         let (records, _) = view.get(MOVES).unwrap_or_default().as_chunks();
         let mut moves = Vec::new();
         let mut history = applied_actions(session);
+        // Planned moves are skipped, because the link has them as a press.
+        let is_planned = |[_, _, len, ..]: &&Record| *len > history.len() as u64;
+        let records = &records[records.iter().take_while(is_planned).count()..];
         for record in records {
             let Some(made) = read_move(*record, history, view, session) else { break };
             history = &history[..made.history.len()];
@@ -127,6 +130,31 @@ impl ToldMoves {
         let mut told = Self::new(&Vec::from_iter(&moves), replay);
         told.name_buttons(records, session);
         told
+    }
+
+    /// Adds the run's actions after the cursor as the rest of a press of the lab's button at `index`. Its fault ends with the
+    /// first `fault_len` actions, and the others are its requests. Each is told once the cursor has passed it.
+    pub fn add_planned_moves(&mut self, session: &Session, index: usize, fault_len: usize) {
+        let controls = lab_controls(session, session.world());
+        let Some(control) = controls.get(index) else { return };
+        let button = LocalizedString::from_fn(&|lang| control.label.get(lang).to_owned());
+        let all = session.run().actions();
+        let mut start = applied_actions(session).len();
+        for (len, last) in (1..).zip(all).skip(start) {
+            let at_us = last.time.at_us;
+            let is_unfinished = len != fault_len && all.get(len).is_some_and(|next| next.time.at_us == at_us);
+            if is_unfinished {
+                continue;
+            }
+            let actions = all[start..len].to_vec();
+            let kind = if len == fault_len {
+                MoveKind::Actions(actions, Some(PressedButton::from(control)))
+            } else {
+                MoveKind::Automatic { actions, follows_fault: len > fault_len, button: button.clone() }
+            };
+            self.moves.insert(0, Move { kind, at_us, history: all[..len].to_vec(), is_early: true });
+            start = len;
+        }
     }
 
     /// Gives each move its button. That is looked for before every move, because a press may turn it into a repair.

@@ -120,8 +120,8 @@ impl Play {
     pub(super) fn has_next_move(&self, state: &SharedState) -> bool {
         let session = state.run.read();
         let applied = session.state().actions_applied();
-        let is_linked =
-            state.moves.planned_after == Some(applied as u64) && applied < session.run().actions().len();
+        let is_linked = state.moves.planned_after.is_some_and(|count| count <= applied as u64)
+            && applied < session.run().actions().len();
         is_linked || !self.press.plan.is_empty()
     }
 
@@ -168,6 +168,7 @@ impl Play {
         let label = usize::try_from(button).ok().and_then(|index| control_label(&session, index, lang));
         if let Some(label) = label.filter(|_| count <= session.run().actions().len() as u64) {
             state.moves.pending_press = Some([button, count]);
+            state.moves.linked.add_planned_moves(&session, button as usize, count as usize);
             self.is_press_linked = true;
             self.refusal = Some(Refusal::Earlier(fill!(strings::STILL_TO_STRIKE, lang, label)));
         }
