@@ -3,6 +3,8 @@
 //! A run lists its actions, but not which of them one move made, with which button, or which setting was changed last. With
 //! these facts, a fresh page tells the same story. They never enter its own log, and so meet no challenge.
 
+use std::cmp::Ordering;
+
 use faultscope_framework::run::move_log::{Move, MoveKind, PressedButton, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::view::{View, text_from_numbers, text_to_numbers};
@@ -112,12 +114,15 @@ impl ToldMoves {
 
     /// Reads the moves of a link that has loaded in `session`, up to the first that does not fit its run.
     pub fn read(view: &View, session: &Session) -> Self {
-        let (records, _) = view.get(MOVES).unwrap_or_default().as_chunks();
+        let (mut records, _) = view.get(MOVES).unwrap_or_default().as_chunks::<6>();
         let mut moves = Vec::new();
         let mut history = applied_actions(session);
         // Planned moves are skipped, because the link has them as a press.
-        let is_planned = |[_, _, len, ..]: &&Record| *len > history.len() as u64;
-        let records = &records[records.iter().take_while(is_planned).count()..];
+        while let [[_, _, len, ..], earlier @ ..] = records
+            && *len > history.len() as u64
+        {
+            records = earlier;
+        }
         for record in records {
             let Some(made) = read_move(*record, history, view, session) else { break };
             history = &history[..made.history.len()];
@@ -137,21 +142,22 @@ impl ToldMoves {
     pub fn add_planned_moves(&mut self, session: &Session, index: usize, fault_len: usize) {
         let controls = lab_controls(session, session.world());
         let Some(control) = controls.get(index) else { return };
-        let button = LocalizedString::from_fn(&|lang| control.label.get(lang).to_owned());
         let all = session.run().actions();
         let mut start = applied_actions(session).len();
-        for (len, last) in (1..).zip(all).skip(start) {
+        let mut len = start;
+        while let Some(last) = all.get(len) {
+            len += 1;
             let at_us = last.time.at_us;
-            let is_unfinished = len != fault_len && all.get(len).is_some_and(|next| next.time.at_us == at_us);
-            if is_unfinished {
+            if len != fault_len && all.get(len).is_some_and(|next| next.time.at_us == at_us) {
                 continue;
             }
-            let actions = all[start..len].to_vec();
-            let kind = if len == fault_len {
-                MoveKind::Actions(actions, Some(PressedButton::from(control)))
-            } else {
-                MoveKind::Automatic { actions, follows_fault: len > fault_len, button: button.clone() }
+            let kind = match len.cmp(&fault_len) {
+                Ordering::Less => REQUEST_BEFORE_FAULT,
+                Ordering::Equal => ACTIONS,
+                Ordering::Greater => REQUEST_AFTER_FAULT,
             };
+            let mut kind = kind_with_actions(kind, &all[start..len]);
+            name_button(&mut kind, control);
             self.moves.insert(0, Move { kind, at_us, history: all[..len].to_vec(), is_early: true });
             start = len;
         }
@@ -169,18 +175,34 @@ impl ToldMoves {
         }
         controls.extend(initial_controls(session));
         for (made, &[.., subject]) in self.moves.iter_mut().zip(records) {
-            let Some(control) = controls.iter().find(|it| code(it.label.get(Lang::En)) == subject) else {
-                continue;
-            };
-            match &mut made.kind {
-                MoveKind::Actions(_, button) => *button = Some(PressedButton::from(control)),
-                MoveKind::Automatic { button, .. } => {
-                    *button = LocalizedString::from_fn(&|lang| control.label.get(lang).to_owned());
-                }
-                MoveKind::Undo(_, label) => *label = Some(control.label),
-                MoveKind::Change(..) | MoveKind::Reschedule => {}
+            if let Some(control) = controls.iter().find(|it| code(it.label.get(Lang::En)) == subject) {
+                name_button(&mut made.kind, control);
             }
         }
+    }
+}
+
+fn name_button(kind: &mut MoveKind, control: &Control) {
+    match kind {
+        MoveKind::Actions(_, button) => *button = Some(PressedButton::from(control)),
+        MoveKind::Automatic { button, .. } => {
+            *button = LocalizedString::from_fn(&|lang| control.label.get(lang).to_owned());
+        }
+        MoveKind::Undo(_, label) => *label = Some(control.label),
+        MoveKind::Change(..) | MoveKind::Reschedule => {}
+    }
+}
+
+/// Returns a move without its button, whose `kind` is [`ACTIONS`] or a request.
+fn kind_with_actions(kind: u64, actions: &[ScheduledAction]) -> MoveKind {
+    let actions = actions.to_vec();
+    if kind == ACTIONS {
+        return MoveKind::Actions(actions, None);
+    }
+    MoveKind::Automatic {
+        actions,
+        follows_fault: kind == REQUEST_AFTER_FAULT,
+        button: LocalizedString::default(),
     }
 }
 
@@ -219,15 +241,10 @@ fn end_us(history: &[ScheduledAction]) -> u64 {
 fn read_move(record: Record, history: &[ScheduledAction], view: &View, session: &Session) -> Option<Move> {
     let [kind, is_early, len, delay_us, count, subject] = record;
     let history = history.get(..usize::try_from(len).ok()?)?;
-    let actions = history[usize::try_from(len.checked_sub(count)?).ok()?..].to_vec();
+    let actions = &history[usize::try_from(len.checked_sub(count)?).ok()?..];
     let at_us = end_us(history).checked_add(delay_us).filter(|&at_us| at_us <= session.now_us())?;
     let kind = match kind {
-        ACTIONS if count > 0 => MoveKind::Actions(actions, None),
-        REQUEST_BEFORE_FAULT | REQUEST_AFTER_FAULT if count > 0 => MoveKind::Automatic {
-            actions,
-            follows_fault: kind == REQUEST_AFTER_FAULT,
-            button: LocalizedString::default(),
-        },
+        ACTIONS | REQUEST_BEFORE_FAULT | REQUEST_AFTER_FAULT if count > 0 => kind_with_actions(kind, actions),
         CHANGE => read_change(subject, view, session)?,
         RESCHEDULE => MoveKind::Reschedule,
         UNDO => MoveKind::Undo(read_undone(view, session).unwrap_or_default(), None),
