@@ -5,6 +5,7 @@
 
 pub mod condition;
 pub mod ignored_actions;
+pub(crate) mod linked_actions;
 pub mod moves;
 pub(crate) mod name_colors;
 pub(crate) mod placeholders;

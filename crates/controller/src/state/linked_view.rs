@@ -119,6 +119,9 @@ impl SharedState {
         if let Some(stop) = lesson.exercise_stop.filter(|_| lesson.state.active().is_some()) {
             view.add(ATTEMPT, &stop);
         }
+        if let Some(lesson) = lesson.state.active() {
+            lesson.write_hidden_run(&session, &mut view);
+        }
         if let Some(lesson) = lesson.state.lesson() {
             lesson.write_view(&mut view);
         }

@@ -320,6 +320,25 @@ fn address_holds_a_careless_reading_of_a_lesson() {
 }
 
 #[test]
+fn address_holds_the_readers_moves_on_call_but_not_the_fault() {
+    let mut page = Page::open("incident/oncall-monday/2");
+    page.frame_ms = 50.0;
+    page.settle();
+    let scripted = page.session().run().actions().to_vec();
+    let exercise = page.controller.exercise_view().unwrap();
+    let wrong =
+        exercise.groups.into_iter().flat_map(|group| group.buttons).map(|button| button.intent).next();
+    for intent in [Intent::Lesson(LessonIntent::Wait), wrong.unwrap()] {
+        page.send(intent);
+        page.settle();
+        assert_eq!(difference(&mut page), None);
+        let address = page.url();
+        assert!(!page.controller.state.is_on_call() || !address.contains('@'), "{address}");
+    }
+    assert!(page.session().run().actions().len() > scripted.len() && page.controller.state.is_on_call());
+}
+
+#[test]
 #[ignore = "slow"]
 fn address_holds_a_careless_reading_of_every_lesson() {
     let lessons = swept_labs().flat_map(|lab| lessons_of(lab).map(move |lesson| (lab, lesson)));
@@ -510,18 +529,19 @@ fn any_numbers_in_a_view_open() {
                 assert!(!picture(&page, &page.session()).is_empty());
             }
             for kind in 0..7 {
-                let moves = format!("moves_{kind}_1_0_9_0_7_{kind}_1_1_0_1_7_{numbers}");
+                let moves = format!("moves_{kind}_1_0_9_0_0_7_{kind}_1_1_0_1_1_7_{numbers}");
                 let facts =
                     ["undone", "violated", "changed", "planned"].map(|name| format!("{name}_{numbers}"));
                 let run = format!("{}:{};r1;s1;@9crash.n1;t60", lab.id, lab.variants[0].info().id);
-                for moves in [moves, format!("moves_{kind}_1_1_0_1_7_{kind}_0_0_9_0_7")] {
+                for moves in [moves, format!("moves_{kind}_1_1_0_1_0_7_{kind}_0_0_9_0_0_7")] {
                     let page = Page::open(&format!("{run};pview.play.{moves}.{}", facts.join(".")));
                     assert!(!picture(&page, &page.session()).is_empty());
                 }
             }
-            let view = ["answers", "shown", "skipped", "done", "solved", "paused", "attempt"]
-                .map(|name| format!("{name}_{numbers}"))
-                .join(".");
+            let view =
+                ["answers", "shown", "skipped", "done", "solved", "paused", "attempt", "reached", "own"]
+                    .map(|name| format!("{name}_{numbers}"))
+                    .join(".");
             let Some(lesson) = lab.lessons.first() else { continue };
             assert!(Page::open(&format!("{}/{}/2/{view}.solution", lab.id, lesson.id)).has_lesson());
         }

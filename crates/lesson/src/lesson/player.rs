@@ -279,6 +279,11 @@ impl Player {
         Some(Focus { hidden_nodes: hidden.nodes, hidden_parts: hidden.parts, ..focus })
     }
 
+    /// Returns the lesson's own actions up to the end of the current step.
+    pub(crate) fn scripted_actions(&self) -> &[ScheduledAction] {
+        self.checkpoints.last().map_or(&[], |checkpoint| &checkpoint.run.actions)
+    }
+
     /// Returns whether the session is where the current step left it.
     pub(crate) fn is_at_end_of_step(&self, session: &Session) -> bool {
         let Some(here) = self.checkpoints.last() else { return false };

@@ -641,10 +641,14 @@ impl LessonProgress {
     /// There is one while the transition plays, since the run's own link would open in the middle of it, and for as
     /// long as the run's actions would reveal a fault that the reader has yet to diagnose.
     pub fn scenario_link(&self) -> Option<String> {
-        let mut later_steps = self.lesson().steps.iter().skip(self.position() + 1);
-        let hides_actions = self.is_diagram_hidden() || later_steps.any(|step| step.hides_diagram);
+        let hides_actions = self.hides_actions();
         (hides_actions || self.is_in_transition)
             .then(|| Self::step_link(self.lesson(), self.position() + 1, hides_actions))
+    }
+
+    fn hides_actions(&self) -> bool {
+        let mut later_steps = self.lesson().steps.iter().skip(self.position() + 1);
+        self.is_diagram_hidden() || later_steps.any(|step| step.hides_diagram)
     }
 
     /// Returns whether the lesson and its step determine what the reader may see of `session`.

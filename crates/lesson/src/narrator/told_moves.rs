@@ -7,14 +7,15 @@ use std::cmp::Ordering;
 
 use faultscope_framework::run::move_log::{Move, MoveKind, PressedButton, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::Session;
-use faultscope_framework::run::view::{View, text_from_numbers, text_to_numbers};
+use faultscope_framework::run::view::View;
 use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{Lang, LocalizedString};
-use faultscope_sim::{RunSpec, ScheduledAction};
+use faultscope_sim::ScheduledAction;
 
 use super::control::{initial_controls, lab_controls};
 use super::forecast::step_before;
 use super::general::MAX_LISTED_ACTIONS;
+use crate::language::linked_actions;
 
 /// The [`Record`] of each move, latest first.
 const MOVES: &str = "moves";
@@ -35,8 +36,9 @@ const RESCHEDULE: u64 = 4;
 const UNDO: u64 = 5;
 
 /// A move as numbers: its kind, 1 if it is early, the number of the run's actions by its end, its time after the last of those in
-/// microseconds, the number of its own actions, and the [`code`] of its button's English label or of its setting's key.
-type Record = [u64; 6];
+/// microseconds, the number of its own actions, the number that follow those because it acted in the past, and the [`code`] of its
+/// button's English label or of its setting's key.
+type Record = [u64; 7];
 
 /// How a run differs from the one before a change of a setting or the variant, which a link does not have.
 #[derive(Clone, Debug)]
@@ -102,19 +104,15 @@ impl ToldMoves {
                 view.add(CHANGED, &[step]);
             }
         }
-        if let Some(MoveKind::Undo(undone, _)) = self.moves.first().map(|made| &made.kind)
-            && !undone.is_empty()
-        {
+        if let Some(MoveKind::Undo(undone, _)) = self.moves.first().map(|made| &made.kind) {
             // One more than a sentence lists shows that there are too many.
-            let listed = undone.iter().take(MAX_LISTED_ACTIONS + 1);
-            let text = Vec::from_iter(listed.map(ToString::to_string)).join(";");
-            view.add(UNDONE, &text_to_numbers(&text));
+            linked_actions::write(view, UNDONE, &undone[..undone.len().min(MAX_LISTED_ACTIONS + 1)]);
         }
     }
 
     /// Reads the moves of a link that has loaded in `session`, up to the first that does not fit its run.
     pub fn read(view: &View, session: &Session) -> Self {
-        let (mut records, _) = view.get(MOVES).unwrap_or_default().as_chunks::<6>();
+        let (mut records, _) = view.get(MOVES).unwrap_or_default().as_chunks::<7>();
         let mut moves = Vec::new();
         let mut history = applied_actions(session);
         // Planned moves are skipped, because the link has them as a press.
@@ -222,12 +220,15 @@ fn record(made: &Move) -> Record {
         MoveKind::Reschedule => (RESCHEDULE, None),
         MoveKind::Undo(_, label) => (UNDO, label.map(|it| it.get(Lang::En))),
     };
+    let last = made.actions().last();
+    let later = made.history.iter().rev().position(|action| Some(action) == last).unwrap_or(0);
     [
         kind,
         made.is_early.into(),
         made.history.len() as u64,
         made.at_us.saturating_sub(end_us(&made.history)),
         made.actions().len() as u64,
+        later as u64,
         subject.map_or(0, code),
     ]
 }
@@ -239,15 +240,16 @@ fn end_us(history: &[ScheduledAction]) -> u64 {
 
 /// Returns a move without its button, if it is within `history` and before the session's cursor.
 fn read_move(record: Record, history: &[ScheduledAction], view: &View, session: &Session) -> Option<Move> {
-    let [kind, is_early, len, delay_us, count, subject] = record;
+    let [kind, is_early, len, delay_us, count, later, subject] = record;
     let history = history.get(..usize::try_from(len).ok()?)?;
-    let actions = &history[usize::try_from(len.checked_sub(count)?).ok()?..];
+    let end = len.checked_sub(later)?;
+    let actions = &history[end.checked_sub(count)? as usize..end as usize];
     let at_us = end_us(history).checked_add(delay_us).filter(|&at_us| at_us <= session.now_us())?;
     let kind = match kind {
         ACTIONS | REQUEST_BEFORE_FAULT | REQUEST_AFTER_FAULT if count > 0 => kind_with_actions(kind, actions),
         CHANGE => read_change(subject, view, session)?,
         RESCHEDULE => MoveKind::Reschedule,
-        UNDO => MoveKind::Undo(read_undone(view, session).unwrap_or_default(), None),
+        UNDO => MoveKind::Undo(linked_actions::read(view, UNDONE, session).unwrap_or_default(), None),
         _ => return None,
     };
     Some(Move { kind, at_us, history: history.to_vec(), is_early: is_early == 1 })
@@ -263,10 +265,4 @@ fn read_change(key_code: u64, view: &View, session: &Session) -> Option<MoveKind
         baseline.violated = ids.filter(|id| codes.contains(&code(id))).collect();
     }
     Some(change)
-}
-
-fn read_undone(view: &View, session: &Session) -> Option<Vec<ScheduledAction>> {
-    let text = text_from_numbers(view.get(UNDONE)?)?;
-    let start = RunSpec::new(session.lab().id, session.variant().info().id);
-    Some(format!("{start};{text}").parse::<RunSpec>().ok()?.actions)
 }

@@ -93,6 +93,7 @@ fn resume_lesson(state: &mut SharedState, text: &str, step: usize) -> Result<(),
         state.replace_run(start);
     }
     let mut lesson = state.run.edit(|session| LessonProgress::resume(text, step, session))?;
+    state.run.edit(|session| lesson.restore_hidden_run(&view, session))?;
     lesson.restore_view(&view, &state.run.read())?;
     let has_ended = lesson.has_ended();
     state.lesson.exercise_stop = exercise_stop_in(&view);

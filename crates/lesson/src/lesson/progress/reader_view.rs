@@ -1,10 +1,11 @@
 //! What the reader has done in a lesson, as facts of a link's [`View`]. Steps and options count from 1 there.
 
-use faultscope_framework::run::session::Session;
+use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_framework::run::view::View;
 
 use super::{LessonProgress, LessonTask};
-use crate::LessonError;
+use crate::language::linked_actions;
+use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
 
 /// Each question's step, followed by the reader's first choice, or by 0 if they had the answer shown.
 const ANSWERS: &str = "answers";
@@ -16,6 +17,10 @@ const SKIPPED: &str = "skipped";
 const DONE: &str = "done";
 /// The step of the run at which the exercise was solved.
 const SOLVED: &str = "solved";
+/// The cursor's step and its time in microseconds, if the link omits the run and the reader has gone on from the lesson's step.
+const REACHED: &str = "reached";
+/// The reader's own actions in such a run.
+const OWN: &str = "own";
 const SOLUTION: &str = "solution";
 const DIAGRAM: &str = "diagram";
 const ENDED: &str = "ended";
@@ -24,6 +29,32 @@ const ENDED: &str = "ended";
 type Response = (usize, Option<usize>);
 
 impl LessonProgress {
+    /// Adds the reader's part of a run whose [link](Self::scenario_link) omits it, so as not to reveal the lesson's fault.
+    pub fn write_hidden_run(&self, session: &Session, view: &mut View) {
+        if self.is_in_transition || !self.hides_actions() || self.player.is_at_end_of_step(session) {
+            return;
+        }
+        if let Some(own) = session.run().actions().strip_prefix(self.player.scripted_actions()) {
+            let CursorPosition { step, now_us } = session.cursor_position();
+            view.add(REACHED, &[step, now_us]);
+            linked_actions::write(view, OWN, own);
+        }
+    }
+
+    /// Continues a session from the end of the lesson's step by what [`Self::write_hidden_run`] has added, if anything.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if an action does not suit the run.
+    pub fn restore_hidden_run(&self, view: &View, session: &mut Session) -> Result<(), LessonError> {
+        let Some(&[step, now_us]) = view.get(REACHED) else { return Ok(()) };
+        let mut actions = self.player.scripted_actions().to_vec();
+        actions.extend(linked_actions::read(view, OWN, session).unwrap_or_default());
+        let line = self.lesson().run_line;
+        session.rewrite(actions).map_err(|error| LessonError::new(line, LessonErrorKind::Run(error)))?;
+        session.go_to(CursorPosition { step, now_us }, MAX_UNTIL_STEPS);
+        Ok(())
+    }
+
     /// Adds to `view` whatever the lesson's id, its step and the run do not determine.
     pub fn write_view(&self, view: &mut View) {
         // Every field is named, so that a new one must be placed here.
