@@ -46,6 +46,7 @@ export interface FaultScopeEventMap {
   violation: CustomEvent<Verdict>;
   goal: CustomEvent<null>;
   ended: CustomEvent<null>;
+  statechange: CustomEvent<null>;
   error: CustomEvent<{ message: string }>;
 }
 
@@ -67,6 +68,12 @@ interface FaultScopeEventTarget {
 export interface FaultScopePlayer {
   /** The text of a fenced block: a figure, a lesson, or a run spec followed by `ATTRIBUTE VALUE` lines. */
   source: string | null;
+
+  /**
+   * An opaque text with what the reader has done, which is empty at the first frame. Setting it shows the same in another element
+   * with the same source, paused. An exercise's attempt and a practice answer are not part of it.
+   */
+  savedState: string;
 
   /** Whether the embed has loaded. */
   readonly ready: boolean;

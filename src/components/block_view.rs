@@ -1,13 +1,20 @@
 //! The frame of a block that plays no run: a setup or an experiment's chart.
 
 use faultscope_controller::url;
+use serde_json::json;
 
 use crate::components::icons::icon;
 use crate::platform::{embed, styles};
 use crate::prelude::*;
 
-/// The state that tells the embedding page that the block is ready.
-const STATE_JSON: &str = r#"{"run":null,"step":0,"timeUs":0,"paused":true,"ended":false,"speed":null,"verdicts":[],"lesson":null}"#;
+/// Returns the state that tells the embedding page that the block is ready, and what the reader has made of it.
+fn state_json(saved_state: Option<&str>) -> String {
+    let state = json!({
+        "run": null, "saved": saved_state, "step": 0, "timeUs": 0, "paused": true, "ended": false, "speed": null,
+        "verdicts": [], "lesson": null,
+    });
+    state.to_string()
+}
 
 /// Properties of [`BlockView`].
 #[derive(PartialEq, Properties)]
@@ -16,21 +23,28 @@ pub(crate) struct BlockViewProps {
     pub label: &'static str,
     /// The fragment that *Open in the lab* opens, without its `#`.
     pub link: String,
+    /// Whether that has the reader's changes, and so is the block's saved state.
+    #[prop_or_default]
+    pub is_changed: bool,
     pub lang: Lang,
     pub children: Html,
 }
 
 /// Shows its children and the link to the lab. `static/js/embed-frame.js` gives the embed their height.
 #[component]
-pub(crate) fn BlockView(BlockViewProps { class, label, link, lang, children }: &BlockViewProps) -> Html {
+pub(crate) fn BlockView(
+    BlockViewProps { class, label, link, is_changed, lang, children }: &BlockViewProps,
+) -> Html {
     styles::adopt("block", include_str!("../../static/css/block.css"));
     use_effect_with(*lang, |&lang| {
         let refuse = move |_| host::finish_command(strings::BLOCK_HAS_NO_COMMANDS.get(lang));
         let commands = embed::listen_for_commands(refuse.into());
-        if host::is_embedded() {
-            host::report_state(STATE_JSON);
-        }
         move || drop(commands)
+    });
+    use_effect_with((*lang, is_changed.then(|| link.clone())), |(_, saved_state)| {
+        if host::is_embedded() {
+            host::report_state(&state_json(saved_state.as_deref()));
+        }
     });
     let href = route::base_url() + &url::fragment(link);
     let title = strings::OPEN_IN_LAB.get(*lang);

@@ -4,12 +4,14 @@ mod chart;
 
 use faultscope_catalogue as catalogue;
 use faultscope_controller::setup::block_fragment;
-use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
+use faultscope_controller::url::{self, HOME_PREFIX, HistoryEntry, Route};
+use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX, STATE_SEPARATOR};
 use faultscope_framework::run::link;
 use faultscope_lab::i18n::LocalizedString;
 use faultscope_lesson::block::{BlockError, Embed};
 use faultscope_lesson::import::ImportError;
 use faultscope_lesson::narrator::Script;
+use faultscope_practice::setup::LINK_PREFIX;
 
 use crate::components::block_view::mistake_card;
 use crate::components::error_card::LoadFailure;
@@ -18,6 +20,7 @@ use crate::page_context::{PageProps, PageRenderer};
 use crate::pages::lab::figure::{FigurePage, FigureProps};
 use crate::pages::lab::{LabPage, PageKind};
 use crate::pages::{lazy_practice, lazy_runs};
+use crate::platform::route::UrlWriter;
 use crate::platform::styles;
 use crate::prelude::*;
 
@@ -30,22 +33,41 @@ enum Content {
     Chart(chart::Renderer),
 }
 
+/// Returns the function that writes a figure's saved state into the address of the home page, or else of the block's own.
+fn address_writer(block: &str, lab: &Lab, url_writer: Rc<UrlWriter>) -> Callback<Option<String>> {
+    let page =
+        if route::current() == Route::Home { format!("{HOME_PREFIX}{}", lab.id) } else { block.to_owned() };
+    Callback::from(move |saved_state: Option<String>| {
+        let text = match saved_state {
+            Some(state) => format!("{page}{STATE_SEPARATOR}{state}"),
+            None if route::fragment_text().contains(STATE_SEPARATOR) => page.clone(),
+            // An untouched figure leaves the address as it is.
+            None => return url_writer.reset(),
+        };
+        url_writer.schedule(move || HistoryEntry { fragment: url::fragment(&text), state: String::new() });
+    })
+}
+
 /// Loads what the block in a fragment needs, and opens it.
-async fn open(fragment: &str) -> Result<Content, LocalizedString> {
+async fn open(fragment: &str, url_writer: Rc<UrlWriter>) -> Result<Content, LocalizedString> {
     let mistake = |error: BlockError| LocalizedString::from_fn(&|lang| error.message(lang));
     let not_loaded = || LocalizedString::from_fn(&|lang| LoadFailure::last().message().get(lang).to_owned());
+    let (fragment, saved_state) = lesson_link::split_state(fragment);
     let text = fragment.strip_prefix(BLOCK_PREFIX).and_then(lesson_link::decode);
     let text =
         text.ok_or_else(|| LocalizedString::from_fn(&|lang| ImportError::DamagedLesson.message(lang)))?;
-    if link::needs_codec(&text) {
+    if link::needs_codec(&text) || saved_state.is_some_and(link::needs_codec) {
         catalogue::load_link_codec().await.map_err(|_| not_loaded())?;
     }
     let block = catalogue::parse_block(&text).map_err(mistake)?;
     let lab = catalogue::load_lab(block.lab_id()).await.ok().flatten().ok_or_else(not_loaded)?;
     if let Some(fields) = block.setup_fields() {
-        let spec = block.setup_spec(lab).map_err(mistake)?;
+        let link = match saved_state {
+            Some(link) => link.to_owned(),
+            None => format!("{LINK_PREFIX}{}", block.setup_spec(lab).map_err(mistake)?),
+        };
         let render = lazy_practice::load_practice_chunk().await.map_err(|_| not_loaded())?;
-        return Ok(Content::Setup(render, block_fragment(&spec, fields)));
+        return Ok(Content::Setup(render, block_fragment(&link, fields)));
     }
     if block.is_experiment() {
         let open = chart::load(lab).await.map_err(|_| not_loaded())?;
@@ -57,11 +79,11 @@ async fn open(fragment: &str) -> Result<Content, LocalizedString> {
             let loader = lazy_runs::load_runs().await.map_err(|_| not_loaded())?;
             Content::Run(SessionHandle::new(*session), loader.page_kind(), None)
         }
-        Embed::Figure(figure) => Content::Run(
-            SessionHandle::new(figure.start.fork()),
-            &FigurePage,
-            Some(FigureProps::new(*figure)),
-        ),
+        Embed::Figure(figure) => {
+            let on_change = (!host::is_embedded()).then(|| address_writer(fragment, lab, url_writer));
+            let start = SessionHandle::new(figure.start.fork());
+            Content::Run(start, &FigurePage, Some(FigureProps::new(*figure, saved_state, on_change)))
+        }
     })
 }
 
@@ -72,9 +94,10 @@ pub(crate) fn BlockPage(props: &PageProps) -> Html {
         props.clone();
     let state = use_state(|| None);
     let set_state = state.setter();
+    let writer = url_writer.clone();
     use_effect_with((), move |()| {
         styles::adopt("figure", include_str!("../../static/css/figure.css"));
-        spawn_local(async move { set_state.set(Some(open(&fragment).await)) });
+        spawn_local(async move { set_state.set(Some(open(&fragment, writer).await)) });
     });
     match (*state).clone() {
         None => Html::default(),

@@ -4,6 +4,7 @@
 //! this component, and chooses the figure.
 
 use faultscope_catalogue as catalogue;
+use faultscope_lesson::import::decode_fragment;
 use gloo::events::EventListener;
 use gloo::utils::{document, window};
 
@@ -47,6 +48,7 @@ pub(crate) fn Home(props: &PageProps) -> Html {
         move || drop(listener)
     });
     let figure = renderer.zip(container_with("data-block")).map(|(renderer, (container, fragment))| {
+        let fragment = decode_fragment(&fragment);
         let content = match renderer {
             Ok(render) => render(PageProps { fragment, url_writer, error_card: Html::default(), ..props.clone() }),
             Err(_) => html! { <p class="error-card" role="alert">{ LoadFailure::last().message().get(props.lang) }</p> },

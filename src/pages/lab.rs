@@ -252,10 +252,10 @@ impl LabPage {
     /// Passes an input to the controller and performs its effects. Returns whether the page should re-render.
     fn send(&mut self, ctx: &Context<Self>, input: Input) -> bool {
         let is_frame = matches!(input, Input::Frame(_));
+        // Reading the environment is too slow for every frame and slice, and a change of visibility is an input of its own.
         if is_frame {
-            // Reading the environment is too slow for every frame, and a change of visibility is an input of its own.
             self.frame = None;
-        } else {
+        } else if input != Input::Slice {
             self.update_environment(ctx);
         }
         let effects = self.controller.handle(input);

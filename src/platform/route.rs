@@ -150,6 +150,10 @@ impl UrlWriter {
 
 /// Returns the route of the current URL.
 pub(crate) fn current() -> Route {
-    let hash = web_sys::window().and_then(|window| window.location().hash().ok());
-    Route::from_fragment(&hash.unwrap_or_default())
+    Route::from_fragment(&fragment_text())
+}
+
+/// Returns the current URL's fragment as it is written, with its `#`.
+pub(crate) fn fragment_text() -> String {
+    web_sys::window().and_then(|window| window.location().hash().ok()).unwrap_or_default()
 }

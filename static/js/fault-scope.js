@@ -342,20 +342,18 @@ import { hideFromReact } from './fault-scope/hydration.js';
     return Boolean(hasOtherLab || (lesson && (run || file)) || start || end || (isOn(loop) && !isOn(clip)));
   };
 
-  // Returns the commands that bring a new frame to `state`. A lesson step that was still playing starts again.
+  // Returns the commands that bring a new frame to `state`, and leave it paused. A lesson step that was still playing starts again.
   /** @param {EmbedState} state */
-  const resumeCommands = ({ run, step, timeUs, paused, ended, speed, lesson, clipUs }) =>
+  const resumeCommands = ({ run, saved, step, timeUs, ended, lesson, clipUs }) =>
     [
-      speed !== null && `speed ${speed}`,
       lesson && `lesson-step ${lesson.step}`,
       ...(lesson?.isAnimating
-        ? [paused && 'pause']
+        ? ['pause']
         : [
             lesson && 'skip',
             Number.isInteger(lesson?.choice) ? `choose ${lesson.choice}` : lesson && ended && 'reveal',
             lesson && ended && 'next',
-            Number.isInteger(clipUs) ? `clip-time ${clipUs}` : `restore ${run} ${step} ${timeUs}`,
-            !paused && 'play',
+            Number.isInteger(clipUs) ? `clip-time ${clipUs}` : `restore ${saved ?? run} ${step} ${timeUs}`,
           ]),
     ].filter(Boolean);
 
@@ -457,6 +455,10 @@ import { hideFromReact } from './fault-scope/hydration.js';
     // The latest state, which outlives an unloaded frame.
     /** @type {EmbedState | null} */
     #state = null;
+    // See `savedState`.
+    #savedState = '';
+    // The commands that lead to the first frame of a clip, lesson or puzzle, unless it has opened in a saved state.
+    #initialCommands = '';
     // The URLs of the unloaded frame's pictures.
     /** @type {{ screen: string, print: string } | null} */
     #snapshot = null;
@@ -549,6 +551,14 @@ import { hideFromReact } from './fault-scope/hydration.js';
     }
     get nodeColors() {
       return this.#state?.nodeColors ?? null;
+    }
+    get savedState() {
+      return this.#savedState;
+    }
+    set savedState(text) {
+      if (this.#savedState === (text ?? '')) return;
+      this.#savedState = text ?? '';
+      this.#startOver();
     }
     get source() {
       return this.getAttribute('source');
@@ -671,16 +681,23 @@ import { hideFromReact } from './fault-scope/hydration.js';
       // White space between the tags would suppress the slot's fallback content.
       this.#caption.name = [...this.childNodes].some(hasCaption) ? '' : 'unused';
       this.#caption.style.display = this.#caption.name && !options.caption ? 'none' : '';
-      const wasLoaded = this.#player !== null;
       if (identity(before) !== identity(options)) {
-        [this.#state, this.#snapshot] = [null, null];
-        this.#showCard(new Error('the embed was replaced'));
-        if (wasLoaded && !options.invalid) this.#load();
+        // A state that is set before the source belongs to that.
+        if (this.#state) this.#savedState = '';
+        this.#startOver();
       } else if (!this.#viewport.firstChild) {
         this.#showCard();
       }
       this.#syncPreferences();
       this.#syncVisibility();
+    }
+
+    // Returns to the card, and loads the embed again if it was loaded.
+    #startOver() {
+      const wasLoaded = this.#player !== null;
+      [this.#state, this.#snapshot] = [null, null];
+      this.#showCard(new Error('the embed was replaced'));
+      if (wasLoaded && !this.#options.invalid) this.#load();
     }
 
     #sourceText() {
@@ -1012,7 +1029,8 @@ import { hideFromReact } from './fault-scope/hydration.js';
     // Returns the frame's URL fragment.
     async #link() {
       const { blockText, lessonText } = this.#options;
-      if (blockText) return textLink('block', blockText);
+      const state = this.#savedState && !this.#isPlayable() ? `&state=${encodeURI(this.#savedState)}` : '';
+      if (blockText) return textLink('block', blockText) + state;
       if (lessonText) return textLink('lesson', lessonText);
       if (this.#lessonUrl())
         return textLink('lesson', await this.#fetchText(this.#lessonUrl(), (text) => !/^\s*</.test(text)));
@@ -1058,8 +1076,16 @@ import { hideFromReact } from './fault-scope/hydration.js';
         this.#isSet('loop') &&
         this.#kind() === 'run' &&
         !matchMedia('(prefers-reduced-motion: reduce)').matches;
-      if (this.#state && this.#isPlayable())
-        for (const command of resumeCommands(this.#state)) params.append('resume', command);
+      if (this.#state && this.#isPlayable()) {
+        const { speed, paused } = this.#state;
+        const commands = [
+          speed !== null && `speed ${speed}`,
+          ...resumeCommands(this.#state),
+          !paused && 'play',
+        ];
+        for (const command of commands.filter(Boolean)) params.append('resume', command);
+      } else if (this.#savedState && this.#isPlayable())
+        for (const command of this.#savedState.split('\n')) params.append('resume', command);
       else if ((isClicked || loopsAtOnce) && this.#isPlayable()) params.set('play', '');
       else if (this.#kind() === 'lesson' && !this.#waitsForClick()) params.set('paused', '');
 
@@ -1215,7 +1241,7 @@ import { hideFromReact } from './fault-scope/hydration.js';
     #onState(player, state) {
       const before = this.#state;
       this.#state = state;
-      // No command restores what a figure's narrator has said, or an attempt, so such an embed stays loaded once it was used.
+      // Nothing restores a figure's undo history, or an attempt, so such an embed stays loaded once it was used.
       player.isKept ||=
         player.isReady && !this.#isPlayable() && (state.run !== before.run || state.timeUs !== before.timeUs);
       if (!player.isReady) {
@@ -1232,6 +1258,17 @@ import { hideFromReact } from './fault-scope/hydration.js';
         this.dispatchEvent(new CustomEvent(type, { detail, bubbles: bubbles(type), composed: true }));
       const { lesson } = state;
       if (!before) emit('ready');
+      const commands = state.run === null ? '' : resumeCommands(state).join('\n');
+      if (!before) this.#initialCommands = this.#savedState ? '' : commands;
+      const played = commands === this.#initialCommands ? '' : commands;
+      // A setup that opens in a saved state reports none until the reader changes it.
+      const saved = this.#isPlayable()
+        ? played
+        : (state.saved ?? (state.run === null ? this.#savedState : ''));
+      if (saved !== this.#savedState) {
+        this.#savedState = saved;
+        emit('statechange');
+      }
       if (state.paused !== (before?.paused ?? true)) emit(state.paused ? 'pause' : 'play');
       if (state.timeUs !== before?.timeUs || state.step !== before?.step) emit('timeupdate');
       if (lesson && lesson.step !== before?.lesson?.step) {

@@ -32,12 +32,15 @@ for (const home of document.querySelectorAll('.home')) {
     home.classList.remove('awaits-still');
   };
 
+  // Returns the figure's saved state in the address, with its separator. `src/pages/figure.rs` writes it.
+  const linkedState = () => /&state=.*/.exec(location.hash)?.[0] ?? '';
+
   // Asks the app for the current figure, unless it has been asked and has not failed.
   const requestFigure = () => {
     if (!cards.length) return;
     const { topic, block } = cards[current].dataset;
     if (!home.isConnected || (live.dataset.topic === topic && !live.querySelector('.error-card'))) return;
-    Object.assign(live.dataset, { topic, block });
+    Object.assign(live.dataset, { topic, block: block + linkedState() });
     dispatchEvent(new Event('faultscope-figure'));
   };
 
@@ -54,7 +57,12 @@ for (const home of document.querySelectorAll('.home')) {
     if (button && action.hasAttribute('aria-busy')) {
       action.removeAttribute('aria-busy');
       button.click();
-    } else if (isNew && current === 0 && !matchMedia('(prefers-reduced-motion: reduce)').matches) {
+    } else if (
+      isNew &&
+      current === 0 &&
+      !linkedState() &&
+      !matchMedia('(prefers-reduced-motion: reduce)').matches
+    ) {
       // A figure waits for its reader, but the page should open on a running system.
       live.querySelector('.play').click();
     }
@@ -72,10 +80,12 @@ for (const home of document.querySelectorAll('.home')) {
 
   /** @param {number} index */
   const select = (index) => {
+    if (index !== current) {
+      const url = new URL(location.href);
+      url.hash = index === 0 ? '' : `home:${cards[index].dataset.topic}`;
+      history.replaceState(history.state, '', url);
+    }
     markCard(index);
-    const url = new URL(location.href);
-    url.hash = index === 0 ? '' : `home:${cards[index].dataset.topic}`;
-    history.replaceState(history.state, '', url);
     showStill();
     requestFigure();
     syncAction();
@@ -166,6 +176,10 @@ for (const home of document.querySelectorAll('.home')) {
   new MutationObserver(syncAction).observe(live, { subtree: true, childList: true, characterData: true });
   new MutationObserver(showStill).observe(root, { attributeFilter: ['lang'] });
   new MutationObserver(followApp).observe(app, { childList: true });
-  addEventListener('hashchange', followApp);
+  addEventListener('hashchange', () => {
+    // The address may have other moves in the same topic.
+    live.removeAttribute('data-topic');
+    followApp();
+  });
   followApp();
 }

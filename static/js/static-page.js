@@ -79,6 +79,11 @@ for (const item of document.querySelectorAll('.gallery-item')) {
   const [field, figure] = [item.querySelector('textarea'), item.querySelector('fault-scope')];
   /** @type {number | undefined} */
   let timer;
+  // The address may name another block; see figure-address.js.
+  const showSource = () => {
+    if (document.activeElement !== field) field.value = figure.getAttribute('source');
+  };
+  new MutationObserver(showSource).observe(figure, { attributeFilter: ['source'] });
   field.oninput = () => {
     clearTimeout(timer);
     timer = setTimeout(() => figure.setAttribute('source', field.value), TYPING_PAUSE_MS);

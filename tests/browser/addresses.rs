@@ -1,6 +1,7 @@
 //! The wiring of the address: when the page writes it, and that it needs nothing of the sender's tab. What it holds is tested
 //! natively.
 
+use crate::chapters::{load_block, open_chapter};
 use crate::lab_page::final_hash;
 use crate::prelude::*;
 
@@ -8,7 +9,11 @@ checks![
     Once(typing_writes_the_address_once_and_a_fresh_page_shows_the_case),
     Once(pending_fault_outlasts_a_visit_to_the_lessons),
     Once(recap_leads_to_a_skipped_exercise),
-    Once(choices_within_a_tab_reach_a_fresh_page)
+    Once(choices_within_a_tab_reach_a_fresh_page),
+    Once(moves_in_the_home_figure_reach_a_fresh_page),
+    Once(moves_in_an_essay_reach_a_fresh_page),
+    Once(essay_reports_moves_in_a_figure_that_it_lacks),
+    Once(copied_question_says_that_it_omits_the_answer)
 ];
 
 const COUNT_WRITES_JS: &str = "window.writes = 0;
@@ -105,4 +110,80 @@ fn choices_within_a_tab_reach_a_fresh_page() {
         assert_eq!(read(&mut fresh), sent, "{address}");
         fresh.finish();
     }
+}
+
+fn moves_in_the_home_figure_reach_a_fresh_page() {
+    let sentence = "document.querySelector('.figure-sentence')?.textContent";
+    let mut page = Page::open("", View::DESKTOP);
+    page.fast_forward_until("document.querySelector('#live-figure [data-painted]')");
+    page.click(".hero-actions button");
+    page.fast_forward_until(&format!("{sentence}.includes('of 5 votes')"));
+    page.advance(12_000);
+    let (address, sent) = (final_hash(&mut page), page.eval(sentence));
+    assert!(address.starts_with("#home:raft&state=") && address.contains("crash.n"), "{address}");
+    page.click(".figure-buttons .restart");
+    assert_eq!(final_hash(&mut page), "#home:raft");
+    page.finish();
+
+    let mut fresh = Page::open_in_new_context(&address, View::DESKTOP);
+    fresh.fast_forward_until(&format!("{sentence} === {sent}"));
+    assert_eq!(final_hash(&mut fresh), address);
+    fresh.finish();
+}
+
+fn moves_in_an_essay_reach_a_fresh_page() {
+    let inside = "embed.shadowRoot.querySelector('iframe').contentDocument";
+    let shown = format!(
+        "[embed.currentRun, embed.currentTime, {inside}.querySelector('.block-sentence p')?.textContent].join()"
+    );
+    for (line, use_block) in [
+        ("control crash-leader", format!("{inside}.querySelector('.direct-controls .btn').click()")),
+        ("setup none", format!("{inside}.querySelector('.setup-target button').click()")),
+        ("lesson ", "void embed.next().catch(() => embed.act('fire.n1.0'))".to_owned()),
+    ] {
+        let mut page = open_chapter("raft.html", View::DESKTOP);
+        let index = page.eval(&format!(
+            "[...document.querySelectorAll('fault-scope')].findIndex(it => it.source.includes({line:?}))"
+        ));
+        let index = index.as_u64().unwrap();
+        load_block(&mut page, index);
+        let first = page.eval(&shown);
+        page.eval(&use_block);
+        page.wait_for(&format!("embed.savedState && {shown} !== {first}"));
+        if line != "setup none" {
+            page.eval("embed.pause().then(() => true)");
+        }
+        // An anchor that is followed later keeps the states.
+        page.click(".contents > ol a");
+        page.advance(1_000);
+        let (address, sent) = (page.eval("location.hash"), page.eval(&shown));
+        page.finish();
+
+        let mut fresh = open_chapter(&format!("raft.html{}", address.as_str().unwrap()), View::DESKTOP);
+        load_block(&mut fresh, index);
+        fresh.wait_for(&format!("{shown} === {sent}"));
+        fresh.finish();
+    }
+}
+
+fn essay_reports_moves_in_a_figure_that_it_lacks() {
+    let mut page = open_chapter("raft.html#gone.1&gone.1=raft:basic;r1;s1&end", View::DESKTOP);
+    page.wait_for("document.querySelector('#missing-figure').checkVisibility()");
+    page.eval("location.hash = 'first-election'");
+    page.wait_for("location.hash === '#first-election&gone.1=raft:basic;r1;s1&end'");
+    page.finish();
+}
+
+fn copied_question_says_that_it_omits_the_answer() {
+    let says = "document.body.textContent.includes('without your answer')";
+    let copy = "[...document.querySelectorAll('.text-btn')].find(it => /^Cop/.test(it.textContent))";
+    let mut page = Page::open(&format!("#practice:commit/{}/7", faultscope_catalogue::LAB_SUMMARIES.iter().find(|lab| lab.id == "commit").unwrap().skills[0].id), View::DESKTOP);
+    page.wait_for(copy);
+    page.eval(&format!("navigator.clipboard.writeText = async () => {{}}, {copy}.click(), true"));
+    page.wait_for(&format!("{copy}.textContent === 'Copied'"));
+    assert_eq!(page.eval(says), false);
+    page.click(".question-view input");
+    page.click(".question-actions .primary");
+    page.wait_for(says);
+    page.finish();
 }

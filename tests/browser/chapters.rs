@@ -30,7 +30,7 @@ const HAS_STILLS_JS: &str = "document.images.length > 0 && [...document.querySel
         && shown.every(it => it.src.endsWith('.svg') && it.naturalWidth > 0 && it.alt.length > 30);
 })";
 
-fn open_chapter(path: &str, view: View) -> Page {
+pub(crate) fn open_chapter(path: &str, view: View) -> Page {
     let site = built_site();
     Page::open_url(&site.origin(), &format!("{}book/{path}", site.url()), view)
 }
@@ -81,7 +81,7 @@ fn lesson_anchors_lead_to_a_heading_or_the_closing_list() {
 }
 
 /// Scrolls to the block with a zero-based index, defines it as `embed`, and waits until its still has gone.
-fn load_block(page: &mut Page, index: u64) {
+pub(crate) fn load_block(page: &mut Page, index: u64) {
     page.eval(&format!(
         "window.embed = document.querySelectorAll('fault-scope')[{index}], embed.scrollIntoView(), true"
     ));

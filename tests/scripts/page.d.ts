@@ -48,7 +48,9 @@ interface HostAppearance {
 
 /** What an embed reports. `state` in the controller's `script_api.rs` writes it. */
 interface EmbedState {
-  run: string;
+  run: string | null;
+  /** The saved state of a figure or a setup, or the link to a puzzle's position. */
+  saved?: string | null;
   step: number;
   timeUs: number;
   paused: boolean;

@@ -6,6 +6,8 @@
 mod exercises;
 pub(crate) mod figure;
 mod lessons;
+mod narration;
+mod pacing;
 mod play;
 mod puzzle;
 

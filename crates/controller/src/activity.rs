@@ -92,6 +92,16 @@ pub trait Activity {
         false
     }
 
+    /// Returns whether a forecast needs further [slices](Self::work).
+    fn has_work(&self, state: &SharedState) -> bool {
+        state.moves.narrated.is_forecasting()
+    }
+
+    /// Continues a forecast for a bounded number of steps.
+    fn work(&mut self, state: &mut SharedState) {
+        state.moves.narrated.forecast_slice();
+    }
+
     /// Brings the activity up to date at the end of an input, which may be a frame.
     fn update(&mut self, _state: &mut SharedState, _is_frame: bool) -> PanelChange {
         PanelChange::None
@@ -100,6 +110,11 @@ pub trait Activity {
     /// Returns the content of the activity's panel, as a type of its own. The page asks for that type with
     /// [`Controller::panel`](crate::Controller::panel).
     fn panel(&self) -> Option<&dyn Any> {
+        None
+    }
+
+    /// Returns the text with which a fresh figure shows the same, or `None` at its first frame and on any other page.
+    fn saved_state(&self, _state: &SharedState) -> Option<String> {
         None
     }
 
@@ -142,6 +157,8 @@ pub enum Event<'a> {
 pub enum FrameUse {
     /// Playback advances.
     Playback,
+    /// Playback waits for a forecast, which decides its pace.
+    Wait,
     /// The activity has used it for a search.
     Search {
         /// Whether the search is complete.

@@ -13,11 +13,11 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::narrator::Script;
+use faultscope_lesson::narrator::reopen::{self, ReopenedRun};
 use faultscope_sim::{Action, ScheduledAction};
 
-use crate::reopen::ReopenedRun;
 use crate::session_handle::SessionHandle;
-use crate::{reopen, strings};
+use crate::strings;
 
 /// The maximum number of new steps simulated per frame.
 const MAX_STEPS_PER_FRAME: u64 = 4_000;

@@ -50,6 +50,8 @@ pub struct Controller {
     activity_id: &'static str,
     /// Whether it comes from `loaded`, and so has replaced its stand-in.
     is_loaded_activity: bool,
+    /// Whether the page has been asked for a slice that has not yet come.
+    is_slice_pending: bool,
     /// Empty for a figure, which never changes its activity, and so does not download the others.
     registrations: &'static [Registration],
 }
@@ -69,10 +71,12 @@ impl Controller {
         (controller, effects)
     }
 
-    /// Creates the controller of a figure, at rest in its first frame. `run` is a handle to its start.
+    /// Creates the controller of a figure, at rest in its first frame or as a [saved state](Self::saved_state) has it. `run` is a
+    /// handle to its start.
     pub fn for_figure(
         run: SessionHandle,
         figure: Rc<Figure>,
+        saved_state: Option<&str>,
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
         let requests_lesson = false;
@@ -81,7 +85,7 @@ impl Controller {
         let mut controller = Self::without_activity(state);
         let mut effects = controller.open(run, None);
         let before = controller.snapshot();
-        controller.activity = Box::new(LiveFigure::new(&mut controller.state, figure));
+        controller.activity = Box::new(LiveFigure::new(&mut controller.state, figure, saved_state));
         controller.publish(&before, Cause::Load);
         effects.extend(controller.take_effects());
         (controller, effects)
@@ -94,6 +98,7 @@ impl Controller {
             activity: Box::new(Loading),
             activity_id: "",
             is_loaded_activity: false,
+            is_slice_pending: false,
             registrations: &[],
         }
     }
@@ -160,7 +165,14 @@ impl Controller {
 
     /// Handles an input and returns what the page must do.
     pub fn handle(&mut self, input: Input) -> Vec<Effect> {
-        self.process(input);
+        if input == Input::Slice {
+            self.is_slice_pending = false;
+            self.activity.work(&mut self.state);
+        }
+        // Only the last slice changes what is shown.
+        if input != Input::Slice || !self.activity.has_work(&self.state) {
+            self.process(input);
+        }
         self.take_effects()
     }
 
@@ -192,7 +204,7 @@ impl Controller {
             Input::SetupOpened { starts_playback } => self.on_setup_opened(starts_playback),
             Input::DismissNotice => state.notice = None,
             Input::LessonFailed(message) => state.lesson.state = LessonState::Failed(message),
-            Input::VisibilityChanged | Input::RefreshPanels => {}
+            Input::Slice | Input::VisibilityChanged | Input::RefreshPanels => {}
             // The activity that asked for these has been closed since.
             Input::HintFound(_) | Input::LessonLoaded(..) => {}
         }
@@ -202,8 +214,8 @@ impl Controller {
 
     fn on_setup_opened(&mut self, starts_playback: bool) {
         self.activity.on_intent(&mut self.state, Intent::SetViewMode(ViewMode::Play));
-        self.state.moves.log.is_own_setup = true;
-        self.state.forget_story();
+        self.state.moves.narrated.log.is_own_setup = true;
+        self.state.moves.narrated.forget_story();
         if starts_playback {
             self.activity.on_intent(&mut self.state, Intent::Play);
         }
@@ -230,6 +242,9 @@ impl Controller {
         if let Some((id, text)) = self.state.lesson.available_text.take() {
             self.process(Input::LessonLoaded(id, Ok(text)));
         }
+        if self.activity.has_work(&self.state) && !std::mem::replace(&mut self.is_slice_pending, true) {
+            self.state.effects.push(Effect::RequestSlice);
+        }
         std::mem::take(&mut self.state.effects)
     }
 
@@ -246,6 +261,11 @@ impl Controller {
     /// Returns the controls and sentences of a figure, or `None` for any other page.
     pub fn figure_view(&self) -> Option<&FigureView> {
         self.panel()
+    }
+
+    /// Returns the text with which a fresh figure shows the same, or `None` at its first frame and on any other page.
+    pub fn saved_state(&self) -> Option<String> {
+        self.activity.saved_state(&self.state)
     }
 
     /// Returns the state of the current exercise, if there is one.

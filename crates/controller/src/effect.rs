@@ -20,6 +20,8 @@ pub enum Effect {
     RequestFrame,
     /// Withdraws the request for a frame.
     CancelFrame,
+    /// Sends [`Input::Slice`](crate::Input::Slice) in a task of its own.
+    RequestSlice,
     /// Sends [`Input::RefreshPanels`](crate::Input::RefreshPanels) shortly, unless that is already scheduled.
     ScheduleRefresh,
     /// Reports that the panels are up to date, which cancels a scheduled refresh.

@@ -38,12 +38,15 @@ pub struct Page {
     pub now_ms: f64,
     /// The time between frames, in milliseconds.
     pub frame_ms: f64,
+    /// The number of slices of a forecast that run after each input. By default, all do.
+    pub slices_per_input: usize,
     /// The history entries before the current one.
     pub history: Vec<HistoryEntry>,
     entry: HistoryEntry,
     narrator_text: NarratorSource,
     is_url_update_pending: bool,
     is_frame_requested: bool,
+    is_slice_requested: bool,
 }
 
 /// Returns the environment with the facts about an entry's URL.
@@ -69,12 +72,12 @@ impl Page {
         Self::with_controller(controller, effects, entry, narrator_text)
     }
 
-    /// Opens an embed that shows a figure.
-    pub fn with_figure(figure: Rc<Figure>, narrator_text: NarratorSource) -> Self {
+    /// Opens an embed that shows a figure, with a [saved state](Controller::saved_state) if there is one.
+    pub fn with_figure(figure: Rc<Figure>, saved_state: Option<&str>, narrator_text: NarratorSource) -> Self {
         let entry = HistoryEntry::new(&figure.start);
         let environment = at_entry(&entry, Environment { is_embedded: true, ..Environment::default() });
         let run = SessionHandle::new(figure.start.fork());
-        let (controller, effects) = Controller::for_figure(run, figure, environment);
+        let (controller, effects) = Controller::for_figure(run, figure, saved_state, environment);
         Self::with_controller(controller, effects, entry, narrator_text)
     }
 
@@ -88,11 +91,13 @@ impl Page {
             controller,
             now_ms: 0.0,
             frame_ms: FRAME_MS,
+            slices_per_input: usize::MAX,
             history: Vec::new(),
             entry,
             narrator_text,
             is_url_update_pending: false,
             is_frame_requested: false,
+            is_slice_requested: false,
         };
         page.load(effects);
         page
@@ -112,14 +117,34 @@ impl Page {
         while self.session().is_loading() && self.frame() {}
     }
 
-    /// Performs the effects of one input.
+    /// Performs the effects of one input, and then runs the slices that it has asked for.
     pub fn perform(&mut self, effects: Vec<Effect>) {
+        self.perform_effects(effects);
+        for _ in 0..self.slices_per_input {
+            if !self.slice() {
+                break;
+            }
+        }
+    }
+
+    /// Runs the requested slice of a forecast. Returns whether there was one.
+    pub fn slice(&mut self) -> bool {
+        let was_requested = std::mem::take(&mut self.is_slice_requested);
+        if was_requested {
+            let effects = self.controller.handle(Input::Slice);
+            self.perform_effects(effects);
+        }
+        was_requested
+    }
+
+    fn perform_effects(&mut self, effects: Vec<Effect>) {
         let mut next_run = None;
         let mut narrated_lab = None;
         for effect in effects {
             match effect {
                 Effect::RequestFrame => self.is_frame_requested = true,
                 Effect::CancelFrame => self.is_frame_requested = false,
+                Effect::RequestSlice => self.is_slice_requested = true,
                 Effect::ScheduleUrlUpdate => self.is_url_update_pending = true,
                 Effect::ReplaceUrl(entry) => self.replace_entry(entry),
                 Effect::PushUrl(entry) => self.history.push(std::mem::replace(&mut self.entry, entry)),

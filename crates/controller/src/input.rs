@@ -44,6 +44,8 @@ pub enum Input {
     DismissNotice,
     /// An animation frame, with its timestamp in milliseconds. Only frames advance playback.
     Frame(f64),
+    /// The turn of the next slice of a forecast.
+    Slice,
     /// [`Environment::is_hidden`] has changed.
     VisibilityChanged,
     /// The panels must re-render, because the delay of [`Effect::ScheduleRefresh`](crate::Effect::ScheduleRefresh)

@@ -31,7 +31,6 @@ pub mod panes;
 pub mod practice;
 pub mod progress;
 pub mod puzzle;
-pub mod reopen;
 pub mod session_handle;
 pub mod setup;
 pub mod shortcuts;

@@ -1,18 +1,17 @@
 //! The content of the panel in *Play*: the narrator's sentences and the lab's challenges.
 //!
 //! In *Play*, the user makes moves freely, such as crashing a server, and the narrator says what follows. Its sentences and the
-//! lab's *challenges*, which are optional goals, come from the lab's [`Script`]. After each move, the run is simulated ahead once
-//! to make a [`Story`]. `Narrator::update` keeps that story, and turns the part that the cursor has reached into a
-//! [`NarratorView`].
+//! lab's *challenges*, which are optional goals, come from the lab's [`Script`]. `Narrator::update` adds them to what the
+//! [`NarratedRun`] tells of the latest move, and so makes a [`NarratorView`].
 
 use std::rc::Rc;
+use std::sync::Arc;
 
-use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::{Variant, VariantInfo};
 use faultscope_lesson::LessonError;
-use faultscope_lesson::narrator::{Remark, RemarkKind, Script, Story, StoryKey, ToldMoves, Traffic};
+use faultscope_lesson::narrator::{NarratedRun, Remark, RemarkKind, Script, Story, Telling, Traffic};
 
 use crate::notice::{NoticeAction, counterexample_actions};
 use crate::progress::CompletedLessons;
@@ -65,6 +64,11 @@ impl NarratorView {
         !self.is_finished && self.sentence.as_ref().is_some_and(|it| it.kind == RemarkKind::Move)
     }
 
+    /// Returns whether any of the listed challenges has been met.
+    pub fn has_met_challenges(&self) -> bool {
+        self.challenges.iter().any(|(_, is_met)| *is_met)
+    }
+
     /// Returns the advice, unless the large sentence gives it.
     pub fn aside(&self) -> Option<&str> {
         let (Advice::Suggestion(text) | Advice::Refusal(text)) = self.advice.as_ref()?;
@@ -82,56 +86,14 @@ pub enum Advice {
     Refusal(String),
 }
 
-/// A move that was impossible.
-#[derive(Clone, Debug)]
-pub(crate) enum Refusal {
-    /// A press of one of the lab's controls. Its reason is found anew as the run goes on.
-    Press {
-        /// The control's index.
-        index: usize,
-        /// Whether the result of the previous move stays in view, because the user cannot have read it yet.
-        is_aside: bool,
-    },
-    /// A gesture, with its reason.
-    Gesture(String),
-    /// The sentence about an earlier move, which a replay has left out or whose reason may no longer hold.
-    Earlier(String),
-}
-
-impl Refusal {
-    /// Returns whether it is mentioned below the large sentence, instead of replacing it.
-    const fn is_aside(&self) -> bool {
-        matches!(self, Self::Press { is_aside: true, .. } | Self::Earlier(_))
-    }
-
-    /// Returns it in words that stay true whatever happens next, or `None` if its control is gone.
-    pub(crate) fn into_earlier(self, session: &Session, lang: Lang) -> Option<Self> {
-        Some(Self::Earlier(match self {
-            Self::Press { index, .. } => {
-                fill!(strings::PRESSED_IN_VAIN, lang, label = control_label(session, index, lang)?)
-            }
-            Self::Gesture(reason) => fill!(strings::GESTURE_IN_VAIN, lang, reason),
-            Self::Earlier(sentence) => sentence,
-        }))
-    }
-
-    fn describe(&self, script: &Script, session: &Session, lang: Lang) -> Option<String> {
-        match self {
-            Self::Press { index, .. } => describe_refused_press(script, session, *index, lang),
-            Self::Gesture(sentence) | Self::Earlier(sentence) => Some(sentence.clone()),
-        }
-    }
-}
-
 /// The narrator of one lab.
 pub(crate) struct Narrator {
-    pub(crate) script: Script,
+    pub(crate) script: Arc<Script>,
     error: Option<ScriptError>,
     /// The challenges that the user has met, in any lab.
     pub(crate) met: CompletedLessons,
     /// The number of suggestions since the user last pressed a suggested button or met a challenge.
     pub(crate) ignored_suggestions: u8,
-    story: Option<(StoryKey, Story)>,
     pub(crate) view: Rc<NarratorView>,
 }
 
@@ -159,78 +121,49 @@ impl Narrator {
             Some(Err(error)) => (Script::default(), Some(ScriptError::Invalid(error))),
             None => (Script::default(), Some(ScriptError::NotFetched)),
         };
-        Self { error, met, ..Self::with_script(script) }
+        Self { error, met, ..Self::with_script(Arc::new(script)) }
     }
 
     /// Creates the narrator of a figure, which records no progress.
-    pub(crate) fn with_script(script: Script) -> Self {
+    pub(crate) fn with_script(script: Arc<Script>) -> Self {
         Self {
             script,
             error: None,
             met: CompletedLessons::default(),
             ignored_suggestions: 0,
-            story: None,
             view: Rc::default(),
         }
     }
 
-    /// Returns the story that the view tells, if there is one.
-    pub(crate) fn story(&self) -> Option<&Story> {
-        self.story.as_ref().map(|(_, story)| story)
-    }
-
-    /// Forgets the story, because the run or the move log has changed.
-    pub(crate) fn forget_story(&mut self) {
-        self.story = None;
-    }
-
-    /// Brings the view to the session's cursor, and notes the challenges that have been met by then. Returns whether the view
-    /// has changed. Only the first call after a move simulates.
-    ///
-    /// One button can make several moves in turn. While it `has_next_move` to make, the view tells no result yet.
+    /// Brings the narration and the view to the session's cursor, and notes the challenges that have been met by then. Returns
+    /// whether the view has changed.
     pub(crate) fn update(
         &mut self,
+        narrated: &mut NarratedRun,
         session: &Session,
-        (log, linked): (&MoveLog, &ToldMoves),
-        refusal: Option<&Refusal>,
         is_playing: bool,
-        has_next_move: bool,
         lang: Lang,
     ) -> bool {
         let lab = session.lab();
-        let key = StoryKey::with_link(log, linked, session);
-        let story = match self.story.take() {
-            Some((known_key, story)) if known_key == key => story,
-            _ => Story::with_link(&self.script, log, linked, session, &|id| self.met.contains(lab, id)),
-        };
-        for id in story.met_challenges(session.step()) {
+        narrated.update(&self.script, session, &|id| self.met.contains(lab, id), lang);
+        for id in narrated.story().into_iter().flat_map(|story| story.met_challenges(session.step())) {
             self.met.insert(lab, id);
             self.ignored_suggestions = 0;
         }
 
-        let mut view = self.lab_view(session, lang);
-        let reason = refusal.and_then(|refusal| refusal.describe(&self.script, session, lang));
-        view.is_finished = !has_next_move && story.next_stop(session).is_none();
-        view.remarks = story.remarks(&self.script, session, lang);
-        let is_aside = refusal.is_some_and(Refusal::is_aside);
-        view.sentence = if let Some(reason) = &reason
-            && !is_aside
-        {
-            Some(Remark::refusal(reason))
-        } else if has_next_move {
-            story.brief_move(&self.script, session, lang).or_else(|| view.remarks.first().cloned())
-        } else {
-            story.answer(&view.remarks, &self.script, session, lang)
-        };
-        if reason.is_none() || is_aside {
-            view.achievement = self.describe_achievement(&story, session, lang);
+        let Telling { sentence, remarks, is_finished, refusal } = narrated.telling().clone();
+        let is_refused = sentence.as_ref().is_some_and(|it| it.kind == RemarkKind::Refusal);
+        let advice = refusal.map(Advice::Refusal);
+        let mut view =
+            NarratorView { sentence, remarks, is_finished, advice, ..self.lab_view(session, lang) };
+        if let Some(story) = narrated.story() {
+            if !is_refused {
+                view.achievement = self.describe_achievement(story, session, lang);
+            }
+            if view.advice.is_none() {
+                self.add_suggestion(&mut view, story, session, is_playing, lang);
+            }
         }
-        if let Some(reason) = reason {
-            view.advice = Some(Advice::Refusal(reason));
-        } else {
-            self.add_suggestion(&mut view, &story, session, is_playing, lang);
-        }
-        self.story = Some((key, story));
 
         let has_changed = *self.view != view;
         if has_changed {
@@ -292,19 +225,6 @@ impl Narrator {
             view.suggested_control = control;
         }
     }
-}
-
-/// Says why the control at `index` cannot act or, if it now can, that the press came too early.
-fn describe_refused_press(script: &Script, session: &Session, index: usize, lang: Lang) -> Option<String> {
-    if let Some(reason) = script.refusal(session, index, lang) {
-        return Some(reason.text());
-    }
-    Some(fill!(strings::PRESSED_TOO_EARLY, lang, label = control_label(session, index, lang)?))
-}
-
-pub(crate) fn control_label(session: &Session, index: usize, lang: Lang) -> Option<String> {
-    let control = session.variant().controls(session.world(), session.settings()).into_iter().nth(index)?;
-    Some(session.with_custom_names(control.label.get(lang), lang))
 }
 
 /// Returns the variant that the lab lists after the session's, if any.

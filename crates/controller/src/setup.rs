@@ -32,9 +32,9 @@ use crate::strings;
 /// What a `setup` line names in order to show no field.
 const NO_FIELDS: &str = "none";
 
-/// Returns the fragment that opens a `setup` block. A space, which no run spec has, precedes the keys of its fields.
-pub fn block_fragment(spec: &RunSpec, fields: &str) -> String {
-    format!("{LINK_PREFIX}{spec} {fields}")
+/// Returns the fragment that opens a `setup` block at an editor's link. A space, which no link has, precedes the keys of its fields.
+pub fn block_fragment(link: &str, fields: &str) -> String {
+    format!("{link} {fields}")
 }
 
 /// Returns the id of the lab in a setup's fragment, given without its `#`.

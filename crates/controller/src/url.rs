@@ -20,6 +20,9 @@ use faultscope_practice::setup;
 use crate::intent::{Overlay, Tab};
 use crate::panel_params;
 
+/// What precedes the topic in the home page's fragment.
+pub const HOME_PREFIX: &str = "home:";
+
 /// A run as the browser's history stores it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryEntry {
@@ -63,7 +66,8 @@ pub fn restore_state(session: &mut Session, serialized: &str) {
 /// The page that a URL refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Route {
-    /// The home page. Its fragment is empty, or `home:LAB` with the topic of its figure, which `static/js/home.js` keeps.
+    /// The home page. Its fragment is empty, or `home:LAB` with the topic of its figure, which `static/js/home.js` keeps. The
+    /// figure's saved state may follow.
     Home,
     /// A run, given by an unvalidated spec or by the id of a lab.
     Run(String),
@@ -73,7 +77,7 @@ impl Route {
     /// Parses a fragment, with or without its `#`. The punctuation of a sentence may follow it.
     pub fn from_fragment(fragment: &str) -> Self {
         let spec = decode_fragment(fragment.strip_prefix('#').unwrap_or(fragment));
-        if spec.is_empty() || spec.starts_with("home:") { Self::Home } else { Self::Run(spec) }
+        if spec.is_empty() || spec.starts_with(HOME_PREFIX) { Self::Home } else { Self::Run(spec) }
     }
 
     /// Returns whether the URL names a lab but no run.

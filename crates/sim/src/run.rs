@@ -268,13 +268,23 @@ impl Run {
     /// the head may already have moved later inputs into a paused node's inbox.
     fn replay_to(&self, step: u64) -> SimState {
         let step = step.min(self.len());
-        let snapshot = self.snapshot_before(step);
-        let recent = self.recent.latest_in(snapshot.world.steps() + 1, step);
-        let mut state = recent.as_deref().unwrap_or(snapshot).clone();
+        let mut state = self.stored_state_before(step);
         if self.advance_to(&mut state, step, &mut |_, _| {}) >= MIN_CACHED_REPLAY_STEPS {
-            self.recent.insert(state.world.steps(), state.clone());
+            self.remember(&state);
         }
         state
+    }
+
+    /// Returns the latest snapshot or recently reconstructed state at or before `step`. It needs no replay.
+    pub fn stored_state_before(&self, step: u64) -> SimState {
+        let snapshot = self.snapshot_before(step);
+        let recent = self.recent.latest_in(snapshot.world.steps() + 1, step);
+        recent.as_deref().unwrap_or(snapshot).clone()
+    }
+
+    /// Keeps a state of this run for a while, so that replays of the steps after it start there.
+    pub fn remember(&self, state: &SimState) {
+        self.recent.insert(state.world.steps(), state.clone());
     }
 
     /// Returns the state after `step`, advanced past any remaining boots and parts of a compound action, and
@@ -305,8 +315,13 @@ impl Run {
         self.advance_to(&mut state, last.min(self.len()), &mut |state, step| observer(&state.world, step));
     }
 
-    /// Executes the steps after `state` up to step `last`, and returns how many there were.
-    fn advance_to(&self, state: &mut SimState, last: u64, observer: &mut dyn FnMut(&SimState, &Step)) -> u64 {
+    /// Executes the steps after `state`, which must be one of this run's, up to step `last`. Returns how many there were.
+    pub fn advance_to(
+        &self,
+        state: &mut SimState,
+        last: u64,
+        observer: &mut dyn FnMut(&SimState, &Step),
+    ) -> u64 {
         let start = state.world.steps();
         let mut step = Step::default();
         let mut effects = EffectList::new();
@@ -388,8 +403,8 @@ impl Run {
         if self.head.next_action <= index {
             return self.len();
         }
-        let after = self.snapshots.partition_point(|snapshot| snapshot.next_action <= index);
-        let mut state = SimState::clone(&self.snapshots[after.max(1) - 1]);
+        let at_us = self.actions[index].time.at_us;
+        let mut state = self.replay_to(self.index().partition_point(|entry| entry.at_us < at_us) as u64);
         let (mut scratch, mut effects) = (Step::default(), EffectList::new());
         loop {
             let steps = state.world.steps();

@@ -125,7 +125,9 @@ fn render_chapter(
         root: paths::root_from(&path),
         head_tags,
         style: read_style()? + &essay.style + &fs::read_to_string("static/css/header.css")?,
-        script: fs::read_to_string("static/js/book.js")? + &fs::read_to_string("static/js/header.js")?,
+        script: fs::read_to_string("static/js/book.js")?
+            + &fs::read_to_string("static/js/header.js")?
+            + &fs::read_to_string("static/js/figure-address.js")?,
     };
     Ok(page.render()?)
 }

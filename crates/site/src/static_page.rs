@@ -73,7 +73,8 @@ impl StaticPage {
             style: fs::read_to_string("static/css/static-page.css")?,
             body,
             script: fs::read_to_string("static/js/header.js")?
-                + &fs::read_to_string("static/js/static-page.js")?,
+                + &fs::read_to_string("static/js/static-page.js")?
+                + &fs::read_to_string("static/js/figure-address.js")?,
         };
         Ok(frame.render()?)
     }

@@ -173,6 +173,7 @@ pub(crate) fn HistoryDialog(props: &DialogProps) -> Html {
             { control }
             { anomalies }
             { bars }
+            if matches!(*result, Some(Ok(_))) { <p class="help">{ strings::RESULT_NOT_IN_ADDRESS.get(lang) }</p> }
         </dialog>
     }
 }

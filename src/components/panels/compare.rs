@@ -1,12 +1,12 @@
 //! The sheet that starts a comparison, and the table that shows its results.
 
 use faultscope_controller::comparison::ComparisonSummary;
-use faultscope_controller::reopen;
 use faultscope_controller::view::panels::verdicts::verdict_label;
 use faultscope_framework::analysis::statistics::Statistics;
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::BranchId;
+use faultscope_lesson::narrator::reopen;
 
 use super::sheet::Sheet;
 use super::variants::correctness_icon;

@@ -266,6 +266,7 @@ fn render_status(status: &ExperimentStatus, lang: Lang) -> Html {
                     <summary>{ strings::NUMBERS.get(lang) }</summary>
                     <div class="wide">{ table(&results.rows) }</div>
                 </details>
+                <p class="help">{ strings::RESULT_NOT_IN_ADDRESS.get(lang) }</p>
             </>
         },
     }

@@ -35,6 +35,8 @@ pub(crate) struct LessonProps {
     pub is_playing: bool,
     /// Whether the controls that a step hands over follow its sentence, instead of the diagram.
     pub has_controls: bool,
+    /// Whether *Play* is open, and marks a challenge as met.
+    pub has_met_challenges: bool,
 }
 
 /// The open lesson, or the lab's introduction.

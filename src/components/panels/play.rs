@@ -4,7 +4,7 @@ use faultscope_catalogue::places::Place;
 use faultscope_controller::narrator::{Advice, NarratorView};
 use faultscope_controller::url;
 use faultscope_controller::view::panels::action_row;
-use faultscope_controller::view::panels::share::omission_note;
+use faultscope_controller::view::panels::share::{ShownProgress, omission_note};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_lesson::narrator::{Remark, Traffic};
 
@@ -153,7 +153,7 @@ fn options(view: &NarratorView, switches: &[ActivitySwitch], panel: &PanelProps)
             { failure }
             { for switches.iter().map(|switch| activity_switch(*switch, panel)) }
             { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
-            <CopyLink ..panel.clone() />
+            <CopyLink panel={panel.clone()} has_met_challenges={view.has_met_challenges()} />
         </>
     }
 }
@@ -175,9 +175,16 @@ fn traffic_switch(traffic: &Traffic, panel: &PanelProps) -> Html {
     }
 }
 
+#[derive(PartialEq, Properties)]
+struct CopyLinkProps {
+    panel: PanelProps,
+    has_met_challenges: bool,
+}
+
 /// A button that copies the run's link, or opens the sheet for sharing if the browser refuses.
 #[component]
-fn CopyLink(panel: &PanelProps) -> Html {
+fn CopyLink(CopyLinkProps { panel, has_met_challenges }: &CopyLinkProps) -> Html {
+    let progress = ShownProgress { has_met_challenges: *has_met_challenges, ..ShownProgress::default() };
     // The run whose link was last copied.
     let copied = use_state(|| None);
     let spec = panel.handle.read().spec_without_cursor();
@@ -187,7 +194,7 @@ fn CopyLink(panel: &PanelProps) -> Html {
         let set_copied = set_copied.clone();
         let spec = spec.clone();
         let link = route::base_url() + &url::fragment(&panel.handle.read().link());
-        let omission = omission_note(&panel.handle.read(), false, panel.lang);
+        let omission = omission_note(&panel.handle.read(), progress, panel.lang);
         spawn_local(async move {
             if copy_to_clipboard(&link).await {
                 set_copied.set(Some(spec));

@@ -208,6 +208,7 @@ fn render_status(status: &Status, lang: Lang, on_intent: &Callback<Intent>) -> H
                 <p><b>{ summary }</b></p>
                 { for notes.iter().map(|note| html! { <p class="muted">{ note }</p> }) }
                 <ul class="findings">{ for findings.iter().map(|finding| render_result(finding, lang, on_intent)) }</ul>
+                <p class="help">{ strings::RESULT_NOT_IN_ADDRESS.get(lang) }</p>
             </>
         },
     }

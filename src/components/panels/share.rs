@@ -3,7 +3,7 @@
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::url;
 use faultscope_controller::view::panels::share::{
-    block_text, clip, element_snippet, iframe_snippet, omission_note,
+    ShownProgress, block_text, clip, element_snippet, iframe_snippet, omission_note,
 };
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::run::lesson_link::{self, BLOCK_PREFIX};
@@ -48,8 +48,12 @@ pub(crate) fn ShareSheet(lesson_props: &LessonProps) -> Html {
     let link = route::base_url() + &url::fragment(&session.link());
     let open_lesson = lesson_state.lesson().map(|progress| progress.lesson().clone());
     let warning = assumption_warning(&session, lang);
-    let shows_hints = lesson_props.exercise.as_ref().is_some_and(|exercise| !exercise.hints.is_empty());
-    let omission = omission_note(&session, shows_hints, lang);
+    let has_hints = lesson_props.exercise.as_ref().is_some_and(|exercise| !exercise.hints.is_empty());
+    let omission = omission_note(
+        &session,
+        ShownProgress { has_hints, has_met_challenges: lesson_props.has_met_challenges },
+        lang,
+    );
     let note = if session.settings().needs_file() { strings::SHARE_BINARY_NOTE } else { strings::SHARE_NOTE };
     html! {
         <Sheet title={strings::SHARE.get(lang)} class="sharing" {lang} on_intent={props.on_intent.clone()}>

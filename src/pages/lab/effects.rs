@@ -34,6 +34,10 @@ impl LabPage {
                     self.frame = Some(request_animation_frame(move |now_ms| send(Input::Frame(now_ms))));
                 }
                 Effect::CancelFrame => self.frame = None,
+                Effect::RequestSlice => spawn_local(async move {
+                    host::next_task().await;
+                    send(Input::Slice);
+                }),
                 Effect::ScheduleRefresh => {
                     let refresh = move || send(Input::RefreshPanels);
                     self.refresh_timer.get_or_insert_with(|| Timeout::new(PANEL_REFRESH_DELAY_MS, refresh));
@@ -55,6 +59,9 @@ impl LabPage {
                             run: self.controller.state.session().clone(),
                         });
                     }
+                }
+                Effect::ScheduleUrlUpdate if let Some(figure) = &props.figure => {
+                    figure.report_change(&self.controller);
                 }
                 Effect::ScheduleUrlUpdate | Effect::ReplaceUrl(_) | Effect::PushUrl(_)
                     if props.observer.is_some() => {}

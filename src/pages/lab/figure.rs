@@ -14,11 +14,25 @@ use crate::prelude::*;
 #[derive(Clone)]
 pub(crate) struct FigureProps {
     figure: Rc<Figure>,
+    /// The [saved state](Controller::saved_state) in which it opens, if any.
+    saved_state: Option<Rc<str>>,
+    /// Receives the saved state whenever the address should follow it. An embed reports it to its host instead.
+    on_change: Option<Callback<Option<String>>>,
 }
 
 impl FigureProps {
-    pub(crate) fn new(figure: Figure) -> Self {
-        Self { figure: Rc::new(figure) }
+    pub(crate) fn new(
+        figure: Figure,
+        saved_state: Option<&str>,
+        on_change: Option<Callback<Option<String>>>,
+    ) -> Self {
+        Self { figure: Rc::new(figure), saved_state: saved_state.map(Rc::from), on_change }
+    }
+
+    pub(super) fn report_change(&self, controller: &Controller) {
+        if let Some(on_change) = &self.on_change {
+            on_change.emit(controller.saved_state());
+        }
     }
 }
 
@@ -33,8 +47,9 @@ pub(crate) struct FigurePage;
 
 impl PageKind for FigurePage {
     fn new_controller(&self, props: &LabPageProps, environment: Environment) -> (Controller, Vec<Effect>) {
-        let FigureProps { figure } = props.figure.clone().expect("a figure's page should have a figure");
-        Controller::for_figure(props.opened.clone(), figure, environment)
+        let FigureProps { figure, saved_state, .. } =
+            props.figure.clone().expect("a figure's page should have a figure");
+        Controller::for_figure(props.opened.clone(), figure, saved_state.as_deref(), environment)
     }
 
     fn view(&self, page: &LabPage, ctx: &Context<LabPage>) -> Html {

@@ -1,7 +1,7 @@
 //! The lab page's panels and sheets, whose code loads when they are first shown.
 
 use faultscope_catalogue::ChunkLoadError;
-use faultscope_controller::activities::LoadedActivities;
+use faultscope_controller::activities::{LoadedActivities, PLAY};
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::language::sentence::Sentence;
@@ -145,6 +145,8 @@ impl LabPage {
             tool,
             is_playing,
             has_controls: self.has_controls_in_lesson(),
+            has_met_challenges: self.controller.activity_id() == PLAY
+                && self.controller.state.narrator_view().has_met_challenges(),
         }
     }
 }

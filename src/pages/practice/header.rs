@@ -24,6 +24,8 @@ pub(super) fn top_bar(lab: Option<&'static LabSummary>, place: Place, props: &Pa
 pub(super) struct QuestionLinkProps {
     /// The question's fragment, without its `#`.
     pub link: String,
+    /// Whether the page shows the student's answer.
+    pub omits_answer: bool,
     pub lang: Lang,
 }
 
@@ -46,6 +48,9 @@ pub(super) fn QuestionLink(props: &QuestionLinkProps) -> Html {
     html! {
         <>
             <button type="button" class="text-btn" {onclick}><span aria-live="polite">{ label.get(lang) }</span></button>
+            if is_copied.is_some() && props.omits_answer {
+                <span class="help" role="status">{ strings::PRACTICE_LINK_OMITS.get(lang) }</span>
+            }
             if *is_copied == Some(false) {
                 <CopyField id="question-link" title={strings::PRACTICE_LINK} help={strings::PRACTICE_COPY_BLOCKED} {text} {lang} />
             }

@@ -304,7 +304,7 @@ fn view_block(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html
         .setup
         .drag(&target, to, lang, width));
     html! {
-        <BlockView class={classes!(form.is_outdated().then_some("outdated"))} label={form.editor.title.get(lang)} link={form.link()} {lang}>
+        <BlockView class={classes!(form.is_outdated().then_some("outdated"))} label={form.editor.title.get(lang)} link={form.link()} is_changed={form.is_changed()} {lang}>
             <SetupPicture {draw} {drag} {lang} on_tap={ctx.link().callback(Msg::Tap)} shrinks=true />
             <div class="block-sentence" aria-live="polite">
                 <p>{ form.heading(lang) }</p>

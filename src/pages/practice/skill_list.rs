@@ -149,7 +149,7 @@ fn links(lab: &'static LabSummary, round: &Round, lang: Lang) -> Html {
     html! {
         <>
             { for lesson }
-            <div><QuestionLink key={link.clone()} link={link.clone()} {lang} /></div>
+            <div><QuestionLink key={link.clone()} link={link.clone()} omits_answer={round.response.is_some()} {lang} /></div>
             if host::is_embedded() {
                 { external(url::fragment(&link), strings::OPEN_FULL_PAGE.get(lang).into()) }
             } else {

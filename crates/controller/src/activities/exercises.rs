@@ -3,14 +3,13 @@
 //! An *attempt* is the learner's try at an exercise's goal. A *stop* is a position at which playback pauses, because they may act
 //! again or the attempt is over. Finding it takes a simulation, which may be spread over several frames (*planning*).
 
-use std::cell::OnceCell;
 use std::rc::Rc;
 
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::exercise::Exercise;
 use faultscope_lesson::exercise::attempt::{Attempt, AttemptState};
 use faultscope_lesson::lesson::progress::LessonProgress;
-use faultscope_lesson::narrator::{Remark, RemarkKind, Story, StoryKey};
+use faultscope_lesson::narrator::{Remark, RemarkKind};
 use faultscope_scene::HitTarget;
 use faultscope_sim::Action;
 
@@ -40,8 +39,8 @@ struct CurrentExercise {
     will_play: bool,
     /// The nodes and messages on which a move can be made.
     targets: Vec<HitTarget>,
-    /// What the narrator tells of the move whose effects are playing. It takes a simulation, so the first view computes it.
-    story: Option<(StoryKey, OnceCell<Story>)>,
+    /// The narrator's latest event of the move whose effects are playing, which is empty before the first.
+    latest_event: Option<String>,
 }
 
 impl Activity for Exercises {
@@ -125,6 +124,8 @@ impl Activity for Exercises {
                 self.follow_lesson(state);
             }
             Event::Refresh => self.follow_lesson(state),
+            // That story has judged no challenge.
+            Event::Closed => state.moves.narrated.close(),
             _ => {}
         }
     }
@@ -166,16 +167,8 @@ impl ExercisePanel for Exercises {
             ExerciseView::new(state.lesson.state.active()?, &current.attempt, attempt_state, &session, lang);
         // Without its lesson, a solved exercise has no other way to go on.
         view.can_retry |= state.lesson.is_only_exercise && attempt_state == AttemptState::Solved;
-        if let Some((_, story)) = &current.story
-            && let Some(narrator) = state.narrator()
-            && self.is_playing_effects(state)
-        {
-            // With every challenge counted as met, none is judged.
-            let story =
-                story.get_or_init(|| Story::new(&narrator.script, &state.moves.log, &session, &|_| true));
-            let remarks = story.remarks(&narrator.script, &session, lang);
-            let latest = remarks.iter().rfind(|remark| matches!(remark.kind, RemarkKind::Event(_)));
-            view.report.summary = latest.map(Remark::text).unwrap_or_default();
+        if let Some(event) = current.latest_event.as_ref().filter(|_| self.is_playing_effects(state)) {
+            view.report.summary.clone_from(event);
         }
         Some(view)
     }
@@ -258,7 +251,7 @@ impl Exercises {
                 attempt: Attempt::new(Rc::new(exercise)),
                 will_play: false,
                 targets: Vec::new(),
-                story: None,
+                latest_event: None,
             });
         }
         if let Some(current) = &mut self.current {
@@ -277,19 +270,24 @@ impl Exercises {
         self.follow_effects(state);
     }
 
-    /// Keeps the narrator's story of the latest move while its effects play, unless that would give away a hidden diagram.
+    /// Follows the narrator while the effects of a move play, unless that would give away a hidden diagram.
     fn follow_effects(&mut self, state: &mut SharedState) {
-        let known = self.current.as_mut().and_then(|current| current.story.take());
-        if !self.is_playing_effects(state) || state.is_on_call() {
+        let is_told = self.is_playing_effects(state) && !state.is_on_call();
+        let Some(current) = &mut self.current else { return };
+        current.latest_event = None;
+        if !is_told {
             return;
         }
         state.request_narrator();
+        let Some(script) = state.narrator().map(|narrator| narrator.script.clone()) else { return };
         let session = state.run.read();
-        if let Some(current) = &mut self.current
-            && !current.attempt.exercise().moves(&session).is_empty()
-        {
-            let key = StoryKey::new(&state.moves.log, &session);
-            current.story = known.filter(|(known, _)| *known == key).or(Some((key, OnceCell::new())));
+        if !current.attempt.exercise().moves(&session).is_empty() {
+            let narrated = &mut state.moves.narrated;
+            // With every challenge counted as met, none is judged.
+            narrated.update(&script, &session, &|_| true, state.environment.lang);
+            let remarks = if narrated.story().is_some() { &narrated.telling().remarks[..] } else { &[] };
+            let latest = remarks.iter().rfind(|remark| matches!(remark.kind, RemarkKind::Event(_)));
+            current.latest_event = Some(latest.map(Remark::text).unwrap_or_default());
         }
     }
 

@@ -6,9 +6,8 @@
 //! Of two runs side by side, the second is independent and shares only the clock. A button makes its own moves in each,
 //! and gestures and settings are repeated in it.
 
-mod caption;
 mod press;
-mod progress;
+mod saved_state;
 mod second_run;
 
 use std::any::Any;
@@ -16,21 +15,20 @@ use std::rc::Rc;
 
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::TickOutcome;
-use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_framework::run::session::Session;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::block::{Figure, ShownControl};
+use faultscope_lesson::narrator::{NarratedRun, Refusal, Remark, reopen};
 
-use self::caption::Captioner;
-use self::progress::MoveProgress;
+use self::saved_state::FirstFrame;
 use self::second_run::SecondRun;
-use super::play::Play;
+use super::{narration, pacing};
 use crate::activity::{Activity, Event, FrameUse, PanelChange};
 use crate::figure::{FigurePress, FigureView};
 use crate::handlers::editing::{self, Edit};
 use crate::handlers::intents;
 use crate::intent::Intent;
-use crate::narrator::{Advice, Narrator, Refusal};
-use crate::reopen;
+use crate::narrator::Narrator;
 use crate::state::SharedState;
 use crate::state::embed::MAX_SEEK_STEPS;
 
@@ -42,10 +40,24 @@ const MAX_FINAL_PLAYBACK_US: u64 = 8_000_000;
 /// A figure in use.
 pub(crate) struct LiveFigure {
     figure: Rc<Figure>,
-    play: Play,
     progress: MoveProgress,
     second: SecondRun,
     view: FigureView,
+    first_frame: Option<FirstFrame>,
+}
+
+/// How long the reader's latest move has been shown.
+#[derive(Default)]
+struct MoveProgress {
+    /// The real time since the narrator has had nothing left to say, in microseconds. It decides when playback stops.
+    silence_us: u64,
+    /// The real time for which the current sentences have been shown, in microseconds. It decides whether they
+    /// have been read.
+    sentence_us: u64,
+    /// Whether the latest event is still shown, since the situation would otherwise replace it unread.
+    keeps_event: bool,
+    /// Whether the reader has started playback at rest, which then goes on until they pause.
+    keeps_playing: bool,
 }
 
 impl Activity for LiveFigure {
@@ -70,7 +82,8 @@ impl Activity for LiveFigure {
             Intent::Undo | Intent::Redo if state.comparison.is_some() => return,
             Intent::TogglePlay => self.progress.keeps_playing = self.has_said_all(state),
             Intent::Press(index) if self.figure.script.plain_press(&state.run.read(), *index).is_none() => {
-                return self.play.refuse_press(state, *index);
+                let real_us = state.input_time_us();
+                return state.moves.narrated.refuse_press(*index, real_us);
             }
             _ => {}
         }
@@ -78,28 +91,57 @@ impl Activity for LiveFigure {
     }
 
     fn refuse(&mut self, state: &mut SharedState, reason: String) {
-        self.play.refuse(state, reason);
+        narration::refuse(state, reason);
     }
 
     fn on_event(&mut self, state: &mut SharedState, event: Event<'_>) {
-        self.play.on_event(state, event);
+        narration::on_event(state, event);
         match event {
-            Event::Edited(_) | Event::RunReplaced => self.progress = MoveProgress::default(),
+            Event::Edited(_) => {
+                self.progress = MoveProgress::default();
+                self.second.narrated.cancel_press();
+            }
+            Event::ViewLinked(view) => self.resume_saved_press(state, view),
             Event::Played(real_us, outcome) if outcome != TickOutcome::Idle => self.on_frame(state, real_us),
             _ => {}
         }
     }
 
     fn begin_frame(&mut self, state: &mut SharedState, _: u64) -> FrameUse {
-        self.play.head_for_next_stop(state, self.next_stop());
+        if self.has_work(state) && state.player.is_continuous() {
+            return FrameUse::Wait;
+        }
+        pacing::plan_passage(state, self.second.stop);
+        while pacing::skip_empty_passage(state) {
+            pacing::plan_passage(state, self.second.stop);
+        }
         FrameUse::Playback
     }
 
+    fn has_work(&self, state: &SharedState) -> bool {
+        self.narrations(state).any(NarratedRun::is_forecasting)
+    }
+
+    fn work(&mut self, state: &mut SharedState) {
+        if state.moves.narrated.is_forecasting() {
+            state.moves.narrated.forecast_slice();
+        } else {
+            self.second.narrated.forecast_slice();
+        }
+    }
+
     fn update(&mut self, state: &mut SharedState, is_frame: bool) -> PanelChange {
-        let has_new_remark = self.play.update(state, is_frame) != PanelChange::None;
-        let is_stale = has_new_remark || !is_frame || state.run.is_edited;
-        let has_new_view = self.update_view(state, is_stale);
+        state.moves.narrated.hold_event(self.progress.keeps_event);
+        let has_new_remark = narration::update(state, is_frame);
+        let other_sentence = self.narrate_second_run(state, is_frame);
+        let is_stale =
+            has_new_remark || !is_frame || state.run.is_edited || self.view.other_sentence != other_sentence;
+        let has_new_view = is_stale && self.update_view(state, other_sentence);
         PanelChange::text_if(has_new_remark || has_new_view)
+    }
+
+    fn saved_state(&self, state: &SharedState) -> Option<String> {
+        self.save(state)
     }
 
     fn panel(&self) -> Option<&dyn Any> {
@@ -108,30 +150,39 @@ impl Activity for LiveFigure {
 }
 
 impl LiveFigure {
-    /// Turns an embed into a figure, at rest in its first frame.
-    pub(crate) fn new(state: &mut SharedState, figure: Rc<Figure>) -> Self {
+    /// Turns an embed into a figure, at rest in its first frame or as a saved state has it.
+    pub(crate) fn new(state: &mut SharedState, figure: Rc<Figure>, saved_state: Option<&str>) -> Self {
         state.is_figure = true;
         state.set_narrator(Narrator::with_script(figure.script.clone()));
         let mut live = Self {
             figure,
-            play: Play::default(),
             progress: MoveProgress::default(),
             second: SecondRun::default(),
             view: FigureView::default(),
+            first_frame: None,
         };
         live.reset(state);
+        if let Some(text) = saved_state {
+            live.restore(state, text);
+        }
         live
     }
 
     fn reset(&mut self, state: &mut SharedState) {
         state.replace_run(self.figure.start.fork());
-        self.on_event(state, Event::RunReplaced);
+        self.progress = MoveProgress::default();
         state.notice = None;
         state.layout.overlay = None;
         if let Err(error) = self.open_second_run(state) {
-            self.play.refusal = Some(Refusal::Earlier(error.message(state.environment.lang)));
+            state.moves.narrated.set_refusal(Some(Refusal::Earlier(error.message(state.environment.lang))));
         }
         state.player.is_idle = true;
+        self.first_frame = Some(FirstFrame::of(state));
+    }
+
+    /// Returns the narration of each run.
+    fn narrations<'a>(&'a self, state: &'a SharedState) -> impl Iterator<Item = &'a NarratedRun> {
+        [&state.moves.narrated, &self.second.narrated].into_iter()
     }
 
     fn adjust_setting(&mut self, state: &mut SharedState, key: &'static str, value: &str) {
@@ -153,20 +204,15 @@ impl LiveFigure {
     fn shown_controls(&self, state: &SharedState) -> Vec<ShownControl> {
         let second = state.comparison.as_ref().map(|comparison| comparison.handle.read());
         let mut controls = self.figure.controls(&state.run.read(), second.as_deref(), state.environment.lang);
-        if let Some(pressed) = controls.iter_mut().find(|control| control.index == self.progress.pressed) {
-            pressed.is_waiting = self.progress.planned_moves().any(|planned| planned.is_chosen);
+        for control in &mut controls {
+            control.is_waiting =
+                self.narrations(state).any(|run| run.waiting_button() == Some(control.index));
         }
         controls
     }
 
-    /// Returns the next position that playback must reach soon, besides those of the main run's story.
-    fn next_stop(&self) -> Option<CursorPosition> {
-        let next_move = self.progress.main.plan.first().map(|next| next.position);
-        next_move.into_iter().chain(self.second.stop).min_by_key(|stop| (stop.now_us, stop.step))
-    }
-
     fn has_said_all(&self, state: &SharedState) -> bool {
-        state.narrator_view().is_finished && self.next_stop().is_none()
+        state.moves.narrated.telling().is_finished && self.second.stop.is_none() && !self.has_work(state)
     }
 
     /// Makes the moves that are due after a frame of `real_us`, or else brings the figure to rest.
@@ -212,12 +258,8 @@ impl LiveFigure {
         }
     }
 
-    /// Brings the view to the cursor, and returns whether it has changed. `is_stale` tells whether more than time has passed.
-    fn update_view(&mut self, state: &mut SharedState, is_stale: bool) -> bool {
-        let other_sentence = self.narrate_second_run(state);
-        if !is_stale && self.view.other_sentence == other_sentence {
-            return false;
-        }
+    /// Brings the view to the cursor, and returns whether it has changed.
+    fn update_view(&mut self, state: &SharedState, other_sentence: Option<String>) -> bool {
         // A new setting or variant replaces the session, and with it the focus.
         for run in state.comparison.iter().map(|comparison| &comparison.handle).chain([&state.run.handle]) {
             let focus = self.figure.focus(&run.read());
@@ -225,18 +267,7 @@ impl LiveFigure {
                 run.write(|session| session.set_focus(focus));
             }
         }
-        let sentence = match (&state.narrator_view().advice, state.narrator().and_then(Narrator::story)) {
-            (Some(Advice::Refusal(reason)), _) => reason.clone(),
-            (_, Some(story)) => {
-                let captioner = Captioner {
-                    figure: &self.figure,
-                    progress: &self.progress,
-                    lang: state.environment.lang,
-                };
-                captioner.caption(story, &state.run.read(), &self.progress.main, &self.view.sentence)
-            }
-            _ => String::new(),
-        };
+        let sentence = sentence_of(&state.moves.narrated);
         let view = FigureView { controls: self.shown_controls(state), sentence, other_sentence };
         if view.sentence != self.view.sentence || view.other_sentence != self.view.other_sentence {
             self.progress.sentence_us = 0;
@@ -245,6 +276,10 @@ impl LiveFigure {
         self.view = view;
         has_changed
     }
+}
+
+fn sentence_of(narrated: &NarratedRun) -> String {
+    narrated.telling().sentence.as_ref().map(Remark::text).unwrap_or_default()
 }
 
 /// Returns whether no message is in flight, or held back by a forced write.

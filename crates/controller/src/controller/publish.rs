@@ -74,6 +74,7 @@ impl Controller {
     pub(super) fn cause_of(&self, input: &Input) -> Cause {
         match input {
             Input::Intent(Intent::Title(_) | Intent::MarkSteps(_))
+            | Input::Slice
             | Input::VisibilityChanged
             | Input::NearMessage => Cause::Invisible,
             Input::Intent(Intent::Highlight(item)) if *item == self.state.selection.highlight => {

@@ -115,6 +115,7 @@ fn restore_puzzle(controller: &mut Controller, spec: &str) -> Result<(), String>
     let panels: Vec<String> = controller.state.lesson.state.url_param().into_iter().collect();
     session.set_panels(panels);
     session.set_user_lesson(controller.state.lesson.user_text.clone());
+    controller.state.linked_view = Some(session.view().clone());
     controller.state.replace_run(session);
     controller.activity.on_event(&mut controller.state, Event::RunReplaced);
     controller.state.open_requested_lesson(None);

@@ -1,12 +1,13 @@
 //! The one path for edits of the displayed run, which is [`edit`], and the run's replacement by another.
 
 mod history;
+mod omissions;
 mod reopening;
 
 use faultscope_framework::run::move_log::{MoveKind, VARIANT_KEY};
 use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_framework::run::session::Session;
-use faultscope_lesson::narrator::PlannedMove;
+use faultscope_lesson::narrator::{PlannedMove, reopen};
 use faultscope_sim::{Action, ScheduledAction};
 
 use self::history::{step_history, undo, undo_all};
@@ -15,7 +16,6 @@ use crate::activity::{Activity, Event};
 use crate::comparison::ComparisonRun;
 use crate::intent::BranchIntent;
 use crate::notice::Notice;
-use crate::reopen;
 use crate::state::SharedState;
 use crate::state::reports::Report;
 use crate::strings;

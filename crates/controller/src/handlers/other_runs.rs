@@ -3,12 +3,12 @@
 use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::code_setting;
+use faultscope_lesson::narrator::reopen;
 use faultscope_sim::RunSpec;
 
 use super::editing::{finish_edit, omission_notice, push_run};
 use super::playback;
 use crate::activity::Activity;
-use crate::reopen;
 use crate::state::SharedState;
 use crate::state::lesson::CurrentLesson;
 use crate::state::player::AfterLoading;

@@ -40,8 +40,10 @@ pub(crate) fn on_frame(activity: &mut dyn Activity, state: &mut SharedState, now
     let real_us = state.player.clock.tick(now_ms);
     let is_moving = state.player.playback.is_playing() && !state.environment.prefers_reduced_motion;
     state.player.motion.tick(real_us, is_moving);
-    if let FrameUse::Search { is_done } = activity.begin_frame(state, real_us) {
-        return FrameChange::Cursor { is_refresh_due: is_done };
+    match activity.begin_frame(state, real_us) {
+        FrameUse::Playback => {}
+        FrameUse::Wait => return FrameChange::Marks,
+        FrameUse::Search { is_done } => return FrameChange::Cursor { is_refresh_due: is_done },
     }
     state.player.slowed_us = state.player.slowed_us.saturating_sub(real_us);
     let is_slowed = state.player.slowed_us > 0 && state.player.is_continuous();

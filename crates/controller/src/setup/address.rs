@@ -149,6 +149,11 @@ impl SetupForm {
         self.address().fragment
     }
 
+    /// Returns whether the user has typed or tapped anything.
+    pub const fn is_changed(&self) -> bool {
+        !self.trail.entries.is_empty()
+    }
+
     /// Returns the content of each field, and the selection: its key, a tab and the text, ended by a NUL.
     fn unlinked_text(&self) -> String {
         let mut saved = String::new();

@@ -5,12 +5,10 @@
 
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_framework::run::view::View;
-use faultscope_lesson::narrator::ToldMoves;
 
 use super::{Explanation, SelectionState, SharedState};
 use crate::intent::Selection;
 use crate::lesson::LessonState;
-use crate::narrator::Narrator;
 use crate::view_mode::ViewMode;
 
 /// The fact of each view mode. It is written only if the rest of the link would open in another.
@@ -30,10 +28,6 @@ const SETUP: &str = "setup";
 const PAUSED: &str = "paused";
 /// The number of steps that have been simulated, where the page lists the verdicts. They cover all of those steps.
 const SEEN: &str = "seen";
-/// A button whose fault is still to strike: see [`UserMoves::pending_press`](super::moves::UserMoves::pending_press).
-pub(crate) const PRESSED: &str = "pressed";
-/// See [`UserMoves::planned_after`](super::moves::UserMoves::planned_after).
-const PLANNED: &str = "planned";
 /// The most steps after the cursor that a view has simulated at once.
 const MAX_SEEN_STEPS: u64 = 100_000;
 /// Why the attempt at an exercise rests at the cursor.
@@ -75,9 +69,10 @@ impl SharedState {
         } = self;
         let SelectionState {
             item,
-            in_picture,
-            is_carried,
             explanation,
+            // See `add_picked`.
+            in_picture: _,
+            is_carried: _,
             // This follows from the lesson's step.
             lesson_nodes: _,
             // These last only while the user points at something.
@@ -96,10 +91,7 @@ impl SharedState {
         if let Some(position) = self.paused_position() {
             view.add(PAUSED, &position);
         }
-        if !in_picture.is_empty() {
-            view.add_if(CARRIED, *is_carried);
-            view.add(PICKED, &Vec::from_iter(in_picture.iter().copied().map(u64::from)));
-        }
+        self.add_picked(&mut view);
         match *item {
             Selection::Node(id) if self.is_inspecting() => view.add(NODE, &[id.code().into()]),
             Selection::Message(id) if self.is_inspecting() => view.add(MESSAGE, &[id]),
@@ -112,10 +104,7 @@ impl SharedState {
         if let Some(explanation) = explanation.filter(|_| self.is_inspecting()) {
             explanation.add_to(&session, &mut view);
         }
-        if let Some(press) = moves.pending_press.filter(|_| self.shows_play_panel()) {
-            view.add(PRESSED, &press);
-        }
-        view.add_if(SETUP, moves.log.is_own_setup);
+        view.add_if(SETUP, moves.narrated.log.is_own_setup);
         if let Some(stop) = lesson.exercise_stop.filter(|_| lesson.state.active().is_some()) {
             view.add(ATTEMPT, &stop);
         }
@@ -126,16 +115,21 @@ impl SharedState {
             lesson.write_view(&mut view);
         }
         if self.shows_play_panel() && puzzle_link.is_none() {
-            if let Some(count) = moves.planned_after {
-                view.add(PLANNED, &[count]);
-            }
-            let story = self.narrator().and_then(Narrator::story);
-            story.map_or(&moves.linked, |story| &story.told_moves).write(&mut view);
+            moves.narrated.write_view(&mut view);
         }
         if self.is_inspecting() {
             panel_facts.add_to(&mut view, layout.tab.facts());
         }
         view
+    }
+
+    /// Adds what is selected within the lab's own picture.
+    pub(crate) fn add_picked(&self, view: &mut View) {
+        let SelectionState { in_picture, is_carried, .. } = &self.selection;
+        if !in_picture.is_empty() {
+            view.add_if(CARRIED, *is_carried);
+            view.add(PICKED, &Vec::from_iter(in_picture.iter().copied().map(u64::from)));
+        }
     }
 
     fn add_mode(&self, view: &mut View) {
@@ -162,7 +156,7 @@ impl SharedState {
     /// Restores the facts that decide which activity opens, and what it says first.
     pub(crate) fn restore_mode(&mut self) {
         let Some(view) = &self.linked_view else { return };
-        self.moves.log.is_own_setup |= view.has(SETUP);
+        self.moves.narrated.log.is_own_setup |= view.has(SETUP);
         if let Some((mode, _)) = MODES.into_iter().find(|(_, name)| view.has(name))
             && self.layout.view_mode != ViewMode::Presentation
             && !self.environment.is_embedded
@@ -192,8 +186,7 @@ impl SharedState {
             self.selection.select(Selection::Message(id), false);
         }
         self.selection.explanation = Explanation::from_view(&session, &view);
-        self.moves.linked = ToldMoves::read(&view, &session);
-        self.moves.planned_after = view.get(PLANNED).and_then(<[u64]>::first).copied();
+        self.moves.narrated.read_moves(&view, &session);
         drop(session);
         if let Some(&[len]) = view.get(SEEN) {
             self.run.handle.write(|session| simulate_only(session, len));

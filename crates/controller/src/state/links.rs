@@ -51,6 +51,14 @@ impl SharedState {
         });
     }
 
+    /// Returns the run of the open puzzle's position, with what the page shows of its ending.
+    pub(crate) fn puzzle_position(&self) -> Option<String> {
+        let (spec, view) = self.puzzle_link.as_ref()?;
+        let mut spec = spec.clone();
+        view.append_to(&mut spec.panels);
+        Some(spec.to_string())
+    }
+
     /// Returns the link to a lesson's step or a puzzle's position, if the displayed run must not stand for that.
     fn scenario_link(&self, view: &View) -> Option<String> {
         let mut spec: RunSpec = match &self.puzzle_link {

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::schema::SettingValue;
-use faultscope_lesson::narrator::{Script, ToldMoves};
+use faultscope_lesson::narrator::{NarratedRun, Presentation, Script};
 use faultscope_sim::RunSpec;
 
 use super::SharedState;
@@ -18,19 +18,13 @@ use crate::narrator::{Narrator, NarratorView};
 /// What the user has done to the displayed run.
 #[derive(Default)]
 pub(crate) struct UserMoves {
-    pub(crate) log: MoveLog,
-    /// The latest moves of the link's author, until the run is edited.
-    pub(crate) linked: ToldMoves,
-    /// The number of the run's actions after which the latest press has more moves to make, if it has any.
-    pub(crate) planned_after: Option<u64>,
+    pub(crate) narrated: NarratedRun,
     /// The log of the next run to open, if that repeats the displayed run's actions.
     next_log: Option<MoveLog>,
     /// The key of the setting whose slider or text field the user has used, with no other request since.
     pub(crate) adjusted: Option<&'static str>,
     /// How the displayed run gives way to the start of *Play*, once the narrator's file has arrived.
     pub(crate) pending_start: Option<PendingStart>,
-    /// The index of the button whose fault is still to strike, and the number of the run's actions up to that fault.
-    pub(crate) pending_press: Option<[u64; 2]>,
     /// The run before a group of edits which one undo must take back, while that group is open.
     before_group: Option<Box<Session>>,
 }
@@ -54,7 +48,7 @@ pub(crate) struct LabNarrator {
 impl UserMoves {
     /// Keeps the moves for `next`, which is about to be displayed and repeats their actions from the start.
     pub(crate) fn carry_over(&mut self, change: Option<MoveKind>, next: &Session) {
-        self.next_log = Some(self.log.restarted(change, next));
+        self.next_log = Some(self.narrated.log.restarted(change, next));
     }
 }
 
@@ -98,7 +92,7 @@ impl SharedState {
     /// Returns the lab's script while *Play* shows its sentences.
     pub(crate) fn script(&self) -> Option<&Script> {
         let narrator = self.narrator()?;
-        self.shows_play_panel().then_some(&narrator.script)
+        self.shows_play_panel().then_some(&*narrator.script)
     }
 
     pub(crate) fn set_narrator(&mut self, narrator: Narrator) {
@@ -108,6 +102,7 @@ impl SharedState {
     pub(crate) fn on_narrator_loaded(&mut self, lab: &'static str, text: Option<&str>) {
         if self.narrator.lab == Some(lab) {
             self.narrator.narrator = Some(Narrator::new(text, self.environment.met_challenges.clone()));
+            self.moves.narrated.forget_story();
         }
     }
 
@@ -122,16 +117,10 @@ impl SharedState {
 
     /// Forgets the moves when another run is displayed.
     pub(crate) fn reset_moves(&mut self) {
-        let log = self.moves.next_log.take().unwrap_or_default();
-        self.moves = UserMoves { log, ..UserMoves::default() };
-        self.forget_story();
-    }
-
-    /// Makes the narrator look at the run afresh.
-    pub(crate) fn forget_story(&mut self) {
-        if let Some(narrator) = &mut self.narrator.narrator {
-            narrator.forget_story();
-        }
+        let mut narrated =
+            NarratedRun::new(if self.is_figure { Presentation::Figure } else { Presentation::Play });
+        narrated.log = self.moves.next_log.take().unwrap_or_default();
+        self.moves = UserMoves { narrated, ..UserMoves::default() };
     }
 
     /// Notes an edit of the run, with the move that made it, if any.
@@ -139,10 +128,12 @@ impl SharedState {
         if std::mem::take(&mut self.selection.is_carried) {
             self.selection.in_picture.clear();
         }
-        self.moves.log.record(kind, &self.run.read());
-        self.moves.linked = ToldMoves::default();
-        self.moves.planned_after = None;
+        self.moves.narrated.record(&self.run.read(), kind);
         self.moves.pending_start = None;
-        self.forget_story();
+    }
+
+    /// Returns the time of the input being handled, in microseconds from an arbitrary start.
+    pub(crate) fn input_time_us(&self) -> u64 {
+        (self.environment.input_time_ms * 1_000.0) as u64
     }
 }

@@ -37,8 +37,8 @@ impl SharedState {
         let (place, opening) = self.opening.as_ref()?;
         let is_play = *place == Place::Play;
         // The start of *Play* is quiet, so its cursor matters only in the drawer, or once the user has paused it.
-        let is_paused =
-            !self.player.is_continuous() && !self.player.is_idle && opening.cursor != Some(session.step());
+        let opens_paused = self.environment.prefers_reduced_motion && opening.cursor == Some(session.step());
+        let is_paused = !self.player.is_continuous() && !self.player.is_idle && !opens_paused;
         let is_as_opened =
             if is_play { !self.is_inspecting() && !is_paused } else { self.player.is_continuous() };
         let is_untouched = is_as_opened

@@ -70,7 +70,7 @@ impl SharedState {
         let state = self.run.read().page_state.clone();
         if !state.is_empty() {
             self.run.handle.write(|session| restore_undo(session, &state));
-            self.moves.log.restore(&self.run.read());
+            self.moves.narrated.log.restore(&self.run.read());
         }
         words(&state).any(|(name, _)| name == "playing")
     }

@@ -3,7 +3,7 @@
 use faultscope_controller::intent::Overlay;
 use faultscope_controller::intent::Tab;
 use faultscope_controller::puzzle::PuzzleIntent;
-use faultscope_controller::view::panels::share::omission_note;
+use faultscope_controller::view::panels::share::{ShownProgress, omission_note};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::render::diagram::{Frame, render_into};
 use faultscope_framework::run::comparison::ComparisonSpec;
@@ -26,16 +26,16 @@ use crate::screen::DESKTOP;
 /// The labs of the fast tests. The slow ones take all.
 const SAMPLE_LABS: [&str; 3] = ["commit", "raft", "ring"];
 
-fn sample_labs() -> impl Iterator<Item = &'static Lab> {
+pub(crate) fn sample_labs() -> impl Iterator<Item = &'static Lab> {
     SAMPLE_LABS.into_iter().map(|id| faultscope_catalogue::lab(id).unwrap())
 }
 
-fn swept_labs() -> impl Iterator<Item = &'static Lab> {
+pub(crate) fn swept_labs() -> impl Iterator<Item = &'static Lab> {
     faultscope_catalogue::all_labs().filter(|lab| is_swept(lab.id))
 }
 
 /// Returns the diagram of a session on the page.
-fn picture(page: &Page, session: &Session) -> Scene {
+pub(crate) fn picture(page: &Page, session: &Session) -> Scene {
     let state = &page.controller.state;
     let lesson = state.lesson_state().lesson();
     let options = RenderOptions {
@@ -47,6 +47,7 @@ fn picture(page: &Page, session: &Session) -> Scene {
         masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
         masked_parts: lesson.map_or_else(Vec::new, LessonProgress::masked_parts),
         is_dashboard: state.is_on_call(),
+        figure: state.figure_phase(),
         ..RenderOptions::default()
     };
     // Which messages are routine depends on how long the latest move took to play.
@@ -130,11 +131,11 @@ fn difference(page: &mut Page) -> Option<String> {
 }
 
 #[track_caller]
-fn assert_none(differences: &[String]) {
+pub(crate) fn assert_none(differences: &[String]) {
     assert!(differences.is_empty(), "{} differ:\n{}", differences.len(), differences.join("\n"));
 }
 
-fn watch(page: &mut Page, duration_ms: f64) {
+pub(crate) fn watch(page: &mut Page, duration_ms: f64) {
     let end_ms = page.now_ms + duration_ms;
     while page.now_ms < end_ms && page.frame() {}
 }
@@ -392,29 +393,26 @@ fn check_pending_moves(lab: &Lab) -> usize {
             page.controller.state.narrator_view().is_finished || !page.is_frame_requested()
         });
         count += usize::from(actions(&page) != made);
-        let mut fresh = Page::open(&address);
+        if actions(&page) != made {
+            // Whatever reads only the run finds the moves among its actions.
+            assert_eq!(faultscope_catalogue::open(&address).unwrap().run().actions(), actions(&page), "{address}");
+        }
         let mut reloaded = pressed();
         reloaded.reload();
         let mut returned = pressed();
         returned.navigate(lab.id);
         returned.go_back();
-        for other in [&fresh, &reloaded, &returned] {
-            assert_eq!(actions(other), actions(&page), "{} in {address}", control.id);
+        for mut other in [Page::open(&address), reloaded, returned] {
+            assert_eq!(actions(&other), made, "{} in {address}", control.id);
             assert_eq!(other.controller.state.notice().map(|it| it.message().to_owned()), None, "{address}");
-        }
-        if address.contains("pressed") {
-            let mut played = Page::open(&address);
-            played.frame_ms = 50.0;
-            played.send(Intent::Play);
-            played.wait_until(|page| {
+            other.frame_ms = 50.0;
+            other.send(Intent::Play);
+            other.wait_until(|page| {
                 page.controller.state.narrator_view().is_finished || !page.is_frame_requested()
             });
-            assert_eq!(sentence(&played), sentence(&page), "{address}");
+            assert_eq!(actions(&other), actions(&page), "{} in {address}", control.id);
+            assert_eq!(sentence(&other), sentence(&page), "{address}");
         }
-        let end = page.session().cursor_position();
-        fresh.send(Intent::SeekTime(end.now_us));
-        fresh.send(Intent::SeekStep(end.step));
-        assert_eq!(fresh.session().world().fingerprint(), page.session().world().fingerprint(), "{address}");
     }
     count
 }
@@ -453,6 +451,17 @@ fn pending_fault_strikes_and_is_told_after_a_reload_or_in_another_view() {
         }
         assert!(page.session().spec_without_cursor().to_string().contains("crash.n1"), "{}", page.url());
     }
+}
+
+#[test]
+fn pause_at_the_very_start_of_play_is_in_the_address() {
+    let mut page = Page::open("play:raft");
+    page.press("crash-leader");
+    page.send(Intent::Restart);
+    assert_eq!(page.url(), "play:raft");
+    page.send(Intent::Pause);
+    assert!(page.url().starts_with("raft:basic;"), "{}", page.url());
+    assert_eq!(difference(&mut page), None);
 }
 
 #[test]
@@ -504,12 +513,16 @@ fn no_run_of_a_lesson_has_a_setting_that_its_variant_lacks() {
 #[test]
 fn copied_link_names_the_branches_that_it_leaves_out() {
     let mut page = Page::open(&link_at(raft(), 60));
-    assert_eq!(omission_note(&page.session(), false, Lang::En), None);
+    assert_eq!(omission_note(&page.session(), ShownProgress::default(), Lang::En), None);
     page.send(Intent::Act(Action::crash(NodeId::server(1))));
     page.send(Intent::SeekStep(30));
     page.send(Intent::Act(Action::crash(NodeId::server(2))));
-    let note = omission_note(&page.session(), true, Lang::En);
-    assert_eq!(note.as_deref(), Some("The link does not include the other branches and the hints."));
+    let note =
+        omission_note(&page.session(), ShownProgress { has_hints: true, has_met_challenges: true }, Lang::En);
+    assert_eq!(
+        note.as_deref(),
+        Some("The link does not include the other branches, the hints and the challenges that you have met.")
+    );
 }
 
 #[test]
@@ -530,8 +543,8 @@ fn any_numbers_in_a_view_open() {
             }
             for kind in 0..7 {
                 let moves = format!("moves_{kind}_1_0_9_0_0_7_{kind}_1_1_0_1_1_7_{numbers}");
-                let facts =
-                    ["undone", "violated", "changed", "planned"].map(|name| format!("{name}_{numbers}"));
+                let facts = ["undone", "violated", "changed", "pressed", "plan"]
+                    .map(|name| format!("{name}_{numbers}"));
                 let run = format!("{}:{};r1;s1;@9crash.n1;t60", lab.id, lab.variants[0].info().id);
                 for moves in [moves, format!("moves_{kind}_1_1_0_1_0_7_{kind}_0_0_9_0_0_7")] {
                     let page = Page::open(&format!("{run};pview.play.{moves}.{}", facts.join(".")));

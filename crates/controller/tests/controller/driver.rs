@@ -7,6 +7,7 @@ use faultscope_controller::url::{self, HistoryEntry, Route};
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lesson::block::Embed;
 use faultscope_lesson::lesson::progress::LessonProgress;
+use faultscope_lesson::narrator::control_ids;
 use faultscope_lesson::{Lesson, import};
 use faultscope_scene::Theme;
 
@@ -68,6 +69,8 @@ pub(crate) trait PageExt {
     fn navigate(&mut self, link: &str);
     /// Goes to the previous history entry.
     fn go_back(&mut self);
+    /// Presses the lab's button with this id.
+    fn press(&mut self, id: &str);
     fn send_lesson(&mut self, intent: LessonIntent);
     /// Answers the open question, if any, and goes on from a step that has played.
     fn leave_step(&mut self);
@@ -103,7 +106,7 @@ impl PageExt for Page {
         let Embed::Figure(figure) = catalogue::open_block(block).unwrap() else {
             panic!("the block should have controls")
         };
-        Self::with_figure(figure.into(), catalogue::narrator_text)
+        Self::with_figure(figure.into(), None, catalogue::narrator_text)
     }
 
     fn reload(&mut self) {
@@ -127,6 +130,15 @@ impl PageExt for Page {
     fn go_back(&mut self) {
         let entry = self.history.pop().expect("the history should have an earlier entry");
         self.display(load(&entry), entry);
+    }
+
+    #[track_caller]
+    fn press(&mut self, id: &str) {
+        let index = control_ids(&self.session())
+            .iter()
+            .position(|it| it == id)
+            .expect("the lab should have the button");
+        self.send(Intent::Press(index));
     }
 
     fn send_lesson(&mut self, intent: LessonIntent) {

@@ -12,6 +12,8 @@ use base64ct::{Base64UrlUnpadded, Encoding};
 
 /// The start of a link that consists of an [encoded](encode) fenced block.
 pub const BLOCK_PREFIX: &str = "block=";
+/// What precedes the saved state of a block, which takes the rest of its link.
+pub const STATE_SEPARATOR: &str = "&state=";
 const KEY: &str = "lesson=";
 const SEPARATOR: &str = "&lesson=";
 
@@ -29,6 +31,11 @@ pub fn encode(text: &str) -> String {
 pub fn split(link: &str) -> (&str, Option<&str>) {
     let parts = link.strip_prefix(KEY).map(|encoded| ("", encoded)).or_else(|| link.split_once(SEPARATOR));
     parts.map_or((link, None), |(run, encoded)| (run, Some(encoded)))
+}
+
+/// Splits a link into the part that names a block, and the block's saved state, if any.
+pub fn split_state(link: &str) -> (&str, Option<&str>) {
+    link.split_once(STATE_SEPARATOR).map_or((link, None), |(block, state)| (block, Some(state)))
 }
 
 /// Reverses [`encode`], unless the text is truncated or corrupt.

@@ -7,7 +7,7 @@
 use faultscope_core::NodeId;
 use faultscope_lab::control::Control;
 use faultscope_lab::i18n::{LocalizedString, LocalizedText};
-use faultscope_sim::{Action, Payload, ScheduledAction, StepKind};
+use faultscope_sim::{Action, Payload, ScheduledAction, Step, StepKind};
 
 use crate::run::session::Session;
 
@@ -58,37 +58,52 @@ impl Request {
         self.outcome.is_some_and(|outcome| outcome.status != "info")
     }
 
-    /// Returns the recent requests before the session's cursor, apart from its first `skipped` actions.
-    pub fn recent(session: &Session, skipped: usize) -> Vec<Self> {
-        let is_command = |action: &Action| matches!(action, Action::Command { .. });
-        let (applied, mut requests) = (applied_actions(session), Vec::<Self>::new());
-        let first = (skipped..applied.len()).find(|&index| is_command(&applied[index].action));
-        let Some(first) = first.filter(|_| !session.traits().restores_by_replay) else { return requests };
-        let oldest = session.step().saturating_sub(session.step_budget(COMPARED_STEPS));
-        let start = session.run().common_prefix_len(&applied[..first]).max(oldest);
-        session.run().replay(start + 1, session.step(), |_, step| {
-            let (Some(op), at_us) = (step.op, step.at_us) else { return };
-            if let Some(action) = step.action.clone().filter(is_command) {
-                let ordinal = requests.iter().filter(|it| it.at_us == at_us && it.action == action).count();
-                requests.push(Self {
-                    action,
-                    at_us,
-                    ordinal,
-                    op,
-                    step: step.number,
-                    reply_step: None,
-                    outcome: None,
-                });
-            } else if step.kind == StepKind::Reply
-                && let Some(request) = requests.iter_mut().find(|it| it.op == op)
-            {
-                request.reply_step = Some(step.number);
-                let is_from_client = step.node.is_some_and(NodeId::is_client);
-                request.outcome = step.body.as_ref().map(|reply| Ending::of(reply, is_from_client));
-            }
-        });
+    /// Returns the requests among the recent steps up to `last_step`, apart from the run's first `skipped` actions.
+    pub fn recent(session: &Session, skipped: usize, last_step: u64) -> Vec<Self> {
+        let mut requests = Vec::new();
+        if let Some(first_step) = Self::first_recent_step(session, skipped) {
+            session.run().replay(first_step, last_step, |_, step| Self::observe(&mut requests, step));
+        }
         requests
     }
+
+    /// Returns the first step that [`Self::recent`] replays, or `None` if there is no request to find.
+    pub fn first_recent_step(session: &Session, skipped: usize) -> Option<u64> {
+        let applied = applied_actions(session);
+        let first = (skipped..applied.len()).find(|&index| is_command(&applied[index].action))?;
+        if session.traits().restores_by_replay {
+            return None;
+        }
+        let oldest = session.step().saturating_sub(session.step_budget(COMPARED_STEPS));
+        Some(session.run().common_prefix_len(&applied[..first]).max(oldest) + 1)
+    }
+
+    /// Adds the request that `step` issues to `requests`, or notes its reply to one of them.
+    pub fn observe(requests: &mut Vec<Self>, step: &Step) {
+        let (Some(op), at_us) = (step.op, step.at_us) else { return };
+        if let Some(action) = step.action.clone().filter(is_command) {
+            let ordinal = requests.iter().filter(|it| it.at_us == at_us && it.action == action).count();
+            requests.push(Self {
+                action,
+                at_us,
+                ordinal,
+                op,
+                step: step.number,
+                reply_step: None,
+                outcome: None,
+            });
+        } else if step.kind == StepKind::Reply
+            && let Some(request) = requests.iter_mut().find(|it| it.op == op)
+        {
+            request.reply_step = Some(step.number);
+            let is_from_client = step.node.is_some_and(NodeId::is_client);
+            request.outcome = step.body.as_ref().map(|reply| Ending::of(reply, is_from_client));
+        }
+    }
+}
+
+const fn is_command(action: &Action) -> bool {
+    matches!(action, Action::Command { .. })
 }
 
 /// What the user had seen before a change of a setting or the variant.
@@ -172,7 +187,7 @@ impl MoveKind {
         let latency_us = before.world().network().latency.range_us.end;
         let mut settled = before.fork();
         settled.advance(before.now_us().saturating_add(latency_us).saturating_add(1), MAX_REPLY_STEPS);
-        let mut answered = Request::recent(&settled, 0);
+        let mut answered = Request::recent(&settled, 0, settled.step());
         answered.retain(|request| request.outcome.is_some());
         Self::Change(key, Baseline { violated: violated.map(|property| property.id).collect(), answered })
     }
@@ -222,6 +237,11 @@ pub struct Move {
 }
 
 impl Move {
+    /// Creates a move that has ended at the session's cursor.
+    pub fn at_cursor(kind: MoveKind, session: &Session) -> Self {
+        Self { kind, at_us: session.now_us(), history: applied_actions(session).to_vec(), is_early: false }
+    }
+
     /// Returns the actions that the move applied.
     pub fn actions(&self) -> &[ScheduledAction] {
         match &self.kind {
@@ -293,13 +313,13 @@ impl MoveLog {
             (MoveKind::Change(old, _), Some(MoveKind::Change(new, _))) => old != new,
             (earlier, _) => earlier.has_effects(),
         });
-        self.moves.extend(kind.map(|kind| Move {
-            kind,
-            at_us: session.now_us(),
-            history: applied_actions(session).to_vec(),
-            is_early: false,
-        }));
+        self.moves.extend(kind.map(|kind| Move::at_cursor(kind, session)));
         self.moves.drain(..self.moves.len().saturating_sub(MAX_MOVES));
+    }
+
+    /// Returns whether the user has made no move.
+    pub const fn is_empty(&self) -> bool {
+        self.moves.is_empty()
     }
 
     /// Notes that the latest move [is early](Move::is_early).

@@ -540,6 +540,11 @@ impl Session {
         }
     }
 
+    /// Returns whether `spec`, which has no cursor, differs from the run at most in its actions.
+    pub fn has_setup_of(&self, spec: &RunSpec) -> bool {
+        RunSpec { actions: spec.actions.clone(), ..self.spec_without_cursor() } == *spec
+    }
+
     /// Returns the world at the cursor.
     pub fn world(&self) -> &World {
         &self.active.cursor.world

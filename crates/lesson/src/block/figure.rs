@@ -7,6 +7,8 @@
 mod offer;
 mod repair;
 
+use std::sync::Arc;
+
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::focus::Focus;
@@ -36,7 +38,7 @@ pub struct Figure {
     /// The run at the first frame, to which a reset returns.
     pub start: Session,
     /// The lab's narrator.
-    pub script: Script,
+    pub script: Arc<Script>,
     /// Whether the run is the lab's start, so that another variant begins after its own warm-up.
     pub is_lab_start: bool,
     controls: Vec<Offer>,
@@ -95,7 +97,8 @@ impl Figure {
         let has_setup = !start.variant().setup_presets(start.settings()).is_empty();
         let is_lab_start = block.link.is_none() && block.scene_lines().next().is_none() && !has_setup;
         let omissions = Omissions::read(block, &start)?;
-        let mut figure = Self { start, script, is_lab_start, controls: Vec::new(), omissions };
+        let mut figure =
+            Self { start, script: Arc::new(script), is_lab_start, controls: Vec::new(), omissions };
         figure.start.set_focus(figure.focus(&figure.start));
         for (index, line) in block.lines("control").enumerate() {
             if index == MAX_CONTROLS {
@@ -263,10 +266,9 @@ impl Figure {
         )
     }
 
-    /// Returns the sentence that the reader has pressed the button at `index`, if its label is the author's.
-    pub fn describe_press(&self, index: usize, lang: Lang) -> Option<String> {
-        let label = self.controls.get(index)?.label.as_ref()?;
-        Some(fill!(strings::NARRATOR_SENTENCE, lang, clause = fill!(strings::NARRATOR_PRESSED, lang, label)))
+    /// Returns the label that the author has given to the control at `index`, if any.
+    pub fn author_label(&self, index: usize) -> Option<String> {
+        self.controls.get(index)?.label.clone()
     }
 
     /// Returns whether a button is the author's own, is the only control, and can act only from the first frame.

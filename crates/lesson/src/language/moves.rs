@@ -42,7 +42,7 @@ impl InstructionContext {
         match self {
             Self::Lesson => &["do", "drop", "until", "wait", "assert"],
             Self::Button => &["do", "drop", "until", "wait", "press"],
-            Self::Play => &["do", "drop", "until", "wait", "press", "set"],
+            Self::Play => &["do", "drop", "until", "wait", "press", "set", "undo"],
         }
     }
 
@@ -69,6 +69,8 @@ pub(crate) enum InstructionKind {
     Press(String),
     /// Changes a setting, or the variant, given as key and value.
     Set(String, String),
+    /// Takes back the latest move.
+    Undo,
     /// Plays until the predicate holds, which may be at once.
     Until(PredicateTemplate),
     /// Plays for this virtual time, in microseconds.
@@ -130,8 +132,8 @@ impl Instruction {
 
     /// Returns whether the instruction changes the run.
     pub(crate) const fn is_move(&self) -> bool {
-        use InstructionKind::{Do, Drop, Press, Set};
-        matches!(self.kind, Do(_) | Drop(_) | Press(_) | Set(..))
+        use InstructionKind::{Do, Drop, Press, Set, Undo};
+        matches!(self.kind, Do(_) | Drop(_) | Press(_) | Set(..) | Undo)
     }
 
     /// Returns the actions of a `do`. Other instructions have none.
@@ -163,13 +165,13 @@ impl Instruction {
     /// # Errors
     /// Returns the first unknown name, with the valid choices.
     pub fn validate(&self, session: &Session, button_ids: &[String]) -> Result<(), LessonError> {
-        use InstructionKind::{Assert, Do, Drop, Press, Set, Until, Wait, WaitForRest};
+        use InstructionKind::{Assert, Do, Drop, Press, Set, Undo, Until, Wait, WaitForRest};
         let result = match &self.kind {
             Do(actions) => actions.iter().try_for_each(|action| action.validate(session)),
             Drop(predicate) | Until(predicate) | Assert(predicate) => predicate.validate(session),
             Press(id) => find_button_id(id, button_ids).map(drop),
             Set(key, value) => resolve_setting(session, key, value).map(drop),
-            Wait(_) | WaitForRest => Ok(()),
+            Undo | Wait(_) | WaitForRest => Ok(()),
         };
         result.map_err(|kind| LessonError::new(self.line, kind))
     }
@@ -200,6 +202,8 @@ impl InstructionKind {
                 (_, "") => Err(Syntax("set KEY VALUE")),
                 (key, value) => Ok(Self::Set(key.to_owned(), value.to_owned())),
             },
+            "undo" if argument.is_empty() => Ok(Self::Undo),
+            "undo" => Err(Syntax("undo")),
             "until" => scope.predicate(required("until PREDICATE")?).map(Self::Until),
             "assert" => scope.state_predicate(required("assert PREDICATE")?).map(Self::Assert),
             "wait" if argument.is_empty() && context != InstructionContext::Lesson => Ok(Self::WaitForRest),
@@ -233,6 +237,7 @@ impl InstructionKind {
                 let (key, value) = resolve_setting(actor.session(), key, value)?;
                 actor.set(key, &value)
             }
+            Self::Undo => actor.undo(),
             Self::Until(predicate) => play_until(predicate, actor, bindings),
             Self::Wait(wait_us) => {
                 let at_us = actor.session().now_us().saturating_add(*wait_us);
@@ -261,7 +266,7 @@ impl From<InstructionKind> for Instruction {
 
 impl fmt::Display for Instruction {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        use InstructionKind::{Assert, Do, Drop, Press, Set, Until, Wait, WaitForRest};
+        use InstructionKind::{Assert, Do, Drop, Press, Set, Undo, Until, Wait, WaitForRest};
         match &self.kind {
             Do(actions) => {
                 let words: Vec<&str> = actions.iter().map(ActionTemplate::as_str).collect();
@@ -270,6 +275,7 @@ impl fmt::Display for Instruction {
             Drop(message) => write!(formatter, "drop {}", &message.as_str()[MESSAGE.len()..]),
             Press(id) => write!(formatter, "press {id}"),
             Set(key, value) => write!(formatter, "set {key} {value}"),
+            Undo => formatter.write_str("undo"),
             Until(predicate) => write!(formatter, "until {predicate}"),
             Wait(wait_us) => write!(formatter, "wait {}ms", format_scaled(*wait_us, 3)),
             WaitForRest => formatter.write_str("wait"),

@@ -11,9 +11,10 @@ use faultscope_sim::Action;
 
 use super::condition::{Context, Line, Role};
 use super::evaluator::Evaluator;
-use super::forecast::{self, Forecast};
+use super::forecast::{self, Forecast, Horizon};
 use super::general;
 use super::script::Script;
+use super::slices::Slices;
 use crate::strings;
 
 /// The number of words that can be read before a move's first consequence.
@@ -78,8 +79,8 @@ fn own_request_template(forecast: &Forecast<'_>) -> Option<LocalizedText> {
     }
     // A button may wait for the reply, as one that crashes a leader after its acknowledgement does.
     let skipped = request.history.len() - request.actions().len();
-    let reply_step = Request::recent(forecast.session(), skipped).first().and_then(|it| it.reply_step);
-    if reply_step.is_some_and(|step| step <= forecast.before().world.steps()) {
+    let requests = Request::recent(forecast.session(), skipped, forecast.before().world.steps());
+    if requests.first().is_some_and(|it| it.reply_step.is_some()) {
         Some(strings::NARRATOR_AFTER_REQUEST)
     } else {
         Some(strings::NARRATOR_DURING_REQUEST)
@@ -92,17 +93,18 @@ pub(super) fn is_brief(clause: &LocalizedString) -> bool {
 
 /// Returns the words for a button's fault, if the latest of `moves` is a request that the button has made after it. The user
 /// did not choose that request, so the sentence about the fault stays.
-pub(super) fn acknowledge_earlier_fault(
+pub(super) async fn acknowledge_earlier_fault(
     script: &Script,
     copy: &mut Session,
     moves: &[&Move],
     present_step: u64,
+    slices: &Slices,
 ) -> Option<Acknowledgement> {
     if !matches!(moves.first()?.kind, MoveKind::Automatic { follows_fault: true, .. }) {
         return None;
     }
     let index = moves.iter().position(|it| it.kind.is_chosen())?;
-    let forecast = Forecast::new(copy, &moves[index..], present_step);
+    let forecast = Forecast::new(copy, &moves[index..], present_step, Horizon::Move, slices).await;
     Some(acknowledge(script, &forecast, moves[index], Origin::User, true, 0))
 }
 

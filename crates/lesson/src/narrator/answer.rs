@@ -33,7 +33,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, LocalizedString, LocalizedText};
 
 use super::acknowledgement::{Acknowledgement, is_brief};
-use super::event::Event;
+use super::event::{Event, result_event};
 use super::remark::{Remark, RemarkKind, Voice};
 use super::{Script, Story, condition};
 use crate::language::sentence::{Role, is_chinese};
@@ -132,12 +132,6 @@ impl Acknowledgement {
     pub(super) fn remark(&self, clause: &LocalizedString, voice: Voice<'_>) -> Remark {
         Remark::new(RemarkKind::Move, self.line, clause.get(voice.lang), voice)
     }
-}
-
-/// Returns the event that is a move's result: the violation that comes first in the file, or else the outcome.
-pub(super) fn result_event(events: &[Event]) -> Option<&Event> {
-    let violation = events.iter().filter(|it| it.is_violation).min_by_key(|it| it.line);
-    violation.or_else(|| events.iter().find(|it| it.is_outcome))
 }
 
 /// Returns the remark on the situation, if the script has a line for it.
@@ -305,22 +299,11 @@ impl Story {
     }
 
     /// Returns the situation at rest, if the move has changed it without causing any event.
-    pub fn silent_change(&self, script: &Script, session: &Session, lang: Lang) -> Option<String> {
+    pub fn silent_change(&self, remarks: &[Remark], session: &Session) -> Option<Remark> {
         if !self.events.is_empty() || !self.is_situation_new || self.next_stop(session).is_some() {
             return None;
         }
-        situation_among(&self.remarks(script, session, lang)).map(Remark::text)
-    }
-
-    /// Returns the sentence of a figure, which has no history and so tells each event. It ends with the [answer](Self::answer).
-    pub fn caption(&self, script: &Script, session: &Session, lang: Lang) -> String {
-        let remarks = self.remarks(script, session, lang);
-        let remark = if self.next_stop(session).is_some() {
-            self.latest_remark(&remarks, |_| true).cloned()
-        } else {
-            self.bare_answer(&remarks, script, session, lang)
-        };
-        remark.as_ref().map(Remark::text).unwrap_or_default()
+        situation_among(remarks).cloned()
     }
 }
 

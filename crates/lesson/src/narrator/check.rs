@@ -176,7 +176,7 @@ pub fn variant_problems(lab: &'static Lab, script: &Script, variant: &str) -> Ve
 }
 
 /// Checks that the answer to a press of a button is new and can be verified, and that it meets at most one challenge.
-fn press_problems(mut visitor: Visitor<'_>, press: Instruction) -> Vec<Problem> {
+fn press_problems(mut visitor: Visitor, press: Instruction) -> Vec<Problem> {
     let reports = match visitor.follow_all(&[press]) {
         Ok(reports) => reports,
         Err(problem) => return vec![problem],
@@ -202,7 +202,7 @@ fn press_problems(mut visitor: Visitor<'_>, press: Instruction) -> Vec<Problem> 
 
 /// Checks a challenge's id against the `earlier` ones, its suggestions, and its solution.
 fn challenge_problems(
-    visitor: Visitor<'_>,
+    visitor: Visitor,
     challenge: &Challenge,
     earlier: &[&Challenge],
     button_ids: &[String],
@@ -235,8 +235,8 @@ pub fn survey(
     variant: &str,
     lang: Lang,
 ) -> Result<Vec<Vec<Report>>, String> {
-    let mut start = Visitor::new(lab, script, variant, lang)?;
-    let mut games = vec![vec![start.report()]];
+    let start = Visitor::new(lab, script, variant, lang)?;
+    let mut games = vec![vec![start.clone().report(0).map_err(|kind| kind.message(lang))?]];
     let controls = random_moves::control_moves(&start.session);
     let solutions = script.challenges(&start.session).map(|challenge| &challenge.solution[..]);
     for instructions in controls.chunks(1).chain(solutions) {

@@ -3,6 +3,7 @@
 use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::control::{Control, ControlKind};
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_sim::World;
 
 use crate::language::moves::{Instruction, InstructionContext, find_button_id};
@@ -106,4 +107,10 @@ pub(super) fn reachable_controls(session: &Session) -> Vec<Control> {
         }
     }
     controls
+}
+
+/// Returns the label of the lab's control at `index`, with the lab's own names for nodes.
+pub(super) fn control_label(session: &Session, index: usize) -> Option<LocalizedString> {
+    let label = lab_controls(session, session.world()).get(index)?.label;
+    Some(LocalizedString::from_fn(&|lang| label.get(lang).to_owned()))
 }

@@ -21,7 +21,7 @@ use faultscope_lab::i18n::{Lang, LocalizedString, fill, format_list};
 use self::candidates::{Candidates, main_outcome};
 pub(super) use self::replay::step_before_last_action;
 use self::replay::{explain, replayed_events};
-use self::scan::{Scan, TESTED_STEPS, merged_us, scan, scan_with_replaced, violation};
+use self::scan::{Scan, TESTED_STEPS, merged_us, scan, violation};
 use super::condition::{EVENT_NODES, Line, Role};
 use super::forecast::{Forecast, violation_step};
 use super::general;
@@ -184,12 +184,20 @@ fn role_of(key: &str) -> Option<usize> {
     EVENT_NODES.iter().position(|name| key.split('|').next() == Some(name))
 }
 
+/// Returns the event that is a move's result: the violation that comes first in the file, or else the outcome.
+pub(super) fn result_event(events: &[Event]) -> Option<&Event> {
+    let violation = events.iter().filter(|it| it.is_violation).min_by_key(|it| it.line);
+    violation.or_else(|| events.iter().find(|it| it.is_outcome))
+}
+
 /// What is told after a move.
 pub(super) struct Selection {
     /// The events, in order.
     pub(super) events: Vec<Event>,
     /// Another outcome to tell with the result, such as that of another move of a burst.
     pub(super) second_outcome: Option<Event>,
+    /// See [`Forecast::has_unanswered_request`].
+    pub(super) has_unanswered_request: bool,
 }
 
 impl Selection {
@@ -214,7 +222,7 @@ impl Selection {
 ///
 /// `present` is the user's session, whose cursor may be beyond the forecast. `changed` is a request that the move has
 /// replayed with another outcome, if there is one.
-pub(super) fn choose(
+pub(super) async fn choose(
     script: &Script,
     forecast: &Forecast<'_>,
     present: &Session,
@@ -224,34 +232,44 @@ pub(super) fn choose(
     let lines: Vec<&Line> =
         script.lines(Role::Event, session).chain(script.lines(Role::Scope, session)).collect();
     let steps = forecast.before().world.steps()..session.step();
-    let Scan { mut events, replaced } = scan_with_replaced(session, &lines, session.run(), steps);
-    let reasons = changed.map(|request| explain(forecast, &lines, request)).unwrap_or_default();
+    let Scan { mut events, replaced } = scan(forecast, &lines, session.run(), steps).await;
+    let reasons = match changed {
+        Some(request) => explain(forecast, &lines, request).await,
+        None => Vec::new(),
+    };
     if events.is_empty() && reasons.is_empty() {
-        events = replayed_events(script, forecast, &lines);
+        events = replayed_events(script, forecast, &lines).await;
     }
-    add_violations(&mut events, &lines, forecast, present);
-    let unrelated = events_without_move(forecast, &lines, &events);
+    add_violations(&mut events, &lines, forecast, present).await;
+    let unrelated = events_without_move(forecast, &lines, &events).await;
     remove_leftovers(&mut events, &unrelated, script, forecast);
 
-    let mut candidates = Candidates { forecast, lines: &lines, events, replaced, unrelated };
+    let has_unanswered_request = forecast.has_unanswered_request().await;
+    let mut candidates =
+        Candidates { forecast, lines: &lines, events, replaced, unrelated, has_unanswered_request };
     candidates.mark_routine();
     let main_line = main_outcome(&candidates.outcomes(), candidates.is_request());
-    let second_outcome = candidates.second_outcome(main_line);
+    let second_outcome = candidates.second_outcome(main_line).await;
     for event in &mut candidates.events {
         event.is_outcome = main_line.is_some() && event.line == main_line;
     }
-    Selection { events: candidates.most_important(reasons), second_outcome }
+    Selection { events: candidates.most_important(reasons), second_outcome, has_unanswered_request }
 }
 
 /// Adds the violations in the forecast, and those that the user's session has reached beyond it. Each that has a line is
 /// added. Otherwise only the first is, because one cause often breaks many guarantees.
-fn add_violations(events: &mut Vec<Event>, lines: &[&Line], forecast: &Forecast<'_>, present: &Session) {
+async fn add_violations(
+    events: &mut Vec<Event>,
+    lines: &[&Line],
+    forecast: &Forecast<'_>,
+    present: &Session,
+) {
     let ended = forecast.session();
     let later = present.state().properties.iter().filter(|it| violation_step(it) > Some(ended.step()));
     let violations = forecast.violations().map(|it| (it, ended)).chain(later.map(|it| (it, present)));
     for (property, session) in violations {
         let step = violation_step(property).unwrap_or_default();
-        if let Some(written) = violation(session, lines, property.id, step) {
+        if let Some(written) = violation(session, lines, property.id, step, forecast.slices).await {
             events.retain(|event| !event.is_violation || event.line.is_some());
             events.push(written);
         } else if !events.iter().any(|event| event.is_violation) {
@@ -294,16 +312,18 @@ fn remove_leftovers(events: &mut Vec<Event>, unrelated: &[Event], script: &Scrip
 }
 
 /// Returns the events that would happen without the actions of the move or its burst, up to the last of `events`.
-fn events_without_move(forecast: &Forecast<'_>, lines: &[&Line], events: &[Event]) -> Vec<Event> {
+async fn events_without_move(forecast: &Forecast<'_>, lines: &[&Line], events: &[Event]) -> Vec<Event> {
     let session = forecast.session();
     let start = forecast.rest_step();
     if forecast.made().is_none_or(|made| made.actions().is_empty()) || session.traits().restores_by_replay {
         return Vec::new();
     }
+    // Rewinding would otherwise replay these steps at once.
+    forecast.slices.state_after(session.run(), start).await;
     let mut run = session.run().clone();
     run.rewind(start);
     run.schedule_actions(Vec::new());
     let until_us = events.iter().map(|event| event.position.now_us).max().unwrap_or(0);
-    run.play_with_observer(until_us, TESTED_STEPS, |_, _| {});
-    scan(session, lines, &run, start..run.len())
+    forecast.slices.play(TESTED_STEPS, &mut |steps| run.play_until(until_us, steps)).await;
+    scan(forecast, lines, &run, start..run.len()).await.events
 }

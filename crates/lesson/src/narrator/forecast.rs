@@ -13,6 +13,7 @@ use faultscope_lab::liveness_timeout_us;
 use faultscope_sim::{Action, MonitorStatus, Payload, Property, ScheduledAction, SimState, Step, StepKind};
 
 use super::condition::moved_binding;
+use super::slices::Slices;
 use crate::language::condition::{Condition, Test};
 use crate::language::scope::{Bindings, PredicateTemplate, bind};
 
@@ -34,6 +35,16 @@ pub(super) struct Forecast<'a> {
     /// The step just before the move or, if that ends a [burst](Self::burst), before the first of that.
     rest_step: u64,
     steps: OnceCell<Vec<Step>>,
+    pub(super) slices: &'a Slices,
+}
+
+/// How far a [`Forecast`] looks.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Horizon {
+    /// To the end of the move's own instant, which is enough to put the move into words.
+    Move,
+    /// To the end of its effects.
+    Effects,
 }
 
 /// Returns whether the conditions on the move itself hold, which needs no simulation.
@@ -94,25 +105,35 @@ fn burst<'a>(moves: &[&'a Move]) -> Vec<&'a Move> {
 
 impl<'a> Forecast<'a> {
     /// Simulates the effects of the first of `moves` in `session`, and moves its cursor. `present_step` is the user's cursor.
-    pub(super) fn new(session: &'a mut Session, moves: &'a [&'a Move], present_step: u64) -> Self {
-        let mut start = present_step;
+    pub(super) async fn new(
+        session: &'a mut Session,
+        moves: &'a [&'a Move],
+        present_step: u64,
+        horizon: Horizon,
+        slices: &'a Slices,
+    ) -> Self {
+        let start = moves.first().map_or(present_step, |made| step_before(made, session));
+        let before = slices.state_after(session.run(), start).await;
         let mut end = present_step;
         if let Some(made) = moves.first() {
             let moved_step = session.run().steps_until(made.at_us);
-            start = step_before(made, session);
             let max_steps = if session.traits().restores_by_replay { MAX_COSTLY_STEPS } else { MAX_STEPS };
             let last_step = moved_step + session.step_budget(max_steps);
-            let until_us =
-                made.at_us.saturating_add(liveness_timeout_us(session.variant(), session.settings()));
-            session.play_ahead(until_us, last_step.saturating_sub(session.len()));
+            let duration_us = match horizon {
+                Horizon::Move => 0,
+                Horizon::Effects => liveness_timeout_us(session.variant(), session.settings()),
+            };
+            let until_us = made.at_us.saturating_add(duration_us);
+            let missing = last_step.saturating_sub(session.len());
+            slices.play(missing, &mut |steps| session.play_ahead(until_us, steps)).await;
             end = session.run().steps_until(until_us).min(last_step);
         }
-        session.seek_step(end);
+        slices.seek(session, end).await;
         let rest_step = match burst(moves)[..] {
             [first, _, ..] => step_before(first, session).min(start),
             _ => start,
         };
-        Self { before: session.run().state_after(start), rest_step, session, moves, steps: OnceCell::new() }
+        Self { before, rest_step, session, moves, steps: OnceCell::new(), slices }
     }
 
     /// Returns the moves that the user has chosen since the run was last at rest, oldest first. Two or more are a *burst*, whose
@@ -168,41 +189,57 @@ impl<'a> Forecast<'a> {
         self.before.world.steps()
     }
 
-    /// Returns the steps of the move and its effects.
-    pub(super) fn steps(&self) -> &[Step] {
-        self.steps.get_or_init(|| {
-            let mut steps = Vec::new();
-            self.replay(&mut |_, step| steps.push(step.clone()));
-            steps
-        })
+    /// Returns the step that applies one of the move's actions.
+    pub(super) fn step_of(&self, action: &Action) -> Option<Step> {
+        let mut found = None;
+        self.session.run().advance_to(&mut self.before.clone(), self.move_step(), &mut |_, step| {
+            if found.is_none() && step.action.as_ref() == Some(action) {
+                found = Some(step.clone());
+            }
+        });
+        found
     }
 
-    fn replay(&self, observer: &mut dyn FnMut(&SimState, &Step)) {
-        self.session.run().replay(self.start() + 1, self.session.step(), observer);
+    /// Returns the steps of the move and its effects.
+    async fn steps(&self) -> &[Step] {
+        let mut steps = Vec::new();
+        if self.steps.get().is_none() {
+            self.replay(&mut |_, step| steps.push(step.clone())).await;
+        }
+        self.steps.get_or_init(|| steps)
+    }
+
+    async fn replay(&self, observer: &mut dyn FnMut(&SimState, &Step)) {
+        self.slices
+            .advance(self.session.run(), &mut self.before.clone(), self.session.step(), observer)
+            .await;
     }
 
     /// Like [`Forecast::replay`], but skips more and more steps.
-    fn sample(&self, observer: &mut dyn FnMut(&SimState, &Step)) {
+    async fn sample(&self, observer: &mut dyn FnMut(&SimState, &Step)) {
         let mut next = 0;
-        self.replay(&mut |state, step| {
+        let mut observe = |state: &SimState, step: &Step| {
             if step.number >= next {
                 next = step.number + 1 + (step.number - self.start()) / SAMPLING_DIVISOR;
                 observer(state, step);
             }
-        });
+        };
+        self.replay(&mut observe).await;
     }
 
-    /// Returns the step at which the move's last command is answered, if it has one and that is. For a repair, it
-    /// is the [`late_reply`](Self::late_reply).
-    fn reply(&self) -> Option<&Step> {
+    /// Returns the one of the forecast's `steps` at which the move's last command is answered, if it has one and that is. For a
+    /// repair, it is the [`late_reply`](Self::late_reply).
+    fn reply<'s>(&self, steps: &'s [Step]) -> Option<&'s Step> {
         let is_command = |it: &&ScheduledAction| matches!(it.action, Action::Command { .. });
-        let Some(command) = self.made()?.actions().iter().rfind(is_command) else { return self.late_reply() };
-        let op = self.steps().iter().find(|step| step.action.as_ref() == Some(&command.action))?.op?;
-        self.steps().iter().find(|step| step.kind == StepKind::Reply && step.op == Some(op))
+        let Some(command) = self.made()?.actions().iter().rfind(is_command) else {
+            return self.late_reply(steps);
+        };
+        let op = steps.iter().find(|step| step.action.as_ref() == Some(&command.action))?.op?;
+        steps.iter().find(|step| step.kind == StepKind::Reply && step.op == Some(op))
     }
 
     /// Returns the step at which a client answers the user's earlier request, if the move is a repair that it outlasted.
-    fn late_reply(&self) -> Option<&Step> {
+    fn late_reply<'s>(&self, steps: &'s [Step]) -> Option<&'s Step> {
         let (made, earlier) = self.moves.split_first()?;
         if !is_repair(&made.actions().last()?.action) {
             return None;
@@ -212,11 +249,11 @@ impl<'a> Forecast<'a> {
                 && step.called_us == Some(request.time.at_us)
         };
         let requests = earlier.iter().flat_map(|it| it.actions());
-        self.steps().iter().find(|step| requests.clone().any(|request| is_reply_to(step, request)))
+        steps.iter().find(|step| requests.clone().any(|request| is_reply_to(step, request)))
     }
 
     /// Returns whether the user has given a client a command in a burst, and none of its commands has succeeded or failed.
-    pub(super) fn has_unanswered_request(&self) -> bool {
+    pub(super) async fn has_unanswered_request(&self) -> bool {
         let burst = self.burst();
         let is_request =
             |it: &ScheduledAction| matches!(it.action, Action::Command { node, .. } if node.is_client());
@@ -226,15 +263,29 @@ impl<'a> Forecast<'a> {
         }
         let first = burst[0];
         let skipped = first.history.len() - first.actions().len();
-        let recent = Request::recent(self.session, skipped);
+        let recent = self.recent_requests(skipped).await;
         !recent.is_empty() && !recent.iter().any(Request::is_answered)
+    }
+
+    /// Like [`Request::recent`], up to the end of the effects.
+    async fn recent_requests(&self, skipped: usize) -> Vec<Request> {
+        let mut requests = Vec::new();
+        if let Some(first) = Request::first_recent_step(self.session, skipped) {
+            let mut observe = |_: &SimState, step: &Step| Request::observe(&mut requests, step);
+            self.slices.replay(self.session.run(), first, self.session.step(), &mut observe).await;
+        }
+        requests
     }
 
     /// Returns the requests, after the first `skipped` actions, that the move has replayed with another outcome.
     /// A link has them as `linked_steps`.
-    pub(super) fn changed_requests(&self, skipped: usize, linked_steps: Option<&[u64]>) -> Vec<Request> {
+    pub(super) async fn changed_requests(
+        &self,
+        skipped: usize,
+        linked_steps: Option<&[u64]>,
+    ) -> Vec<Request> {
         let Some(MoveKind::Change(_, baseline)) = self.made().map(|it| &it.kind) else { return Vec::new() };
-        let mut requests = Request::recent(self.session, skipped);
+        let mut requests = self.recent_requests(skipped).await;
         requests.retain(|request| match linked_steps {
             Some(steps) => steps.contains(&request.step),
             None => baseline.differs_from(request),
@@ -259,13 +310,23 @@ impl<'a> Forecast<'a> {
         violated.filter(is_new)
     }
 
+    /// Returns the step from which a challenge is met, in the first of its `ways` that holds.
+    pub(super) async fn reach(&self, ways: &[Vec<Condition>]) -> Option<u64> {
+        for conditions in ways {
+            if let Some(step) = self.test(conditions).await {
+                return Some(step);
+            }
+        }
+        None
+    }
+
     /// Tests a challenge's conditions in order, and returns the step from which they all hold. One that names an unbound node
     /// has neither value.
-    pub(super) fn test(&self, conditions: &[Condition]) -> Option<u64> {
+    async fn test(&self, conditions: &[Condition]) -> Option<u64> {
         let mut tester =
             Tester { forecast: self, bindings: moved_binding(self.made()), met_step: 0, finals: Vec::new() };
         for Condition { test, is_expected } in conditions {
-            if tester.evaluate(test)? != *is_expected {
+            if tester.evaluate(test).await? != *is_expected {
                 return None;
             }
         }
@@ -278,11 +339,11 @@ impl<'a> Forecast<'a> {
                 .iter()
                 .all(|(predicate, last)| predicate.holds(self.session, state, None).is_some() == *last)
         };
-        Some(met_step.max(self.step_since(&is_final)))
+        Some(met_step.max(self.step_since(&is_final).await))
     }
 
     /// Returns the first step of the effects, from `from_step` on, at which a predicate holds, and the node that satisfies it.
-    fn first_match(&self, predicate: &Predicate, from_step: u64) -> Option<(u64, Option<NodeId>)> {
+    async fn first_match(&self, predicate: &Predicate, from_step: u64) -> Option<(u64, Option<NodeId>)> {
         let session = self.session;
         let mut found: Option<(u64, Option<NodeId>)> = None;
         let mut matcher = PredicateMatcher::new(predicate, session);
@@ -296,19 +357,19 @@ impl<'a> Forecast<'a> {
             }
         };
         if predicate.tests_only_steps() {
-            for step in self.steps() {
+            for step in self.steps().await {
                 observe(session.state(), step);
             }
         } else if predicate.summary_keys().next().is_some() {
-            self.sample(&mut observe);
+            self.sample(&mut observe).await;
         } else {
-            self.replay(&mut observe);
+            self.replay(&mut observe).await;
         }
         found.or_else(|| Some((session.step(), predicate.holds(session, session.state(), None)?)))
     }
 
     /// Returns the step from which `is_final` holds until the end of the effects, where it must hold.
-    fn step_since(&self, is_final: &dyn Fn(&SimState) -> bool) -> u64 {
+    async fn step_since(&self, is_final: &dyn Fn(&SimState) -> bool) -> u64 {
         let mut since = is_final(&self.before).then(|| self.start());
         self.sample(&mut |state, step| {
             if !is_final(state) {
@@ -316,7 +377,8 @@ impl<'a> Forecast<'a> {
             } else if since.is_none() {
                 since = Some(step.number);
             }
-        });
+        })
+        .await;
         since.unwrap_or_else(|| self.session.step())
     }
 }
@@ -333,10 +395,10 @@ struct Tester<'a> {
 
 impl Tester<'_> {
     /// Returns the value of a test, or `None` if it names an unbound node.
-    fn evaluate(&mut self, test: &Test) -> Option<bool> {
+    async fn evaluate(&mut self, test: &Test) -> Option<bool> {
         let forecast = self.forecast;
         match test {
-            Test::Answered(outcome) => Some(self.is_answered(outcome.as_deref())),
+            Test::Answered(outcome) => Some(self.is_answered(outcome.as_deref()).await),
             Test::After(delay_us) => {
                 self.met_step = self.met_step.max(forecast.step_after(*delay_us));
                 Some(true)
@@ -351,15 +413,15 @@ impl Tester<'_> {
                 self.finals.push((predicate, holds));
                 Some(holds)
             }
-            Test::Once(template) => self.happens(template, 0),
-            Test::Then(template) => self.happens(template, self.met_step),
+            Test::Once(template) => self.happens(template, 0).await,
+            Test::Then(template) => self.happens(template, self.met_step).await,
             _ => test.of_move(forecast.made(), &self.bindings),
         }
     }
 
     /// Returns whether the move's command gets a reply, with this outcome if one is given.
-    fn is_answered(&mut self, outcome: Option<&str>) -> bool {
-        let Some(step) = self.forecast.reply() else { return false };
+    async fn is_answered(&mut self, outcome: Option<&str>) -> bool {
+        let Some(step) = self.forecast.reply(self.forecast.steps().await) else { return false };
         if outcome.is_some() && step.body.as_ref().map(Payload::name) != outcome {
             return false;
         }
@@ -374,9 +436,11 @@ impl Tester<'_> {
     }
 
     /// Returns whether a predicate holds at some step from `from_step` on, or `None` if it names an unbound node.
-    fn happens(&mut self, template: &PredicateTemplate, from_step: u64) -> Option<bool> {
+    async fn happens(&mut self, template: &PredicateTemplate, from_step: u64) -> Option<bool> {
         let predicate = template.resolve(&self.bindings).ok()?;
-        let Some((step, node)) = self.forecast.first_match(&predicate, from_step) else { return Some(false) };
+        let Some((step, node)) = self.forecast.first_match(&predicate, from_step).await else {
+            return Some(false);
+        };
         self.met_step = self.met_step.max(step);
         bind(&mut self.bindings, &predicate, node);
         Some(true)

@@ -73,9 +73,10 @@ fn add_idea(action: String, session: &Session, lang: Lang) -> String {
 
 /// Adds what a timer sent to the clause `action`, if the move fired one that was handled at once.
 fn describe_timer(action: &str, forecast: &Forecast<'_>, made: &Move, lang: Lang) -> Option<String> {
-    let [ScheduledAction { action: Action::Fire { node, .. }, .. }] = made.actions() else { return None };
-    let step =
-        forecast.steps().iter().find(|step| step.action.is_some()).filter(|step| step.timer.is_some())?;
+    let [ScheduledAction { action: fire @ Action::Fire { node, .. }, .. }] = made.actions() else {
+        return None;
+    };
+    let step = forecast.step_of(fire).filter(|step| step.timer.is_some())?;
     let Some(message) = step.sent.first().map(|sent| sent.body.name()) else {
         // A message may be waiting for a forced write.
         let state = forecast.session().run().state_after(step.number);
@@ -99,8 +100,7 @@ fn meaning(action: &Action, forecast: &Forecast<'_>) -> Option<LocalizedText> {
             .then_some(strings::NARRATOR_NO_NEW_CUT);
     };
     let node = forecast.before().world.node(id)?;
-    let has_erased =
-        || forecast.steps().iter().any(|step| step.action.as_ref() == Some(action) && step.changes_disk);
+    let has_erased = || forecast.step_of(action).is_some_and(|step| step.changes_disk);
     let is_down = node.status == Status::Down;
     Some(match *action {
         Action::Wipe(_) if node.has_lost_disk() => strings::NARRATOR_ALREADY_EMPTY,

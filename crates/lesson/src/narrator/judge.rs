@@ -6,8 +6,9 @@
 use faultscope_framework::run::move_log::{Move, MoveKind};
 use faultscope_framework::run::session::Session;
 
-use super::forecast::{self, Forecast};
+use super::forecast::{self, Forecast, Horizon};
 use super::script::{Challenge, Script};
+use super::slices::Slices;
 
 /// The number of latest moves whose effects can meet a challenge.
 const JUDGED_MOVES: usize = 3;
@@ -34,9 +35,9 @@ impl<'a> Judge<'a> {
     }
 
     /// Tests the open challenges on the effects of one move.
-    pub(super) fn test(&mut self, forecast: &Forecast<'_>) {
+    pub(super) async fn test(&mut self, forecast: &Forecast<'_>) {
         for challenge in std::mem::take(&mut self.open) {
-            match challenge.reach.iter().find_map(|conditions| forecast.test(conditions)) {
+            match forecast.reach(&challenge.reach).await {
                 Some(step) => self.successes.push(Success { challenge_id: challenge.id.clone(), step }),
                 None => self.open.push(challenge),
             }
@@ -44,12 +45,20 @@ impl<'a> Judge<'a> {
     }
 
     /// Tests them on the few moves before the latest, simulated in `copy`. `moves` has the latest first.
-    pub(super) fn test_earlier_moves(&mut self, copy: &mut Session, moves: &[&Move], present_step: u64) {
+    pub(super) async fn test_earlier_moves(
+        &mut self,
+        copy: &mut Session,
+        moves: &[&Move],
+        present_step: u64,
+        slices: &Slices,
+    ) {
         // Rescheduled actions arrive one by one, and each would repeat this work.
         let judged = moves.iter().take(JUDGED_MOVES).take_while(|it| it.kind != MoveKind::Reschedule);
         for (index, earlier) in judged.enumerate().skip(1) {
             if earlier.kind.is_chosen() && self.may_be_met_by(earlier) {
-                self.test(&Forecast::new(copy, &moves[index..], present_step));
+                let forecast =
+                    Forecast::new(copy, &moves[index..], present_step, Horizon::Effects, slices).await;
+                self.test(&forecast).await;
             }
         }
     }

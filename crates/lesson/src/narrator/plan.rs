@@ -16,7 +16,7 @@ use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::i18n::LocalizedString;
 use faultscope_sim::{Action, World};
 
-use super::control::{ControlRule, find_button, lab_controls};
+use super::control::{ControlRule, control_label, find_button, lab_controls};
 use super::{Script, Story, Traffic};
 use crate::language::moves::{Actor, Instruction, InstructionKind};
 use crate::{LessonError, LessonErrorKind};
@@ -36,9 +36,9 @@ pub struct PlannedMove {
     /// Whether this is what the reader asked for, rather than a request that goes with it.
     pub is_chosen: bool,
     /// Whether such a request comes after what the reader asked for.
-    follows_fault: bool,
+    pub(super) follows_fault: bool,
     /// The label of the button that such a request goes with.
-    button: LocalizedString,
+    pub(super) button: LocalizedString,
 }
 
 impl PlannedMove {
@@ -66,10 +66,27 @@ pub(crate) fn actions_of(control: Option<Control>) -> Vec<Action> {
     }
 }
 
+/// Returns the lab's button that has exactly these actions in `world`, if any.
+pub(super) fn button_with(actions: &[Action], session: &Session, world: &World) -> Option<PressedButton> {
+    let kind = ControlKind::Button(actions.to_vec());
+    lab_controls(session, world).iter().find(|it| it.kind == kind).map(PressedButton::from)
+}
+
+impl ControlRule {
+    const fn has_requests(&self) -> bool {
+        !self.before.is_empty() || !self.after.is_empty()
+    }
+}
+
 impl Script {
     fn button_rule<'a>(&'a self, session: &'a Session, index: usize) -> Option<&'a ControlRule> {
         let id = lab_controls(session, session.world()).get(index)?.id;
         self.control_rules(session).find(|rule| rule.ids.iter().any(|it| it == id))
+    }
+
+    /// Returns whether the lab's button at `index` makes requests around its fault.
+    pub(super) fn has_requests(&self, session: &Session, index: usize) -> bool {
+        self.button_rule(session, index).is_some_and(ControlRule::has_requests)
     }
 
     /// Returns the switch that a press of the lab's button at `index` must first turn on, if any.
@@ -101,13 +118,13 @@ impl Script {
     pub fn plan_press(&self, session: &Session, index: usize, is_at_rest: bool) -> Vec<PlannedMove> {
         let button = |world: &World| lab_controls(session, world).into_iter().nth(index);
         let rule = self.button_rule(session, index);
-        let plain = self.plain_press(session, index);
-        match rule.filter(|it| !it.before.is_empty() || !it.after.is_empty()) {
-            Some(rule) if is_at_rest || plain.is_none() => {
-                let label = |lang| button(session.world()).map_or("", |it| it.label.get(lang)).to_owned();
-                plan(self, session, &button, &LocalizedString::from_fn(&label), rule)
+        let rule = rule.filter(|it| it.has_requests());
+        let plain = if rule.is_some() && is_at_rest { None } else { self.plain_press(session, index) };
+        match (plain, rule) {
+            (None, Some(rule)) => {
+                plan(self, session, &button, &control_label(session, index).unwrap_or_default(), rule)
             }
-            _ => plain.into_iter().collect(),
+            (plain, _) => plain.into_iter().collect(),
         }
     }
 }
@@ -216,9 +233,7 @@ impl Actor for Planner<'_> {
 
     fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
         let position = self.session.cursor_position();
-        let kind = ControlKind::Button(actions.to_vec());
-        let controls = lab_controls(&self.session, self.session.world());
-        let pressed = controls.iter().find(|it| it.kind == kind).map(PressedButton::from);
+        let pressed = button_with(actions, &self.session, self.session.world());
         self.session.apply_actions(actions).map_err(LessonErrorKind::Run)?;
         let follows_fault = self.moves.iter().any(|it| it.is_chosen);
         self.moves.push(PlannedMove {

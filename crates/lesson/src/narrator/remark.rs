@@ -78,6 +78,11 @@ impl Remark {
         Self { kind: RemarkKind::Refusal, line: None, is_superseded: false, text: MarkedText::plain(reason) }
     }
 
+    /// Wraps a finished sentence that names a figure's button.
+    pub(super) fn of_press(sentence: &str) -> Self {
+        Self { kind: RemarkKind::Move, ..Self::refusal(sentence) }
+    }
+
     /// Returns the sentence without its presentation.
     pub fn text(&self) -> String {
         self.text.text()

@@ -13,6 +13,7 @@ use super::evaluator::Evaluator;
 use super::event::{Event, step_before_last_action};
 use super::forecast::Forecast;
 use super::script::Script;
+use super::slices::Slices;
 use super::working_copy;
 
 /// A situation that holds in some state.
@@ -27,11 +28,12 @@ pub(super) struct Situation {
 pub(super) struct Situations<'a> {
     script: &'a Script,
     evaluator: Evaluator<'a>,
+    slices: &'a Slices,
 }
 
 impl<'a> Situations<'a> {
-    pub(super) const fn new(script: &'a Script, session: &'a Session) -> Self {
-        Self { script, evaluator: Evaluator::new(session) }
+    pub(super) const fn new(script: &'a Script, session: &'a Session, slices: &'a Slices) -> Self {
+        Self { script, evaluator: Evaluator::new(session), slices }
     }
 
     /// Returns the first situation that holds in `state`.
@@ -44,62 +46,75 @@ impl<'a> Situations<'a> {
     }
 
     /// Returns the first situation that holds after `step`.
-    pub(super) fn after(&self, step: u64) -> Option<Situation> {
-        self.in_state(&self.evaluator.session.run().state_after(step))
+    pub(super) async fn after(&self, step: u64) -> Option<Situation> {
+        let state = self.slices.state_after(self.evaluator.session.run(), step).await;
+        self.slices.spend_on_situation().await;
+        self.in_state(&state)
     }
 
     /// Returns the event from which `situation` holds at each of the remaining `events`, if it holds at the last.
-    pub(super) fn first_event_in<'e>(
+    pub(super) async fn first_event_in<'e>(
         &self,
         situation: Option<&Situation>,
         events: &'e [Event],
     ) -> Option<&'e Event> {
-        events.iter().rev().take_while(|event| self.after(event.step()).as_ref() == situation).last()
+        let mut first = None;
+        for event in events.iter().rev() {
+            if self.after(event.step()).await.as_ref() != situation {
+                break;
+            }
+            first = Some(event);
+        }
+        first
     }
 
     /// Returns the step at which the run rests: the first, from `told_step` on, that has the same situation as the cursor,
     /// which must be at the end of the move's effects. If no situation lasts, that is `told_step`.
-    pub(super) fn rest_step(&self, told_step: u64) -> u64 {
-        let session = self.evaluator.session;
-        let last = self.after(session.step());
-        let last_line = last.as_ref().map(|it| it.line);
-        let has_same_words = |step| self.after(step) == last;
-        let has_same_line = |step| self.after(step).map(|it| it.line) == last_line;
-        // The words may change for longer than the line does, as when it lists the nodes that are suspected.
-        first_lasting_step(session, told_step, &has_same_words)
-            .or_else(|| first_lasting_step(session, told_step, &has_same_line))
-            .unwrap_or(told_step)
-    }
-}
-
-/// Finds by bisection the step between `from_step` and the cursor from which `holds` is true. Returns `None` if that is in the
-/// second half and the run goes on, because then the situation is probably one of many that alternate.
-fn first_lasting_step(session: &Session, from_step: u64, holds: &dyn Fn(u64) -> bool) -> Option<u64> {
-    let mut early = from_step;
-    let mut late = session.step();
-    if early >= late || holds(early) {
-        return Some(from_step);
-    }
-    while early + 1 < late {
-        let middle = early.midpoint(late);
-        if holds(middle) {
-            late = middle;
-        } else {
-            early = middle;
+    pub(super) async fn rest_step(&self, told_step: u64) -> u64 {
+        let last = self.after(self.evaluator.session.step()).await;
+        if let Some(step) = self.first_lasting_step(told_step, &|it| it == last).await {
+            return step;
         }
+        // The words may change for longer than the line does, as when it lists the nodes that are suspected.
+        let last_line = last.map(|it| it.line);
+        self.first_lasting_step(told_step, &|it| it.map(|it| it.line) == last_line).await.unwrap_or(told_step)
     }
-    let is_lasting = session.world().is_quiescent() || late <= from_step.midpoint(session.step());
-    is_lasting.then_some(late)
+
+    /// Finds by bisection the step between `from_step` and the cursor from which the situation `is_final`. Returns `None` if that is
+    /// in the second half and the run goes on, because then the situation is probably one of many that alternate.
+    async fn first_lasting_step(
+        &self,
+        from_step: u64,
+        is_final: &dyn Fn(Option<Situation>) -> bool,
+    ) -> Option<u64> {
+        let session = self.evaluator.session;
+        let mut early = from_step;
+        let mut late = session.step();
+        if early >= late || is_final(self.after(early).await) {
+            return Some(from_step);
+        }
+        while early + 1 < late {
+            let middle = early.midpoint(late);
+            if is_final(self.after(middle).await) {
+                late = middle;
+            } else {
+                early = middle;
+            }
+        }
+        let is_lasting = session.world().is_quiescent() || late <= from_step.midpoint(session.step());
+        is_lasting.then_some(late)
+    }
 }
 
 /// Makes routine events of the outcomes that have been undone, such as the election of a leader that has since stepped down.
 /// That shows in its node having done more, and the situation having ceased to name it.
-pub(super) fn demote_undone_outcomes(events: &mut [Event], situations: &Situations<'_>) {
+pub(super) async fn demote_undone_outcomes(events: &mut [Event], situations: &Situations<'_>) {
     let last_step = situations.evaluator.session.step();
     for event in events.iter_mut().filter(|it| it.is_outcome && it.superseded_step.is_some()) {
         let name = event.node().map(|node| format!("{{{node}}}")).unwrap_or_default();
-        let is_named = |step| situations.after(step).is_some_and(|it| it.clause.en.contains(&name));
-        if is_named(event.step()) && !is_named(last_step) {
+        let is_named =
+            |situation: Option<Situation>| situation.is_some_and(|it| it.clause.en.contains(&name));
+        if is_named(situations.after(event.step()).await) && !is_named(situations.after(last_step).await) {
             event.is_outcome = false;
             event.is_routine = true;
         }
@@ -108,7 +123,7 @@ pub(super) fn demote_undone_outcomes(events: &mut [Event], situations: &Situatio
 
 /// Marks the violations of a replay that came before the run's last action, and in another situation than `at_rest`. Their
 /// words, such as "Both sites are active", would otherwise contradict the picture.
-pub(super) fn mark_past_violations(
+pub(super) async fn mark_past_violations(
     events: &mut [Event],
     situations: &Situations<'_>,
     at_rest: Option<&Situation>,
@@ -116,24 +131,28 @@ pub(super) fn mark_past_violations(
 ) {
     let last_step = step_before_last_action(forecast);
     for event in events.iter_mut().filter(|it| it.is_violation && it.step() <= last_step) {
-        if situations.after(event.step()).as_ref() != at_rest {
+        if situations.after(event.step()).await.as_ref() != at_rest {
             event.mark_as_past();
         }
     }
 }
 
 /// Returns the situation just before a move or its burst, if that is known.
-pub(super) fn earlier_situation(script: &Script, forecast: &Forecast<'_>, made: &Move) -> Option<Situation> {
+pub(super) async fn earlier_situation(
+    script: &Script,
+    forecast: &Forecast<'_>,
+    made: &Move,
+) -> Option<Situation> {
     if forecast.has_lost_rest() {
         return None;
     }
     match made.kind {
         MoveKind::Actions(..) | MoveKind::Automatic { .. } => {
-            Situations::new(script, forecast.session()).after(forecast.rest_step())
+            Situations::new(script, forecast.session(), forecast.slices).after(forecast.rest_step()).await
         }
         MoveKind::Change(..) => {
             let previous = working_copy(forecast.session().before_reopening()?, false);
-            Situations::new(script, &previous).in_state(previous.state())
+            Situations::new(script, &previous, forecast.slices).in_state(previous.state())
         }
         MoveKind::Reschedule | MoveKind::Undo(..) => None,
     }

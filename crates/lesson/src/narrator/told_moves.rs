@@ -3,8 +3,6 @@
 //! A run lists its actions, but not which of them one move made, with which button, or which setting was changed last. With
 //! these facts, a fresh page tells the same story. They never enter its own log, and so meet no challenge.
 
-use std::cmp::Ordering;
-
 use faultscope_framework::run::move_log::{Move, MoveKind, PressedButton, VARIANT_KEY, applied_actions};
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::view::View;
@@ -50,7 +48,7 @@ pub(super) struct Replay {
 
 /// The moves on which a story depends.
 #[derive(Clone, Debug, Default)]
-pub struct ToldMoves {
+pub(super) struct ToldMoves {
     /// The latest first.
     moves: Vec<Move>,
     /// What the latest move has changed, if it replayed the run.
@@ -86,7 +84,7 @@ impl ToldMoves {
     }
 
     /// Adds the facts that [`Self::read`] needs.
-    pub fn write(&self, view: &mut View) {
+    pub(super) fn write(&self, view: &mut View) {
         for made in &self.moves {
             view.add(MOVES, &record(made));
         }
@@ -111,7 +109,7 @@ impl ToldMoves {
     }
 
     /// Reads the moves of a link that has loaded in `session`, up to the first that does not fit its run.
-    pub fn read(view: &View, session: &Session) -> Self {
+    pub(super) fn read(view: &View, session: &Session) -> Self {
         let (mut records, _) = view.get(MOVES).unwrap_or_default().as_chunks::<7>();
         let mut moves = Vec::new();
         let mut history = applied_actions(session);
@@ -135,29 +133,19 @@ impl ToldMoves {
         told
     }
 
-    /// Adds the run's actions after the cursor as the rest of a press of the lab's button at `index`. Its fault ends with the
-    /// first `fault_len` actions, and the others are its requests. Each is told once the cursor has passed it.
-    pub fn add_planned_moves(&mut self, session: &Session, index: usize, fault_len: usize) {
-        let controls = lab_controls(session, session.world());
-        let Some(control) = controls.get(index) else { return };
-        let all = session.run().actions();
-        let mut start = applied_actions(session).len();
-        let mut len = start;
-        while let Some(last) = all.get(len) {
-            len += 1;
-            let at_us = last.time.at_us;
-            if len != fault_len && all.get(len).is_some_and(|next| next.time.at_us == at_us) {
-                continue;
+    /// Adds the next move of the link's press.
+    pub(super) fn continue_press(&mut self, made: Move) {
+        self.moves.insert(0, made);
+    }
+
+    /// Gives the label of a figure's button to the requests whose button is none of the lab's.
+    pub(super) fn name_requests(&mut self, label: &LocalizedString) {
+        for made in &mut self.moves {
+            if let MoveKind::Automatic { button, .. } = &mut made.kind
+                && *button == LocalizedString::default()
+            {
+                button.clone_from(label);
             }
-            let kind = match len.cmp(&fault_len) {
-                Ordering::Less => REQUEST_BEFORE_FAULT,
-                Ordering::Equal => ACTIONS,
-                Ordering::Greater => REQUEST_AFTER_FAULT,
-            };
-            let mut kind = kind_with_actions(kind, &all[start..len]);
-            name_button(&mut kind, control);
-            self.moves.insert(0, Move { kind, at_us, history: all[..len].to_vec(), is_early: true });
-            start = len;
         }
     }
 

@@ -53,7 +53,7 @@ impl FigurePage {
     /// # Errors
     /// Returns a message if it does not come to rest.
     pub fn new(figure: Rc<Figure>) -> Result<Self, String> {
-        let mut page = Page::with_figure(figure.clone(), faultscope_catalogue::narrator_text);
+        let mut page = Page::with_figure(figure.clone(), None, faultscope_catalogue::narrator_text);
         page.frame_ms = FRAME_MS;
         let context = Context::new(&page.session());
         let screen = Screen::new(page, (PICTURE_SIZE.0.into(), PICTURE_SIZE.1.into()));
@@ -348,6 +348,14 @@ impl Actor for Reader<'_> {
         let invalid =
             |what: String| LessonErrorKind::InvalidValue(LocalizedString::from_fn(&|_| what.clone()));
         self.page.send(choose(&format!("{key} {value}"), offers).map_err(invalid)?);
+        Ok(())
+    }
+
+    fn undo(&mut self) -> Result<(), LessonErrorKind> {
+        if !self.session.can_undo() || self.page.runs().count() > 1 {
+            return Err(LessonErrorKind::Refused("there is no move that the figure can undo".to_owned()));
+        }
+        self.page.send(Intent::Undo);
         Ok(())
     }
 

@@ -5,7 +5,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::names::NodeNames;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
-use faultscope_practice::setup::{Drawing, Edit, Field, FieldKind};
+use faultscope_practice::setup::{Drawing, Edit, Field, FieldKind, LINK_PREFIX};
 use faultscope_scene::HitTarget;
 use faultscope_sim::RunSpec;
 
@@ -16,7 +16,7 @@ use super::subject::{Failure, PICTURE_SIZE, Subject, View, choose};
 const OUTLINE_PX: f64 = 2.0;
 
 pub(super) fn open(lab: &'static Lab, spec: &RunSpec, fields: &str) -> Result<SetupForm, String> {
-    let fragment = block_fragment(spec, fields);
+    let fragment = block_fragment(&format!("{LINK_PREFIX}{spec}"), fields);
     lab_id(&fragment)
         .and_then(|_| SetupForm::open(lab, &fragment)?.finish())
         .map_err(|what| what.get(Lang::En).to_owned())

@@ -101,7 +101,8 @@ impl Visit {
             Answer::HintShown
         } else if is_won {
             Answer::Solved(moves.to_owned())
-        } else if moves.is_empty() {
+        } else if moves.is_empty() && !matches!(self.observed, Some(Answer::Unfinished(_))) {
+            // The page reports no moves until the puzzle has loaded. Only later does that mean *Start again*.
             return None;
         } else {
             Answer::Unfinished(moves.to_owned())

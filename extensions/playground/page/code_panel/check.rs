@@ -178,7 +178,12 @@ impl Check {
                 }
             }
         };
-        html! { <div class="bug-search" data-running={self.is_running().to_string()}>{ content }</div> }
+        html! {
+            <div class="bug-search" data-running={self.is_running().to_string()}>
+                { content }
+                if !self.is_running() { <p class="help">{ strings::RESULT_NOT_IN_ADDRESS.get(lang) }</p> }
+            </div>
+        }
     }
 }
 

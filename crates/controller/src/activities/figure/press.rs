@@ -3,15 +3,13 @@
 //! A press has a *plan* for each run: a list of moves, each with the position at which it is due. For example, a button may start a
 //! request at once, and crash a server while that request is under way. Each frame makes the moves that have become due.
 
-use faultscope_framework::run::session::Session;
+use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::block::ShownControl;
-use faultscope_lesson::narrator::PlannedMove;
+use faultscope_lesson::narrator::{NarratedRun, PlannedMove, Refusal};
 
-use super::LiveFigure;
-use super::progress::{MoveProgress, RunProgress};
+use super::{LiveFigure, MoveProgress};
 use crate::handlers::editing;
-use crate::narrator::Refusal;
 use crate::state::SharedState;
 use crate::state::embed::MAX_SEEK_STEPS;
 use crate::strings;
@@ -21,7 +19,7 @@ impl LiveFigure {
     pub(super) fn press(&mut self, state: &mut SharedState, index: usize) {
         let was_repair = self.view.controls.iter().any(|control| control.index == index && control.is_repair);
         // An impatient reader still gets what they asked for before.
-        let chosen = self.progress.planned_moves().filter(|planned| planned.is_chosen);
+        let chosen = self.narrations(state).flat_map(NarratedRun::plan).filter(|planned| planned.is_chosen);
         if let Some(due_us) = chosen.map(|planned| planned.position.now_us).max() {
             self.make_planned_moves(state, due_us);
             state.play();
@@ -40,8 +38,8 @@ impl LiveFigure {
             Some(comparison) => self.plan_press(&control, &comparison.handle.read(), lang),
             None => Ok(Vec::new()),
         };
-        self.play.refusal = main.as_ref().err().cloned().map(Refusal::Gesture);
-        self.second.refusal = second.as_ref().err().cloned();
+        state.moves.narrated.set_refusal(main.as_ref().err().cloned().map(Refusal::Gesture));
+        self.second.narrated.set_refusal(second.as_ref().err().cloned().map(Refusal::Gesture));
         self.start_press(state, index, main.unwrap_or_default(), second.unwrap_or_default());
     }
 
@@ -76,42 +74,47 @@ impl LiveFigure {
         if main.is_empty() && second.is_empty() {
             return;
         }
-        let now_us = state.run.read().now_us();
-        let has_two_at_once =
-            |plan: &[PlannedMove]| plan.get(1).is_some_and(|next| next.position.now_us <= now_us);
-        let is_main_combined = has_two_at_once(&main);
-        let is_second_combined = has_two_at_once(&second);
-        self.progress = MoveProgress {
-            main: RunProgress::new(main, now_us),
-            second: RunProgress::new(second, now_us),
-            pressed: index,
-            ..MoveProgress::default()
-        };
+        let label = self.figure.author_label(index);
+        state.moves.narrated.press_with_plan(&state.run.read(), index, label.clone(), main);
+        if let Some(comparison) = &state.comparison {
+            self.second.narrated.press_with_plan(&comparison.handle.read(), index, label, second);
+        }
+        self.progress = MoveProgress::default();
         state.close_menu();
+        state.run.is_edited = true;
+        let now_us = state.run.read().now_us();
         self.make_planned_moves(state, now_us);
-        self.progress.main.is_combined = is_main_combined || self.progress.main.keeps_sentence;
-        self.progress.second.is_combined = is_second_combined || self.progress.second.keeps_sentence;
         state.play();
     }
 
     /// Makes the moves that are planned up to a virtual time, and brings both runs to that time.
     pub(super) fn make_planned_moves(&mut self, state: &mut SharedState, until_us: u64) {
-        if self.progress.planned_moves().all(|planned| planned.position.now_us > until_us) {
+        if self
+            .narrations(state)
+            .flat_map(NarratedRun::plan)
+            .all(|planned| planned.position.now_us > until_us)
+        {
             return;
         }
-        // An edit of the main run would cancel the press, be repeated in the second run, and close any menu that the reader has
+        // Both runs follow one clock, but have different steps.
+        let reached = CursorPosition { step: u64::MAX, now_us: until_us };
+        // An edit of the main run would be repeated in the second run, cancel its press, and close any menu that the reader has
         // opened since. All three are set aside meanwhile.
-        let MoveProgress { mut main, mut second, pressed, .. } = std::mem::take(&mut self.progress);
         let comparison = state.comparison.take();
+        let second = std::mem::take(&mut self.second);
         let shows_popover = state.selection.shows_popover;
         let overlay = state.layout.overlay;
-        for planned in main.take_due_moves(until_us) {
+        loop {
+            let Some(planned) = state.moves.narrated.due_move(&state.run.read(), reached) else { break };
             editing::make_planned_move(self, state, &planned);
         }
         state.selection.shows_popover = shows_popover;
         state.layout.overlay = overlay;
         state.comparison = comparison;
-        for planned in second.take_due_moves(until_us) {
+        self.second = second;
+        while let Some(planned) =
+            state.comparison.as_ref().and_then(|it| self.second.narrated.due_move(&it.handle.read(), reached))
+        {
             self.edit_second_run(state, &|session| {
                 session.go_to(planned.position, u64::MAX);
                 session.apply_actions(&planned.actions)?;
@@ -123,6 +126,6 @@ impl LiveFigure {
                 run.write(|session| session.advance(until_us, MAX_SEEK_STEPS));
             }
         }
-        self.progress = MoveProgress { main, second, pressed, keeps_event: true, ..MoveProgress::default() };
+        self.progress = MoveProgress { keeps_event: true, ..MoveProgress::default() };
     }
 }

@@ -35,6 +35,7 @@ pub fn state(controller: &Controller) -> String {
     let own_run = controller.state.puzzle_link.as_ref().map(|(spec, _)| spec.clone());
     json!({
         "run": own_run.unwrap_or_else(|| session.spec_without_cursor()).to_string(),
+        "saved": controller.saved_state().or_else(|| controller.state.puzzle_position()),
         "step": session.step(),
         "timeUs": session.now_us(),
         "paused": !controller.state.player.playback.is_playing(),

@@ -2,7 +2,6 @@
 
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::session::Session;
-use faultscope_sim::RunSpec;
 
 use super::EditResult;
 use crate::comparison::ComparisonRun;
@@ -14,7 +13,7 @@ pub(super) fn undo(state: &mut SharedState) -> EditResult {
     if !step_history(state, Session::undo, ComparisonRun::undo) {
         return EditResult::NotEdited;
     }
-    EditResult::Edited(Some(MoveKind::undo(&before, &state.run.read(), &state.moves.log)))
+    EditResult::Edited(Some(MoveKind::undo(&before, &state.run.read(), &state.moves.narrated.log)))
 }
 
 pub(super) fn undo_all(state: &mut SharedState) -> EditResult {
@@ -32,8 +31,7 @@ pub(super) fn step_history(
     step: fn(&mut Session) -> bool,
     mirror: fn(&mut ComparisonRun),
 ) -> bool {
-    let setup = |session: &Session| RunSpec { actions: Vec::new(), ..session.spec_without_cursor() };
-    let before = setup(&state.run.read());
+    let before = state.run.read().spec_without_cursor();
     if !state.run.edit(step) {
         return false;
     }
@@ -45,12 +43,12 @@ pub(super) fn step_history(
             break;
         }
     }
-    if setup(&state.run.read()) == before {
+    if state.run.read().has_setup_of(&before) {
         if let Some(comparison) = &mut state.comparison {
             mirror(comparison);
         }
     } else {
-        state.moves.log.forget_changes();
+        state.moves.narrated.log.forget_changes();
         state.live_region.reset();
         state.open_comparison();
     }

@@ -13,12 +13,13 @@ use faultscope_framework::run::playback::{MAX_STEPS_PER_FRAME, PlaybackTarget};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::control::{Control, ControlKind};
 use faultscope_lab::open_error::OpenError;
+use faultscope_lesson::narrator::reopen::{self, ReopenedRun};
 
+use super::omissions::describe_omissions;
 use super::{EditResult, omission_notice, push_run};
 use crate::activity::Activity;
 use crate::effect::Effect;
 use crate::notice::Notice;
-use crate::reopen::{self, ReopenedRun};
 use crate::session_handle::SessionHandle;
 use crate::state::{SelectionState, SharedState};
 
@@ -79,10 +80,7 @@ pub(super) fn reopen_at_same_time(
         _ => state.run.read().now_us(),
     };
     let Some(mut session) = adopt_reopened(state, reopened) else { return EditResult::NotEdited };
-    // Another variant's start may take longer, and must not go on behind the user's back.
-    let start_len = state.script().map_or(0, |script| script.start_actions(&session));
-    let now_us =
-        session.run().actions()[..start_len].last().map_or(now_us, |last| last.time.at_us.max(now_us));
+    let now_us = state.script().map_or(now_us, |script| reopen::resume_us(&session, script, now_us));
     if !session.advance(now_us, session.step_budget(MAX_STEPS_PER_FRAME)) {
         state.player.playback.set_target(PlaybackTarget::Time(now_us));
     }
@@ -132,14 +130,10 @@ fn adopt_reopened(state: &mut SharedState, reopened: Result<ReopenedRun, OpenErr
     session.set_comparison(versus.filter(|versus| *versus != own));
     state.notice = match state.script() {
         // A student has chosen moves, but knows neither their syntax nor the settings of the start.
-        Some(script) => reopen::describe_omissions(
-            script,
-            &state.run.read(),
-            &session,
-            state.is_figure,
-            state.environment.lang,
-        )
-        .map(Notice::from),
+        Some(script) => {
+            describe_omissions(script, &state.run.read(), &session, state.is_figure, state.environment.lang)
+                .map(Notice::from)
+        }
         None => omission_notice(state, &omitted),
     };
     Some(session)

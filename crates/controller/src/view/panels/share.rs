@@ -17,12 +17,21 @@ const LEAD_IN_US: u64 = 50_000;
 /// Attributes of the `<fault-scope>` element, and their values.
 pub type Attributes = Vec<(&'static str, String)>;
 
-/// Returns a sentence on what the page may show and the run's link does not hold, if there is anything. `shows_hints` says
-/// whether an exercise has given any.
-pub fn omission_note(session: &Session, shows_hints: bool, lang: Lang) -> Option<String> {
+/// What the side panel shows of the user's own progress, which no link holds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ShownProgress {
+    /// Whether an exercise has given a hint.
+    pub has_hints: bool,
+    /// Whether a challenge of *Play* is marked as met.
+    pub has_met_challenges: bool,
+}
+
+/// Returns a sentence on what the page may show and the run's link does not hold, if there is anything.
+pub fn omission_note(session: &Session, progress: ShownProgress, lang: Lang) -> Option<String> {
     let parts = [
         (!session.saved_branches().is_empty(), strings::LINK_OMITS_BRANCHES),
-        (shows_hints, strings::LINK_OMITS_HINTS),
+        (progress.has_hints, strings::LINK_OMITS_HINTS),
+        (progress.has_met_challenges, strings::LINK_OMITS_CHALLENGES),
         (session.traits().has_editor && !session.settings().needs_file(), strings::LINK_OMITS_DRAFT),
         (session.panels().iter().any(|panel| panel == RECORDER_PARAM), strings::LINK_OMITS_RECORDING),
         (!session.link_holds_view(), strings::LINK_OMITS_VIEW),

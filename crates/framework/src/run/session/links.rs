@@ -35,22 +35,26 @@ impl Session {
 
     /// Returns the link for this run, with its view, its comparison and the user's lesson, if any. Long runs are compressed.
     pub fn link(&self) -> String {
-        let mut spec = self.spec();
-        self.view_with_time().append_to(&mut spec.panels);
-        let link = link::encode_link(&spec);
+        let link = link::encode_link(&self.spec_with_view(self.view.clone()));
         self.with_user_lesson(match &self.comparison {
             Some(comparison) => comparison::join(&link, comparison),
             None => link,
         })
     }
 
-    /// Returns whether [`Self::link`] has room for the whole view.
-    pub fn link_holds_view(&self) -> bool {
-        self.view_with_time().append_to(&mut self.panels.clone())
+    /// Returns the [full run spec](Self::spec) with the facts of `view`, and the cursor's time.
+    pub fn spec_with_view(&self, view: View) -> RunSpec {
+        let mut spec = self.spec();
+        self.with_time(view).append_to(&mut spec.panels);
+        spec
     }
 
-    fn view_with_time(&self) -> View {
-        let mut view = self.view.clone();
+    /// Returns whether [`Self::link`] has room for the whole view.
+    pub fn link_holds_view(&self) -> bool {
+        self.with_time(self.view.clone()).append_to(&mut self.panels.clone())
+    }
+
+    fn with_time(&self, mut view: View) -> View {
         let is_between_steps =
             self.link_cursor() == self.step() && self.cursor_position() != self.position_after(self.step());
         let now_us = self.loading.map_or(is_between_steps.then(|| self.now_us()), |loading| loading.now_us);

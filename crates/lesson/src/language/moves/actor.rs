@@ -47,6 +47,14 @@ pub trait Actor {
         Err(InstructionContext::Lesson.unknown_verb("set"))
     }
 
+    /// Takes back the latest move.
+    ///
+    /// # Errors
+    /// Fails if there is none.
+    fn undo(&mut self) -> Result<(), LessonErrorKind> {
+        Err(InstructionContext::Lesson.unknown_verb("undo"))
+    }
+
     /// Plays until the narrator has told the effects of the latest move.
     ///
     /// # Errors

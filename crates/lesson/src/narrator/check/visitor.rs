@@ -1,4 +1,8 @@
 //! A simulated user of *Play*, who follows instructions such as `press write; wait` and reports what the narrator says.
+//!
+//! Like the page, it only applies the moves of a [`NarratedRun`]. Moves without a wait between them come at the same real time.
+
+use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::{MoveKind, MoveLog, VARIANT_KEY};
@@ -12,13 +16,16 @@ use super::{GAME_MOVES, Problem, Report, describe_error};
 use crate::language::moves::{Actor, Instruction, InstructionKind};
 use crate::language::scope::{Bindings, PredicateTemplate};
 use crate::narrator::control::{button_ids, find_button};
-use crate::narrator::forecast::Forecast;
-use crate::narrator::retarget::retargeted_spec;
-use crate::narrator::start::{open_leniently, set};
+use crate::narrator::forecast::{Forecast, Horizon};
+use crate::narrator::slices::{Slices, run_to_end};
 use crate::narrator::{
-    Challenge, PlannedMove, Remark, RemarkKind, Script, Story, numbers, random_moves, working_copy,
+    Challenge, NarratedRun, Presentation, Remark, RemarkKind, Script, Story, numbers, random_moves, reopen,
+    working_copy,
 };
-use crate::{LessonErrorKind, MAX_UNTIL_STEPS};
+use crate::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS};
+
+/// The real time that passes whenever the user waits, in microseconds. It is enough to read any result.
+const WAIT_US: u64 = 10_000_000;
 
 /// The virtual time for which a start without traffic must have no request, in microseconds.
 const QUIET_US: u64 = 3_000_000;
@@ -28,132 +35,193 @@ const MAX_QUIET_STEPS: u64 = 5_000;
 
 /// A simulated user, who begins at the variant's start.
 #[derive(Clone)]
-pub(super) struct Visitor<'a> {
-    script: &'a Script,
+pub(super) struct Visitor {
+    script: Arc<Script>,
     lang: Lang,
     pub(super) session: Session,
-    log: MoveLog,
+    narrated: NarratedRun,
+    /// The real time, in microseconds.
+    real_us: u64,
     bindings: Bindings,
     /// The instructions since the previous report.
     moves: Vec<String>,
     met: Vec<String>,
-    story: Story,
-    /// The session just before the latest move, and that move.
+    /// The session just before the latest move that the user has chosen, and that move.
     latest: Option<(Session, MoveKind)>,
-    /// Whether the user has waited since the latest move. There is no need to before the first.
-    has_waited: bool,
-    /// The report on the current instruction, once it has made a move or been refused.
-    pending: Option<Report>,
+    /// The run before the current instruction, if that makes several edits which one undo must take back.
+    before_group: Option<Session>,
 }
 
-impl<'a> Visitor<'a> {
+impl Visitor {
     /// Creates a user who has met nothing.
-    pub(super) fn new(
-        lab: &'static Lab,
-        script: &'a Script,
-        variant: &str,
-        lang: Lang,
-    ) -> Result<Self, String> {
-        let session = script.open_start(lab, variant, None)?;
-        let log = MoveLog::default();
-        let story = Story::new(script, &log, &session, &|_| false);
-        Ok(Self {
-            script,
+    pub(super) fn new(lab: &'static Lab, script: &Script, variant: &str, lang: Lang) -> Result<Self, String> {
+        let mut visitor = Self {
+            script: Arc::new(script.clone()),
             lang,
-            session,
-            log,
+            session: script.open_start(lab, variant, None)?,
+            narrated: NarratedRun::new(Presentation::Play),
+            real_us: 0,
             bindings: Vec::new(),
             moves: Vec::new(),
             met: Vec::new(),
-            story,
             latest: None,
-            has_waited: true,
-            pending: None,
-        })
+            before_group: None,
+        };
+        visitor.look();
+        Ok(visitor)
     }
 
     /// Follows an instruction, and returns a report if it was a move.
     fn follow(&mut self, instruction: &Instruction) -> Result<Option<Report>, Problem> {
-        self.moves.push(instruction.to_string());
-        self.met.extend(self.story.met_challenges(self.session.step()).map(str::to_owned));
-        let mut bindings = self.bindings.clone();
-        instruction.execute(self, &mut bindings).map_err(|error| Problem {
+        let to_problem = |error: LessonError| Problem {
             message: describe_error(instruction, &error),
             is_invalid: matches!(error.kind, LessonErrorKind::Name(_)),
-        })?;
+        };
+        self.moves.push(instruction.to_string());
+        if !instruction.is_move() {
+            // `wait 20ms` counts from the last move of a press.
+            self.watch_press().map_err(|kind| to_problem(LessonError::new(instruction.line, kind)))?;
+        }
+        let met_before = self.met.len();
+        let mut bindings = self.bindings.clone();
+        let result = instruction.execute(self, &mut bindings);
+        if let Some(before) = self.before_group.take() {
+            self.session.inherit_undo(&before, false);
+        }
+        result.map_err(to_problem)?;
         self.bindings = bindings;
-        Ok(self.pending.take())
+        self.look();
+        if !instruction.is_move() {
+            return Ok(None);
+        }
+        let report = self.clone().report(met_before);
+        self.moves.clear();
+        report.map(Some).map_err(|kind| to_problem(LessonError::new(instruction.line, kind)))
     }
 
-    /// Records and reports the move that has led from `before` to the present.
-    fn record(&mut self, before: Session, kind: MoveKind) {
-        self.log.record(Some(kind.clone()), &self.session);
-        // As on the page, a move that does not wait for the previous one's result forms a burst with it.
-        if !self.has_waited || before.step() < self.story.result.step {
-            self.log.mark_early();
+    /// Brings the narrator to the cursor, and notes the challenges that have been met by then.
+    fn look(&mut self) {
+        self.narrated.update(
+            &self.script,
+            &self.session,
+            &|id| self.met.iter().any(|met| met == id),
+            self.lang,
+        );
+        if self.narrated.is_forecasting() {
+            self.narrated.finish_forecast(&self.script, &self.session, self.lang);
         }
-        self.has_waited = false;
+        for id in
+            self.narrated.story().into_iter().flat_map(|story| story.met_challenges(self.session.step()))
+        {
+            if self.met.iter().all(|met| met != id) {
+                self.met.push(id.to_owned());
+            }
+        }
+    }
+
+    /// Records the move that has led from `before` to the present.
+    fn record(&mut self, before: Session, kind: MoveKind) {
+        self.narrated.record(&self.session, Some(kind.clone()));
+        self.narrated.follow(&self.session, Some(&kind), self.real_us, self.lang);
         // A request that a button makes around its fault is not the user's move.
         if !matches!(kind, MoveKind::Automatic { .. }) {
             self.latest = Some((before, kind));
         }
-        self.story = Story::new(self.script, &self.log, &self.session, &|id| self.has_met(id));
-        self.pending = Some(self.report());
     }
 
-    /// Makes one of the moves of a press, whose reports are joined into one.
-    fn make_planned_move(&mut self, planned: &PlannedMove) -> Result<(), LessonErrorKind> {
-        // The page makes the later moves of a press only once the earlier ones have been told.
-        self.has_waited |= self.pending.is_some();
-        self.session.go_to(planned.position, u64::MAX);
-        let before = self.session.fork();
-        let earlier_report = self.pending.take();
-        self.session.apply_actions(&planned.actions).map_err(LessonErrorKind::Run)?;
-        self.record(before, planned.kind(&self.session));
-        if let Some(report) = &mut self.pending
-            && let Some(earlier) = earlier_report
-        {
-            // Only the last move of a press comes to rest, so the earlier report counts only up to this one.
-            let is_past = |it: &Remark| match it.kind {
-                RemarkKind::Event(step) => step <= planned.position.step,
-                kind => kind == RemarkKind::Move,
+    /// Makes the moves of the latest press that are due at the cursor.
+    fn make_due_moves(&mut self) -> Result<(), LessonErrorKind> {
+        if self.narrated.has_hastened_fault() {
+            self.before_group.get_or_insert_with(|| self.session.fork());
+        }
+        loop {
+            let apply =
+                if self.narrated.is_press_new() { Session::apply_actions } else { Session::extend_edit };
+            let Some(planned) = self.narrated.due_move(&self.session, self.session.cursor_position()) else {
+                return Ok(());
             };
-            report.remarks.splice(..0, earlier.remarks.into_iter().filter(is_past));
-            report.moves = earlier.moves;
+            self.session.go_to(planned.position, u64::MAX);
+            let before = self.session.fork();
+            apply(&mut self.session, &planned.actions).map_err(LessonErrorKind::Run)?;
+            self.record(before, planned.kind(&self.session));
         }
-        Ok(())
     }
 
-    fn has_met(&self, id: &str) -> bool {
-        self.met.iter().any(|met| met == id)
+    /// Makes a pending fault before a move with these actions.
+    fn hasten_fault(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
+        self.narrated.hasten(&self.session, actions);
+        self.make_due_moves()
     }
 
-    pub(super) fn report(&mut self) -> Report {
-        let story = &self.story;
-        let mut rested = self.session.fork();
-        play_to(&mut rested, story.last_step());
-        let met: Vec<String> = story.met_challenges(u64::MAX).map(str::to_owned).collect();
-        let is_met = |id: &str| self.has_met(id) || met.iter().any(|met| met == id);
-        let mut remarks = story.remarks(self.script, &rested, self.lang);
-        let answer = story.answer(&remarks, self.script, &rested, self.lang);
-        let result = story.bare_answer(&remarks, self.script, &rested, self.lang);
-        let is_long = result.is_some_and(|it| !it.fits());
-        if let Some((suggestion, _)) = story.suggestion(self.script, &rested, &is_met, self.lang) {
-            remarks.push(suggestion);
+    /// Plays until the latest press has made its last move. Returns what has been said about the moves before that.
+    fn watch_press(&mut self) -> Result<Vec<Remark>, LessonErrorKind> {
+        let mut remarks = Vec::new();
+        while let Some(position) = self.narrated.plan().first().map(|next| next.position) {
+            self.real_us += WAIT_US;
+            self.session.go_to(position, u64::MAX);
+            self.look();
+            remarks.extend(
+                self.narrated.telling().remarks.iter().filter(|it| it.kind != RemarkKind::Situation).cloned(),
+            );
+            self.make_due_moves()?;
+            self.look();
         }
+        Ok(remarks)
+    }
+
+    /// Plays until the run rests, and the moves have met their challenges.
+    fn watch_effects(&mut self) {
+        self.real_us += WAIT_US;
+        let last_step = self.narrated.story().map_or(0, Story::last_step);
+        if last_step > self.session.step() {
+            self.session.play_ahead(u64::MAX, last_step.saturating_sub(self.session.len()));
+            self.session.seek_step(last_step);
+        }
+        self.look();
+    }
+
+    /// Watches the latest move to its end, and reports on it. The first `met_before` challenges had been met before it.
+    pub(super) fn report(mut self, met_before: usize) -> Result<Report, LessonErrorKind> {
+        let moves = self.moves.join("; ");
+        if let Some(reason) = self
+            .narrated
+            .refused_press()
+            .and_then(|index| self.script.refusal(&self.session, index, self.lang))
+        {
+            return Ok(Report {
+                moves,
+                answer: Some(reason.clone()),
+                remarks: vec![reason],
+                ..Report::default()
+            });
+        }
+        let mut remarks = self.watch_press()?;
+        self.watch_effects();
+        let Self { script, session, narrated, lang, .. } = &self;
+        let telling = narrated.telling();
+        let is_met = |id: &str| self.met.iter().any(|met| met == id);
+        let story = narrated.story();
+        let result = story.and_then(|story| story.bare_answer(&telling.remarks, script, session, *lang));
+        let mut own_remarks = telling.remarks.clone();
+        own_remarks.extend(
+            story
+                .and_then(|story| story.suggestion(script, session, &is_met, *lang))
+                .map(|(remark, _)| remark),
+        );
         let made = self.latest.as_ref().map(|(_, kind)| kind);
-        let unverifiable_numbers = answer
-            .as_ref()
-            .map(|it| numbers::unverifiable(it, &remarks, made, &rested, self.lang))
-            .unwrap_or_default();
-        Report {
-            moves: std::mem::take(&mut self.moves).join("; "),
+        let unverifiable_numbers = match &telling.sentence {
+            Some(answer) => numbers::unverifiable(answer, &own_remarks, made, session, *lang),
+            None => Vec::new(),
+        };
+        remarks.extend(own_remarks);
+        Ok(Report {
+            moves,
             remarks,
-            answer,
-            is_long,
+            answer: telling.sentence.clone(),
+            is_long: result.is_some_and(|it| !it.fits()),
             unverifiable_numbers,
-            met,
-        }
+            met: self.met[met_before..].to_vec(),
+        })
     }
 
     /// Validates each instruction in the run that the earlier ones leave, which may have another variant, and follows it.
@@ -173,6 +241,7 @@ impl<'a> Visitor<'a> {
     pub(super) fn solve(mut self, challenge: &Challenge) -> Result<(), Problem> {
         let mut reports = self.follow_all(&challenge.solution)?;
         check_one_challenge_per_move(&reports)?;
+        self.watch_press().map_err(|kind| Problem::failed(kind.message(Lang::En)))?;
         let (Some(last), Some((idle, kind))) = (reports.pop(), self.latest) else {
             return Err(Problem::failed("the solution makes no move"));
         };
@@ -188,8 +257,9 @@ impl<'a> Visitor<'a> {
         let mut log = MoveLog::default();
         log.record(Some(kind), &idle);
         let moves = log.leading_to(&idle);
-        let forecast = Forecast::new(&mut copy, &moves, idle.step());
-        if challenge.reach.iter().any(|conditions| forecast.test(conditions).is_some()) {
+        let slices = Slices::unbounded();
+        let forecast = run_to_end(Forecast::new(&mut copy, &moves, idle.step(), Horizon::Effects, &slices));
+        if run_to_end(forecast.reach(&challenge.reach)).is_some() {
             return Err(Problem::failed(
                 "waiting has the same outcome as the solution's last move; change the challenge's `solve` or `reach` lines",
             ));
@@ -212,9 +282,12 @@ impl<'a> Visitor<'a> {
                     self.moves.pop();
                 }
             }
+            if self.watch_press().is_err() {
+                break;
+            }
             let draw = |purpose| KeyedRandom::new(seed, purpose, 0, index);
             let now_us = self.session.now_us();
-            let rest_us = self.story.rest.now_us;
+            let rest_us = self.narrated.story().map_or(0, |story| story.rest.now_us);
             let pause = if rest_us > now_us + 1 && draw("interrupt").below(3) == 0 {
                 InstructionKind::Until(PredicateTemplate::from_time(
                     draw("time").in_range(&(now_us + 1..rest_us)),
@@ -241,56 +314,52 @@ impl<'a> Visitor<'a> {
     }
 }
 
-impl Actor for Visitor<'_> {
+impl Actor for Visitor {
     fn session(&self) -> &Session {
         &self.session
     }
 
     fn apply(&mut self, actions: &[Action]) -> Result<(), LessonErrorKind> {
+        self.hasten_fault(actions)?;
         let before = self.session.fork();
         self.session.apply(actions)?;
-        if let Some(kind) = MoveKind::edit(before.run().actions(), &self.session) {
-            self.record(before, kind);
-        }
+        self.record(before, MoveKind::latest_actions(actions.len(), None, &self.session));
         Ok(())
     }
 
     fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
-        self.has_waited = true;
-        self.session.play_until(predicate)
+        self.watch_press().ok()?;
+        self.real_us += WAIT_US;
+        let found = self.session.play_until(predicate);
+        self.look();
+        found
     }
 
     fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
         let index = find_button(&self.session, id)?;
+        let is_repeated = self.narrated.prepare_press(&self.script, &self.session, index, self.lang);
+        self.make_due_moves()?;
+        if is_repeated {
+            return Ok(());
+        }
         if let Some(traffic) = self.script.missing_traffic(&self.session, index) {
+            self.before_group.get_or_insert_with(|| self.session.fork());
             self.set(traffic.key, &traffic.other_value)?;
         }
-        let moves =
-            self.script.plan_press(&self.session, index, self.story.next_stop(&self.session).is_none());
-        if moves.is_empty() {
-            let answer = self.script.refusal(&self.session, index, self.lang);
-            let remarks = answer.iter().cloned().collect();
-            let moves = std::mem::take(&mut self.moves).join("; ");
-            self.pending = Some(Report { moves, answer, remarks, ..Report::default() });
-        }
-        for planned in moves {
-            self.make_planned_move(&planned)?;
-        }
-        Ok(())
+        self.narrated.press(&self.script, &self.session, index, self.real_us);
+        self.make_due_moves()
     }
 
     fn set(&mut self, key: &'static str, value: &str) -> Result<(), LessonErrorKind> {
-        let lab = self.session.lab();
-        let mut spec = self.session.spec_without_cursor();
-        let open = |spec| open_leniently(lab, &spec).map_err(LessonErrorKind::Refused);
-        let opened = if key == VARIANT_KEY {
-            open(self.script.with_variant(lab, spec, value))?
+        self.hasten_fault(&[])?;
+        let reopened = if key == VARIANT_KEY {
+            reopen::with_variant(&self.session, value, Some(&self.script))
         } else {
-            set(&mut spec, key, Some(value.to_owned()));
-            Session::open(lab, &spec).map_err(LessonErrorKind::Run)?
+            reopen::with_setting(&self.session, key, value)
         };
-        let mut session = open(retargeted_spec(&self.session, &opened))?;
-        session.advance(self.session.now_us(), MAX_UNTIL_STEPS);
+        let mut session =
+            reopened.and_then(|it| it.retargeted(&self.session)).map_err(LessonErrorKind::Run)?.session;
+        session.advance(reopen::resume_us(&session, &self.script, self.session.now_us()), MAX_UNTIL_STEPS);
         session.inherit_undo(&self.session, false);
         let kind = MoveKind::change(key, &self.session);
         let before = std::mem::replace(&mut self.session, session);
@@ -298,9 +367,21 @@ impl Actor for Visitor<'_> {
         Ok(())
     }
 
+    fn undo(&mut self) -> Result<(), LessonErrorKind> {
+        let before = self.session.fork();
+        if !self.session.undo() {
+            return Err(LessonErrorKind::Refused("there is no move to undo".to_owned()));
+        }
+        if !self.session.has_setup_of(&before.spec_without_cursor()) {
+            self.narrated.log.forget_changes();
+        }
+        let kind = MoveKind::undo(before.run().actions(), &self.session, &self.narrated.log);
+        self.record(before, kind);
+        Ok(())
+    }
+
     fn wait_for_rest(&mut self) -> Result<(), LessonErrorKind> {
-        self.has_waited = true;
-        play_to(&mut self.session, self.story.last_step());
+        self.watch_effects();
         Ok(())
     }
 }
@@ -315,12 +396,4 @@ pub(super) fn check_one_challenge_per_move(reports: &[Report]) -> Result<(), Pro
         }
     }
     Ok(())
-}
-
-/// Moves the cursor on to `step`, unless it is there or further.
-fn play_to(session: &mut Session, step: u64) {
-    if step > session.step() {
-        session.play_ahead(u64::MAX, step.saturating_sub(session.len()));
-        session.seek_step(step);
-    }
 }

@@ -27,6 +27,8 @@ pub(super) struct Candidates<'a> {
     pub(super) replaced: Vec<Event>,
     /// The events that would happen without the move.
     pub(super) unrelated: Vec<Event>,
+    /// See [`Forecast::has_unanswered_request`].
+    pub(super) has_unanswered_request: bool,
 }
 
 impl Candidates<'_> {
@@ -60,9 +62,9 @@ impl Candidates<'_> {
     }
 
     /// Returns an event to tell together with the outcome of `main_line`, if there is one.
-    pub(super) fn second_outcome(&self, main_line: Option<usize>) -> Option<Event> {
+    pub(super) async fn second_outcome(&self, main_line: Option<usize>) -> Option<Event> {
         if general::is_burst_with_request(self.forecast) {
-            self.second_outcome_of_burst(main_line)
+            self.second_outcome_of_burst(main_line).await
         } else if self.is_request() {
             None
         } else {
@@ -71,10 +73,10 @@ impl Candidates<'_> {
     }
 
     /// Looks for it among the consequences of all the moves of a burst.
-    fn second_outcome_of_burst(&self, main_line: Option<usize>) -> Option<Event> {
+    async fn second_outcome_of_burst(&self, main_line: Option<usize>) -> Option<Event> {
         let session = self.forecast.session();
         let earlier_steps = self.forecast.rest_step()..self.forecast.before().world.steps();
-        let earlier = scan(session, self.lines, session.run(), earlier_steps);
+        let earlier = scan(self.forecast, self.lines, session.run(), earlier_steps).await.events;
         let all = earlier.iter().chain(&self.replaced).chain(&self.events);
         let consequences: Vec<&Event> =
             all.filter(|it| !it.is_among(&self.unrelated) && !it.is_violation).collect();
@@ -84,7 +86,7 @@ impl Candidates<'_> {
         } else {
             self.outcomes().into_iter().find(|event| event.line == main_line)
         };
-        second_result_of_burst(&consequences, self.lines, main, self.forecast).cloned()
+        second_result_of_burst(&consequences, main, self).cloned()
     }
 
     /// Returns, in order of time, the outcome and up to [`MAX_EVENTS`] others. The move's first consequence ranks highest, then
@@ -131,10 +133,10 @@ pub(super) fn main_outcome(outcomes: &[&Event], is_request: bool) -> Option<usiz
 /// it is an ordinary event about the request that `main` does not concern.
 fn second_result_of_burst<'a>(
     consequences: &[&'a Event],
-    lines: &[&Line],
     main: Option<&Event>,
-    forecast: &Forecast<'_>,
+    candidates: &Candidates<'_>,
 ) -> Option<&'a Event> {
+    let Candidates { forecast, lines, has_unanswered_request, .. } = candidates;
     let burst = forecast.burst();
     let (first_moves, last_move) = burst.split_at(burst.len().checked_sub(1)?);
     let line_of = |event: &Event| lines.iter().find(|line| Some(line.number) == event.line);
@@ -154,7 +156,7 @@ fn second_result_of_burst<'a>(
     let all_requesters = requesters(&burst);
     let outcomes = others.clone().filter(|event| line_of(event).is_some_and(|line| line.is_outcome));
     let outcome = outcomes.max_by_key(|event| (event.involves(&all_requesters), event.step()));
-    if outcome.is_some() || forecast.has_unanswered_request() {
+    if outcome.is_some() || *has_unanswered_request {
         return outcome;
     }
     event_of_other_request(others, main, &requesters(first_moves), &requesters(last_move))

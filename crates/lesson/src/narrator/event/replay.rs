@@ -13,10 +13,10 @@ use crate::narrator::forecast::Forecast;
 use crate::narrator::script::Script;
 
 /// Returns the events since the request that a switch of variant has [replayed](replayed_request), if there is one.
-pub(super) fn replayed_events(script: &Script, forecast: &Forecast<'_>, lines: &[&Line]) -> Vec<Event> {
+pub(super) async fn replayed_events(script: &Script, forecast: &Forecast<'_>, lines: &[&Line]) -> Vec<Event> {
     let Some(request_step) = replayed_request(script, forecast) else { return Vec::new() };
     let session = forecast.session();
-    let mut events = scan(session, lines, session.run(), request_step..session.step());
+    let mut events = scan(forecast, lines, session.run(), request_step..session.step()).await.events;
     for event in &mut events {
         event.prefix.get_or_insert(Prefix::Replay);
     }
@@ -35,15 +35,16 @@ fn replayed_request(script: &Script, forecast: &Forecast<'_>) -> Option<u64> {
 
 /// Returns the events before the move that tell how a replayed request ended: the most important one while it was open, and
 /// its reply.
-pub(super) fn explain(forecast: &Forecast<'_>, lines: &[&Line], request: &Request) -> Vec<Event> {
+pub(super) async fn explain(forecast: &Forecast<'_>, lines: &[&Line], request: &Request) -> Vec<Event> {
     let session = forecast.session();
     let move_step = forecast.move_step();
-    let events_in = |steps| scan(session, lines, session.run(), steps).into_iter();
     let reply_step = request.reply_step.filter(|&step| step <= move_step);
     let open_steps = request.step - 1..reply_step.map_or(move_step, |step| step - 1);
-    let cause = events_in(open_steps).min_by_key(|event| event.line);
-    let reply = reply_step.and_then(|step| events_in(step - 1..step).next());
-    let mut events: Vec<Event> = cause.into_iter().chain(reply).collect();
+    let while_open = scan(forecast, lines, session.run(), open_steps).await.events;
+    let mut events = Vec::from_iter(while_open.into_iter().min_by_key(|event| event.line));
+    if let Some(step) = reply_step {
+        events.extend(scan(forecast, lines, session.run(), step - 1..step).await.events.into_iter().next());
+    }
     // A lab with `scope` lines draws only the latest request, so the picture no longer shows the events of an earlier one.
     let history = forecast.made().map_or(&[][..], |made| &made.history);
     let is_request = |action: &Action| {

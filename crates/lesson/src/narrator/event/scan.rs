@@ -14,6 +14,8 @@ use faultscope_sim::{Payload, Run, SimState, Step, StepKind};
 use super::{Event, Nodes, Occurrence, Prefix};
 use crate::narrator::condition::{Context, Line, Role, Transition, Trigger};
 use crate::narrator::evaluator::Evaluator;
+use crate::narrator::forecast::Forecast;
+use crate::narrator::slices::Slices;
 
 /// The time within which equal events merge, in latencies. A later one is a repetition, and is not told.
 const MERGED_LATENCIES: u64 = 3;
@@ -27,32 +29,28 @@ pub(super) fn merged_us(state: &SimState) -> u64 {
     MERGED_LATENCIES.saturating_mul(state.world.network().latency.range_us.end)
 }
 
-/// Returns the first event of each line after step `steps.start` of `run`, up to and including `steps.end`. An outcome
-/// counts as new once a reply has ended one request, while the user waits for another.
-pub(super) fn scan(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Vec<Event> {
-    scan_with_replaced(session, lines, run, steps).events
-}
-
-/// The result of [`scan_with_replaced`].
+/// The result of [`scan`].
 pub(super) struct Scan {
     pub(super) events: Vec<Event>,
     /// The outcomes that later ones of the same line have replaced.
     pub(super) replaced: Vec<Event>,
 }
 
-/// Like [`scan`], but also returns the outcomes that later ones of the same line have replaced.
-pub(super) fn scan_with_replaced(session: &Session, lines: &[&Line], run: &Run, steps: Range<u64>) -> Scan {
+/// Finds the first event of each line after step `steps.start` of `run`, up to and including `steps.end`. An outcome
+/// counts as new once a reply has ended one request, while the user waits for another.
+pub(super) async fn scan(forecast: &Forecast<'_>, lines: &[&Line], run: &Run, steps: Range<u64>) -> Scan {
     let mut scanner = Scanner {
-        evaluator: Evaluator::new(session),
+        evaluator: Evaluator::new(forecast.session()),
         lines,
         events: Vec::new(),
         replaced: Vec::new(),
         closed_step: 0,
     };
-    let mut before = run.state_after(steps.start);
+    let mut state = forecast.slices.state_after(run, steps.start).await;
+    let mut before = state.clone();
     // Copying a state takes longer than a step.
     let reads_before = lines.iter().any(|line| line.reads_earlier_state());
-    run.replay(steps.start + 1, steps.end, |state, step| {
+    let mut observe = |state: &SimState, step: &Step| {
         let is_notable = step.number - steps.start <= TESTED_STEPS
             || !step.notes.is_empty()
             || step.kind == StepKind::Reply;
@@ -63,13 +61,20 @@ pub(super) fn scan_with_replaced(session: &Session, lines: &[&Line], run: &Run, 
         if reads_before {
             before = state.clone();
         }
-    });
+    };
+    forecast.slices.advance(run, &mut state, steps.end, &mut observe).await;
     Scan { events: scanner.events, replaced: scanner.replaced }
 }
 
 /// Returns the event of the first line that is about the violation of `property` at `step`.
-pub(super) fn violation(session: &Session, lines: &[&Line], property: &str, step: u64) -> Option<Event> {
-    let before = session.run().state_after(step.saturating_sub(1));
+pub(super) async fn violation(
+    session: &Session,
+    lines: &[&Line],
+    property: &str,
+    step: u64,
+    slices: &Slices,
+) -> Option<Event> {
+    let before = slices.state_after(session.run(), step.saturating_sub(1)).await;
     let evaluator = Evaluator::new(session);
     let mut found = None;
     session.run().replay(step, step, |state, step| {

@@ -217,6 +217,19 @@ fn puzzles_are_graded_by_replay_and_a_hint_halves_the_point() {
 }
 
 #[test]
+fn puzzle_that_is_started_again_is_resumed_at_its_start() {
+    const MOVE: &str = "do.n1.move.n2.0.18";
+    let mut card = start(&tasks("puzzle.ring.six-transfers"), "Ada");
+    let mut visit = Visit::new(&card, 0);
+    assert_eq!(visit.observe_puzzle(&card, "six-transfers", "", false, false), None);
+    for moves in [MOVE, ""] {
+        let (task, _, answer) = visit.observe_puzzle(&card, "six-transfers", moves, false, false).unwrap();
+        assert!(card.submit(task, answer));
+        assert_eq!(Visit::new(&card, 0).step(&card).unwrap().to_string().contains(MOVE), moves == MOVE);
+    }
+}
+
+#[test]
 fn unfinished_puzzle_is_resumed_and_equal_solutions_are_not_marked() {
     const FIRST: &str = "do.n1.move.n2.0.18";
     let list = tasks("puzzle.ring.six-transfers");

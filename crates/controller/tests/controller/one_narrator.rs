@@ -1,0 +1,135 @@
+//! The command and the page give the same answers, however the page divides a forecast into slices.
+
+use faultscope_lab::control::ControlKind;
+use faultscope_lesson::narrator::{Remark, Script, check, control_ids};
+use faultscope_testing::by_tier;
+
+use crate::addresses::{assert_none, sample_labs, swept_labs};
+use crate::driver::narrator_text;
+use crate::prelude::*;
+use crate::random_player::moves::Move;
+
+const MOVES_PER_GAME: u64 = 6;
+
+fn sentence(page: &Page) -> Option<String> {
+    page.controller.state.narrator_view().sentence.as_ref().map(Remark::text)
+}
+
+/// Returns a move as the page and as the command take it. Most are presses.
+fn draw_move(session: &Session, made: Move) -> Option<(Intent, String)> {
+    let kind = made.pick("kind", 0..8)?;
+    if kind == 0 && session.can_undo() {
+        return Some((Intent::Undo, "undo".to_owned()));
+    }
+    if kind == 1 {
+        let crash = Action::crash(made.pick("node", session.world().servers().map(|it| it.id))?);
+        return Some((Intent::ActAndPlay(vec![crash.clone()]), format!("do {crash}")));
+    }
+    let controls = session.variant().controls(session.world(), session.settings());
+    let (index, control) = made.pick("control", controls.into_iter().enumerate())?;
+    match control.kind {
+        ControlKind::Button(_) if control_ids(session).get(index).is_some_and(|id| id == control.id) => {
+            Some((Intent::Press(index), format!("press {}", control.id)))
+        }
+        ControlKind::Slider { key, stops }
+            if session
+                .schema()
+                .iter()
+                .any(|it| it.key == key && it.unit == faultscope_lab::schema::Unit::Count) =>
+        {
+            let value = made.pick("value", stops.iter())?.to_string();
+            Some((Intent::AdjustSetting(key, value.clone()), format!("set {key} {value}")))
+        }
+        _ => None,
+    }
+}
+
+fn watch_to_rest(page: &mut Page) {
+    page.send(Intent::Play);
+    page.wait_until(|page| page.controller.state.narrator_view().is_finished || !page.is_frame_requested());
+}
+
+/// Plays a game on a page that runs this many slices after each input. Half of the moves follow at once. Returns each list of
+/// instructions after which the run has come to rest, with the sentence then.
+fn play(lab: &Lab, seed: u64, slices_per_input: usize) -> Vec<(String, Option<String>)> {
+    let mut page = Page::open(&format!("play:{}", lab.id));
+    page.frame_ms = 50.0;
+    page.slices_per_input = slices_per_input;
+    let (mut instructions, mut answers) = (Vec::new(), Vec::new());
+    for made in (0..MOVES_PER_GAME).map(|index| Move::draw(seed, index)) {
+        let Some((intent, instruction)) = draw_move(&page.session(), made) else { continue };
+        page.send(intent);
+        instructions.push(instruction);
+        if page.controller.state.narrator_view().remarks.is_empty()
+            || made.pick("waits", [false, true]) == Some(false)
+        {
+            continue;
+        }
+        watch_to_rest(&mut page);
+        while page.slice() {}
+        // The command reports a refusal at the moment of the press.
+        if page.refusal().is_none() {
+            answers.push((instructions.join("; "), sentence(&page)));
+        }
+        // Playback may rest between two steps of one instant, which no instruction names.
+        let next_us = page.session().now_us() + 1;
+        page.send(Intent::SeekTime(next_us));
+        page.send(Intent::Pause);
+        while page.slice() {}
+        page.hesitate(10_000.0);
+        instructions.push(format!("until time >= {next_us}us"));
+    }
+    answers
+}
+
+fn differences(lab: &'static Lab, seed: u64) -> Vec<String> {
+    let script = Script::parse(&narrator_text(lab.id)).unwrap();
+    let variant = Page::open(&format!("play:{}", lab.id)).session().variant().info().id;
+    let answers = play(lab, seed, usize::MAX);
+    let mut differences = Vec::new();
+    for (moves, on_page) in &answers {
+        let reports = check::try_moves(lab, &script, variant, moves, Lang::En);
+        let of_command = reports.map(|mut reports| reports.pop().unwrap().answer.as_ref().map(Remark::text));
+        if of_command.as_ref() != Ok(on_page) {
+            differences.push(format!("{} | {moves}\n  page: {on_page:?}\n  command: {of_command:?}", lab.id));
+        }
+    }
+    // With one slice for each input, a quick move comes while the forecast of the last is under way.
+    let sliced = play(lab, seed, 1);
+    if sliced != answers {
+        differences.push(format!("{}, in slices:\n  {sliced:?}\n  at once: {answers:?}", lab.id));
+    }
+    differences
+}
+
+#[test]
+fn command_and_page_give_the_same_answers() {
+    assert_none(&Vec::from_iter(sample_labs().zip(0..).flat_map(|(lab, seed)| differences(lab, seed))));
+}
+
+#[test]
+#[ignore = "slow"]
+fn command_and_page_give_the_same_answers_in_every_lab() {
+    let labs = swept_labs().filter(|lab| LABS.iter().any(|it| it.id == lab.id));
+    let games = labs.flat_map(|lab| (0..by_tier(6, 100)).map(move |seed| (lab, seed)));
+    assert_none(&Vec::from_iter(games.flat_map(|(lab, seed)| differences(lab, seed))));
+}
+
+#[test]
+fn press_is_acknowledged_before_anything_is_forecast() {
+    let mut page = Page::open("play:raft");
+    page.slices_per_input = 0;
+    page.press("crash-leader");
+    let pressed = page.session().cursor_position();
+    assert!(sentence(&page).unwrap().starts_with("You crashed the leader"));
+    // Playback waits for the story, which decides its pace.
+    for _ in 0..10 {
+        assert!(page.frame());
+    }
+    assert_eq!(page.session().cursor_position(), pressed);
+    let slices = std::iter::from_fn(|| page.slice().then_some(())).count();
+    assert!(slices > 10, "{slices}");
+    page.slices_per_input = usize::MAX;
+    watch_to_rest(&mut page);
+    assert!(sentence(&page).unwrap().contains("new leader"));
+}
