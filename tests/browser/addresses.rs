@@ -177,7 +177,13 @@ fn essay_reports_moves_in_a_figure_that_it_lacks() {
 fn copied_question_says_that_it_omits_the_answer() {
     let says = "document.body.textContent.includes('without your answer')";
     let copy = "[...document.querySelectorAll('.text-btn')].find(it => /^Cop/.test(it.textContent))";
-    let mut page = Page::open(&format!("#practice:commit/{}/7", faultscope_catalogue::LAB_SUMMARIES.iter().find(|lab| lab.id == "commit").unwrap().skills[0].id), View::DESKTOP);
+    let mut page = Page::open(
+        &format!(
+            "#practice:commit/{}/7",
+            faultscope_catalogue::LAB_SUMMARIES.iter().find(|lab| lab.id == "commit").unwrap().skills[0].id
+        ),
+        View::DESKTOP,
+    );
     page.wait_for(copy);
     page.eval(&format!("navigator.clipboard.writeText = async () => {{}}, {copy}.click(), true"));
     page.wait_for(&format!("{copy}.textContent === 'Copied'"));

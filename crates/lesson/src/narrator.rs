@@ -55,9 +55,10 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::Lang;
 
+pub use self::answer::Presentation;
 use self::condition::Role;
 pub use self::control::control_ids;
-pub use self::narrated_run::{NarratedRun, Presentation, Refusal, SLICE_STEPS, Telling};
+pub use self::narrated_run::{NarratedRun, Refusal, SLICE_STEPS, Telling};
 pub use self::plan::PlannedMove;
 use self::remark::Voice;
 pub use self::remark::{Remark, RemarkKind};

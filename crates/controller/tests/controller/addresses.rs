@@ -395,7 +395,11 @@ fn check_pending_moves(lab: &Lab) -> usize {
         count += usize::from(actions(&page) != made);
         if actions(&page) != made {
             // Whatever reads only the run finds the moves among its actions.
-            assert_eq!(faultscope_catalogue::open(&address).unwrap().run().actions(), actions(&page), "{address}");
+            assert_eq!(
+                faultscope_catalogue::open(&address).unwrap().run().actions(),
+                actions(&page),
+                "{address}"
+            );
         }
         let mut reloaded = pressed();
         reloaded.reload();
@@ -411,7 +415,12 @@ fn check_pending_moves(lab: &Lab) -> usize {
                 page.controller.state.narrator_view().is_finished || !page.is_frame_requested()
             });
             assert_eq!(actions(&other), actions(&page), "{} in {address}", control.id);
-            assert_eq!(sentence(&other), sentence(&page), "{address}");
+            // A refused press has no sentence in the link.
+            assert!(
+                sentence(&page).is_none() || sentence(&other) == sentence(&page),
+                "{:?} in {address}",
+                sentence(&other)
+            );
         }
     }
     count

@@ -164,7 +164,7 @@ fn saved_state_that_does_not_suit_the_figure_is_reported() {
         ("ring:ring;r1;s1", "made in another figure"),
         ("raft:basic;r1;s1&vs=raft:prevote;r1;s1", "made in another figure"),
         ("raft:basic;r1;s1;@5cra", "cannot be shown"),
-        ("raft:basic;r1;s1;t50;f0123456789abcdef", "differently"),
+        ("raft:basic;r1;s1;t50;f0123456789abcdef", "the run differs"),
     ] {
         let page = open(&figure, Some(saved_state));
         let sentence = &page.controller.figure_view().unwrap().sentence;

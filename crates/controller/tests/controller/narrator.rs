@@ -974,9 +974,11 @@ fn result_of_a_fault_follows_its_name() {
 }
 
 #[test]
-fn result_that_names_its_move_stands_alone() {
-    assert!(result_of(&mut play("commit"), &[fault("crash.n3")]).starts_with("Bank B is down"));
-    assert!(result_of(&mut play("ring"), &[Intent::Press(ADD_SERVER)]).starts_with("cache-4 has joined"));
+fn move_is_named_also_before_a_result_that_implies_it() {
+    let crash = result_of(&mut play("commit"), &[fault("crash.n3")]);
+    assert!(crash.starts_with("You crashed Bank B. Bank B is down"), "{crash}");
+    let join = result_of(&mut play("ring"), &[Intent::Press(ADD_SERVER)]);
+    assert!(join.starts_with("You asked cache-4 to join. cache-4 has joined"), "{join}");
 }
 
 fn index_of(lab: &str, id: &str) -> usize {

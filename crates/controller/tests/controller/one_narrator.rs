@@ -58,8 +58,14 @@ fn play(lab: &Lab, seed: u64, slices_per_input: usize) -> Vec<(String, Option<St
     let (mut instructions, mut answers) = (Vec::new(), Vec::new());
     for made in (0..MOVES_PER_GAME).map(|index| Move::draw(seed, index)) {
         let Some((intent, instruction)) = draw_move(&page.session(), made) else { continue };
+        let before = page.session().spec_without_cursor();
         page.send(intent);
         instructions.push(instruction);
+        // The command reports a refusal at the moment of the press. It has no words for one that a move has followed.
+        let refusal = page.refusal();
+        if refusal.is_some() && page.session().spec_without_cursor() == before {
+            answers.push((instructions.join("; "), refusal.clone()));
+        }
         if page.controller.state.narrator_view().remarks.is_empty()
             || made.pick("waits", [false, true]) == Some(false)
         {
@@ -67,8 +73,7 @@ fn play(lab: &Lab, seed: u64, slices_per_input: usize) -> Vec<(String, Option<St
         }
         watch_to_rest(&mut page);
         while page.slice() {}
-        // The command reports a refusal at the moment of the press.
-        if page.refusal().is_none() {
+        if refusal.is_none() {
             answers.push((instructions.join("; "), sentence(&page)));
         }
         // Playback may rest between two steps of one instant, which no instruction names.

@@ -4,21 +4,20 @@
 //! words in several lengths, which an [`Acknowledgement`] keeps together with the facts about the move that decide how
 //! it is answered.
 
+use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::{Move, MoveKind, Request, VARIANT_KEY};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{LocalizedString, LocalizedText, fill};
-use faultscope_sim::Action;
 
+use super::answer::is_brief;
 use super::condition::{Context, Line, Role};
 use super::evaluator::Evaluator;
 use super::forecast::{self, Forecast, Horizon};
 use super::general;
+use super::remark::{Remark, RemarkKind, Voice, nodes_in};
 use super::script::Script;
 use super::slices::Slices;
 use crate::strings;
-
-/// The number of words that can be read before a move's first consequence.
-const MAX_BRIEF_WORDS: usize = 11;
 
 /// Who made a move.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -41,33 +40,37 @@ pub(super) struct Acknowledgement {
     /// Shown while the move plays.
     pub(super) brief: LocalizedString,
     /// Put before the result, because that need not mention the move: "You crashed n3" before "The write is lost".
-    pub(super) cause: LocalizedString,
+    pub(super) short: LocalizedString,
     /// The line of the script that has `own`, if any.
     pub(super) line: Option<usize>,
     /// Whether `own` says more than the move's general name.
     pub(super) has_reason: bool,
     /// Whether `own` gives the result too.
     pub(super) is_outcome: bool,
-    /// Whether the move came with the run.
-    pub(super) is_linked: bool,
-    /// Whether it changed a setting or the variant, and so replayed the run.
-    pub(super) is_replayed: bool,
-    /// Whether that replay included earlier moves of the user.
-    pub(super) has_replayed_moves: bool,
-    /// Whether a request has ended differently in that replay.
-    pub(super) has_changed_request: bool,
-    /// Whether it switched the variant.
-    pub(super) is_switch: bool,
-    /// Whether it crashed or froze one node.
-    pub(super) stops_node: bool,
-    /// Whether it gives a node a command.
-    pub(super) is_request: bool,
-    /// Whether it, or a move of its burst, gives a node a command, or its button does.
-    pub(super) has_request: bool,
-    /// Whether it, or a move of its burst, is a fault.
-    pub(super) has_fault: bool,
-    /// Whether it ends a burst.
-    pub(super) is_burst: bool,
+    pub(super) cause: Cause,
+}
+
+/// What kind of move, or burst of moves, a story follows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Cause {
+    /// One that came with the run.
+    Link,
+    /// One with a fault. If that is all, it has the nodes that the move's own words have `explained`.
+    Fault { explained: Vec<NodeId> },
+    /// A change of a setting or the variant, which replays the run.
+    Change(Replay),
+    /// Requests, repairs or an undo.
+    Other,
+}
+
+/// What a replay has changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Replay {
+    /// A request has ended differently.
+    ChangedReply,
+    /// The user's moves have been replayed in another variant, and every request has ended as before.
+    SameInOtherVariant,
+    Other,
 }
 
 /// Returns the template that mentions a request, if the forecast's move is a fault for which its button has first made one.
@@ -85,10 +88,6 @@ fn own_request_template(forecast: &Forecast<'_>) -> Option<LocalizedText> {
     } else {
         Some(strings::NARRATOR_DURING_REQUEST)
     }
-}
-
-pub(super) fn is_brief(clause: &LocalizedString) -> bool {
-    clause.en.split(' ').count() <= MAX_BRIEF_WORDS
 }
 
 /// Returns the words for a button's fault, if the latest of `moves` is a request that the button has made after it. The user
@@ -156,54 +155,68 @@ pub(super) fn acknowledge(
     // The idea of a variant does not say what the earlier moves have led to in it.
     let is_outcome = line.is_some_and(|it| it.is_outcome) && !(is_switch && has_replayed_moves);
     let name = LocalizedString::from_fn(&|lang| general::describe_kind(script, forecast, &made.kind, lang));
-    let short = if is_brief(&own) { &own } else { &name };
-    let brief = if is_outcome || is_linked || general::has_command(made.actions()) { &own } else { short };
-    let cause = match made.kind {
+    let is_whole = is_outcome || is_linked || general::has_command(made.actions());
+    let at_most_brief = if is_brief(&own) { &own } else { &name };
+    let brief = if is_whole { &own } else { at_most_brief }.clone();
+    let short = match made.kind {
+        _ if is_linked => own.clone(),
         // Otherwise the results of earlier moves would change in the picture for no stated reason.
         MoveKind::Change(..) => general::mention_replay(name.clone(), script, forecast.session(), made, 0),
         // The result may be that of a request that the user does not know about.
-        _ if *short == name
+        _ if *at_most_brief == name
             && let Some(template) = own_request_template(forecast) =>
         {
             LocalizedString::from_fn(&|lang| fill!(template, lang, action = name.get(lang)))
         }
-        _ => general::describe_repair(forecast, made).unwrap_or_else(|| short.clone()),
+        _ => general::describe_repair(forecast, made).unwrap_or_else(|| at_most_brief.clone()),
     };
-    let stops_node = match made.actions() {
-        [only] => matches!(only.action, Action::Crash { .. } | Action::Pause(_)),
-        _ => false,
+    let cause = match made.kind {
+        _ if is_linked => Cause::Link,
+        MoveKind::Change(..) if changed_requests > 0 => Cause::Change(Replay::ChangedReply),
+        MoveKind::Change(..) if is_switch && has_replayed_moves => Cause::Change(Replay::SameInOtherVariant),
+        MoveKind::Change(..) => Cause::Change(Replay::Other),
+        _ => cause_of_actions(forecast, &short),
     };
-    let burst_actions = || forecast.burst().into_iter().flat_map(Move::actions);
     let mut acknowledgement = Acknowledgement {
         full: general::mention_replay(own.clone(), script, forecast.session(), made, changed_requests),
-        cause,
+        short,
         has_reason: own != name,
-        brief: brief.clone(),
+        brief,
         own,
         line: line.map(|it| it.number),
         is_outcome,
-        is_linked,
-        stops_node,
-        is_request: general::has_command(made.actions()),
-        has_request: burst_actions().any(general::is_command),
-        has_fault: burst_actions().any(|it| forecast::is_fault(&it.action)),
-        is_burst: forecast.burst().len() > 1,
-        is_replayed: matches!(made.kind, MoveKind::Change(..)),
-        has_changed_request: changed_requests > 0,
-        has_replayed_moves,
-        is_switch,
+        cause,
     };
     acknowledgement.cover_burst(script, forecast);
     acknowledgement
 }
 
+/// Returns the cause of the forecast's move or burst, which changes no setting and has the words `short`.
+fn cause_of_actions(forecast: &Forecast<'_>, short: &LocalizedString) -> Cause {
+    let burst = forecast.burst();
+    if !burst.iter().flat_map(|made| made.actions()).any(|it| forecast::is_fault(&it.action)) {
+        return Cause::Other;
+    }
+    let is_automatic = |made: &&Move| matches!(made.kind, MoveKind::Automatic { .. });
+    let has_request = forecast.moves_since_rest().iter().any(is_automatic)
+        || burst.iter().any(|made| general::has_command(made.actions()));
+    // The outcome of a request says nothing of a fault beside it.
+    Cause::Fault {
+        explained: if has_request || burst.len() > 1 { Vec::new() } else { nodes_in(short).collect() },
+    }
+}
+
 impl Acknowledgement {
+    pub(super) fn remark(&self, clause: &LocalizedString, voice: Voice<'_>) -> Remark {
+        Remark::new(RemarkKind::Move, self.line, clause.get(voice.lang), voice)
+    }
+
     /// Makes the clauses name every move of the burst, if the forecast's move ends one.
     fn cover_burst(&mut self, script: &Script, forecast: &Forecast<'_>) {
         let Some(burst) = quote_burst(script, forecast).or_else(|| general::describe_burst(forecast)) else {
             return;
         };
-        self.cause = burst.clone();
+        self.short = burst.clone();
         // The words about one move would hide what the faults before it have caused.
         let has_only_requests = forecast.burst().iter().all(|it| general::has_command(it.actions()));
         if !self.is_outcome || !has_only_requests {

@@ -25,6 +25,7 @@ use self::scan::{Scan, TESTED_STEPS, merged_us, scan, violation};
 use super::condition::{EVENT_NODES, Line, Role};
 use super::forecast::{Forecast, violation_step};
 use super::general;
+use super::remark::nodes_in;
 use super::script::Script;
 use crate::language::placeholders;
 use crate::strings;
@@ -151,6 +152,20 @@ impl Event {
             let names: Vec<String> = nodes.iter().map(|node| format!("{{{node}}}")).collect();
             Some(format_list(&names, lang))
         })
+    }
+
+    /// Returns whether both events have the same words as results, given their occurrences up to `step`.
+    pub(super) fn says_same(&self, other: &Self, step: u64, session: &Session) -> bool {
+        self.as_result().clauses(step, session) == other.as_result().clauses(step, session)
+    }
+
+    fn clauses(&self, step: u64, session: &Session) -> LocalizedString {
+        LocalizedString::from_fn(&|lang| self.clause(step, session, lang))
+    }
+
+    /// Returns the nodes that its clause names at `step`.
+    pub(super) fn named_nodes(&self, step: u64, session: &Session) -> Vec<NodeId> {
+        nodes_in(&self.clauses(step, session)).collect()
     }
 
     /// Returns the event as the result of a change, which need not say that it was replayed.
@@ -298,8 +313,7 @@ fn remove_leftovers(events: &mut Vec<Event>, unrelated: &[Event], script: &Scrip
         let latest_us = event.position.now_us.saturating_add(merged_us(forecast.before()));
         let is_same = |other: &Event| {
             other.position.now_us <= latest_us
-                && other.clause(other.step(), session, Lang::En)
-                    == event.clause(event.step(), session, Lang::En)
+                && other.clauses(other.step(), session) == event.clauses(event.step(), session)
         };
         let was_coming = || event.step() > forecast.move_step() && unrelated.iter().any(is_same);
         !event.is_violation && (is_undo || was_coming())

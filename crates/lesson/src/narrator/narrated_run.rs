@@ -48,7 +48,8 @@ use self::forecaster::Forecaster;
 use self::press::{Lead, Press};
 pub use self::refusal::Refusal;
 use self::refusal::RefusedMove;
-use super::remark::{Remark, RemarkKind};
+use super::answer::{Occasion, Presentation};
+use super::remark::{Remark, RemarkKind, Voice};
 use super::script::Script;
 use super::story::Story;
 use super::told_moves::ToldMoves;
@@ -59,16 +60,6 @@ pub const SLICE_STEPS: u64 = 48;
 /// The real time after a move within which another joins its burst even if the run rests, in microseconds. The first result
 /// cannot have been read by then.
 const BURST_GAP_US: u64 = 1_200_000;
-
-/// Where the sentence is shown.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Presentation {
-    /// In *Play*, above the history of the move.
-    #[default]
-    Play,
-    /// In a figure, which has no history and less room, and so tells each event in turn.
-    Figure,
-}
 
 /// What the narrator says at the cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -234,13 +225,16 @@ impl NarratedRun {
         let Some(story) = self.forecaster.told_story() else { return };
         let is_finished = self.press.plan.is_empty() && story.next_stop(session).is_none();
         let remarks = story.remarks(script, session, lang);
-        let answer = match self.presentation {
-            Presentation::Play if self.press.plan.is_empty() => story.answer(&remarks, script, session, lang),
-            Presentation::Play => {
-                story.brief_move(script, session, lang).or_else(|| remarks.first().cloned())
-            }
-            Presentation::Figure => self.caption(story, &remarks, script, session, lang),
+        let occasion = Occasion {
+            presentation: self.presentation,
+            has_next_move: !self.press.plan.is_empty(),
+            is_last_step: self.press.has_steps,
         };
+        let interim = match self.presentation {
+            Presentation::Play => None,
+            Presentation::Figure => self.interim_sentence(story, &remarks, session, lang),
+        };
+        let answer = interim.or_else(|| story.answer(&remarks, occasion, Voice { script, session, lang }));
         self.age_refusal(is_finished && !self.telling.is_finished, session, lang);
         let refusal = self.refused.as_ref().and_then(|refused| refused.describe(script, session, lang));
         let is_aside = self.presentation == Presentation::Play
@@ -252,12 +246,11 @@ impl NarratedRun {
         self.telling = Telling { sentence, remarks, is_finished, refusal };
     }
 
-    /// Returns the sentence of a figure.
-    fn caption(
+    /// Returns what a figure says before its answer: the button, the move, and then each event in turn.
+    fn interim_sentence(
         &self,
         story: &Story,
         remarks: &[Remark],
-        script: &Script,
         session: &Session,
         lang: Lang,
     ) -> Option<Remark> {
@@ -277,15 +270,7 @@ impl NarratedRun {
             return story.latest_remark(remarks, |kind| kind != RemarkKind::Situation).cloned();
         }
         let event = story.latest_remark(remarks, |kind| matches!(kind, RemarkKind::Event(_)));
-        if let Some(event) = event.filter(|event| self.holds_event && !event.is_superseded) {
-            return Some(event.clone());
-        }
-        if self.press.has_steps
-            && let Some(situation) = story.silent_change(remarks, session)
-        {
-            return Some(situation);
-        }
-        story.bare_answer(remarks, script, session, lang)
+        event.filter(|event| self.holds_event && !event.is_superseded).cloned()
     }
 
     /// Returns what the narrator said at the last [update](Self::update).

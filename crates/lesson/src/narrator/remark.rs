@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
-use faultscope_lab::i18n::Lang;
+use faultscope_lab::i18n::{Lang, LocalizedString};
 
 use super::condition::{Context, Line, Role};
 use super::evaluator::Evaluator;
@@ -78,9 +78,17 @@ impl Remark {
         Self { kind: RemarkKind::Refusal, line: None, is_superseded: false, text: MarkedText::plain(reason) }
     }
 
-    /// Wraps a finished sentence that names a figure's button.
-    pub(super) fn of_press(sentence: &str) -> Self {
+    /// Wraps finished words about a move.
+    pub(super) fn of_move(sentence: &str) -> Self {
         Self { kind: RemarkKind::Move, ..Self::refusal(sentence) }
+    }
+
+    /// Returns the nodes that the sentence names.
+    pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.text.spans.iter().filter_map(|(role, _)| match role {
+            sentence::Role::Node(node) => Some(*node),
+            _ => None,
+        })
     }
 
     /// Returns the sentence without its presentation.
@@ -94,6 +102,14 @@ impl Remark {
         let options = || RenderOptions { lang, ..RenderOptions::default() };
         remarks.iter().map(|remark| color_names(&remark.text, &mut scene, session, options())).collect()
     }
+}
+
+/// Returns the nodes whose placeholders, such as `{n1}`, a clause has in any language.
+pub(super) fn nodes_in(clause: &LocalizedString) -> impl Iterator<Item = NodeId> {
+    Lang::ALL
+        .into_iter()
+        .flat_map(|lang| placeholders::keys(clause.get(lang)))
+        .filter_map(|key| key.parse().ok())
 }
 
 /// Capitalises the article of a node's name, as in "the coordinator", wherever it starts a sentence.

@@ -12,6 +12,7 @@ use super::condition::{Context, Role};
 use super::evaluator::Evaluator;
 use super::event::{Event, step_before_last_action};
 use super::forecast::Forecast;
+use super::remark::nodes_in;
 use super::script::Script;
 use super::slices::Slices;
 use super::working_copy;
@@ -111,9 +112,10 @@ impl<'a> Situations<'a> {
 pub(super) async fn demote_undone_outcomes(events: &mut [Event], situations: &Situations<'_>) {
     let last_step = situations.evaluator.session.step();
     for event in events.iter_mut().filter(|it| it.is_outcome && it.superseded_step.is_some()) {
-        let name = event.node().map(|node| format!("{{{node}}}")).unwrap_or_default();
-        let is_named =
-            |situation: Option<Situation>| situation.is_some_and(|it| it.clause.en.contains(&name));
+        let node = event.node();
+        let is_named = |situation: Option<Situation>| {
+            situation.is_some_and(|it| node.is_none_or(|node| nodes_in(&it.clause).any(|it| it == node)))
+        };
         if is_named(situations.after(event.step()).await) && !is_named(situations.after(last_step).await) {
             event.is_outcome = false;
             event.is_routine = true;

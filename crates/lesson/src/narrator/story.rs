@@ -7,7 +7,7 @@ use faultscope_framework::run::move_log::{Move, MoveKind, MoveLog, applied_actio
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::Lang;
 
-use super::acknowledgement::{Acknowledgement, Origin, acknowledge, acknowledge_earlier_fault};
+use super::acknowledgement::{Acknowledgement, Cause, Origin, acknowledge, acknowledge_earlier_fault};
 use super::condition::{Line, Role};
 use super::control::find_button;
 use super::event::{self, Event, Selection, result_event};
@@ -147,7 +147,7 @@ impl Story {
         let linked_steps = replay.map(|it| it.changed_steps.as_slice());
         let changed_requests = forecast.changed_requests(script.start_actions(session), linked_steps).await;
         let selection = event::choose(script, &forecast, session, changed_requests.last()).await;
-        let mut acknowledgement = earlier_fault.or_else(|| {
+        let acknowledgement = earlier_fault.or_else(|| {
             let has_events = !selection.events.is_empty();
             Some(acknowledge(
                 script,
@@ -158,10 +158,6 @@ impl Story {
                 changed_requests.len(),
             ))
         });
-        if let Some(made) = &mut acknowledgement {
-            let is_automatic = |made: &&Move| matches!(made.kind, MoveKind::Automatic { .. });
-            made.has_request |= forecast.moves_since_rest().iter().any(is_automatic);
-        }
         let own_move = known.told.first().copied();
         let mut story =
             Self::conclude(script, &forecast, own_move, replay, acknowledgement, selection, judge.successes)
@@ -193,7 +189,7 @@ impl Story {
 
         let is_rest_outcome =
             script.line(Role::Situation, rest_line, ended).is_some_and(|line| line.is_outcome);
-        let is_replayed = acknowledgement.as_ref().is_some_and(|it| it.is_replayed);
+        let is_replayed = acknowledgement.as_ref().is_some_and(|it| matches!(it.cause, Cause::Change(_)));
         if is_replayed {
             mark_past_violations(&mut selection.events, &situations, at_rest.as_ref(), forecast).await;
         }

@@ -15,8 +15,10 @@ use faultscope_sim::{Action, KeyedRandom, StepKind};
 use super::{GAME_MOVES, Problem, Report, describe_error};
 use crate::language::moves::{Actor, Instruction, InstructionKind};
 use crate::language::scope::{Bindings, PredicateTemplate};
+use crate::narrator::answer::Occasion;
 use crate::narrator::control::{button_ids, find_button};
 use crate::narrator::forecast::{Forecast, Horizon};
+use crate::narrator::remark::Voice;
 use crate::narrator::slices::{Slices, run_to_end};
 use crate::narrator::{
     Challenge, NarratedRun, Presentation, Remark, RemarkKind, Script, Story, numbers, random_moves, reopen,
@@ -201,7 +203,11 @@ impl Visitor {
         let telling = narrated.telling();
         let is_met = |id: &str| self.met.iter().any(|met| met == id);
         let story = narrated.story();
-        let result = story.and_then(|story| story.bare_answer(&telling.remarks, script, session, *lang));
+        // A figure has only the result, where it has no room for more.
+        let in_figure = Occasion { presentation: Presentation::Figure, ..Occasion::default() };
+        let result = story.and_then(|story| {
+            story.answer(&telling.remarks, in_figure, Voice { script, session, lang: *lang })
+        });
         let mut own_remarks = telling.remarks.clone();
         own_remarks.extend(
             story

@@ -12,7 +12,8 @@ use faultscope_sim::Action;
 
 use super::press::{Lead, Press};
 use super::refusal::shown_label;
-use super::{NarratedRun, Presentation, Refusal};
+use super::{NarratedRun, Refusal};
+use crate::narrator::answer::Presentation;
 use crate::narrator::control::control_label;
 use crate::narrator::plan::{PlannedMove, button_with};
 use crate::narrator::told_moves::ToldMoves;

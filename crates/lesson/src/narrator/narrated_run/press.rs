@@ -81,7 +81,7 @@ impl Press {
     /// Returns the sentence that the reader has pressed the button, if its label is the author's.
     pub(super) fn name_button(&self, lang: Lang) -> Option<Remark> {
         let clause = fill!(strings::NARRATOR_PRESSED, lang, label = self.label.as_ref()?);
-        Some(Remark::of_press(&fill!(strings::NARRATOR_SENTENCE, lang, clause)))
+        Some(Remark::of_move(&fill!(strings::NARRATOR_SENTENCE, lang, clause)))
     }
 }
 

@@ -4,8 +4,9 @@ use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, fill};
 
-use super::{BURST_GAP_US, NarratedRun, Presentation};
+use super::{BURST_GAP_US, NarratedRun};
 use crate::language::sentence::reading_us;
+use crate::narrator::answer::Presentation;
 use crate::narrator::control::control_label;
 use crate::narrator::script::Script;
 use crate::strings;
