@@ -1,4 +1,4 @@
-//! Benchmarks of simulation, seeking, playback, setups, hints and grading in the browser. Only the results are asserted.
+//! Benchmarks of simulation, seeking, playback, hints and grading in the browser. Only the results are asserted.
 //! The exhaustive tier repeats them, and prints the measured times.
 
 use faultscope_assignment::AssignmentRoute;
@@ -15,7 +15,6 @@ checks![
     Once(throughput_benchmark_matches_native),
     Once(seek_benchmark_reaches_requested_steps),
     Once(grading_time_of_a_class),
-    Once(edit_time_of_the_largest_setups),
     Once(hint_time_of_every_puzzle),
     Once(pass_time_on_one_and_two_workers),
     Once(frame_time_of_every_lab)
@@ -34,25 +33,8 @@ const FRAME_BUDGET_MS: f64 = 2.0;
 /// The budget for grading 200 hand-ins of 20 questions, in seconds.
 const GRADING_BUDGET_SECONDS: f64 = 10.0;
 
-/// The budget for the script time of one edit of a setup, in milliseconds.
-const EDIT_BUDGET_MS: f64 = 100.0;
-
 /// The budget for 95% of hints, in milliseconds.
 const HINT_BUDGET_MS: f64 = 1_000.0;
-
-/// A script whose `timeEdit(name, text)` sets a field, and returns the milliseconds until the page's last change.
-const EDIT_TIMER_JS: &str = "window.timeEdit = async (name, text) => {
-    const field = document.querySelector(`[name=${name}]`);
-    const startMs = performance.now();
-    let endMs = startMs;
-    const observer = new MutationObserver(() => { endMs = performance.now(); });
-    observer.observe(document.querySelector('main'), { subtree: true, childList: true, characterData: true });
-    field.value = text;
-    field.dispatchEvent(new Event(field.options ? 'change' : 'input', { bubbles: true }));
-    await harness.settle();
-    observer.disconnect();
-    return endMs - startMs;
-};";
 
 /// A script that makes the harness's frames of 50 ms look like those of a 60 Hz display, so that each does as much
 /// work as it would there. `timeFrames(count)` returns the duration of each, including the renders that it causes.
@@ -101,105 +83,6 @@ fn frame_time_of_every_lab() {
         );
         page.finish();
     }
-}
-
-/// A setup's page, and the duration and field of each edit so far.
-struct EditTimer {
-    page: Page,
-    durations_ms: Vec<(f64, String)>,
-}
-
-impl EditTimer {
-    /// Opens a setup, makes the edits, and prints their times.
-    fn measure(link: &str, make_edits: impl FnOnce(&mut Self)) {
-        let mut page = Page::open_with_script(&format!("#setup:{link}"), View::DESKTOP, EDIT_TIMER_JS);
-        page.wait_for("document.querySelector('.figure-picture')");
-        let mut timer = Self { page, durations_ms: Vec::new() };
-        make_edits(&mut timer);
-        let Self { page, mut durations_ms } = timer;
-        durations_ms.sort_by(|one, other| other.0.total_cmp(&one.0));
-        let ((max_ms, slowest), count) = (&durations_ms[0], durations_ms.len());
-        println!(
-            "{link}: {count} edits, p50 {:.0} ms, max {max_ms:.0} ms ({slowest}): the budget is {EDIT_BUDGET_MS} ms",
-            durations_ms[count / 2].0
-        );
-        page.finish();
-    }
-
-    /// Makes an edit, and returns whether it was accepted.
-    fn try_edit(&mut self, name: &str, text: &str) -> bool {
-        let ms = self.page.eval(&format!("timeEdit('{name}', {})", json!(text))).as_f64().unwrap();
-        let choice = self.page.eval("document.querySelector('main select')?.value ?? ''");
-        self.durations_ms.push((ms, format!("{name}, {choice}")));
-        self.page.eval("!document.querySelector('.bad:not(:empty)')") == true
-    }
-
-    fn edit(&mut self, name: &str, text: &str) {
-        assert!(
-            self.try_edit(name, text),
-            "{name}: {}",
-            self.page.eval("document.querySelector('.bad:not(:empty)').textContent")
-        );
-    }
-
-    fn options(&mut self, name: &str) -> Vec<String> {
-        let script = format!("[...document.querySelectorAll('[name={name}] option')].map(it => it.value)");
-        serde_json::from_value(self.page.eval(&script)).unwrap()
-    }
-}
-
-fn edit_time_of_the_largest_setups() {
-    let list = |count: u32, separator: &str, item: &dyn Fn(u32) -> String| {
-        Vec::from_iter((1..=count).map(item)).join(separator)
-    };
-    EditTimer::measure("raft", |timer| {
-        for round in 0..5_u32 {
-            let log = |server: u32| format!("n{server}:{}", format!(" {}", server + round).repeat(12));
-            timer.edit("logs", &list(9, "\n", &log));
-        }
-    });
-    EditTimer::measure("ring", |timer| {
-        timer.edit("size", "1000");
-        timer.edit("keys", &list(32, " ", &|key| (31 * key).to_string()));
-        for round in 0..5_u32 {
-            let tokens = |server: u32| list(4, " ", &|token| (200 * token + 17 * server + round).to_string());
-            timer.edit("servers", &list(10, "\n", &|server| format!("S{server}: {}", tokens(server))));
-        }
-    });
-    EditTimer::measure("commit", |timer| {
-        for variant in timer.options("variant") {
-            timer.edit("variant", &variant);
-            for name in ["votes", "crash"] {
-                timer.options(name).iter().rev().for_each(|option| timer.edit(name, option));
-            }
-        }
-    });
-    EditTimer::measure("ring/servers", |timer| {
-        let servers = |weight: &str| list(200, "\n", &|host| format!("10.0.1.{host}:11211 {weight}"));
-        timer.edit("keys", &list(100, "\n", &|key| format!("user:{key}")));
-        timer.edit("change", "-10.0.1.1:11211");
-        let backend = list(200, "\n", &|host| format!("server 10.0.1.{host}:11211 10.0.1.{host} weight 5"));
-        // By default, a Cassandra node has 16 tokens.
-        let tokens = list(200 * 16, "\n", &|row| {
-            format!("10.0.1.{}:11211 rack1 Up Normal {}", row % 200 + 1, (i64::from(row) - 1600) << 52)
-        });
-        // These two take no plain list, so they come last, and refuse the previous client's.
-        let configs = [("haproxy", backend), ("cassandra", tokens)];
-        for client in timer.options("client").into_iter().filter(|id| configs.iter().all(|it| it.0 != id)) {
-            timer.edit("client", &client);
-            if timer.page.eval("!document.querySelector('[name=servers]')") == true {
-                timer.edit("partitions", "200");
-            } else {
-                // Some clients have no weights.
-                timer.try_edit("servers", &servers("5"));
-                timer.edit("servers", &servers(""));
-            }
-        }
-        for (client, config) in configs {
-            timer.try_edit("client", client);
-            timer.edit("servers", &config);
-        }
-    });
 }
 
 /// Measures from the drop to the finished table. The hand-ins are written natively, so full marks also show that both

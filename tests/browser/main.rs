@@ -63,6 +63,7 @@ mod playback;
 mod playground;
 mod practice;
 mod prelude;
+mod presses;
 mod puzzles;
 mod reader_colors;
 mod responsive;
@@ -157,5 +158,6 @@ fn main() -> std::process::ExitCode {
         smoke::CHECKS,
         spacetime::CHECKS,
         benchmarks::CHECKS,
+        presses::CHECKS,
     ])
 }

@@ -443,6 +443,28 @@ impl Page {
         value.unwrap_or_else(|| self.fail(&format!("unknown performance metric {name}")))
     }
 
+    /// Starts to record the browser's trace events of these categories. There can be only one trace at a time.
+    pub(crate) fn start_trace(&mut self, categories: &[&str]) {
+        let config = json!({ "includedCategories": categories, "excludedCategories": ["*"] });
+        self.call("Tracing.start", json!({ "traceConfig": config }));
+    }
+
+    /// Ends the trace, and returns its events.
+    pub(crate) fn end_trace(&mut self) -> Vec<Value> {
+        self.send("Tracing.end", json!({}));
+        let mut events = Vec::new();
+        loop {
+            let Some(mut event) = self.tab.connection.next_event(HANG_TIMEOUT) else {
+                self.fail("the trace did not end")
+            };
+            match (event.method.as_str(), event.params["value"].as_array_mut()) {
+                ("Tracing.tracingComplete", _) => return events,
+                ("Tracing.dataCollected", Some(more)) => events.append(more),
+                _ => self.on_event(&event),
+            }
+        }
+    }
+
     /// Returns all console lines so far, such as `log: ready`.
     pub(crate) fn console(&mut self) -> Vec<String> {
         self.drain_events();
