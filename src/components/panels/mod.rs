@@ -59,7 +59,7 @@ pub(crate) use recorder::Recorder;
 pub(crate) use rules::Rules;
 pub(crate) use run_until_sheet::RunUntilSheet;
 pub(crate) use search_sheet::SearchSheet;
-pub(crate) use selection_card::{Menus, selection_popover, selection_sheet};
+pub(crate) use selection_card::{FigureMenus, LabMenus, selection_popover, selection_sheet};
 pub(crate) use settings::SettingsSheet;
 pub(crate) use share::ShareSheet;
 pub(crate) use shortcuts_sheet::ShortcutsSheet;

@@ -11,29 +11,42 @@ use super::{PanelProps, context_actions, inspector};
 use crate::components::icons::icon;
 use crate::prelude::*;
 
-/// The functions that list a selection's actions.
-#[derive(Clone, Copy)]
-pub(crate) struct Menus {
-    node: fn(&Session, NodeId, &PanelProps) -> NodeMenu,
-    message: fn(&Session, &InFlightMessage, &PanelProps) -> Vec<ContextAction>,
+/// The lists of a selection's actions.
+pub(crate) trait Menus {
+    fn node(&self, session: &Session, id: NodeId, props: &PanelProps) -> NodeMenu;
+
+    fn message(&self, session: &Session, flight: &InFlightMessage, props: &PanelProps) -> Vec<ContextAction>;
 }
 
-impl Menus {
-    /// Those of a page on which an exercise may restrict the actions.
-    pub(crate) const LAB: Self = Self {
-        node: |session, id, props| NodeMenu::new(session, id, props.rules.as_ref(), props.lang),
-        message: |session, flight, props| message_actions(session, flight, props.rules.as_ref(), props.lang),
-    };
-    /// Those of a figure, which must not download the code of exercises.
-    pub(crate) const FIGURE: Self = Self {
-        node: |session, id, props| NodeMenu::unrestricted(session, id, props.lang),
-        message: |_, flight, props| all_message_actions(flight, props.lang),
-    };
+/// The menus of a page on which an exercise may restrict the actions.
+pub(crate) struct LabMenus;
+
+impl Menus for LabMenus {
+    fn node(&self, session: &Session, id: NodeId, props: &PanelProps) -> NodeMenu {
+        NodeMenu::new(session, id, props.rules.as_ref(), props.lang)
+    }
+
+    fn message(&self, session: &Session, flight: &InFlightMessage, props: &PanelProps) -> Vec<ContextAction> {
+        message_actions(session, flight, props.rules.as_ref(), props.lang)
+    }
+}
+
+/// The menus of a figure, which must not download the code of exercises.
+pub(crate) struct FigureMenus;
+
+impl Menus for FigureMenus {
+    fn node(&self, session: &Session, id: NodeId, props: &PanelProps) -> NodeMenu {
+        NodeMenu::unrestricted(session, id, props.lang)
+    }
+
+    fn message(&self, _: &Session, flight: &InFlightMessage, props: &PanelProps) -> Vec<ContextAction> {
+        all_message_actions(flight, props.lang)
+    }
 }
 
 /// Renders the popover, which follows the selection and does not take the focus. The diagram positions it
 /// through `node`.
-pub(crate) fn selection_popover(panel: &PanelProps, node: NodeRef, menus: Menus) -> Html {
+pub(crate) fn selection_popover(panel: &PanelProps, node: NodeRef, menus: &dyn Menus) -> Html {
     let Some((title, content)) = card_content(panel, menus) else { return html! {} };
     let onclick = panel.on_intent.reform(|_: MouseEvent| Intent::Select(Selection::Nothing));
     html! {
@@ -47,7 +60,7 @@ pub(crate) fn selection_popover(panel: &PanelProps, node: NodeRef, menus: Menus)
 }
 
 /// Renders the actions as a sheet, or nothing if there is no selection.
-pub(crate) fn selection_sheet(props: &PanelProps, menus: Menus) -> Html {
+pub(crate) fn selection_sheet(props: &PanelProps, menus: &dyn Menus) -> Html {
     let Some((title, content)) = card_content(props, menus) else { return html! {} };
     html! {
         <Sheet {title} class="actions" lang={props.lang} on_intent={deselect_on_close(&props.on_intent)}>{ content }</Sheet>
@@ -55,7 +68,7 @@ pub(crate) fn selection_sheet(props: &PanelProps, menus: Menus) -> Html {
 }
 
 /// Returns the card's title and content for the selection.
-fn card_content(props: &PanelProps, menus: Menus) -> Option<(String, Html)> {
+fn card_content(props: &PanelProps, menus: &dyn Menus) -> Option<(String, Html)> {
     let session = props.handle.read();
     match props.selection {
         Selection::Nothing => None,
@@ -78,10 +91,15 @@ fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
     })
 }
 
-fn node_content(session: &Session, id: NodeId, props: &PanelProps, menus: Menus) -> Option<(String, Html)> {
+fn node_content(
+    session: &Session,
+    id: NodeId,
+    props: &PanelProps,
+    menus: &dyn Menus,
+) -> Option<(String, Html)> {
     let node = session.world().node(id)?;
     let name = session.node_name(id, props.lang);
-    let NodeMenu { lab_actions, actions } = (menus.node)(session, id, props);
+    let NodeMenu { lab_actions, actions } = menus.node(session, id, props);
     let inspect = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
         on_intent.emit(Intent::Tab(Tab::Node));
         on_intent.emit(Intent::SelectWithoutPopover(Selection::Node(id)));
@@ -134,11 +152,11 @@ fn message_content(
     session: &Session,
     flight: &InFlightMessage,
     props: &PanelProps,
-    menus: Menus,
+    menus: &dyn Menus,
 ) -> (String, Html) {
     let name = flight.body.name();
     let kind = session.lab().message_kind(name).map_or(0, |kind| kind.color_index);
-    let actions = (menus.message)(session, flight, props);
+    let actions = menus.message(session, flight, props);
     let content = html! {
         <>
             <div class="selection-header">

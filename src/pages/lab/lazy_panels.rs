@@ -11,8 +11,8 @@ use super::LabPage;
 use crate::components::chunk_loader::ChunkLoader;
 use crate::components::diagram::canvas::SVG_WRITER;
 use crate::components::panels::{
-    BranchSheet, CompareSheet, ConsolePanel, ExperimentSheet, FaultSheet, LegendSheet, LessonPanel,
-    LessonProps, Menus, PanelProps, PlayPanel, PlayProps, Recorder, RunUntilSheet, SearchSheet,
+    BranchSheet, CompareSheet, ConsolePanel, ExperimentSheet, FaultSheet, FigureMenus, LabMenus, LegendSheet,
+    LessonPanel, LessonProps, PanelProps, PlayPanel, PlayProps, Recorder, RunUntilSheet, SearchSheet,
     SettingsSheet, ShareSheet, ShortcutsSheet, VariantsSheet, about_sheet, cost_table, selection_popover,
     selection_sheet,
 };
@@ -164,8 +164,8 @@ struct FigureMenu;
 impl Views for FigureMenu {
     fn render(&self, _: &LabPage, _: &Context<LabPage>, view: LazyView<'_>, panel: PanelProps) -> Html {
         match view {
-            LazyView::Popover(node) => selection_popover(&panel, node.clone(), Menus::FIGURE),
-            _ => selection_sheet(&panel, Menus::FIGURE),
+            LazyView::Popover(node) => selection_popover(&panel, node.clone(), &FigureMenus),
+            _ => selection_sheet(&panel, &FigureMenus),
         }
     }
 }
@@ -198,8 +198,8 @@ impl Views for Panels {
             }
             LazyView::Inspect => page.view_inspect(ctx, &panel),
             LazyView::Console => html! { <ConsolePanel ..panel /> },
-            LazyView::Popover(node) => selection_popover(&panel, node.clone(), Menus::LAB),
-            LazyView::Sheet(Overlay::Actions) => selection_sheet(&panel, Menus::LAB),
+            LazyView::Popover(node) => selection_popover(&panel, node.clone(), &LabMenus),
+            LazyView::Sheet(Overlay::Actions) => selection_sheet(&panel, &LabMenus),
             _ => Html::default(),
         }
     }
