@@ -1,4 +1,4 @@
-//! The command's only list of extensions. Their modules are private, so the rest of the command cannot name them.
+//! The command's list of extensions. Their modules are private, so the rest of the command cannot name them.
 
 #[cfg(feature = "assignments")]
 #[path = "../../../extensions/assignments/cli/mod.rs"]
@@ -10,7 +10,7 @@ mod histories;
 #[path = "../../../extensions/playground/cli/mod.rs"]
 mod playground;
 
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 
 use crate::hooks::{ExtensionCommand, RunHooks};
 
@@ -20,7 +20,7 @@ pub(crate) static RUN_HOOKS: &[&dyn RunHooks] = &[
     &playground::Playground,
 ];
 
-// The subcommands that extensions add. A doc comment on this type or the next two would appear in the help.
+// The subcommands that extensions add. A doc comment on this type would appear in the help.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
     /// Judge a stored Maelstrom run, or check a Jepsen history or a run for linearizability.
@@ -41,20 +41,4 @@ impl Command {
             Self::Grade(ref args) => args,
         }
     }
-}
-
-// The options that they add to every subcommand that selects a run.
-#[derive(Clone, Debug, Args)]
-pub(crate) struct RunOptions {
-    #[cfg(feature = "playground")]
-    #[command(flatten)]
-    playground: playground::ProgramOptions,
-}
-
-// The options that they add to `check`.
-#[derive(Debug, Args)]
-pub(crate) struct CheckOptions {
-    #[cfg(feature = "playground")]
-    #[command(flatten)]
-    playground: playground::LevelOptions,
 }

@@ -5,7 +5,9 @@ use indicatif::ProgressBar;
 
 use crate::arguments::{CheckArgs, RunSelection};
 use crate::prelude::*;
-use crate::unused_options::Rule;
+
+/// Option names, whether they take effect in this invocation, and the explanation if they do not.
+pub(crate) type Rule = (&'static [&'static str], bool, String);
 
 /// The parsed arguments of a subcommand that an extension adds.
 pub(crate) trait ExtensionCommand {

@@ -6,7 +6,7 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory, FromArgMatches};
 use faultscope_lab::cli_tool::{one_line, with_suggestion};
 
-use crate::arguments::{Command, CommandLine};
+use crate::command_line::{Command, CommandLine};
 use crate::prelude::*;
 use crate::{tools, unused_options};
 

@@ -12,10 +12,12 @@ mod address;
 mod arguments;
 mod bench;
 mod check;
+mod command_line;
 mod error;
 mod exercise;
 mod experiment;
 mod explore;
+mod extension_options;
 mod extensions;
 mod gif_export;
 mod hooks;
@@ -46,7 +48,8 @@ mod why;
 use std::io::{self, BufWriter, Write};
 use std::process::ExitCode;
 
-use arguments::{Command, LessonFormat, RunFormat, ToolCall};
+use arguments::{LessonFormat, RunFormat};
+use command_line::{Command, ToolCall};
 use error::{CliError, CliOutcome};
 use invocation::Invocation;
 

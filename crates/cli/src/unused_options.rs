@@ -4,12 +4,11 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, ValueEnum};
 
 use crate::arguments::{
-    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, FaultsArg, LessonFormat, QuizFormat,
-    RunArgs, RunFormat,
+    BenchArgs, CheckArgs, ExperimentArgs, ExperimentFormat, FaultsArg, LessonFormat, QuizFormat, RunArgs,
+    RunFormat,
 };
-
-/// Option names, whether they take effect in this invocation, and the explanation if they do not.
-pub(crate) type Rule = (&'static [&'static str], bool, String);
+use crate::command_line::Command;
+use crate::hooks::Rule;
 
 const NEMESIS_OPTIONS: &[&str] = &["fault_rate", "fault_budget", "no_heal"];
 

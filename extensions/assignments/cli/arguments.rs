@@ -4,8 +4,8 @@ use clap::{Args, ValueEnum};
 use faultscope_program_check::FaultLevel;
 
 use crate::arguments::LangArg;
-use crate::extensions::playground::parse_level;
-use crate::unused_options::Rule;
+use crate::extension_options::playground::parse_level;
+use crate::hooks::Rule;
 
 #[derive(Debug, Args)]
 pub(crate) struct GradeArgs {

@@ -30,11 +30,10 @@ use self::authors::{Author, find_authors};
 use self::report::{GradeRow, print_rows};
 use self::roster::{Roster, Student};
 use self::submissions::{Submission, load_submissions};
-use crate::hooks::ExtensionCommand;
+use crate::hooks::{ExtensionCommand, Rule};
 use crate::input::load_lesson;
 use crate::prelude::*;
 use crate::strings;
-use crate::unused_options::Rule;
 
 /// The number of replacement seeds to try when the lesson's claims fail under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;

@@ -13,9 +13,8 @@ use faultscope_scene::{SvgOptions, svg};
 use serde_json::Value as Json;
 
 pub(super) use self::arguments::HistoryArgs;
-use crate::hooks::ExtensionCommand;
+use crate::hooks::{ExtensionCommand, Rule};
 use crate::prelude::*;
-use crate::unused_options::Rule;
 use crate::{input, output, run};
 
 /// The width of the picture, in pixels.

@@ -25,9 +25,10 @@ const EDITOR_DIR: &str = "extensions/playground/editor/";
 const PLAYGROUND_USERS: [&str; 2] = [EDITOR_DIR, "crates/site/"];
 
 /// The only files outside `extensions/` that may use an extension's crates, apart from the browser tests.
-pub(super) const EXTENSION_LISTS: [&str; 4] = [
+pub(super) const EXTENSION_LISTS: [&str; 5] = [
     "src/extensions.rs",
     "crates/catalogue/src/lib.rs",
+    "crates/cli/src/extension_options.rs",
     "crates/cli/src/extensions.rs",
     "crates/site/src/extensions.rs",
 ];

@@ -83,6 +83,7 @@ fn module_path(file: &str) -> Option<Path<'_>> {
     let (mut path, relative) = match file.splitn(4, '/').collect::<Vec<_>>()[..] {
         ["extensions", _, "page" | "cli", relative] if relative.starts_with("tests/") => return None,
         ["extensions", name, "page", relative] => (vec!["", "extensions", name], relative),
+        ["extensions", name, "cli", "options"] => (vec!["crates/cli/", "extension_options"], name),
         ["extensions", name, "cli", relative] => (vec!["crates/cli/", "extensions", name], relative),
         _ => {
             let (package, relative) = file.split_once("src/")?;
