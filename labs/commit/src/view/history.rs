@@ -41,6 +41,8 @@ pub(super) struct Transfer {
     pub(super) no_votes: VecSet<NodeId>,
     /// The banks of `no_votes` that aborted because another bank asked for the decision before they had voted.
     pub(super) aborted_when_asked: VecSet<NodeId>,
+    /// The banks that have had to ask for the decision, after a timeout or a restart.
+    askers: VecSet<NodeId>,
     /// Whether any vote has reached a node that collects them.
     pub(super) has_counted_vote: bool,
     /// Each server's latest decision.
@@ -83,6 +85,7 @@ impl Transfer {
             yes_votes: VecMap::new(),
             no_votes: VecSet::new(),
             aborted_when_asked: VecSet::new(),
+            askers: VecSet::new(),
             has_counted_vote: false,
             decisions: VecMap::new(),
             forgotten_by: VecSet::new(),
@@ -160,6 +163,8 @@ pub(crate) struct TransferHistory {
     deliveries: Vec<(NodeId, u32)>,
     /// Whether the latest step delivered one of those again.
     pub(super) is_repeat: bool,
+    /// Whether a bank decided in the latest step, after it had had to ask.
+    pub(super) is_late_decision: bool,
     /// The transfer that the latest step concerned, if there is exactly one.
     pub(super) subject: Option<TransactionId>,
     /// Whether there are more, because one forced write released the notes of several.
@@ -377,9 +382,19 @@ impl TransferHistory {
                 self.update(transaction, |transfer| _ = transfer.backups.insert(node.id));
             }
             Note::Blocked { transaction, .. } => {
-                self.update(transaction, |transfer| _ = transfer.blocked_us.get_or_insert(at_us));
+                self.update(transaction, |transfer| {
+                    transfer.blocked_us.get_or_insert(at_us);
+                    transfer.askers.insert(node.id);
+                });
+            }
+            Note::ParticipantRecovered { ref uncertain } => {
+                for &transaction in uncertain {
+                    self.update(transaction, |transfer| _ = transfer.askers.insert(node.id));
+                }
             }
             Note::Decided { transaction, decision, .. } => {
+                self.is_late_decision =
+                    self.transfer(transaction).is_some_and(|it| it.askers.contains(&node.id));
                 self.decide(world, node.id, transaction, decision);
                 self.update(transaction, |transfer| {
                     if transfer.is_decided() {
@@ -403,6 +418,7 @@ impl History<Commit> for TransferHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         self.record_data_loss(world, step);
         self.is_repeat = false;
+        self.is_late_decision = false;
         let mut noted: VecSet<TransactionId> = step.notes().filter_map(noted_transfer).collect();
         // This note names no transfer, but the messages that follow it do.
         if step.notes().any(|note| matches!(note, Note::CoordinatorRecovered { .. })) {

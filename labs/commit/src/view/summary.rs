@@ -34,6 +34,7 @@ use crate::{Node, World, query};
 /// - `erased_banks`, `erased_coordinator`: the banks that have lost both memory and disk, and whether the coordinator has.
 /// - `reused_id`: whether a client that lost both gave its latest request the ID of a finished transfer.
 /// - `repeat`: whether the latest step delivered a message that its receiver already had.
+/// - `late_decision`: whether a bank decided in that step, after it had had to ask.
 pub(super) fn figures(world: World<'_>, history: &TransferHistory, money: &Money) -> Map<String, Value> {
     let focus = history.focus(world);
     let banks = |test: &dyn Fn(Node<'_>) -> bool| -> VecSet<NodeId> {
@@ -102,6 +103,7 @@ pub(super) fn figures(world: World<'_>, history: &TransferHistory, money: &Money
         "erased_coordinator": history.erased.contains(&NodeId::server(1)),
         "reused_id": history.is_id_reused,
         "repeat": history.is_repeat,
+        "late_decision": history.is_late_decision,
     })])
 }
 
