@@ -19,6 +19,8 @@ mod picture;
 mod remark;
 mod tally;
 
+use std::cmp::Ordering;
+
 use faultscope_lab::prelude::*;
 use faultscope_lab_shared::raft_diagram;
 use faultscope_protocol::raft::{Message, Note, Raft, Role};
@@ -88,6 +90,7 @@ impl LabView for RaftModel {
                 "term",
                 "reaches_majority",
                 "reaches_client",
+                "applied_request",
                 "ignores_client",
                 "follows",
                 "cut_off",
@@ -167,7 +170,8 @@ impl LabView for RaftModel {
 /// Describes the running `leader` with the highest term, if any, and its `term`:
 ///
 /// - `reaches_majority`, `reaches_client`: whether a majority, and the first client, can exchange messages with it.
-/// - `ignores_client`: whether it has applied a later serial number than that of the first client's request.
+/// - `applied_request`, `ignores_client`: whether the last serial number that it has applied is that of the first client's
+///   request, or a later one.
 /// - `follows`: whether a majority that it reaches follows it.
 /// - `unreachable`, `cut_off`: the voters that cannot answer it, and those of them that are running.
 /// - `uncommitted`: the number of its entries that it does not know to be committed.
@@ -187,14 +191,14 @@ fn leader_summary(world: World<'_>) -> Option<Value> {
     let cut_off: Vec<NodeId> = unreachable.iter().copied().filter(is_running).collect();
     let client = NodeId::client(1);
     let call = world.node(client).and_then(|node| node.machine()?.as_client()?.call);
-    let ignores_client =
-        call.zip(leader.sessions.get(&client)).is_some_and(|(call, last)| call.serial < last.0);
+    let applied = call.zip(leader.sessions.get(&client)).map(|(call, last)| last.0.cmp(&call.serial));
     Some(json!({
         "leader": id,
         "term": term,
         "reaches_majority": leader.config.is_majority(reaches),
         "reaches_client": reaches(client),
-        "ignores_client": ignores_client,
+        "applied_request": applied.is_some_and(Ordering::is_eq),
+        "ignores_client": applied.is_some_and(Ordering::is_gt),
         "follows": leader.config.is_majority(follows),
         "cut_off": cut_off,
         "unreachable": unreachable,
