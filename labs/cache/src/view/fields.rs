@@ -3,7 +3,7 @@
 use faultscope_lab::prelude::*;
 use faultscope_protocol::cache::{App, Content, PRICE, PRIMARY, Role, State};
 
-use crate::strings::price;
+use crate::strings::{price, timer_name};
 use crate::{Node, World, query};
 
 /// Serialises a node's state. Of a database that is down, only the price is known.
@@ -50,11 +50,16 @@ pub(super) fn progress(world: World<'_>) -> Value {
     json!({
         "strategy": world.params().map(|params| params.strategy.id()),
         "is_automatic": query::is_automatic(world),
+        "has_more_steps": query::is_automatic(world) || world.nodes().any(has_scheduled_step),
         "is_healthy": world.partitions().is_empty() && world.nodes().all(|node| node.status == Status::Up),
         "holds_old_price": held.is_some_and(|version| version < query::served_version(world, PRIMARY)),
         "writer_phase": writer.map(|node| query::app(node).map_or("down", phase)),
         "writer_next": writer.and_then(|node| node.machine()?.next_operation()),
     })
+}
+
+fn has_scheduled_step(node: Node<'_>) -> bool {
+    node.timers().any(|timer| node.timer_name(timer) == timer_name::SCHEDULED_STEP)
 }
 
 fn phase(app: &App) -> &'static str {
