@@ -31,6 +31,7 @@ pub mod lessons_and_traces;
 mod list;
 pub mod narrator;
 pub mod opening;
+pub mod oracles;
 pub mod pacing;
 pub mod pacing_recording;
 pub mod prelude;

@@ -10,6 +10,7 @@ mod hints;
 mod lab_rules;
 pub(crate) mod moves;
 mod picture;
+mod stated_figures;
 mod wording;
 
 use std::collections::BTreeMap;

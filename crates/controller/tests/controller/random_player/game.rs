@@ -15,7 +15,7 @@ use faultscope_sim::{MonitorStatus, StepKind};
 
 use super::headline::Headline;
 use super::moves::{Move, UNDO, VARIANT};
-use super::{hints, lab_rules, picture, wording};
+use super::{hints, lab_rules, picture, stated_figures, wording};
 use crate::driver::narrator_text;
 use crate::prelude::*;
 use crate::screen::{DESKTOP, PHONE, SHORT_PHONE};
@@ -125,6 +125,7 @@ impl Game {
             game.check_quiet_start();
             game.check_narrator();
             game.check_rest();
+            game.check_stated_figures();
             for made in moves {
                 game.make(*made);
                 game.check_link();
@@ -291,6 +292,7 @@ impl Game {
         if view.is_finished {
             self.check_rest();
             self.check_headline();
+            self.check_stated_figures();
         }
         self.check_lab_rules();
     }
@@ -313,6 +315,14 @@ impl Game {
         let problem = headline.problem(self.headline.as_ref(), sentence, tells_violation, session.lab().id);
         drop(session);
         problem.into_iter().for_each(|problem| self.report(problem));
+    }
+
+    /// Both languages fill the same placeholders, so English stands for them.
+    fn check_stated_figures(&mut self) {
+        let view = self.screen.page.controller.state.narrator_view();
+        let Some(sentence) = view.sentence.as_ref().filter(|_| self.lang == Lang::En) else { return };
+        let problems = stated_figures::problems(&sentence.text(), &self.screen.page.session());
+        problems.into_iter().for_each(|problem| self.report(problem));
     }
 
     fn check_lab_rules(&mut self) {
