@@ -47,6 +47,8 @@ pub(super) struct Acknowledgement {
     pub(super) has_reason: bool,
     /// Whether `own` gives the result too.
     pub(super) is_outcome: bool,
+    /// Whether it switched the variant.
+    pub(super) is_switch: bool,
     pub(super) cause: Cause,
 }
 
@@ -185,6 +187,7 @@ pub(super) fn acknowledge(
         own,
         line: line.map(|it| it.number),
         is_outcome,
+        is_switch,
         cause,
     };
     acknowledgement.cover_burst(script, forecast);

@@ -150,6 +150,12 @@ impl Voice<'_> {
         Remark::new(kind, None, &self.session.template(clause, self.lang), self)
     }
 
+    /// Returns the opening that has no conditions, which is true of any run of the variant.
+    pub(super) fn plain_opening(self) -> Option<Remark> {
+        let openings = self.script.lines(Role::Opening, self.session).filter(|it| it.conditions.is_empty());
+        self.first_remark(RemarkKind::Opening, openings).map(|(opening, _)| opening)
+    }
+
     /// Returns the one or two sentences that introduce the run.
     pub(super) fn opening_remarks(self) -> Vec<Remark> {
         let Self { script, session, lang } = self;

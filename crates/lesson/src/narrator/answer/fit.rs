@@ -40,9 +40,9 @@ impl Remark {
 ///
 /// 1. All of it. Before a new situation, the move's reason must fit the room of a figure, since it is not worth smaller type.
 /// 2. With the move shortened to its cause.
-/// 3. Without the move, if that makes room for a second outcome.
+/// 3. Without the move, if that makes room for a second outcome or a new situation.
 /// 4. With the cause, but without the addition.
-/// 5. With the move only mentioned in *Play*, and left out of a figure.
+/// 5. With the move only mentioned in *Play*, and left out of a figure. A move that is the result is summarised.
 pub(super) fn fit(
     answer: &Answer,
     presentation: Presentation,
@@ -55,13 +55,19 @@ pub(super) fn fit(
     let has_room_for_all =
         if answer.result == Part::Situation(Novelty::New) { Remark::fits } else { has_room };
     let cause = answer.cause.and(Some(MoveLength::Cause));
-    let has_two_outcomes = answer.addition == Some(Part::Event(EventId::Second));
+    let has_two_results =
+        matches!(answer.addition, Some(Part::Event(EventId::Second) | Part::Situation(Novelty::New)));
+    let result = if answer.result == Part::Move(MoveLength::Full) {
+        Part::Move(MoveLength::Summary)
+    } else {
+        answer.result
+    };
     words(answer)
         .filter(has_room_for_all)
         .or_else(|| words(&Answer { cause, ..*answer }).filter(has_room))
         .or_else(|| {
-            words(&Answer { cause: None, ..*answer }).filter(|both| has_two_outcomes && has_room(both))
+            words(&Answer { cause: None, ..*answer }).filter(|both| has_two_results && has_room(both))
         })
         .or_else(|| words(&Answer { cause, addition: None, ..*answer }).filter(has_room))
-        .or_else(|| words(&Answer { cause: mention, addition: None, ..*answer }))
+        .or_else(|| words(&Answer { result, cause: mention, addition: None, ..*answer }))
 }

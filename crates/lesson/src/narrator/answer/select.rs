@@ -27,6 +27,8 @@ pub(super) enum Novelty {
 pub(super) enum MoveLength {
     /// With its reason or its own result, if the script gives one.
     Full,
+    /// For a switch, as the variant's opening, which gives its idea in fewer words. Any other move stays in full.
+    Summary,
     /// In the words that are shown while it plays.
     Brief,
     /// In the few words that precede a result.
@@ -146,6 +148,10 @@ fn cause(facts: &Facts, result: Part) -> Option<MoveLength> {
     }
     if !facts.has_events && facts.phase == Phase::Resting {
         // The run has come to rest before the user can have read the move.
+        return Some(MoveLength::Full);
+    }
+    if result == Part::Situation(Novelty::Unknown) {
+        // Only the move's own words say what has changed.
         return Some(MoveLength::Full);
     }
     // A figure has told the move before its events.

@@ -3,7 +3,7 @@
 use faultscope_core::collections::sort_by_key;
 use faultscope_lab::i18n::{Lang, LocalizedText};
 
-use super::select::{Answer, MoveLength, Novelty, Part};
+use super::select::{Answer, EventId, MoveLength, Novelty, Part};
 use crate::language::sentence::{MarkedText, Role};
 use crate::narrator::acknowledgement::Acknowledgement;
 use crate::narrator::event::Event;
@@ -22,8 +22,18 @@ pub(super) fn word(
     let Voice { script, session, lang } = voice;
     let fixed = |text: LocalizedText| Remark::of_move(text.get(lang));
     let remark_of = |part: Part| match part {
-        Part::Move(MoveLength::Full) if made.has_reason => Some(made.remark(&made.own, voice)),
-        Part::Move(MoveLength::Full | MoveLength::Cause) => Some(made.remark(&made.short, voice)),
+        Part::Move(MoveLength::Summary)
+            if made.is_switch
+                && let Some(opening) = voice.plain_opening() =>
+        {
+            Some(opening)
+        }
+        Part::Move(MoveLength::Full | MoveLength::Summary) if made.has_reason => {
+            Some(made.remark(&made.own, voice))
+        }
+        Part::Move(MoveLength::Full | MoveLength::Summary | MoveLength::Cause) => {
+            Some(made.remark(&made.short, voice))
+        }
         Part::Move(MoveLength::Brief) => Some(made.remark(&made.brief, voice)),
         Part::Move(MoveLength::Mention) => Some(fixed(strings::NARRATOR_AFTER_MOVES)),
         Part::UnansweredRequest => Some(fixed(strings::NARRATOR_UNANSWERED)),
@@ -48,7 +58,11 @@ pub(super) fn word(
     let mut previous = None;
     for part in parts {
         let link = match (previous, part) {
-            (Some(Part::Event(_)), Part::Event(_)) => Some(strings::NARRATOR_NEXT),
+            (Some(Part::Event(_)), Part::Event(_))
+                if answer.addition == Some(Part::Event(EventId::Second)) =>
+            {
+                Some(strings::NARRATOR_NEXT)
+            }
             _ if answer.sequel == Some(part) => Some(strings::NARRATOR_NEXT),
             (Some(Part::Move(_)), Part::Situation(Novelty::Unchanged)) => Some(strings::NARRATOR_AS_BEFORE),
             _ => None,
