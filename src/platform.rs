@@ -11,6 +11,7 @@ pub(crate) mod lazy_code;
 pub(crate) mod panic_screen;
 pub(crate) mod route;
 pub(crate) mod size_observer;
+pub(crate) mod slices;
 pub(crate) mod storage;
 pub(crate) mod styles;
 pub(crate) mod test_api;

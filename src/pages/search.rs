@@ -1,5 +1,7 @@
 //! The search page, which finds essays, setups, practice, lessons and glossary terms.
 
+use std::pin::pin;
+
 use faultscope_catalogue::TITLES;
 use faultscope_catalogue::places::{self, Place};
 use faultscope_controller::url::{self, HistoryEntry};
@@ -8,6 +10,7 @@ use faultscope_search::{Index, Kind, Target};
 
 use crate::components::header::{place_links, site_header};
 use crate::page_context::PageProps;
+use crate::platform::slices::Job;
 use crate::platform::styles;
 use crate::prelude::*;
 use crate::site_content::has_static_pages;
@@ -31,7 +34,7 @@ pub(crate) fn SearchPage(props: &PageProps) -> Html {
     let lang = props.lang;
     let query = use_state(|| query_of(&props.fragment).to_owned());
     // The error says why there is no index.
-    let index = use_state(|| Err::<Index, _>(strings::LOADING));
+    let index = use_state(|| Err::<Rc<Index>, _>(strings::LOADING));
     let set_index = index.setter();
     use_effect_with((), move |()| {
         focus::set_by_id("find");
@@ -49,20 +52,39 @@ pub(crate) fn SearchPage(props: &PageProps) -> Html {
             set_query.set(text);
         }
     );
-    let onsubmit = |event: SubmitEvent| {
+    // The previous results stay until the next are ready.
+    let results = use_state(|| None::<Results>);
+    let set_results = results.setter();
+    let loaded = (*index).clone().ok();
+    use_effect_with(((*query).clone(), lang, loaded.is_some()), move |(query, ..)| {
+        let job = Job::default();
+        let (search, query) = (job.clone(), query.clone());
+        spawn_local(async move {
+            let Some(index) = loaded else { return };
+            if let Some(hits) = search.run(pin!(index.search_async(&query))).await {
+                set_results.set(Some(Results::new(&query, hits, lang)));
+            }
+        });
+        move || job.cancel()
+    });
+    let is_searching = index.is_ok() && results.as_ref().is_none_or(|results| results.query != *query);
+    // Enter may come before the results to which it leads.
+    let is_submitted = use_state_eq(|| false);
+    let onsubmit = callback!([set_submitted = is_submitted.setter()], move |event: SubmitEvent| {
         event.prevent_default();
-        focus::set_within(&gloo::utils::document_element(), ".search-result");
-    };
-    let mut hits = (*index).as_ref().map(|index| index.search(&query)).unwrap_or_default();
-    let (class, status) = match &*index {
-        Err(reason) => (None, reason.get(lang).to_owned()),
-        Ok(_) if query.trim().is_empty() => (None, strings::FIND_EXAMPLES.get(lang).to_owned()),
-        Ok(_) if hits.is_empty() => {
-            (Some("no-results"), fill!(strings::FOUND_NONE, lang, text = query.trim()))
+        set_submitted.set(true);
+    });
+    use_effect(move || {
+        if *is_submitted && !is_searching {
+            focus::set_within(&gloo::utils::document_element(), ".search-result");
+            is_submitted.set(false);
         }
-        Ok(_) => (Some("visually-hidden"), fill!(strings::FOUND_COUNT, lang, count = hits.len())),
+    });
+    let (class, status) = match (&*index, &*results) {
+        (Err(reason), _) => (None, reason.get(lang).to_owned()),
+        (Ok(_), None) => (None, strings::LOADING.get(lang).to_owned()),
+        (Ok(_), Some(results)) => results.status(lang),
     };
-    let exact_term = take_exact_term(&mut hits, &query);
     html! {
         <div class="app home-page">
             { site_header(lang, props.theme, &props.on_intent) }
@@ -74,17 +96,43 @@ pub(crate) fn SearchPage(props: &PageProps) -> Html {
                         aria-label={strings::FIND.get(lang)} placeholder={strings::FIND.get(lang)} />
                 </form>
                 <p role="status" {class}>{ status }</p>
-                if let Some(term) = exact_term { <ul>{ result_item(&term, lang) }</ul> }
-                <div class="search-results">{ for SECTIONS.iter().map(|&(kind, title)| section(&hits, kind, title, lang)) }</div>
+                if let Some(term) = results.as_ref().and_then(|it| it.exact_term.clone()) { <ul>{ term }</ul> }
+                <div class="search-results" aria-busy={is_searching.to_string()}>{ results.as_ref().map(|it| it.sections.clone()) }</div>
             </main>
         </div>
     }
 }
 
-async fn fetch_index() -> Option<Index> {
+/// The rendered results of a query.
+struct Results {
+    query: String,
+    count: usize,
+    exact_term: Option<Html>,
+    sections: Html,
+}
+
+impl Results {
+    fn new(query: &str, mut hits: Vec<Target<'_>>, lang: Lang) -> Self {
+        let count = hits.len();
+        let exact_term = take_exact_term(&mut hits, query).map(|term| result_item(&term, lang));
+        let sections = SECTIONS.iter().map(|&(kind, title)| section(&hits, kind, title, lang)).collect();
+        Self { query: query.to_owned(), count, exact_term, sections }
+    }
+
+    /// Returns the class and the text of the status line.
+    fn status(&self, lang: Lang) -> (Option<&'static str>, String) {
+        match (self.query.trim(), self.count) {
+            ("", _) => (None, strings::FIND_EXAMPLES.get(lang).to_owned()),
+            (text, 0) => (Some("no-results"), fill!(strings::FOUND_NONE, lang, text)),
+            (_, count) => (Some("visually-hidden"), fill!(strings::FOUND_COUNT, lang, count)),
+        }
+    }
+}
+
+async fn fetch_index() -> Option<Rc<Index>> {
     let text = host::fetch_text(INDEX_FILE).await.ok()?.as_string()?;
     // Some servers answer a request for a missing file with the start page.
-    text.starts_with(Kind::Lab.name()).then(|| Index::from(text))
+    text.starts_with(Kind::Lab.name()).then(|| Rc::new(Index::from(text)))
 }
 
 /// Says why there is no index. `cargo xtask serve` shows the page before it has generated the index and the static pages.

@@ -187,20 +187,22 @@ fn video_export_has_its_duration_and_is_seekable() {
 
 fn export_can_be_cancelled_and_explains_a_missing_encoder() {
     let (mut page, _) = open_short_animation(faultscope_export::GIF_FRAME_MS);
-    // The export cannot get past its first frame until the test lets it.
+    // The export cannot get past a slice until the test lets it.
+    page.eval("window.nextTask = faultscopeHost.nextTask, true");
     page.eval("faultscopeHost.nextTask = () => new Promise(resolve => { window.resume = resolve; }), true");
     page.click("[data-format=gif]");
-    page.wait_for("window.resume && document.querySelector('.animation-downloads progress')?.value > 0");
+    page.wait_for("document.querySelector('.animation-downloads progress')?.value > 0 || void window.resume?.()");
     assert_eq!(page.eval("document.querySelector('[data-format=gif]').textContent"), "Cancel");
     page.click("[data-format=gif]");
     page.eval("window.resume(), window.resume = null, true");
     page.wait_for("!document.querySelector('.animation-downloads progress')");
-    page.eval("delete window.VideoEncoder");
+    assert_eq!(page.eval("window.resume"), Value::Null, "the export should have ended");
+    page.eval("faultscopeHost.nextTask = nextTask, delete window.VideoEncoder");
     page.click("[data-format=video]");
     page.wait_for(
         "document.querySelector('.animation-downloads .error-text').textContent.includes('no video encoder')",
     );
-    assert_eq!(page.eval("[window.resume, window.blobs.length]"), json!([null, 0]));
+    assert_eq!(page.eval("window.blobs.length"), 0);
     page.finish();
 }
 

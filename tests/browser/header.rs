@@ -5,7 +5,8 @@ use crate::prelude::*;
 
 checks![
     Once(places_share_one_header_and_back_retraces_them),
-    Once(search_finds_essays_setups_lessons_and_terms, MainPath)
+    Once(search_finds_essays_setups_lessons_and_terms, MainPath),
+    Once(enter_waits_for_the_results_of_the_latest_query)
 ];
 
 /// An expression for the header's height, the addresses of its places and pages, its topics, its visible controls, and the
@@ -65,5 +66,30 @@ fn search_finds_essays_setups_lessons_and_terms() {
     wait_for_lesson(&mut page, "quorum/hinted-handoff");
     page.eval("history.back(), true");
     page.wait_for("document.querySelector('#find')?.value === 'hinted handoff'");
+    page.finish();
+}
+
+fn enter_waits_for_the_results_of_the_latest_query() {
+    let mut page = Page::open("#search:hinted handoff", View::DESKTOP);
+    page.wait_for("document.querySelector('#find:focus') && document.querySelector('.search-result')");
+    // Every slice ends after one step, and no second one starts until the test lets it.
+    page.eval(
+        "window.real = { now: Date.now, nextTask: faultscopeHost.nextTask };
+        window.held = [];
+        Date.now = () => real.now() + 10 * (window.reads = (window.reads ?? 0) + 1);
+        faultscopeHost.nextTask = () => new Promise(resolve => held.push(resolve)), true",
+    );
+    for query in ["what is a vector clock and what is it for", "how servers agree"] {
+        page.eval("document.querySelector('#find').select()");
+        page.type_text(query);
+        page.wait_for("document.querySelector('.search-results[aria-busy=true]')");
+    }
+    page.key("Enter");
+    page.wait_for("held.length === 2 && document.querySelector('#find:focus')");
+    page.eval(
+        "Date.now = real.now, faultscopeHost.nextTask = real.nextTask, held.forEach(resume => resume())",
+    );
+    page.wait_for("document.querySelector('.search-results[aria-busy=false] :focus')");
+    assert_eq!(page.eval("document.activeElement.getAttribute('href')"), "book/raft.html");
     page.finish();
 }

@@ -19,6 +19,7 @@ use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lesson::{Lesson, LessonError};
 use faultscope_scene::{Layer, SvgParts, Theme, svg_parts};
+use futures_lite::future::{block_on, yield_now};
 pub use gif_encoder::{GIF_FRAME_MS, GifEncoder};
 pub use puzzle::{puzzle_animation, puzzle_still};
 pub use timeline::{Picture, Timeline};
@@ -59,7 +60,7 @@ impl AnimationOptions {
 pub enum AnimationError {
     /// The file would exceed [`MAX_ANIMATION_BYTES`].
     TooLarge,
-    /// Every sentence of the lesson needs a control, or belongs to an exercise.
+    /// Every sentence of the lesson needs a control.
     Empty,
     /// The encoder of a GIF or video failed, for the given reason.
     Encoding(String),
@@ -90,23 +91,41 @@ pub fn animation(
     theme: Theme,
     site_url: Option<&str>,
 ) -> Result<String, AnimationError> {
-    let render = |frame_ms| {
-        write_svg(Timeline::of_run(session, timing, options, frame_ms, site_url), theme, options.lang)
+    block_on(animation_async(session, timing, options, theme, site_url))
+}
+
+/// Like [`animation()`], but yields between pictures.
+///
+/// # Errors
+/// See [`animation()`].
+pub async fn animation_async(
+    session: &Session,
+    timing: &AnimationOptions,
+    options: &RenderOptions,
+    theme: Theme,
+    site_url: Option<&str>,
+) -> Result<String, AnimationError> {
+    let render = async |frame_ms| {
+        let timeline = Timeline::of_run_async(session, timing, options, frame_ms, site_url).await;
+        write_svg(timeline, theme, options.lang).await
     };
     match timing.frames {
-        Some(_) => render(FRAME_DURATIONS_MS[0]),
-        None => at_highest_frame_rate(&render),
+        Some(_) => render(FRAME_DURATIONS_MS[0]).await,
+        None => at_highest_frame_rate(render).await,
     }
 }
 
 /// Calls `render` with ever longer frames, in milliseconds, until the file is small enough.
-fn at_highest_frame_rate(
-    render: &dyn Fn(u32) -> Result<String, AnimationError>,
+async fn at_highest_frame_rate(
+    render: impl AsyncFn(u32) -> Result<String, AnimationError>,
 ) -> Result<String, AnimationError> {
-    let mut attempts = FRAME_DURATIONS_MS.into_iter().map(render);
-    attempts
-        .find(|attempt| *attempt != Err(AnimationError::TooLarge))
-        .unwrap_or(Err(AnimationError::TooLarge))
+    for frame_ms in FRAME_DURATIONS_MS {
+        match render(frame_ms).await {
+            Err(AnimationError::TooLarge) => {}
+            attempt => return attempt,
+        }
+    }
+    Err(AnimationError::TooLarge)
 }
 
 /// Renders a lesson as a looping SVG animation, as planned by [`Timeline::of_lesson`].
@@ -121,17 +140,37 @@ pub fn lesson_animation(
     theme: Theme,
     site_url: Option<&str>,
 ) -> Result<String, AnimationError> {
-    at_highest_frame_rate(&|frame_ms| {
-        write_svg(Timeline::of_lesson(lab, lesson, steps, options, frame_ms, site_url)?, theme, options.lang)
-    })
+    block_on(lesson_animation_async(lab, lesson, steps, options, theme, site_url))
 }
 
-fn write_svg(timeline: Timeline, theme: Theme, lang: Lang) -> Result<String, AnimationError> {
+/// Like [`lesson_animation()`], but yields between pictures.
+///
+/// # Errors
+/// See [`lesson_animation()`].
+pub async fn lesson_animation_async(
+    lab: &'static Lab,
+    lesson: &Lesson,
+    steps: &RangeInclusive<usize>,
+    options: &RenderOptions,
+    theme: Theme,
+    site_url: Option<&str>,
+) -> Result<String, AnimationError> {
+    at_highest_frame_rate(async |frame_ms| {
+        let timeline = Timeline::of_lesson_async(lab, lesson, steps, options, frame_ms, site_url).await?;
+        write_svg(timeline, theme, options.lang).await
+    })
+    .await
+}
+
+async fn write_svg(timeline: Timeline, theme: Theme, lang: Lang) -> Result<String, AnimationError> {
     let mut merged = MergedFrames { frame_ms: timeline.frame_ms(), ..MergedFrames::default() };
+    yield_now().await;
     for picture in timeline {
+        yield_now().await;
         merged.add_picture(&picture, theme, lang)?;
+        yield_now().await;
     }
-    merged.into_svg()
+    merged.into_svg().await
 }
 
 /// An SVG element and the range of frames in which it is visible.
@@ -171,12 +210,10 @@ impl MergedFrames {
         if self.bytes > 8 * MAX_ANIMATION_BYTES { Err(AnimationError::TooLarge) } else { Ok(()) }
     }
 
-    fn into_svg(self) -> Result<String, AnimationError> {
-        let svg = self
-            .header
-            .as_ref()
-            .map(|header| writer::write(header, self.in_order(), self.frames, self.frame_ms));
-        svg.filter(|svg| svg.len() <= MAX_ANIMATION_BYTES).ok_or(AnimationError::TooLarge)
+    async fn into_svg(self) -> Result<String, AnimationError> {
+        let header = self.header.as_ref().ok_or(AnimationError::TooLarge)?;
+        let svg = writer::write(header, self.in_order(), self.frames, self.frame_ms).await;
+        if svg.len() <= MAX_ANIMATION_BYTES { Ok(svg) } else { Err(AnimationError::TooLarge) }
     }
 
     /// Adds marks for the given number of frames, reusing the elements that appear in the same order in the

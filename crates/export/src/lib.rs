@@ -21,6 +21,9 @@
 //! [`shiviz()`] and [`mermaid()`] target other tools. [`diagram_svg`], [`spacetime()`] and [`animation()`] produce
 //! SVG. [`run_file`] saves the run for [`faultscope_lesson::import`].
 //!
+//! Each export that can take long has a twin whose name ends in `_async`. It yields between small steps, so that the page can
+//! handle input meanwhile.
+//!
 //! A function that takes a `site_url` gives its result a title and, if the site is known, the address of its lab or lesson.
 
 mod animation;
@@ -35,7 +38,8 @@ use std::io::{self, Write};
 
 pub use animation::{
     AnimationError, AnimationOptions, ENCODED_DIAGRAM_SIZE, GIF_FRAME_MS, GifEncoder, MAX_ANIMATION_BYTES,
-    MAX_ANIMATION_FRAMES, Picture, Timeline, animation, lesson_animation, puzzle_animation, puzzle_still,
+    MAX_ANIMATION_FRAMES, Picture, Timeline, animation, animation_async, lesson_animation,
+    lesson_animation_async, puzzle_animation, puzzle_still,
 };
 use credit::{CREDIT_HEIGHT, Credit};
 pub use description::describe_still;
@@ -61,9 +65,13 @@ use faultscope_sim::{
     Payload, Property, PropertyKind, REVISION, RunSpec, SentMessage, SimState, Step, StepKind,
 };
 pub use film_strip::{film_strip, lesson_film_strip, lesson_still};
-pub use mermaid::{MAX_MERMAID_LEN, ending as mermaid_ending, mermaid};
+use futures_lite::future::{block_on, yield_now};
+pub use mermaid::{MAX_MERMAID_LEN, ending as mermaid_ending, mermaid, mermaid_async};
 use serde_json::{Map, Value, json};
-pub use shiviz::{SHIVIZ_EXPRESSION, shiviz};
+pub use shiviz::{SHIVIZ_EXPRESSION, shiviz, shiviz_async};
+
+/// The number of steps that are replayed or simulated without yielding.
+const STEPS_PER_YIELD: u64 = 16;
 
 /// Returns the contents of a run file: one line that [`faultscope_lesson::import::spec_from_text`] accepts.
 pub fn run_file(session: &Session) -> String {
@@ -115,6 +123,18 @@ fn svg_options(lang: Lang) -> SvgOptions<'static> {
 /// # Errors
 /// If the output cannot be written.
 pub fn events(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write) -> io::Result<()> {
+    block_on(events_async(session, span, out))
+}
+
+/// Like [`events()`], but yields between steps.
+///
+/// # Errors
+/// See [`events()`].
+pub async fn events_async(
+    session: &Session,
+    span: impl Into<StepRange>,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let StepRange { first, last } = span.into().clamp_to(session);
     write_line(out, &header(session, last))?;
     let mut clocks = VectorClocks::default();
@@ -122,6 +142,7 @@ pub fn events(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write
         let clock = clocks.observe(sim_state, step);
         if step.number < first { Ok(()) } else { write_line(out, &event(session, step, &clock)) }
     })
+    .await
 }
 
 /// Writes one line for each node that a step of the span changed.
@@ -129,6 +150,18 @@ pub fn events(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write
 /// # Errors
 /// If the output cannot be written.
 pub fn states(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write) -> io::Result<()> {
+    block_on(states_async(session, span, out))
+}
+
+/// Like [`states()`], but yields between steps.
+///
+/// # Errors
+/// See [`states()`].
+pub async fn states_async(
+    session: &Session,
+    span: impl Into<StepRange>,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let StepRange { first, last } = span.into().clamp_to(session);
     let before = session.run().state_after(first - 1);
     let ids = before.world.nodes().map(|node| node.id);
@@ -157,6 +190,7 @@ pub fn states(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write
         }
         Ok(())
     })
+    .await
 }
 
 /// Writes one line per command issued in the span, with its reply if that also falls in the span.
@@ -164,8 +198,21 @@ pub fn states(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write
 /// # Errors
 /// If the output cannot be written.
 pub fn history(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write) -> io::Result<()> {
-    for call in calls(session, span.into().clamp_to(session)) {
+    block_on(history_async(session, span, out))
+}
+
+/// Like [`history()`], but yields between steps.
+///
+/// # Errors
+/// See [`history()`].
+pub async fn history_async(
+    session: &Session,
+    span: impl Into<StepRange>,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    for call in calls(session, span.into().clamp_to(session)).await? {
         write_line(out, &call.to_json())?;
+        yield_now().await;
     }
     Ok(())
 }
@@ -202,16 +249,15 @@ fn with_assumption_note(mut scene: Scene, session: &Session, until_us: u64, lang
 }
 
 /// Visits the steps `first..=last`, stopping at the first error.
-fn try_for_each_step(
+async fn try_for_each_step(
     session: &Session,
     mut first: u64,
     last: u64,
     mut visit: impl FnMut(&SimState, &Step) -> io::Result<()>,
 ) -> io::Result<()> {
     let last = last.min(session.len());
-    // Replay in chunks so that a closed pipe stops the export promptly.
     while first <= last {
-        let chunk_last = last.min(first + 4095);
+        let chunk_last = last.min(first + STEPS_PER_YIELD - 1);
         let mut result = Ok(());
         session.run().replay(first, chunk_last, |sim_state, step| {
             if result.is_ok() {
@@ -220,6 +266,7 @@ fn try_for_each_step(
         });
         result?;
         first = chunk_last + 1;
+        yield_now().await;
     }
     Ok(())
 }
@@ -397,10 +444,10 @@ const fn outcome_name(outcome: Outcome) -> &'static str {
     }
 }
 
-fn calls(session: &Session, span: StepRange) -> Vec<ClientCall> {
+async fn calls(session: &Session, span: StepRange) -> io::Result<Vec<ClientCall>> {
     let mut calls: collections::VecMap<u64, ClientCall> = collections::VecMap::new();
-    session.run().replay(span.first, span.last, |state, step| {
-        let (Some(op), Some(body), Some(node)) = (step.op, &step.body, step.node) else { return };
+    try_for_each_step(session, span.first, span.last, |state, step| {
+        let (Some(op), Some(body), Some(node)) = (step.op, &step.body, step.node) else { return Ok(()) };
         match step.kind {
             StepKind::Command => {
                 let call = ClientCall {
@@ -423,8 +470,10 @@ fn calls(session: &Session, span: StepRange) -> Vec<ClientCall> {
             }
             _ => {}
         }
-    });
-    calls.into_values().collect()
+        Ok(())
+    })
+    .await?;
+    Ok(calls.into_values().collect())
 }
 
 /// A run's counters and verdicts.

@@ -6,6 +6,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_sim::{Step, StepKind};
+use futures_lite::future::block_on;
 
 use super::try_for_each_step;
 use crate::strings;
@@ -24,6 +25,19 @@ const MAX_TRUNCATION_NOTE_LEN: usize = 200;
 /// # Errors
 /// If the output cannot be written.
 pub fn mermaid(
+    session: &Session,
+    span: impl Into<StepRange>,
+    lang: Lang,
+    out: &mut dyn Write,
+) -> io::Result<u64> {
+    block_on(mermaid_async(session, span, lang, out))
+}
+
+/// Like [`mermaid()`], but yields between steps.
+///
+/// # Errors
+/// See [`mermaid()`].
+pub async fn mermaid_async(
     session: &Session,
     span: impl Into<StepRange>,
     lang: Lang,
@@ -55,7 +69,8 @@ pub fn mermaid(
         length += utf16_len(&lines);
         written = step.number;
         out.write_all(lines.as_bytes())
-    })?;
+    })
+    .await?;
     if is_full {
         let truncation_note = ending(written, span.last, lang);
         writeln!(out, "Note over {all_participants}: {}", escape(&truncation_note))?;

@@ -7,6 +7,7 @@ use faultscope_framework::run::step_range::StepRange;
 use faultscope_framework::run::vector_clock::{VectorClock, VectorClocks};
 use faultscope_lab::i18n::Lang;
 use faultscope_sim::StepKind;
+use futures_lite::future::block_on;
 
 use super::try_for_each_step;
 
@@ -24,6 +25,19 @@ pub const SHIVIZ_EXPRESSION: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})"
 /// # Errors
 /// If the output cannot be written.
 pub fn shiviz(
+    session: &Session,
+    span: impl Into<StepRange>,
+    lang: Lang,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    block_on(shiviz_async(session, span, lang, out))
+}
+
+/// Like [`shiviz()`], but yields between steps.
+///
+/// # Errors
+/// See [`shiviz()`].
+pub async fn shiviz_async(
     session: &Session,
     span: impl Into<StepRange>,
     lang: Lang,
@@ -53,6 +67,7 @@ pub fn shiviz(
             counts.join(",")
         )
     })
+    .await
 }
 
 /// Replaces newlines and braces so that a description cannot be parsed as a host and clock.

@@ -26,6 +26,7 @@ mod vocabulary;
 
 use document::Entry;
 pub use document::{Document, Kind, Target};
+use futures_lite::future::{block_on, yield_now};
 pub use normalize::is_han;
 use normalize::normalize;
 pub use section::Section;
@@ -78,31 +79,47 @@ impl Index {
     /// `query` may be a term or a question, in English, Chinese or both. Each word may be incomplete or have one
     /// typing error. The result is empty if no lab is about most of the query.
     pub fn search(&self, query: &str) -> Vec<Target<'_>> {
+        block_on(self.search_async(query))
+    }
+
+    /// Like [`Index::search`], but yields after each pass over the index.
+    pub async fn search_async(&self, query: &str) -> Vec<Target<'_>> {
         let query: String = query.chars().take(MAX_QUERY_CHARS).map(normalize::to_half_width).collect();
         if normalize(&query).trim().is_empty() {
             return Vec::new();
         }
         let entries: Vec<Entry<'_>> = self.0.lines().filter_map(Entry::parse).collect();
+        yield_now().await;
         let vocabulary = Vocabulary::new(&self.0, &entries);
-        let find = |text: &str| {
-            let query = query::parse(text, &vocabulary);
-            let mut targets = rank::best_targets(&entries, &query);
-            let lessons: Vec<Target<'_>> =
-                targets.iter().copied().filter(|it| it.kind == Kind::Lesson).collect();
-            for target in targets.iter_mut().filter(|it| it.kind == Kind::Lab) {
-                let lesson = lessons.iter().find(|it| it.lab == target.lab).map(|it| it.lesson);
-                target.lesson = section::best_anchor(&self.0, target.lab, &query, lesson);
-            }
-            targets
-        };
-        let text = normalize(&spelling::correct_english(&query, &vocabulary));
-        let targets = find(&text);
+        let text = normalize(&spelling::correct_english(&query, &vocabulary).await);
+        let targets = self.find(&text, &entries, &vocabulary).await;
         if !targets.is_empty() {
             return targets;
         }
-        let corrections = spelling::chinese_corrections(&text, &vocabulary);
-        let is_understood = |text: &&String| query::is_understood(text, &vocabulary);
-        corrections.iter().find(is_understood).map(|text| find(text)).unwrap_or_default()
+        for corrected in spelling::chinese_corrections(&text, &vocabulary).await {
+            if query::is_understood(&corrected, &vocabulary).await {
+                return self.find(&corrected, &entries, &vocabulary).await;
+            }
+        }
+        Vec::new()
+    }
+
+    /// Returns the results for a normalised `text`, without correcting it.
+    async fn find<'a>(
+        &'a self,
+        text: &str,
+        entries: &[Entry<'a>],
+        vocabulary: &Vocabulary<'_>,
+    ) -> Vec<Target<'a>> {
+        let query = query::parse(text, vocabulary).await;
+        let mut targets = rank::best_targets(entries, &query).await;
+        let lessons: Vec<Target<'_>> = targets.iter().copied().filter(|it| it.kind == Kind::Lesson).collect();
+        for target in targets.iter_mut().filter(|it| it.kind == Kind::Lab) {
+            yield_now().await;
+            let lesson = lessons.iter().find(|it| it.lab == target.lab).map(|it| it.lesson);
+            target.lesson = section::best_anchor(&self.0, target.lab, &query, lesson);
+        }
+        targets
     }
 }
 

@@ -3,6 +3,8 @@
 //! Chinese has no spaces, and an English term can have several words. So both are segmented in the same way, into the
 //! fewest and best-known phrases: "什么是分区容忍性" becomes a filler, a term and a suffix.
 
+use futures_lite::future::yield_now;
+
 use crate::normalize::is_han;
 use crate::vocabulary::{Role, Vocabulary};
 
@@ -51,8 +53,8 @@ struct Segment {
 }
 
 /// Returns the concepts of each subject that the normalised `text` asks about.
-pub(crate) fn parse(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<Vec<Concept>> {
-    let mut segments = segment(text, vocabulary);
+pub(crate) async fn parse(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<Vec<Concept>> {
+    let mut segments = segment(text, vocabulary).await;
     // On its own, a word as short as "is" is the start of another, such as "isolation".
     if let [only @ Segment { role: Some(Role::Filler | Role::Conjunction), .. }] = segments.as_mut_slice() {
         only.role = only.role.filter(|_| only.phrase.trim().len() > 3);
@@ -65,8 +67,8 @@ pub(crate) fn parse(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<Vec<Concept>
 }
 
 /// Returns whether the index knows every word of the normalised `text`.
-pub(crate) fn is_understood(text: &str, vocabulary: &Vocabulary<'_>) -> bool {
-    segment(text, vocabulary).iter().all(|segment| segment.role.is_some())
+pub(crate) async fn is_understood(text: &str, vocabulary: &Vocabulary<'_>) -> bool {
+    segment(text, vocabulary).await.iter().all(|segment| segment.role.is_some())
 }
 
 fn concepts(segments: &[Segment], generic: Importance, vocabulary: &Vocabulary<'_>) -> Vec<Concept> {
@@ -99,11 +101,12 @@ fn concepts(segments: &[Segment], generic: Importance, vocabulary: &Vocabulary<'
 }
 
 /// Finds the cheapest segmentation by dynamic programming.
-fn segment(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<Segment> {
+async fn segment(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<Segment> {
     let words: Vec<&str> = text.split_whitespace().collect();
     // The cost and the segments of each prefix of the words.
     let mut best: Vec<(usize, Vec<Segment>)> = vec![(0, Vec::new())];
     for end in 1..=words.len() {
+        yield_now().await;
         let candidates = (end.saturating_sub(MAX_PHRASE_WORDS)..end).filter_map(|start| {
             let (cost, segment) = classify(&words[start..end], vocabulary)?;
             Some((best[start].0 + cost, start, segment))

@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 
 use faultscope_core::collections::sort_by_key;
+use futures_lite::future::yield_now;
 
 use crate::document::{Entry, Kind, Target};
 use crate::query::{Concept, Importance};
@@ -35,6 +36,9 @@ const CORE_BONUS: usize = 40;
 
 /// A lab is dropped if the best one scores this many times as much.
 const MAX_SCORE_RATIO: usize = 8;
+
+/// The number of documents that are matched against a concept without yielding.
+const ENTRIES_PER_YIELD: usize = 32;
 
 /// How well one document matches one concept.
 #[derive(Clone, Copy, Default)]
@@ -82,7 +86,7 @@ struct Matches {
 }
 
 impl Matches {
-    fn new(concept: &Concept, entries: &[Entry<'_>], labs: &[Vec<usize>]) -> Self {
+    async fn new(concept: &Concept, entries: &[Entry<'_>], labs: &[Vec<usize>]) -> Self {
         let best_match = |entry: &Entry<'_>| {
             let mut best = Match::new(entry, &concept.pattern);
             for other in concept.alternatives.iter().map(|pattern| Match::new(entry, pattern)) {
@@ -91,7 +95,11 @@ impl Matches {
             }
             best
         };
-        let by_entry: Vec<Match> = entries.iter().map(best_match).collect();
+        let mut by_entry: Vec<Match> = Vec::with_capacity(entries.len());
+        for batch in entries.chunks(ENTRIES_PER_YIELD) {
+            by_entry.extend(batch.iter().map(best_match));
+            yield_now().await;
+        }
         let lab_count = labs.iter().filter(|lab| lab.iter().any(|&at| by_entry[at].score > 0)).count();
         let is_taught = by_entry.iter().any(|found| found.is_exact);
         Self {
@@ -119,14 +127,19 @@ impl Matches {
 }
 
 /// Returns the best few labs, lessons and terms for a query with the given subjects.
-pub(crate) fn best_targets<'a>(entries: &[Entry<'a>], subjects: &[Vec<Concept>]) -> Vec<Target<'a>> {
+pub(crate) async fn best_targets<'a>(entries: &[Entry<'a>], subjects: &[Vec<Concept>]) -> Vec<Target<'a>> {
     let labs = group_by_lab(entries);
     let mut hits: Vec<(usize, Target<'a>)> = entries.iter().map(|entry| (0, entry.target)).collect();
     for concepts in subjects {
-        let query: Vec<Matches> =
-            concepts.iter().map(|concept| Matches::new(concept, entries, &labs)).collect();
-        let scored: Vec<_> =
-            labs.iter().filter_map(|lab| score_lab(&query, entries, lab, labs.len())).collect();
+        let mut query = Vec::new();
+        for concept in concepts {
+            query.push(Matches::new(concept, entries, &labs).await);
+        }
+        let mut scored = Vec::new();
+        for lab in &labs {
+            scored.extend(score_lab(&query, entries, lab, labs.len()));
+            yield_now().await;
+        }
         let best = scored.iter().map(|lab| lab.score).max().unwrap_or_default();
         for lab in scored.iter().filter(|lab| lab.score * MAX_SCORE_RATIO >= best) {
             for &(document, score) in &lab.documents {

@@ -4,6 +4,7 @@
 //! term that is not taught would otherwise find something.
 
 use faultscope_core::collections::sort_by;
+use futures_lite::future::yield_now;
 
 use crate::normalize::{is_han, normalize};
 use crate::vocabulary::Vocabulary;
@@ -13,13 +14,14 @@ use crate::vocabulary::Vocabulary;
 const MIN_LETTERS: usize = 4;
 
 /// Returns `query` with each word that starts no known word replaced by its most frequent correction, if any.
-pub(crate) fn correct_english(query: &str, vocabulary: &Vocabulary<'_>) -> String {
+pub(crate) async fn correct_english(query: &str, vocabulary: &Vocabulary<'_>) -> String {
     let is_separator = |ch: char| !ch.is_ascii_alphanumeric();
     let mut corrected = String::new();
     for part in query.split_inclusive(is_separator) {
+        yield_now().await;
         let word = part.trim_end_matches(is_separator);
         let is_unknown = word.len() >= MIN_LETTERS && !vocabulary.occurs(normalize(word).trim_end());
-        let correction = if is_unknown { best_edit(word, vocabulary) } else { None };
+        let correction = if is_unknown { best_edit(word, vocabulary).await } else { None };
         corrected += correction.as_deref().unwrap_or(word);
         corrected += &part[word.len()..];
     }
@@ -30,19 +32,28 @@ pub(crate) fn correct_english(query: &str, vocabulary: &Vocabulary<'_>) -> Strin
 ///
 /// The index holds stems, from which a word with a mistyped ending is several edits away. So instead of measuring
 /// distances, this lists every single edit of the word, and looks up their stems.
-fn best_edit(word: &str, vocabulary: &Vocabulary<'_>) -> Option<String> {
-    let edits = edits(word).into_iter().filter(|edit| edit.len() >= MIN_LETTERS);
-    let mut candidates: Vec<(String, String)> =
-        edits.map(|edit| (normalize(&edit).trim().to_owned(), edit)).collect();
+async fn best_edit(word: &str, vocabulary: &Vocabulary<'_>) -> Option<String> {
+    let mut candidates = Vec::new();
+    for edit in edits(word).into_iter().filter(|edit| edit.len() >= MIN_LETTERS) {
+        candidates.push((normalize(&edit).trim().to_owned(), edit));
+        yield_now().await;
+    }
     sort_by(&mut candidates, |(left, _), (right, _)| left.cmp(right));
     let mut is_known = vec![false; candidates.len()];
-    for stem in vocabulary.phrases().flat_map(|phrase| phrase.split(' ').chain([phrase.trim()])) {
-        if let Ok(position) = candidates.binary_search_by(|(candidate, _)| candidate.as_str().cmp(stem)) {
-            is_known[position] = true;
+    for phrase in vocabulary.phrases() {
+        for stem in phrase.split(' ').chain([phrase.trim()]) {
+            if let Ok(position) = candidates.binary_search_by(|(candidate, _)| candidate.as_str().cmp(stem)) {
+                is_known[position] = true;
+            }
         }
+        yield_now().await;
     }
-    let found = candidates.into_iter().zip(is_known).filter(|(_, is_known)| *is_known);
-    found.max_by_key(|((stem, _), _)| vocabulary.count(&format!(" {stem} "))).map(|((_, edit), _)| edit)
+    let mut found = Vec::new();
+    for ((stem, edit), _) in candidates.into_iter().zip(is_known).filter(|(_, is_known)| *is_known) {
+        found.push((vocabulary.count(&format!(" {stem} ")), edit));
+        yield_now().await;
+    }
+    found.into_iter().max_by_key(|(count, _)| *count).map(|(_, edit)| edit)
 }
 
 /// Lists the results of inserting a letter or a space into an ASCII word, of deleting or replacing a letter, and of
@@ -62,7 +73,7 @@ fn edits(word: &str) -> Vec<String> {
 
 /// Lists the results of replacing a part of the normalised `text` with a Chinese term that differs from it in one
 /// character, or in the order of two.
-pub(crate) fn chinese_corrections(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<String> {
+pub(crate) async fn chinese_corrections(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let mut corrections = Vec::new();
     for phrase in vocabulary.phrases().filter(|phrase| phrase.trim_start().starts_with(is_han)) {
@@ -71,6 +82,7 @@ pub(crate) fn chinese_corrections(text: &str, vocabulary: &Vocabulary<'_>) -> Ve
         if length < MIN_LETTERS || !term.chars().all(is_han) {
             continue;
         }
+        yield_now().await;
         for (start, typed) in words.windows(length).enumerate() {
             if strsim::osa_distance(&typed.concat(), &term) == 1 {
                 corrections.push([&words[..start], &[phrase], &words[start + length..]].concat().join(" "));

@@ -1,12 +1,27 @@
 //! The row that downloads an animation as a GIF, a video or an SVG, with its progress.
 
-use faultscope_controller::view::panels::downloads::EncodedFormat;
-use faultscope_export::Timeline;
+use std::pin::pin;
 
-use super::animation_files::{Job, encode_gif, encode_video};
+use faultscope_controller::view::panels::downloads::{
+    EncodedFormat, ExportFormat, ExportOptions, generate, lesson_svg,
+};
+use faultscope_export::Timeline;
+use faultscope_framework::render::spacetime::TimeWindow;
+use faultscope_lesson::Lesson;
+
+use super::animation_files::{Export, encode_gif, encode_video};
+use crate::platform::slices::Job;
 use crate::platform::{canvas_reads, files};
 use crate::prelude::*;
 use crate::state::preferences;
+
+/// What an animation shows.
+#[derive(Clone, PartialEq)]
+pub(super) enum Subject {
+    /// A time window of a run, which is `None` while its fields are invalid.
+    Run(SessionHandle, Option<TimeWindow>),
+    Lesson(Lesson),
+}
 
 /// Properties of [`AnimationDownloads`].
 #[derive(Clone, PartialEq, Properties)]
@@ -17,33 +32,39 @@ pub(super) struct AnimationDownloadsProps {
     pub svg_id: &'static str,
     /// The SVG's file name. The other files differ in their extension.
     pub svg_name: String,
-    /// Downloads the SVG, or returns a localised error.
-    pub save_svg: Callback<(), Result<(), String>>,
-    /// Returns the timeline for a format, or a localised error.
-    pub plan: Callback<EncodedFormat, Result<Timeline, String>>,
+    pub subject: Subject,
+    /// The address that the animation gives.
+    pub site_url: Option<String>,
     pub lang: Lang,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Format {
+    Encoded(EncodedFormat),
+    Svg,
 }
 
 /// A button for each format. During an export, its button cancels it.
 #[component]
 pub(super) fn AnimationDownloads(props: &AnimationDownloadsProps) -> Html {
     let lang = props.lang;
-    let running = use_state_eq(|| None::<(EncodedFormat, u32)>);
+    // The format that is being exported, and the progress in percent once that is known.
+    let running = use_state_eq(|| None::<(Format, Option<u32>)>);
     let error_text = use_state(|| None::<String>);
-    let cancel_flag = use_mut_ref(|| Rc::new(Cell::new(false)));
+    let latest_job = use_mut_ref(Job::default);
     {
         // Cancel the export when the sheet closes.
-        let cancel_flag = cancel_flag.clone();
-        use_effect_with((), move |()| move || cancel_flag.borrow().set(true));
+        let latest_job = latest_job.clone();
+        use_effect_with((), move |()| move || latest_job.borrow().cancel());
     }
-    let button = |format: EncodedFormat| {
+    let button = |format: Format| {
         let is_running = running.is_some_and(|(other, _)| other == format);
         let onclick = callback!(
-            [props, cancel_flag, running = running.setter(), error_text = error_text.setter()],
+            [props, latest_job, running = running.setter(), error_text = error_text.setter()],
             move |_: MouseEvent| {
-                let is_cancelled = Rc::new(Cell::new(false));
-                cancel_flag.replace(is_cancelled.clone()).set(true);
-                running.set((!is_running).then_some((format, 0)));
+                let job = Job::default();
+                latest_job.replace(job.clone()).cancel();
+                running.set((!is_running).then_some((format, None)));
                 error_text.set(None);
                 if is_running {
                     return;
@@ -52,39 +73,40 @@ pub(super) fn AnimationDownloads(props: &AnimationDownloadsProps) -> Html {
                 let running = running.clone();
                 let error_text = error_text.clone();
                 let on_percent =
-                    callback!([running], move |percent: u32| running.set(Some((format, percent))));
+                    callback!([running], move |percent: u32| running.set(Some((format, Some(percent)))));
                 spawn_local(async move {
-                    let job = Job { is_cancelled, on_percent };
-                    let error = save(&props, format, &job).await;
-                    if !job.is_cancelled.get() {
+                    let export = Export { job, on_percent };
+                    let error = match format {
+                        Format::Encoded(format) => save_encoded(&props, format, &export).await,
+                        Format::Svg => export.job.run(pin!(save_svg(&props))).await.and_then(Result::err),
+                    };
+                    if !export.job.is_cancelled() {
                         running.set(None);
                         error_text.set(error);
                     }
                 });
             }
         );
-        let label = if is_running { strings::EXPORT_CANCEL } else { format.label() };
+        let (label, format_id, export_id) = match format {
+            Format::Encoded(format) => (format.label().get(lang), Some(format.id()), None),
+            Format::Svg => ("SVG", None, Some(props.svg_id)),
+        };
         html! {
-            <button type="button" class="btn" data-format={format.id()} {onclick} disabled={running.is_some() && !is_running}>
-                { label.get(lang) }
+            <button type="button" class="btn" data-format={format_id} data-export={export_id} {onclick}
+                disabled={running.is_some() && !is_running}>
+                { if is_running { strings::EXPORT_CANCEL.get(lang) } else { label } }
             </button>
         }
     };
-    let save_svg =
-        callback!([save = props.save_svg.clone(), error_text = error_text.setter()], move |_: MouseEvent| {
-            error_text.set(save.emit(()).err());
-        });
     let (name, help) = props.labels;
     html! {
         <div class="animation-downloads">
             <div role="group" aria-label={name.get(lang)}>
-                { for EncodedFormat::ALL.map(button) }
-                <button type="button" class="btn" data-export={props.svg_id} onclick={save_svg} disabled={running.is_some()}>
-                    { "SVG" }
-                </button>
+                { for EncodedFormat::ALL.map(Format::Encoded).map(button) }
+                { button(Format::Svg) }
             </div>
             if let Some((_, percent)) = *running {
-                <progress max="100" value={percent.to_string()} aria-label={name.get(lang)} />
+                <progress max="100" value={percent.map(|it| it.to_string())} aria-label={name.get(lang)} />
             } else {
                 <span class="help">{ help.get(lang) }</span>
             }
@@ -93,22 +115,65 @@ pub(super) fn AnimationDownloads(props: &AnimationDownloadsProps) -> Html {
     }
 }
 
+/// Returns a copy of the run, which may play on during the export, and the window.
+fn copy_run(
+    handle: &SessionHandle,
+    window: Option<TimeWindow>,
+    lang: Lang,
+) -> Result<(Session, TimeWindow), String> {
+    let window = window.ok_or_else(|| strings::SPAN_INVALID.get(lang).to_owned())?;
+    Ok((handle.read().fork(), window))
+}
+
+/// Generates and downloads the SVG, or returns a localised error. It yields between steps.
+async fn save_svg(props: &AnimationDownloadsProps) -> Result<(), String> {
+    let (lang, site_url) = (props.lang, props.site_url.as_deref());
+    let theme = preferences::resolve_theme(preferences::theme());
+    let text = match &props.subject {
+        Subject::Run(handle, window) => {
+            let (session, window) = copy_run(handle, *window, lang)?;
+            generate(&session, ExportFormat::Animation, ExportOptions { window, lang, theme }, site_url)
+                .await?
+                .text
+        }
+        Subject::Lesson(lesson) => lesson_svg(lesson, lang, theme, site_url).await?,
+    };
+    files::download_text(&props.svg_name, ExportFormat::Animation.file_info().2, &text)
+        .map_err(|_| strings::DOWNLOAD_BLOCKED.get(lang).to_owned())
+}
+
+/// Returns the timeline for a format, or a localised error. It yields between steps.
+async fn plan(props: &AnimationDownloadsProps, format: EncodedFormat) -> Result<Timeline, String> {
+    let (lang, site_url) = (props.lang, props.site_url.as_deref());
+    match &props.subject {
+        Subject::Run(handle, window) => {
+            let (session, window) = copy_run(handle, *window, lang)?;
+            Ok(format.plan_run(&session, window, lang, site_url).await)
+        }
+        Subject::Lesson(lesson) => format.plan_lesson(lesson, lang, site_url).await,
+    }
+}
+
 /// Encodes and downloads the animation. Returns the error to show, if there is one.
-async fn save(props: &AnimationDownloadsProps, format: EncodedFormat, job: &Job) -> Option<String> {
+async fn save_encoded(
+    props: &AnimationDownloadsProps,
+    format: EncodedFormat,
+    export: &Export,
+) -> Option<String> {
     if !canvas_reads::are_faithful() {
         return Some(strings::CANVAS_SCRAMBLED.get(props.lang).to_owned());
     }
-    let timeline = match props.plan.emit(format) {
+    let timeline = match export.job.run(pin!(plan(props, format))).await? {
         Ok(timeline) => timeline,
         Err(message) => return Some(message),
     };
     let theme = preferences::resolve_theme(preferences::theme());
     let file = match format {
-        EncodedFormat::Gif => encode_gif(timeline, theme, job).await,
-        EncodedFormat::Video => encode_video(timeline, theme, job).await,
+        EncodedFormat::Gif => encode_gif(timeline, theme, export).await,
+        EncodedFormat::Video => encode_video(timeline, theme, export).await,
     };
     match file {
-        Ok(_) if job.is_cancelled.get() => None,
+        Ok(_) if export.job.is_cancelled() => None,
         Ok(file) => files::download_blob(&EncodedFormat::file_name(&props.svg_name, &file.type_()), &file)
             .err()
             .map(|_| strings::DOWNLOAD_BLOCKED.get(props.lang).to_owned()),

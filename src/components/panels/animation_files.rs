@@ -1,7 +1,9 @@
 //! Paints an animation's pictures on a canvas of their own, and encodes them as a GIF or a video.
 //!
-//! The work is done a frame at a time, so the page stays responsive. No frame waits for a timer or a repaint, which
+//! The work is done in slices, so the page stays responsive. No frame waits for a timer or a repaint, which
 //! browsers delay in a hidden tab.
+
+use std::pin::Pin;
 
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_export::{AnimationError, GifEncoder, Timeline};
@@ -13,6 +15,7 @@ use web_sys::{Blob, BlobPropertyBag, CanvasRenderingContext2d, HtmlCanvasElement
 use crate::components::error_card::LoadFailure;
 use crate::components::painter::Painter;
 use crate::platform::canvas_reads::PixelSource;
+use crate::platform::slices::Job;
 use crate::prelude::*;
 
 /// The pixels of a video for each pixel of the diagram. It also makes the size even, as H.264 requires.
@@ -69,60 +72,87 @@ impl Failure {
 }
 
 /// The connection between an export and the controls that started it.
-pub(super) struct Job {
-    pub is_cancelled: Rc<Cell<bool>>,
+pub(super) struct Export {
+    pub job: Job,
     /// Receives the progress, from 0 to 100.
     pub on_percent: Callback<u32>,
 }
 
-impl Job {
-    /// Reports that `done` of `total` frames are encoded, and lets the page handle its events.
-    async fn pause(&self, done: u32, total: u32) -> Result<(), Failure> {
-        if !self.is_cancelled.get() {
-            self.on_percent.emit(done * 100 / total);
+impl Export {
+    /// Lets the page handle its events.
+    async fn pause(&self) -> Result<(), Failure> {
+        if !self.job.is_cancelled() {
             host::next_task().await;
         }
-        if self.is_cancelled.get() { Err(Failure::Cancelled) } else { Ok(()) }
+        if self.job.is_cancelled() { Err(Failure::Cancelled) } else { Ok(()) }
+    }
+
+    /// Reports that `done` of `total` frames are encoded, and pauses.
+    async fn report(&self, done: u32, total: u32) -> Result<(), Failure> {
+        if !self.job.is_cancelled() {
+            self.on_percent.emit(done * 100 / total);
+        }
+        self.pause().await
     }
 }
 
-/// The methods of [`GifEncoder`]. They are called only through these pointers, so that they stay in their chunk.
-struct GifMethods {
-    new: fn((u32, u32)) -> Result<GifEncoder, AnimationError>,
-    add: fn(&mut GifEncoder, &[u8], u32) -> Result<(), AnimationError>,
-    finish: fn(GifEncoder) -> Result<Vec<u8>, AnimationError>,
+/// The methods of [`GifEncoder`]. They are called only through this trait, so that they stay in their chunk.
+trait GifWriter {
+    fn add<'a>(&'a mut self, rgba: &'a [u8], duration_ms: u32) -> Adding<'a>;
+
+    fn finish(self: Box<Self>) -> Result<Vec<u8>, AnimationError>;
+}
+
+type Adding<'a> = Pin<Box<dyn Future<Output = Result<(), AnimationError>> + 'a>>;
+
+impl GifWriter for GifEncoder {
+    fn add<'a>(&'a mut self, rgba: &'a [u8], duration_ms: u32) -> Adding<'a> {
+        Box::pin(self.add_async(rgba, duration_ms))
+    }
+
+    fn finish(self: Box<Self>) -> Result<Vec<u8>, AnimationError> {
+        Self::finish(*self)
+    }
 }
 
 #[wasm_split(gif, fallible)]
-fn load_gif_chunk() -> Result<GifMethods, ChunkLoadError> {
-    Ok(GifMethods { new: GifEncoder::new, add: GifEncoder::add, finish: GifEncoder::finish })
+fn load_gif_chunk(size: (u32, u32)) -> Result<Result<Box<dyn GifWriter>, AnimationError>, ChunkLoadError> {
+    Ok(GifEncoder::new(size).map(|encoder| Box::new(encoder) as Box<dyn GifWriter>))
 }
 
 /// Encodes a timeline as a GIF.
-pub(super) async fn encode_gif(timeline: Timeline, theme: Theme, job: &Job) -> Result<Blob, Failure> {
-    let methods = load_gif_chunk().await.map_err(|_| Failure::NotLoaded(LoadFailure::last()))?;
+pub(super) async fn encode_gif(timeline: Timeline, theme: Theme, export: &Export) -> Result<Blob, Failure> {
     let ((width, height), frame_ms) = (timeline.size(), timeline.frame_ms());
+    let mut encoder =
+        load_gif_chunk((width, height)).await.map_err(|_| Failure::NotLoaded(LoadFailure::last()))??;
     // A canvas in the graphics card's memory is slow to read.
     let context = create_canvas(width, height, r#"{"willReadFrequently":true}"#)?.1;
     let mut painter = Painter::new(context.clone());
     let source = context.unchecked_into::<PixelSource>();
-    let mut encoder = (methods.new)((width, height))?;
     let mut done = 0;
     let total = timeline.remaining_frames();
+    export.pause().await?;
     for picture in timeline {
         painter.paint_for_export(&picture.scene, theme, 1.0)?;
-        (methods.add)(&mut encoder, &source.read(0, 0, width, height)?.data(), picture.frames * frame_ms)?;
+        export.pause().await?;
+        let pixels = source.read(0, 0, width, height)?.data();
+        export.pause().await?;
+        export
+            .job
+            .run(encoder.add(&pixels, picture.frames * frame_ms).as_mut())
+            .await
+            .ok_or(Failure::Cancelled)??;
         done += picture.frames;
-        job.pause(done, total).await?;
+        export.report(done, total).await?;
     }
-    let parts = Array::of1(&Uint8Array::from((methods.finish)(encoder)?.as_slice()));
+    let parts = Array::of1(&Uint8Array::from(encoder.finish()?.as_slice()));
     let options = BlobPropertyBag::new();
     options.set_type("image/gif");
     Ok(Blob::new_with_u8_array_sequence_and_options(&parts, &options)?)
 }
 
 /// Encodes a timeline as MP4, or as WebM if the browser cannot encode H.264.
-pub(super) async fn encode_video(timeline: Timeline, theme: Theme, job: &Job) -> Result<Blob, Failure> {
+pub(super) async fn encode_video(timeline: Timeline, theme: Theme, export: &Export) -> Result<Blob, Failure> {
     host::load_video_encoder().await.map_err(|_| Failure::NotLoaded(LoadFailure::last()))?;
     let (width, height) = timeline.size();
     let (canvas, context) = create_canvas(width * VIDEO_SCALE, height * VIDEO_SCALE, "{}")?;
@@ -131,7 +161,7 @@ pub(super) async fn encode_video(timeline: Timeline, theme: Theme, job: &Job) ->
         return Err(Failure::NoVideoCodec);
     }
     let encoder: VideoEncoder = encoder.unchecked_into();
-    let file = write_video(timeline, Painter::new(context), &encoder, theme, job).await;
+    let file = write_video(timeline, Painter::new(context), &encoder, theme, export).await;
     // A browser has only a few encoders, so release this one after a failure too.
     let closed = encoder.close().await;
     let file = file?;
@@ -144,16 +174,17 @@ async fn write_video(
     mut painter: Painter,
     encoder: &VideoEncoder,
     theme: Theme,
-    job: &Job,
+    export: &Export,
 ) -> Result<Blob, Failure> {
     let mut done = 0;
     let total = timeline.remaining_frames();
     for picture in timeline {
         painter.paint_for_export(&picture.scene, theme, f64::from(VIDEO_SCALE))?;
+        export.pause().await?;
         for _ in 0..picture.frames {
             encoder.add_frame().await?;
             done += 1;
-            job.pause(done, total).await?;
+            export.report(done, total).await?;
         }
     }
     Ok(encoder.finish().await?.unchecked_into())

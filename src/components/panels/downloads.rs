@@ -1,7 +1,9 @@
 //! Download buttons for each export format of a run.
 
+use std::pin::pin;
+
 use faultscope_controller::view::panels::downloads::{
-    EncodedFormat, ExportFormat, ExportOptions, LessonFormat, generate, parse_window,
+    ExportFormat, ExportOptions, LessonFormat, generate, parse_window,
 };
 use faultscope_controller::view::panels::share;
 use faultscope_framework::render::spacetime::TimeWindow;
@@ -9,8 +11,9 @@ use faultscope_lab::units::format_scaled;
 use faultscope_lesson::Lesson;
 
 use super::PanelProps;
-use super::animation_downloads::AnimationDownloads;
+use super::animation_downloads::{AnimationDownloads, Subject};
 use crate::components::icons::icon;
+use crate::platform::slices::Job;
 use crate::platform::{canvas_reads, files};
 use crate::prelude::*;
 use crate::state::preferences;
@@ -24,23 +27,28 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
     let until = use_state(|| format_scaled(default_window.until_us, 3));
     let error_text = use_state(|| None::<String>);
     let window = parse_window(&from, &until);
-    let save = {
-        let handle = props.handle.clone();
-        let error_text = error_text.setter();
-        Callback::from(move |export: ExportFormat| {
-            let session = handle.read();
-            match export {
-                ExportFormat::Png if !canvas_reads::are_faithful() => {
-                    error_text.set(Some(strings::CANVAS_SCRAMBLED.get(lang).to_owned()));
-                }
-                ExportFormat::Png => download_png(&session, lang, error_text.clone()),
-                _ => error_text.set(download(&session, export, window, lang).err()),
-            }
-        })
-    };
+    let running = use_state_eq(|| None::<ExportFormat>);
+    let job = use_memo((), |()| Job::default());
+    // Cancel the exports when the sheet closes.
+    let closing_job = job.clone();
+    use_effect_with((), move |()| move || closing_job.cancel());
+    let save = callback!(
+        [handle = props.handle.clone(), job, running = running.setter(), error_text = error_text.setter()],
+        move |export: ExportFormat| {
+            // The run may play on during the export.
+            let session = handle.read().fork();
+            let (job, running, error_text) = (job.clone(), running.clone(), error_text.clone());
+            running.set(Some(export));
+            spawn_local(async move {
+                let saved = download(&session, export, window, lang, &job).await;
+                running.set(None);
+                error_text.set(saved.err());
+            });
+        }
+    );
     let item = |export: ExportFormat| match export {
         ExportFormat::Animation => animation_row(&props.handle, window, lang),
-        _ => row(export, &save, lang),
+        _ => row(export, *running == Some(export), &save, lang),
     };
     let window_error = window.is_none().then(|| strings::SPAN_INVALID.get(lang).to_owned());
     html! {
@@ -83,15 +91,11 @@ pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
     let lang = props.lang;
     let source = LessonFormat::Source;
     let save_source = callback!([props, error_text = error_text.setter()], move |_: MouseEvent| {
-        error_text.set(download_lesson(&props, source).err());
+        let text = props.source.as_deref().unwrap_or_default();
+        let saved = files::download_text(&source.file_name(&props.lesson), source.file_info().1, text);
+        error_text.set(saved.err().map(|_| strings::DOWNLOAD_BLOCKED.get(lang).to_owned()));
     });
     let svg = LessonFormat::Animation;
-    let save_svg = callback!([props], move |(): ()| download_lesson(&props, svg));
-    let plan = callback!([props], move |format: EncodedFormat| format.plan_lesson(
-        &props.lesson,
-        lang,
-        site_url().as_deref()
-    ));
     html! {
         <div class="lesson-downloads">
             if props.source.is_some() {
@@ -102,7 +106,7 @@ pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
                 </div>
             }
             <AnimationDownloads labels={(svg.label(), strings::LESSON_ANIMATION_HELP)} svg_id={svg.file_info().0}
-                svg_name={svg.file_name(&props.lesson)} {save_svg} {plan} {lang} />
+                svg_name={svg.file_name(&props.lesson)} subject={Subject::Lesson(props.lesson.clone())} site_url={site_url()} {lang} />
             <p class="error-text" role="alert">{ (*error_text).clone() }</p>
         </div>
     }
@@ -113,66 +117,43 @@ pub(super) fn site_url() -> Option<String> {
     Some(route::base_url()).filter(|url| url.starts_with("http"))
 }
 
-fn download_lesson(props: &LessonDownloadsProps, format: LessonFormat) -> Result<(), String> {
-    let LessonDownloadsProps { lesson, source, lang } = props;
-    let theme = preferences::resolve_theme(preferences::theme());
-    let text = format.generate(
-        lesson,
-        source.as_deref().unwrap_or_default(),
-        *lang,
-        theme,
-        site_url().as_deref(),
-    )?;
-    files::download_text(&format.file_name(lesson), format.file_info().1, &text)
-        .map_err(|_| strings::DOWNLOAD_BLOCKED.get(*lang).to_owned())
-}
-
-/// Generates and downloads an export. An `Err` may also be a warning about a file that was saved.
-fn download(
+/// Generates and downloads an export, unless `job` is cancelled. An `Err` may also be a warning about a file that was saved.
+async fn download(
     session: &Session,
     export: ExportFormat,
     window: Option<TimeWindow>,
     lang: Lang,
+    job: &Job,
 ) -> Result<(), String> {
+    if export == ExportFormat::Png && !canvas_reads::are_faithful() {
+        return Err(strings::CANVAS_SCRAMBLED.get(lang).to_owned());
+    }
     let window = window.unwrap_or_else(|| share::default_window(session));
-    let theme = preferences::resolve_theme(preferences::theme());
-    let output = generate(session, export, ExportOptions { window, lang, theme }, site_url().as_deref())?;
-    let (_, _, media_type) = export.file_info();
-    files::download_text(&export.file_name(session), media_type, &output.text)
-        .map_err(|_| strings::DOWNLOAD_BLOCKED.get(lang).to_owned())?;
+    let options = ExportOptions { window, lang, theme: preferences::resolve_theme(preferences::theme()) };
+    let site_url = site_url();
+    let Some(output) = job.run(pin!(generate(session, export, options, site_url.as_deref()))).await else {
+        return Ok(());
+    };
+    let (output, name) = (output?, export.file_name(session));
+    let saved = if export == ExportFormat::Png {
+        let png = host::svg_to_png(&output.text).await;
+        png.and_then(|blob| files::download_blob(&name, blob.unchecked_ref()))
+    } else {
+        files::download_text(&name, export.file_info().2, &output.text)
+    };
+    saved.map_err(|_| strings::DOWNLOAD_BLOCKED.get(lang).to_owned())?;
     output.warning.map_or(Ok(()), Err)
 }
 
-/// Rasterises the diagram asynchronously and downloads it.
-fn download_png(session: &Session, lang: Lang, error_text: UseStateSetter<Option<String>>) {
-    let options = ExportOptions {
-        window: TimeWindow::around_cursor(session),
-        lang,
-        theme: preferences::resolve_theme(preferences::theme()),
-    };
-    let name = ExportFormat::Png.file_name(session);
-    let output = generate(session, ExportFormat::Png, options, site_url().as_deref());
-    spawn_local(async move {
-        let saved = match output {
-            Ok(output) => match host::svg_to_png(&output.text).await {
-                Ok(blob) => files::download_blob(&name, blob.unchecked_ref()),
-                Err(error) => Err(error),
-            }
-            .map_err(|_| strings::DOWNLOAD_BLOCKED.get(lang).to_owned()),
-            Err(reason) => Err(reason),
-        };
-        error_text.set(saved.err());
-    });
-}
-
-fn row(export: ExportFormat, save: &Callback<ExportFormat>, lang: Lang) -> Html {
+fn row(export: ExportFormat, is_running: bool, save: &Callback<ExportFormat>, lang: Lang) -> Html {
     let (name, help) = export.labels();
     let (suffix, ..) = export.file_info();
     let onclick = save.reform(move |_: MouseEvent| export);
     let help_id = format!("save-{suffix}-help");
     html! {
         <div class="export">
-            <button type="button" class="btn" data-export={suffix} {onclick} aria-describedby={help_id.clone()}>
+            <button type="button" class="btn" data-export={suffix} {onclick} aria-describedby={help_id.clone()}
+                aria-busy={is_running.then_some("true")}>
                 { icon(Icon::File) }<span>{ name.get(lang) }</span>
             </button>
             <span class="help" id={help_id}>{ help.get(lang) }</span>
@@ -182,14 +163,11 @@ fn row(export: ExportFormat, save: &Callback<ExportFormat>, lang: Lang) -> Html 
 
 fn animation_row(handle: &SessionHandle, window: Option<TimeWindow>, lang: Lang) -> Html {
     let svg = ExportFormat::Animation;
-    let save_svg = callback!([handle], move |(): ()| download(&handle.read(), svg, window, lang));
-    let plan = callback!([handle], move |format: EncodedFormat| {
-        let window = window.ok_or_else(|| strings::SPAN_INVALID.get(lang).to_owned())?;
-        Ok::<_, String>(format.plan_run(&handle.read(), window, lang, site_url().as_deref()))
-    });
-    let svg_name = svg.file_name(&handle.read());
     html! {
-        <div class="export"><AnimationDownloads labels={svg.labels()} svg_id={svg.file_info().0} {svg_name} {save_svg} {plan} {lang} /></div>
+        <div class="export">
+            <AnimationDownloads labels={svg.labels()} svg_id={svg.file_info().0} svg_name={svg.file_name(&handle.read())}
+                subject={Subject::Run(handle.clone(), window)} site_url={site_url()} {lang} />
+        </div>
     }
 }
 

@@ -140,6 +140,18 @@
       }
     }
 
+    // The app yields through this between slices of long work.
+    addEventListener('DOMContentLoaded', () => {
+      const host = window.faultscopeHost;
+      if (!host?.nextTask) return;
+      const original = host.nextTask;
+      host.nextTask = () => {
+        const task = `slice ${++lastId}`;
+        tasks.add(task);
+        return original().finally(() => endTask(task));
+      };
+    });
+
     const { postMessage, terminate } = Worker.prototype;
     const onWorkerMessage = ({ target }) => busyWorkers.delete(target);
     Worker.prototype.postMessage = function (...args) {

@@ -5,6 +5,7 @@
 //! object would then leave a trail, so here fills are exact and only antialiased edges are approximated.
 
 use faultscope_core::collections::{self, VecMap};
+use futures_lite::future::{block_on, yield_now};
 
 use super::AnimationError;
 
@@ -17,6 +18,8 @@ const MAX_COLORS: usize = 256;
 /// The difference in a channel, out of 255, up to which an edge takes a colour that the palette already has. Fewer
 /// colours compress better.
 const EDGE_TOLERANCE: u8 = 12;
+/// The number of pixels that are handled without yielding.
+const PIXELS_PER_YIELD: usize = 2_048;
 
 /// Red, green, blue and alpha.
 type Pixel = [u8; 4];
@@ -63,11 +66,19 @@ impl GifEncoder {
     /// # Errors
     /// Returns [`AnimationError::Encoding`] if the picture does not have the file's size.
     pub fn add(&mut self, rgba: &[u8], duration_ms: u32) -> Result<(), AnimationError> {
+        block_on(self.add_async(rgba, duration_ms))
+    }
+
+    /// Like [`GifEncoder::add`], but yields between parts of the picture.
+    ///
+    /// # Errors
+    /// See [`GifEncoder::add`].
+    pub async fn add_async(&mut self, rgba: &[u8], duration_ms: u32) -> Result<(), AnimationError> {
         let (pixels, _) = rgba.as_chunks::<4>();
         if pixels.len() != self.width * self.height {
             return Err(gif::EncodingError::FrameBufferTooSmallForDimensions.into());
         }
-        if let Some(frame) = self.changed_part(pixels) {
+        if let Some(frame) = self.changed_part(pixels).await {
             self.write_pending()?;
             self.pending = Some(frame);
             pixels.clone_into(&mut self.previous);
@@ -95,22 +106,29 @@ impl GifEncoder {
     }
 
     /// Returns the frame that turns the previous picture into `pixels`, or `None` if they are equal.
-    fn changed_part(&self, pixels: &[Pixel]) -> Option<gif::Frame<'static>> {
-        let mut changed = Vec::new();
+    async fn changed_part(&self, pixels: &[Pixel]) -> Option<gif::Frame<'static>> {
+        let (mut changed, mut left, mut right) = (Vec::new(), self.width, 0);
         for start in (0..pixels.len()).step_by(self.width) {
             let row = start..start + self.width;
             if self.previous.get(row.clone()) != pixels.get(row.clone()) {
-                changed.extend(row.filter(|&at| self.previous.get(at) != pixels.get(at)));
+                for at in row.filter(|&at| self.previous.get(at) != pixels.get(at)) {
+                    left = left.min(at - start);
+                    right = right.max(at - start);
+                    changed.push(at);
+                }
             }
+            yield_now().await;
         }
-        let columns = changed.iter().map(|at| at % self.width);
-        let (left, top) = (columns.clone().min()?, changed.first()? / self.width);
-        let (width, height) = (columns.max()? + 1 - left, changed.last()? / self.width + 1 - top);
-        let (palette, indices) = choose_palette(pixels, self.width, &changed);
+        let top = changed.first()? / self.width;
+        let (width, height) = (right + 1 - left, changed.last()? / self.width + 1 - top);
+        let (palette, indices) = choose_palette(pixels, self.width, &changed).await;
         let mut buffer = vec![TRANSPARENT; width * height];
-        for at in changed {
-            let (x, y) = (at % self.width - left, at / self.width - top);
-            buffer[y * width + x] = indices[&u32::from_le_bytes(pixels[at])];
+        for batch in changed.chunks(PIXELS_PER_YIELD) {
+            for &at in batch {
+                let (x, y) = (at % self.width - left, at / self.width - top);
+                buffer[y * width + x] = indices[&u32::from_le_bytes(pixels[at])];
+            }
+            yield_now().await;
         }
         Some(gif::Frame {
             left: left as u16,
@@ -128,15 +146,18 @@ impl GifEncoder {
 
 /// Chooses the colours for the pixels at `changed`, in a picture with rows of `width`. Returns three bytes for each
 /// entry of the palette, and the entry for each pixel value.
-fn choose_palette(pixels: &[Pixel], width: usize, changed: &[usize]) -> (Vec<u8>, VecMap<u32, u8>) {
+async fn choose_palette(pixels: &[Pixel], width: usize, changed: &[usize]) -> (Vec<u8>, VecMap<u32, u8>) {
     // For each pixel value: whether it belongs to a fill, and how often it occurs.
     let mut uses: VecMap<u32, (bool, u32)> = VecMap::new();
-    for &at in changed {
-        let (is_fill, count) = uses.entry(u32::from_le_bytes(pixels[at])).or_default();
-        let neighbors = [at.wrapping_sub(width), at.wrapping_sub(1), at + 1, at + width];
-        *is_fill =
-            *is_fill || neighbors.iter().filter(|&&other| pixels.get(other) == pixels.get(at)).count() >= 3;
-        *count += 1;
+    for batch in changed.chunks(PIXELS_PER_YIELD) {
+        for &at in batch {
+            let (is_fill, count) = uses.entry(u32::from_le_bytes(pixels[at])).or_default();
+            let neighbors = [at.wrapping_sub(width), at.wrapping_sub(1), at + 1, at + width];
+            *is_fill = *is_fill
+                || neighbors.iter().filter(|&&other| pixels.get(other) == pixels.get(at)).count() >= 3;
+            *count += 1;
+        }
+        yield_now().await;
     }
     let mut uses: Vec<_> = uses.into_iter().collect();
     collections::sort_by(&mut uses, |one, other| other.1.cmp(&one.1));
@@ -160,6 +181,7 @@ fn choose_palette(pixels: &[Pixel], width: usize, changed: &[usize]) -> (Vec<u8>
             }
         };
         indices.insert(value, index as u8);
+        yield_now().await;
     }
     (palette.into_flattened(), indices)
 }

@@ -8,6 +8,7 @@ use faultscope_lesson::puzzle::Puzzle;
 use faultscope_lesson::puzzle::{move_line, stepping};
 use faultscope_scene::{Scene, Theme};
 use faultscope_sim::Action;
+use futures_lite::future::block_on;
 
 use super::timeline::{caption_height, draw_caption, wrap_caption};
 use super::{AnimationError, FRAME_DURATIONS_MS, MergedFrames, Picture};
@@ -75,5 +76,5 @@ pub fn puzzle_animation(
             }
         }
     }
-    merged.into_svg()
+    block_on(merged.into_svg())
 }

@@ -14,10 +14,11 @@ use faultscope_lab::units::format_millis;
 use faultscope_lesson::language::sentence::reading_us;
 use faultscope_lesson::{Lesson, MAX_UNTIL_STEPS, PlayedBeat, Player};
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, TextStyle};
+use futures_lite::future::{block_on, yield_now};
 
 use super::{AnimationError, AnimationOptions, FRAME_DURATIONS_MS, MAX_ANIMATION_FRAMES};
 use crate::credit::{CREDIT_HEIGHT, Credit};
-use crate::with_assumption_note;
+use crate::{STEPS_PER_YIELD, with_assumption_note};
 
 /// The height of the progress bar below the diagram, in pixels.
 const PROGRESS_BAR_HEIGHT: f64 = 24.0;
@@ -97,11 +98,30 @@ impl Timeline {
         frame_ms: u32,
         site_url: Option<&str>,
     ) -> Self {
+        block_on(Self::of_run_async(session, timing, options, frame_ms, site_url))
+    }
+
+    /// Like [`Timeline::of_run`], but yields while it simulates the window.
+    pub async fn of_run_async(
+        session: &Session,
+        timing: &AnimationOptions,
+        options: &RenderOptions,
+        frame_ms: u32,
+        site_url: Option<&str>,
+    ) -> Self {
         let TimeWindow { from_us, until_us } = timing.window;
         let mut session = session.fork();
-        session.advance(until_us, MAX_UNTIL_STEPS);
+        let mut remaining_steps = MAX_UNTIL_STEPS;
+        while remaining_steps > STEPS_PER_YIELD
+            && session.play_ahead(until_us, STEPS_PER_YIELD) == STEPS_PER_YIELD
+        {
+            remaining_steps -= STEPS_PER_YIELD;
+            yield_now().await;
+        }
+        session.advance(until_us, remaining_steps);
         let end = session.cursor_position();
         session.seek_time(from_us.min(end.now_us));
+        yield_now().await;
         let transition = CursorTransition::new(&session, session.cursor_position(), &[end], Pace::Normal);
         let real_us = transition.real_us();
         let real_ms = (real_us / 1_000) as u32;
@@ -145,6 +165,21 @@ impl Timeline {
         frame_ms: u32,
         site_url: Option<&str>,
     ) -> Result<Self, AnimationError> {
+        block_on(Self::of_lesson_async(lab, lesson, steps, options, frame_ms, site_url))
+    }
+
+    /// Like [`Timeline::of_lesson`], but yields between steps.
+    ///
+    /// # Errors
+    /// See [`Timeline::of_lesson`].
+    pub async fn of_lesson_async(
+        lab: &'static Lab,
+        lesson: &Lesson,
+        steps: &RangeInclusive<usize>,
+        options: &RenderOptions,
+        frame_ms: u32,
+        site_url: Option<&str>,
+    ) -> Result<Self, AnimationError> {
         let (mut end, mut player) = Player::new(lab, lesson)?;
         let (mut sections, mut shots, mut ends) = (Vec::new(), VecDeque::new(), Vec::new());
         let credit = Credit::of_lesson(lab, &player, site_url, options.lang);
@@ -152,7 +187,9 @@ impl Timeline {
             if step.run.is_some() {
                 ends.push(end.fork());
             }
+            yield_now().await;
             player.next(&mut end)?;
+            yield_now().await;
             if step.goal.is_some() || !steps.contains(&number) {
                 continue;
             }

@@ -6,6 +6,7 @@
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_lab::units::{format_scaled, parse_scaled};
 use faultscope_scene::SvgParts;
+use futures_lite::future::yield_now;
 
 use super::AnimatedElement;
 
@@ -28,7 +29,7 @@ struct SvgElementParts<'a> {
 }
 
 /// Returns the SVG file for elements in paint order.
-pub(super) fn write<'a>(
+pub(super) async fn write<'a>(
     header: &SvgParts,
     elements: impl Iterator<Item = &'a AnimatedElement>,
     frames: u32,
@@ -36,6 +37,7 @@ pub(super) fn write<'a>(
 ) -> String {
     let mut compacts: Vec<(SvgElementParts<'_>, (u32, u32))> = Vec::new();
     for element in elements {
+        yield_now().await;
         let range = (element.first, element.end);
         let is_moving = element.end - element.first <= MAX_MOVING_FRAMES && frames > MAX_MOVING_FRAMES;
         for compact in element.text.lines().filter_map(|line| SvgElementParts::parse(line, is_moving)) {
@@ -47,6 +49,7 @@ pub(super) fn write<'a>(
     }
     let (mut paints, mut ranges, mut body) = (VecMap::new(), VecMap::new(), String::new());
     for (SvgElementParts { name, geometry, paint, text }, range) in compacts {
+        yield_now().await;
         let counts = (paints.len(), ranges.len());
         let paint = paints.entry(paint).or_insert_with(|| class_name(counts.0).to_ascii_uppercase());
         let range = ranges.entry(range).or_insert_with(|| class_name(counts.1));
@@ -178,7 +181,7 @@ mod tests {
         let elements = [(text, 0, 8), (line, 2, 3), (line, 2, 3), (line, 0, 4)]
             .map(|(text, first, end)| AnimatedElement { text: text.to_owned(), first, end, next: None });
         let header = SvgParts { header: String::new(), background: String::new(), marks: Vec::new() };
-        let svg = write(&header, elements.iter(), 8, 100);
+        let svg = futures_lite::future::block_on(write(&header, elements.iter(), 8, 100));
         for expected in [
             r#"<text class="A a" x="1.3" y="2">a &lt; b</text><path class="B b" d="M1 2 3 4M1 2 3 4"/>"#,
             r#"<path class="B c" d="M1.3 2 3 4"/>"#,

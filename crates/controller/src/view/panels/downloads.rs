@@ -127,31 +127,19 @@ impl LessonFormat {
     pub fn file_name(self, lesson: &Lesson) -> String {
         format!("{}-{}{}", lesson.run.lab, lesson.id, self.file_info().0)
     }
+}
 
-    /// Generates the file for a lesson whose text is `source`, or returns a localised error.
-    pub fn generate(
-        self,
-        lesson: &Lesson,
-        source: &str,
-        lang: Lang,
-        theme: Theme,
-        site_url: Option<&str>,
-    ) -> Result<String, String> {
-        let lab = faultscope_catalogue::lab_of(&lesson.run).map_err(|error| error.message(lang))?;
-        let frame = diagram_frame(lang);
-        match self {
-            Self::Source => Ok(source.to_owned()),
-            Self::Animation => faultscope_export::lesson_animation(
-                lab,
-                lesson,
-                &(1..=lesson.steps.len()),
-                &frame,
-                theme,
-                site_url,
-            )
-            .map_err(|error| error.message(lang)),
-        }
-    }
+/// Generates [`LessonFormat::Animation`], or returns a localised error. It yields between steps.
+pub async fn lesson_svg(
+    lesson: &Lesson,
+    lang: Lang,
+    theme: Theme,
+    site_url: Option<&str>,
+) -> Result<String, String> {
+    let lab = faultscope_catalogue::lab_of(&lesson.run).map_err(|error| error.message(lang))?;
+    let (steps, frame) = (1..=lesson.steps.len(), diagram_frame(lang));
+    let svg = faultscope_export::lesson_animation_async(lab, lesson, &steps, &frame, theme, site_url).await;
+    svg.map_err(|error| error.message(lang))
 }
 
 /// A format of an animation that is encoded from pixels, which takes a while.
@@ -190,31 +178,32 @@ impl EncodedFormat {
     }
 
     /// Returns the timeline of a run's time window.
-    pub fn plan_run(
+    pub async fn plan_run(
         self,
         session: &Session,
         window: TimeWindow,
         lang: Lang,
         site_url: Option<&str>,
     ) -> Timeline {
-        Timeline::of_run(
+        Timeline::of_run_async(
             session,
             &AnimationOptions::new(window),
             &encoded_frame(lang),
             self.frame_ms(),
             site_url,
         )
+        .await
     }
 
     /// Returns the timeline of a lesson, or a localised error.
-    pub fn plan_lesson(
+    pub async fn plan_lesson(
         self,
         lesson: &Lesson,
         lang: Lang,
         site_url: Option<&str>,
     ) -> Result<Timeline, String> {
         let lab = faultscope_catalogue::lab_of(&lesson.run).map_err(|error| error.message(lang))?;
-        Timeline::of_lesson(
+        Timeline::of_lesson_async(
             lab,
             lesson,
             &(1..=lesson.steps.len()),
@@ -222,6 +211,7 @@ impl EncodedFormat {
             self.frame_ms(),
             site_url,
         )
+        .await
         .map_err(|error| error.message(lang))
     }
 
@@ -252,8 +242,8 @@ pub struct ExportOptions {
     pub theme: Theme,
 }
 
-/// Generates an export, or returns a localised error.
-pub fn generate(
+/// Generates an export, or returns a localised error. It yields between steps.
+pub async fn generate(
     session: &Session,
     export: ExportFormat,
     options: ExportOptions,
@@ -269,33 +259,39 @@ pub fn generate(
             faultscope_export::titled_diagram_svg(session, &frame, theme, site_url)
         }
         ExportFormat::Spacetime => spacetime_svg(session, options, site_url)?,
-        ExportFormat::Animation => faultscope_export::animation(
-            session,
-            &AnimationOptions::new(window),
-            &diagram_frame(lang),
-            theme,
-            site_url,
-        )
-        .map_err(|error| error.message(lang))?,
+        ExportFormat::Animation => {
+            let (timing, frame) = (AnimationOptions::new(window), diagram_frame(lang));
+            let svg = faultscope_export::animation_async(session, &timing, &frame, theme, site_url).await;
+            svg.map_err(|error| error.message(lang))?
+        }
         ExportFormat::Events => {
-            write_to_string(|out| faultscope_export::events(session, session.len(), out))?
+            write_to_string(async |out| faultscope_export::events_async(session, session.len(), out).await)
+                .await?
         }
         ExportFormat::States => {
-            write_to_string(|out| faultscope_export::states(session, session.len(), out))?
+            write_to_string(async |out| faultscope_export::states_async(session, session.len(), out).await)
+                .await?
         }
         ExportFormat::History => {
-            write_to_string(|out| faultscope_export::history(session, session.len(), out))?
+            write_to_string(async |out| faultscope_export::history_async(session, session.len(), out).await)
+                .await?
         }
         ExportFormat::Shiviz => {
-            write_to_string(|out| faultscope_export::shiviz(session, session.len(), lang, out))?
+            write_to_string(async |out| {
+                faultscope_export::shiviz_async(session, session.len(), lang, out).await
+            })
+            .await?
         }
-        ExportFormat::Mermaid => write_to_string(|out| {
-            let span = StepRange::from_times(session, window.from_us, window.until_us);
-            let written = faultscope_export::mermaid(session, span, lang, out)?;
-            warning =
-                (written < span.last).then(|| faultscope_export::mermaid_ending(written, span.last, lang));
-            Ok(())
-        })?,
+        ExportFormat::Mermaid => {
+            write_to_string(async |out| {
+                let span = StepRange::from_times(session, window.from_us, window.until_us);
+                let written = faultscope_export::mermaid_async(session, span, lang, out).await?;
+                warning = (written < span.last)
+                    .then(|| faultscope_export::mermaid_ending(written, span.last, lang));
+                Ok(())
+            })
+            .await?
+        }
     };
     Ok(ExportOutput { text, warning })
 }
@@ -330,9 +326,9 @@ fn encoded_frame(lang: Lang) -> RenderOptions {
 }
 
 /// Collects a writer's output in a string. Only invalid UTF-8 should make this fail.
-fn write_to_string(write: impl FnOnce(&mut dyn io::Write) -> io::Result<()>) -> Result<String, String> {
+async fn write_to_string(write: impl AsyncFnOnce(&mut Vec<u8>) -> io::Result<()>) -> Result<String, String> {
     let mut bytes = Vec::new();
-    write(&mut bytes).map_err(|error| error.to_string())?;
+    write(&mut bytes).await.map_err(|error| error.to_string())?;
     String::from_utf8(bytes).map_err(|error| error.to_string())
 }
 
@@ -377,12 +373,12 @@ mod tests {
             let session = faultscope_catalogue::open(&text).unwrap();
             let window = TimeWindow::around_cursor(&session);
             for export in ExportFormat::MAIN.into_iter().chain(ExportFormat::FOLDED) {
-                let output = generate(
+                let output = futures_lite::future::block_on(generate(
                     &session,
                     export,
                     ExportOptions { window, lang: Lang::En, theme: Theme::Light },
                     Some("https://a.org/"),
-                )
+                ))
                 .unwrap_or_else(|error| panic!("{} {export:?}: {error}", lab.id));
                 let start = match export {
                     ExportFormat::Run => text.as_str(),
