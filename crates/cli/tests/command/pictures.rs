@@ -150,13 +150,24 @@ fn exports_have_a_title_and_an_address() {
 }
 
 #[test]
-fn animation_of_a_lesson_is_short_and_has_no_exercise() {
+fn animation_of_a_lesson_has_every_step_and_solves_its_exercises() {
     let lesson = ["lesson", "raft/first-election"];
-    let duration_ms = svg_duration_ms(&[&lesson[..], &["--lang", "zh"]].concat());
+    let svg = stdout_of(&[&lesson[..], &["--format", "animation"]].concat());
+    for number in 1..=7 {
+        assert!(svg.contains(&format!(">{number} / 7<")), "{number}");
+        let has_solution = svg.contains(&format!(">{number} / 7 · One solution<"));
+        assert_eq!(has_solution, [1, 4, 6, 7].contains(&number), "{number}");
+    }
+    // The first step's narration, task and explanation, and an explanation with the winner in the solved run.
+    for text in ["holds the only copy", "Your turn: make it", "No other server can take", "elected n2 in"] {
+        assert!(svg.contains(text), "{text}");
+    }
+    let steps_without_exercises = [&lesson[..], &["--lang", "zh", "--step", "2-3"]].concat();
+    let duration_ms = svg_duration_ms(&steps_without_exercises);
     assert!(duration_ms < 55_000, "{duration_ms}");
     let svg = stdout_of(&[&lesson[..], &["--format", "animation", "--step", "4-5"]].concat());
     assert!(
-        svg.contains("has replaced the crashed") && svg.contains(">1 / 1<") && !svg.contains("Your turn")
+        svg.contains("has replaced the crashed") && svg.contains(">2 / 2<") && !svg.contains("only copy")
     );
 }
 

@@ -10,15 +10,16 @@ use faultscope_framework::run::pacing::{CursorTransition, Emphasis, FastForward,
 use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::appearance::RenderOptions;
+use faultscope_lab::i18n::fill;
 use faultscope_lab::units::format_millis;
 use faultscope_lesson::language::sentence::reading_us;
-use faultscope_lesson::{Lesson, MAX_UNTIL_STEPS, PlayedBeat, Player};
+use faultscope_lesson::{Lesson, LessonError, MAX_UNTIL_STEPS, PlayedBeat, Player};
 use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, TextStyle};
 use futures_lite::future::{block_on, yield_now};
 
 use super::{AnimationError, AnimationOptions, FRAME_DURATIONS_MS, MAX_ANIMATION_FRAMES};
 use crate::credit::{CREDIT_HEIGHT, Credit};
-use crate::{STEPS_PER_YIELD, with_assumption_note};
+use crate::{STEPS_PER_YIELD, strings, with_assumption_note};
 
 /// The height of the progress bar below the diagram, in pixels.
 const PROGRESS_BAR_HEIGHT: f64 = 24.0;
@@ -53,15 +54,28 @@ pub struct Timeline {
     frame_ms: u32,
 }
 
-/// A time window or a lesson step, with a session of its own.
+/// A time window, a lesson step or the solution of its exercise, with a session of its own.
 struct Section {
     session: Session,
     transition: CursorTransition,
-    /// Each beat, with the lines of its caption.
-    beats: Vec<(PlayedBeat, Vec<String>)>,
+    /// The beats of a step.
+    beats: Vec<PlayedBeat>,
+    /// The caption of each beat, or the only one of a solution.
+    captions: Vec<Caption>,
+    /// The step's one-based number among those that are shown.
+    number: usize,
+    is_solution: bool,
     is_dashboard: bool,
     /// The zero-based index of its run among the lesson's.
     run: usize,
+}
+
+/// The lines below the diagram.
+struct Caption {
+    /// Those that are shown while an event plays.
+    opening: Vec<String>,
+    /// Those that are shown after it.
+    ending: Vec<String>,
 }
 
 /// One true frame, and the number of frames for which it stays while movements continue.
@@ -140,6 +154,9 @@ impl Timeline {
                 session,
                 transition,
                 beats: Vec::new(),
+                captions: Vec::new(),
+                number: 1,
+                is_solution: false,
                 is_dashboard: options.is_dashboard,
                 run: 0,
             }],
@@ -153,7 +170,7 @@ impl Timeline {
     }
 
     /// Plans a lesson's one-based `steps` in frames of `frame_ms`, which must be positive, with each beat's sentence below
-    /// the diagram. Questions, exercises and sentences that need a control are left out.
+    /// the diagram. An exercise is followed by its solution. Questions, and sentences that need a control, are left out.
     ///
     /// # Errors
     /// Returns [`AnimationError`] if a step fails, or nothing remains to be shown.
@@ -181,7 +198,7 @@ impl Timeline {
         site_url: Option<&str>,
     ) -> Result<Self, AnimationError> {
         let (mut end, mut player) = Player::new(lab, lesson)?;
-        let (mut sections, mut shots, mut ends) = (Vec::new(), VecDeque::new(), Vec::new());
+        let (mut sections, mut shots, mut ends) = (Vec::<Section>::new(), VecDeque::new(), Vec::new());
         let credit = Credit::of_lesson(lab, &player, site_url, options.lang);
         for (step, number) in lesson.steps.iter().zip(1..=*steps.end()) {
             if step.run.is_some() {
@@ -190,25 +207,27 @@ impl Timeline {
             yield_now().await;
             player.next(&mut end)?;
             yield_now().await;
-            if step.goal.is_some() || !steps.contains(&number) {
+            if !steps.contains(&number) {
                 continue;
             }
-            let mut session = end.fork();
-            let transition = player.transition(&mut session);
-            let with_caption =
-                |beat: &PlayedBeat| (beat.clone(), wrap_caption(&beat.text(options.lang), options));
-            let beats = player.beats().iter().map(with_caption).collect();
-            let section =
-                Section { session, transition, beats, is_dashboard: step.hides_diagram, run: ends.len() };
+            let shown_number = sections.last().map_or(1, |last| last.number + 1);
+            let section = Section::of_step(&player, &end, shown_number, ends.len(), options);
+            yield_now().await;
+            let solution = section.solution(&player, options)?;
             let planned = section.plan(sections.len(), options, frame_ms);
             if !planned.is_empty() {
                 shots.extend(planned);
                 sections.push(section);
             }
+            if let Some(solution) = solution {
+                shots.extend(solution.plan_solution(sections.len(), frame_ms));
+                sections.push(solution);
+            }
         }
         ends.push(end);
         // The longest caption determines the height of every frame.
-        let lines = shots.iter().map(|shot| sections[shot.section].beats[shot.beat].1.len()).max();
+        let captions = shots.iter().map(|shot| &sections[shot.section].captions[shot.beat]);
+        let lines = captions.map(|caption| caption.opening.len().max(caption.ending.len())).max();
         Ok(Self {
             footer: Footer::Caption { lines: lines.ok_or(AnimationError::Empty)?, ends },
             credit,
@@ -241,16 +260,18 @@ impl Timeline {
 
     /// Moves a section's session to a shot, and renders its true frame.
     fn render(&mut self, shot: Shot) -> Scene {
-        let count = self.sections.len();
-        let Section { session, transition, beats, is_dashboard, run } = &mut self.sections[shot.section];
+        let count = self.sections.last().map_or(0, |last| last.number);
+        let Section { session, transition, beats, captions, number, is_solution, is_dashboard, run } =
+            &mut self.sections[shot.section];
         let (mut passage, mut emphasis) = (None, Emphasis::default());
         if let Moment::Elapsed(elapsed_us) = shot.moment {
             transition.seek(session, elapsed_us);
             passage = transition.fast_forward(session, elapsed_us);
             emphasis = transition.emphasis(session, elapsed_us);
-        } else {
-            let beat = &beats[shot.beat].0;
+        } else if let Some(beat) = beats.get(shot.beat) {
             beat.show(session, beat.end);
+        } else {
+            session.go_to(transition.end(), u64::MAX);
         }
         self.motion.emphasize(emphasis);
         let options =
@@ -262,16 +283,16 @@ impl Timeline {
                 draw_clock(&mut scene, *window, session.now_us());
             }
             Footer::Caption { ends, .. } => {
-                let end = &ends[*run];
+                // The lesson goes on without the solution's moves.
+                let end = if *is_solution { &*session } else { &ends[*run] };
                 scene = with_assumption_note(scene, end, end.now_us(), options.lang);
-                let (beat, lines) = &beats[shot.beat];
-                let opening = wrap_caption(beat.opening(options.lang), &options);
+                let mut label = format!("{number} / {count}");
+                if *is_solution {
+                    label = fill!(strings::ANIMATION_SOLUTION, options.lang, step = label);
+                }
+                let Caption { opening, ending } = &captions[shot.beat];
                 let is_told = matches!(shot.moment, Moment::BeatEnd);
-                draw_caption(
-                    &mut scene,
-                    format!("{} / {count}", shot.section + 1),
-                    if is_told { lines } else { &opening },
-                );
+                draw_caption(&mut scene, label, if is_told { ending } else { opening });
             }
         }
         draw_count(&mut scene, passage);
@@ -308,12 +329,59 @@ impl Iterator for Timeline {
 }
 
 impl Section {
+    /// Returns the step that `player` has just entered, which has left its session at `end`.
+    fn of_step(player: &Player, end: &Session, number: usize, run: usize, options: &RenderOptions) -> Self {
+        let mut session = end.fork();
+        let transition = player.transition(&mut session);
+        let caption = |beat: &PlayedBeat| Caption {
+            opening: wrap_caption(beat.opening(options.lang), options),
+            ending: wrap_caption(&beat.text(options.lang), options),
+        };
+        Self {
+            session,
+            transition,
+            beats: player.beats().to_vec(),
+            captions: player.beats().iter().map(caption).collect(),
+            number,
+            is_solution: false,
+            is_dashboard: player.step().is_some_and(|step| step.hides_diagram),
+            run,
+        }
+    }
+
+    /// Returns the solution of this step's exercise, if it has one. The task stays while it plays, and then its explanation follows.
+    fn solution(&self, player: &Player, options: &RenderOptions) -> Result<Option<Self>, LessonError> {
+        let mut session = self.session.fork();
+        let Some(transition) = player.clone().solve(&mut session)? else { return Ok(None) };
+        let task = self.beats.last().filter(|beat| beat.is_shown_without_controls());
+        let opening = wrap_caption(&task.map(|beat| beat.text(options.lang)).unwrap_or_default(), options);
+        let mut solved = session.fork();
+        solved.go_to(transition.end(), u64::MAX);
+        let ending = match player.goal().and_then(|goal| goal.explanation.as_ref()) {
+            Some(text) => wrap_caption(&player.fill(text, options.lang, &solved, &[]), options),
+            None => opening.clone(),
+        };
+        let captions = vec![Caption { opening, ending }];
+        Ok(Some(Self { session, transition, beats: Vec::new(), captions, is_solution: true, ..*self }))
+    }
+
+    /// Returns the shots of a solution, which has the index `section`.
+    fn plan_solution(&self, section: usize, frame_ms: u32) -> Vec<Shot> {
+        let frame_us = u64::from(frame_ms) * 1_000;
+        let shot = |moment, frames| Shot { section, beat: 0, moment, frames };
+        let times_us = (0..self.transition.real_us()).step_by(frame_us as usize);
+        let mut shots = Vec::from_iter(times_us.map(|elapsed_us| shot(Moment::Elapsed(elapsed_us), 1)));
+        let explanation = self.captions[0].ending.join(" ");
+        shots.push(shot(Moment::BeatEnd, (reading_us(&explanation) + STEP_END_US).div_ceil(frame_us) as u32));
+        shots
+    }
+
     /// Returns the shots of a lesson step, which has the index `section`. Each lasts at least one frame.
     fn plan(&self, section: usize, options: &RenderOptions, frame_ms: u32) -> Vec<Shot> {
         let frame_us = u64::from(frame_ms) * 1_000;
-        let last = self.beats.iter().rposition(|(beat, _)| beat.is_shown_without_controls());
+        let last = self.beats.iter().rposition(|beat| beat.is_shown_without_controls());
         let (mut shots, mut start_us) = (Vec::new(), 0);
-        for (index, ((beat, _), timing)) in self.beats.iter().zip(self.transition.timings()).enumerate() {
+        for (index, (beat, timing)) in self.beats.iter().zip(self.transition.timings()).enumerate() {
             let mut add = |moment, real_us: u64| {
                 let frames = (real_us / frame_us) as u32;
                 if frames > 0 && beat.is_shown_without_controls() {
