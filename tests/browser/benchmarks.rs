@@ -106,7 +106,7 @@ fn grading_time_of_a_class() {
     let mut page = Page::open(&format!("#{}", AssignmentRoute::teacher(&set, &[])), View::DESKTOP);
     page.wait_for("document.querySelector('.hand-in-drop')");
     page.eval(&format!("window.startMs = performance.now(), {}", drop_js(&files)));
-    page.wait_for("document.querySelector('.grade-table')");
+    page.wait_for("document.querySelector('.grade-table[aria-busy=false]')");
     let seconds = page.eval("(performance.now() - startMs) / 1000").as_f64().unwrap();
     assert_eq!(page.eval(TOTALS_JS), Value::from_iter(names.iter().map(|name| format!("{name} 20"))));
     println!(

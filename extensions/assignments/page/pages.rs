@@ -11,7 +11,6 @@ mod index;
 mod lab_frame;
 mod review;
 mod scorm;
-mod slice;
 mod store;
 mod student;
 mod teacher;

@@ -210,8 +210,8 @@ impl Gradebook {
 /// Returns whether `later` has all of `earlier`. Without an answer, only a name's spelling shows whose file it is: "Lin A" and
 /// "Li Na" are equal names.
 fn is_later_copy(later: &Work, earlier: &Work) -> bool {
-    let [spelling, earlier_spelling] = [later, earlier].map(|work| work.name.to_string().to_lowercase());
-    later.continues(earlier) && (!earlier.attempts.is_empty() || spelling == earlier_spelling)
+    let spelling = |work: &Work| work.name.to_string().to_lowercase();
+    later.continues(earlier) && (!earlier.attempts.is_empty() || spelling(later) == spelling(earlier))
 }
 
 /// Makes the reasons that refer to `row`'s file refer to `file`, which is graded in its place.

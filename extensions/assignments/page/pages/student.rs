@@ -6,13 +6,12 @@ mod overview;
 use faultscope_assignment::{Answer, Assignment, AssignmentRoute, Name, Scorecard, Work};
 use faultscope_practice::Response;
 use gloo::events::EventListener;
-use gloo::timers::callback::Timeout;
 
 use self::item::OpenItem;
-use super::{AssignmentProps, files, scorm, slice, store, widgets};
+use super::{AssignmentProps, files, scorm, store, widgets};
 use crate::components::progress_transfer::{self, Transfer};
 use crate::pages::lab::LabState;
-use crate::platform::storage;
+use crate::platform::{slices, storage};
 use crate::prelude::*;
 use crate::state::work;
 
@@ -49,7 +48,8 @@ pub(super) struct Student {
     item: Option<OpenItem>,
     error: Option<String>,
     imported: Option<Transfer>,
-    timer: Option<Timeout>,
+    /// Whether a [`Msg::Continue`] is on its way.
+    is_scheduled: bool,
     _work_listeners: [EventListener; 2],
 }
 
@@ -59,8 +59,14 @@ impl Component for Student {
 
     fn create(ctx: &Context<Self>) -> Self {
         let _work_listeners = work::listen(&ctx.link().callback(|()| Msg::WorkChanged));
-        let mut student =
-            Self { card: None, item: None, error: None, imported: None, timer: None, _work_listeners };
+        let mut student = Self {
+            card: None,
+            item: None,
+            error: None,
+            imported: None,
+            is_scheduled: false,
+            _work_listeners,
+        };
         student.resume(ctx);
         student.advance(ctx);
         student
@@ -101,7 +107,7 @@ impl Component for Student {
                     return false;
                 }
             }
-            Msg::Continue => {}
+            Msg::Continue => self.is_scheduled = false,
         }
         self.advance(ctx);
         true
@@ -128,7 +134,7 @@ impl Component for Student {
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        if self.timer.is_none() && focus::is_lost() {
+        if !self.is_scheduled && focus::is_lost() {
             focus::set_by_id(widgets::HEADING_ID);
         }
     }
@@ -209,7 +215,7 @@ impl Student {
     /// Does a slice of grading and of preparing the item that the URL names, and schedules the next.
     fn advance(&mut self, ctx: &Context<Self>) {
         let Self { card: Some(card), item, .. } = self else { return };
-        let has_more = slice::run(&mut || {
+        let has_more = slices::run_one(&mut || {
             if item.is_none() {
                 *item = OpenItem::new(card, &ctx.props().path);
             }
@@ -217,8 +223,10 @@ impl Student {
         });
         if !has_more {
             scorm::report(card);
+        } else if !self.is_scheduled {
+            self.is_scheduled = true;
+            let link = ctx.link().clone();
+            slices::schedule(move || link.send_message(Msg::Continue));
         }
-        let link = ctx.link().clone();
-        self.timer = has_more.then(|| Timeout::new(0, move || link.send_message(Msg::Continue)));
     }
 }

@@ -1,26 +1,27 @@
 //! The teacher's page of one assignment: its link, and the grades of the hand-ins.
 
 use faultscope_assignment::{AssignmentRoute, Error, Gradebook, LoadedItem, MissedItem, RefusedFile, Row};
-use gloo::timers::callback::Timeout;
 use web_sys::File;
 
 use super::review::{self, Review};
 use super::scorm::PackageButton;
 use super::widgets::{alert, button, document, item_topic, link, points, rules, section};
-use super::{AssignmentProps, files, slice, store, versions};
+use super::{AssignmentProps, files, store, versions};
 use crate::components::panels::copy_field::CopyField;
-use crate::platform::storage;
+use crate::platform::{slices, storage};
 use crate::prelude::*;
 
 /// The length of the list of the most missed items.
 const MAX_MISSED_ITEMS: usize = 5;
+/// The number of rows that one task adds to the table.
+const BATCH_ROWS: usize = 10;
 
 /// A message to [`Teacher`].
 pub(super) enum Msg {
     Add(Vec<File>),
     /// A file's name and content.
     Read(String, Result<Vec<u8>, Error>),
-    /// Grades for another slice of time.
+    /// Grades for another slice of time, or adds rows to the table.
     Continue,
     /// Stops or resumes grading.
     Toggle,
@@ -37,7 +38,10 @@ pub(super) struct Teacher {
     /// The attempt that the URL names, if any.
     review: Option<Review>,
     error: Option<String>,
-    timer: Option<Timeout>,
+    /// The rows that the table has so far, in batches.
+    batches: Vec<Rc<Html>>,
+    /// Whether a [`Msg::Continue`] is on its way.
+    is_scheduled: bool,
 }
 
 impl Component for Teacher {
@@ -48,17 +52,38 @@ impl Component for Teacher {
         let book = Gradebook::new(ctx.props().list.clone());
         store::edit(|saved| saved.remember(&book.list.assignment));
         storage::request_persistence();
-        Self { book, unread: 0, is_stopped: false, review: None, error: None, timer: None }
+        Self {
+            book,
+            unread: 0,
+            is_stopped: false,
+            review: None,
+            error: None,
+            batches: Vec::new(),
+            is_scheduled: false,
+        }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        if !matches!(msg, Msg::Continue | Msg::Download) {
+            self.batches.clear();
+        }
         match msg {
             Msg::Add(files) => self.add(ctx, files),
             Msg::Read(name, content) => {
                 self.unread -= 1;
                 self.book.add(&name, content);
             }
-            Msg::Continue => _ = slice::run(&mut || self.book.step()),
+            Msg::Continue => {
+                self.is_scheduled = false;
+                let graded_count = self.book.graded_count();
+                if self.is_grading() {
+                    slices::run_one(&mut || self.book.step());
+                    if self.book.graded_count() == graded_count {
+                        self.schedule(ctx);
+                        return false;
+                    }
+                }
+            }
             Msg::Toggle => self.is_stopped = !self.is_stopped,
             Msg::Clear => self.book = Gradebook::new(ctx.props().list.clone()),
             Msg::Download => {
@@ -67,15 +92,19 @@ impl Component for Teacher {
                 self.error = files::download(&name, "text/csv", &self.book.to_csv(lang), lang);
             }
         }
-        let link = ctx.link().clone();
-        let continues = self.unread == 0 && !self.is_stopped && !self.is_complete();
-        self.timer = continues.then(|| Timeout::new(0, move || link.send_message(Msg::Continue)));
+        self.extend_table(ctx);
+        self.schedule(ctx);
         true
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &AssignmentProps) -> bool {
         if ctx.props().path != old.path {
             self.review = Review::new(&self.book, &ctx.props().path);
+        }
+        if ctx.props().path != old.path || ctx.props().page.lang != old.page.lang {
+            self.batches.clear();
+            self.extend_table(ctx);
+            self.schedule(ctx);
         }
         true
     }
@@ -115,6 +144,39 @@ impl Teacher {
         });
     }
 
+    fn is_grading(&self) -> bool {
+        self.unread == 0 && !self.is_stopped && !self.is_complete()
+    }
+
+    fn is_running(&self) -> bool {
+        self.unread > 0 || self.is_grading()
+    }
+
+    /// Returns whether the table is shown, and lacks some of its rows.
+    fn is_table_growing(&self, ctx: &Context<Self>) -> bool {
+        ctx.props().path.is_empty()
+            && !self.is_running()
+            && self.batches.len() * BATCH_ROWS < self.book.rows.len()
+    }
+
+    fn extend_table(&mut self, ctx: &Context<Self>) {
+        if self.is_table_growing(ctx) {
+            let rows =
+                self.book.rows.iter().enumerate().skip(self.batches.len() * BATCH_ROWS).take(BATCH_ROWS);
+            let rows = rows.map(|(index, row)| row_view(&self.book, index, row, ctx.props().page.lang));
+            self.batches.push(Rc::new(rows.collect()));
+        }
+    }
+
+    /// Continues any remaining work in a task of its own.
+    fn schedule(&mut self, ctx: &Context<Self>) {
+        if !self.is_scheduled && (self.is_grading() || self.is_table_growing(ctx)) {
+            self.is_scheduled = true;
+            let link = ctx.link().clone();
+            slices::schedule(move || link.send_message(Msg::Continue));
+        }
+    }
+
     fn has_files(&self) -> bool {
         self.unread + self.book.rows.len() + self.book.refused.len() > 0
     }
@@ -130,7 +192,7 @@ impl Teacher {
         let refused_count = book.refused.iter().filter(|file| !is_other_download(file)).count();
         let counts = [book.graded_count(), book.rows.len() + self.unread, refused_count];
         let has_files = self.has_files();
-        let is_running = self.unread > 0 || self.timer.is_some();
+        let is_running = self.is_running();
         let [graded, total, refused] = counts.map(|count| count.to_string());
         let status = fill!(strings::GRADING_STATUS, lang, graded, total, refused);
         let toggle = if self.is_stopped { strings::STUDENT_CONTINUE } else { strings::GRADING_STOP };
@@ -154,7 +216,7 @@ impl Teacher {
                 </div>
                 { alert(self.error.clone()) }
                 // Rendering a large table after every slice would take longer than grading.
-                if !is_running { { refused_view(book, lang) }{ most_missed(book, lang) }{ table(book, lang) } }
+                if !is_running { { refused_view(book, lang) }{ most_missed(book, lang) }{ table(book, &self.batches, lang) } }
             </>
         }
     }
@@ -241,26 +303,46 @@ fn item_cell(row: &Row, item: &LoadedItem, lang: Lang) -> Html {
     }
 }
 
-fn table(book: &Gradebook, lang: Lang) -> Html {
+fn row_view(book: &Gradebook, index: usize, row: &Row, lang: Lang) -> Html {
+    let list = &book.list;
+    html! {
+        <tr>
+            <th scope="row">{ link("", &AssignmentRoute::teacher(&list.assignment, &[index]), &row.card.work().name.to_string()) }</th>
+            <td><b>{ points(row.card.points()) }</b></td>
+            { for list.items.iter().map(|item| item_cell(row, item, lang)) }
+            <td>{ review::notes(book, row, lang) }</td>
+        </tr>
+    }
+}
+
+#[derive(Properties)]
+struct BatchProps {
+    rows: Rc<Html>,
+}
+
+impl PartialEq for BatchProps {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.rows, &other.rows)
+    }
+}
+
+/// Some rows of the table, which Yew need not compare again whenever more are added.
+#[component]
+fn Batch(props: &BatchProps) -> Html {
+    Html::clone(&props.rows)
+}
+
+fn table(book: &Gradebook, batches: &[Rc<Html>], lang: Lang) -> Html {
     let list = &book.list;
     let title = strings::GRADING_TABLE.get(lang);
     let items = (1_u32..).zip(&list.items).map(|(number, item)| {
         html! { <th scope="col">{ format!("{number}. {}", item.title.get(lang)) }</th> }
     });
-    let row = |(index, row): (usize, &Row)| {
-        html! {
-            <tr>
-                <th scope="row">{ link("", &AssignmentRoute::teacher(&list.assignment, &[index]), &row.card.work().name.to_string()) }</th>
-                <td><b>{ points(row.card.points()) }</b></td>
-                { for list.items.iter().map(|item| item_cell(row, item, lang)) }
-                <td>{ review::notes(book, row, lang) }</td>
-            </tr>
-        }
-    };
     html! {
         if !book.rows.is_empty() {
             <h3>{ title }</h3>
-            <div class="grade-table" role="group" aria-label={title} tabindex="0">
+            <div class="grade-table" role="group" aria-label={title} tabindex="0"
+                aria-busy={(batches.len() * BATCH_ROWS < book.rows.len()).to_string()}>
                 <table>
                     <thead><tr>
                         <th scope="col">{ strings::GRADING_NAME.get(lang) }</th>
@@ -268,7 +350,7 @@ fn table(book: &Gradebook, lang: Lang) -> Html {
                         { for items }
                         <th scope="col">{ strings::GRADING_NOTES.get(lang) }</th>
                     </tr></thead>
-                    <tbody>{ for book.rows.iter().enumerate().map(row) }</tbody>
+                    <tbody>{ for batches.iter().map(|rows| html! { <Batch rows={rows.clone()} /> }) }</tbody>
                 </table>
             </div>
         }
