@@ -212,7 +212,7 @@ fn longest_task_in_grading() {
     ]);
     let mut table = Table::new();
     for &size in Size::measured() {
-        let count = if is_exhaustive() { [50, 500][size as usize] } else { 2 };
+        let count = if is_exhaustive() { [50, 500][size as usize] } else { 12 };
         let names = Vec::from_iter((0..count).map(|number| format!("Student {number:03}")));
         let files = Vec::from_iter(names.iter().map(|name| completed(&set, name).to_file()));
         let mut page = Timer::open(&format!("#{}", AssignmentRoute::teacher(&set, &[])));
@@ -241,12 +241,11 @@ fn longest_task_in_grading() {
     table.print();
 }
 
-/// Exports runs of the three core labs, and the first lesson of each. Only Raft's are encoded, which takes long, and only
-/// its questions are exported.
+/// Exports runs of the three core labs, and the first lesson of each. Encoding takes long, so only one run is encoded.
+/// Raft's questions stand for all.
 fn longest_task_in_exports() {
     let mut table = Table::new();
     for lab in labs().into_iter().filter(|lab| ["raft", "ring", "commit"].contains(&lab.id)) {
-        let is_encoded = is_exhaustive() && lab.id == "raft";
         for &size in Size::measured() {
             let mut session = start_of_play(lab, size);
             session.advance(60_000_000, EXPORTED_STEPS[size as usize]);
@@ -259,6 +258,7 @@ fn longest_task_in_exports() {
             for id in ids.iter().take(if is_exhaustive() { usize::MAX } else { 2 }) {
                 export(&mut timer, id, &format!(".downloads [data-export={id}]"));
             }
+            let is_encoded = is_exhaustive() && lab.id == "raft" && size == Size::Default;
             for format in ["gif", "video"].into_iter().filter(|_| is_encoded) {
                 export(&mut timer, format, &format!(".downloads [data-format={format}]"));
             }
@@ -271,15 +271,12 @@ fn longest_task_in_exports() {
             let mut timer = table.start(page, &link, Size::Default);
             open_share(&mut timer);
             export(&mut timer, "animation", ".lesson-downloads .animation-downloads [data-export]");
-            if is_encoded {
-                export(&mut timer, "gif", ".lesson-downloads [data-format=gif]");
-            }
             table.finish(timer);
         }
     }
     for lab in labs().into_iter().filter(|lab| is_exhaustive() && lab.id == "raft") {
         for (size, count) in [(Size::Default, 2), (Size::Large, 100)] {
-            let mut page = Timer::open(&format!("#practice:{}", lab.id));
+            let mut page = Timer::open(&format!("#practice:{}/votes", lab.id));
             page.wait_for("document.querySelector('.quiz-export')");
             page.eval(CAPTURE_DOWNLOADS_JS);
             page.eval(&format!("enter(document.querySelector('.quiz-export input'), {count})"));
