@@ -139,7 +139,7 @@ fn moves_in_an_essay_reach_a_fresh_page() {
     for (line, use_block) in [
         ("control crash-leader", format!("{inside}.querySelector('.direct-controls .btn').click()")),
         ("setup none", format!("{inside}.querySelector('.setup-target button').click()")),
-        ("lesson ", "void embed.next().catch(() => embed.act('fire.n1.0'))".to_owned()),
+        ("raft/two-leaders", "void embed.act('fire.n1.0')".to_owned()),
     ] {
         let mut page = open_chapter("raft.html", View::DESKTOP);
         let index = page.eval(&format!(
@@ -177,19 +177,13 @@ fn essay_reports_moves_in_a_figure_that_it_lacks() {
 fn copied_question_says_that_it_omits_the_answer() {
     let says = "document.body.textContent.includes('without your answer')";
     let copy = "[...document.querySelectorAll('.text-btn')].find(it => /^Cop/.test(it.textContent))";
-    let mut page = Page::open(
-        &format!(
-            "#practice:commit/{}/7",
-            faultscope_catalogue::LAB_SUMMARIES.iter().find(|lab| lab.id == "commit").unwrap().skills[0].id
-        ),
-        View::DESKTOP,
-    );
+    let mut page = Page::open("#practice:ring/join/1", View::DESKTOP);
     page.wait_for(copy);
     page.eval(&format!("navigator.clipboard.writeText = async () => {{}}, {copy}.click(), true"));
     page.wait_for(&format!("{copy}.textContent === 'Copied'"));
     assert_eq!(page.eval(says), false);
-    page.click(".question-view input");
-    page.click(".question-actions .primary");
+    page.click(".question-option");
+    page.click(".question-check");
     page.wait_for(says);
     page.finish();
 }

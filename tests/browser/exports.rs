@@ -191,7 +191,9 @@ fn export_can_be_cancelled_and_explains_a_missing_encoder() {
     page.eval("window.nextTask = faultscopeHost.nextTask, true");
     page.eval("faultscopeHost.nextTask = () => new Promise(resolve => { window.resume = resolve; }), true");
     page.click("[data-format=gif]");
-    page.wait_for("document.querySelector('.animation-downloads progress')?.value > 0 || void window.resume?.()");
+    page.wait_for(
+        "document.querySelector('.animation-downloads progress')?.value > 0 || void window.resume?.()",
+    );
     assert_eq!(page.eval("document.querySelector('[data-format=gif]').textContent"), "Cancel");
     page.click("[data-format=gif]");
     page.eval("window.resume(), window.resume = null, true");

@@ -12,7 +12,7 @@ use yew::Context;
 
 use super::{LabPage, LabState, Msg};
 use crate::components::panes;
-use crate::platform::{focus, host, panic_screen, route};
+use crate::platform::{focus, host, panic_screen, route, slices};
 use crate::state::progress;
 
 /// The maximum lag of the panels while scrubbing.
@@ -34,10 +34,7 @@ impl LabPage {
                     self.frame = Some(request_animation_frame(move |now_ms| send(Input::Frame(now_ms))));
                 }
                 Effect::CancelFrame => self.frame = None,
-                Effect::RequestSlice => spawn_local(async move {
-                    host::next_task().await;
-                    send(Input::Slice);
-                }),
+                Effect::RequestSlice => slices::schedule(move || send(Input::Slice)),
                 Effect::ScheduleRefresh => {
                     let refresh = move || send(Input::RefreshPanels);
                     self.refresh_timer.get_or_insert_with(|| Timeout::new(PANEL_REFRESH_DELAY_MS, refresh));

@@ -9,14 +9,14 @@
   const FRAME_MS = 50;
   // The real time between two looks at a page that waits for the browser, a worker or a frame.
   const POLL_MS = 10;
-  const { requestAnimationFrame, setTimeout, clearTimeout, MessageChannel } = window;
+  const { requestAnimationFrame, setTimeout, clearTimeout } = window;
   const realNowMs = performance.now.bind(performance);
   const frames = new Map(),
     timers = new Map();
   // Virtual ids start far above the browser's own.
   let nowMs = 0,
     lastId = 2 ** 30;
-  // Work that ends by itself: downloads, compilations, and messages and timers without a delay, which only yield to the browser.
+  // Work that ends by itself: downloads, compilations, and timers without a delay, which only yield to the browser.
   const tasks = new Set();
   // The number of downloads and compilations so far.
   let loadCount = 0;
@@ -105,18 +105,6 @@
       clearTimeout(id);
       endTask(id);
     };
-    window.MessageChannel = class extends MessageChannel {
-      constructor() {
-        super();
-        const task = `message ${++lastId}`;
-        const post = this.port2.postMessage.bind(this.port2);
-        this.port1.addEventListener('message', () => endTask(task));
-        this.port2.postMessage = (...args) => {
-          tasks.add(task);
-          Reflect.apply(post, null, args);
-        };
-      }
-    };
     window.requestIdleCallback = (callback) => window.setTimeout(callback, FRAME_MS);
 
     /** @type {[object, string[]][]} */
@@ -142,7 +130,7 @@
 
     // The app yields through this between slices of long work.
     addEventListener('DOMContentLoaded', () => {
-      const host = window.faultscopeHost;
+      const host = Reflect.get(window, 'faultscopeHost');
       if (!host?.nextTask) return;
       const original = host.nextTask;
       host.nextTask = () => {

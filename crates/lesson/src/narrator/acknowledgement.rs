@@ -9,7 +9,6 @@ use faultscope_framework::run::move_log::{Move, MoveKind, Request, VARIANT_KEY};
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{LocalizedString, LocalizedText, fill};
 
-use super::answer::is_brief;
 use super::condition::{Context, Line, Role};
 use super::evaluator::Evaluator;
 use super::forecast::{self, Forecast, Horizon};
@@ -17,7 +16,11 @@ use super::general;
 use super::remark::{Remark, RemarkKind, Voice, nodes_in};
 use super::script::Script;
 use super::slices::Slices;
+use crate::language::sentence::reading_us;
 use crate::strings;
+
+/// The time in which a move's words can be read before its first consequence, in microseconds.
+const MAX_BRIEF_US: u64 = 2_750_000;
 
 /// Who made a move.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -73,6 +76,12 @@ pub(super) enum Replay {
     /// The user's moves have been replayed in another variant, and every request has ended as before.
     SameInOtherVariant,
     Other,
+}
+
+/// Returns whether the clause on a move can be read before its first consequence. Only the source text is measured, so that
+/// every translation tells the same.
+fn is_brief(clause: &LocalizedString) -> bool {
+    reading_us(&clause.en) <= MAX_BRIEF_US
 }
 
 /// Returns the template that mentions a request, if the forecast's move is a fault for which its button has first made one.

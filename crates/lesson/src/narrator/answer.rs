@@ -14,7 +14,6 @@ mod select;
 mod word;
 
 use self::fit::fit;
-pub(super) use self::fit::is_brief;
 use self::select::select;
 use self::word::word;
 use super::remark::{Remark, Voice};

@@ -1,14 +1,10 @@
 //! Makes the large sentence fit its place. Lengths are in columns: a Latin character takes one, and a Chinese character two.
 
-use faultscope_lab::i18n::LocalizedString;
-
 use super::Presentation;
 use super::select::{Answer, EventId, MoveLength, Novelty, Part};
-use crate::language::sentence::{is_chinese, reading_us};
+use crate::language::sentence::is_chinese;
 use crate::narrator::remark::Remark;
 
-/// The time in which a move's words can be read before its first consequence, in microseconds.
-const MAX_BRIEF_US: u64 = 2_750_000;
 /// The length of a sentence that fits a figure's bar, or three lines on a phone.
 const MAX_COLUMNS: usize = 130;
 /// The length of a move and its results together, which are set in smaller type and have five lines on a phone.
@@ -16,12 +12,6 @@ const MAX_ANSWER_COLUMNS: usize = 220;
 
 fn columns(text: &str) -> usize {
     text.chars().count() + text.matches(is_chinese).count()
-}
-
-/// Returns whether the clause on a move can be read before its first consequence. Only the source text is measured, so that
-/// every translation tells the same.
-pub(in crate::narrator) fn is_brief(clause: &LocalizedString) -> bool {
-    reading_us(&clause.en) <= MAX_BRIEF_US
 }
 
 impl Remark {
