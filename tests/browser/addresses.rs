@@ -77,6 +77,11 @@ fn choices_within_a_tab_reach_a_fresh_page() {
             page.click(&format!(".spacetime-tools [data-key={key}]"));
         }
     };
+    let step_back: fn(&mut Page) = |page| {
+        for _ in 0..120 {
+            page.key("ArrowLeft");
+        }
+    };
     let filter: fn(&mut Page) = |page| {
         page.eval(
             "document.querySelectorAll('.events select').forEach(menu => {
@@ -92,7 +97,9 @@ fn choices_within_a_tab_reach_a_fresh_page() {
         + document.querySelector('.spacetime-caption').textContent";
     let log = "[...document.querySelectorAll('.events :is(select, input)')].map(it => it.value)
         + document.querySelector('.log').textContent";
-    for (tab, choose, shown) in [("spacetime", zoom_and_cut, diagram), ("events", filter, log)] {
+    for (tab, choose, shown) in
+        [("spacetime", zoom_and_cut, diagram), ("spacetime", step_back, diagram), ("events", filter, log)]
+    {
         let read = |page: &mut Page| {
             page.wait_for(&format!("document.querySelector('section.{tab}')"));
             page.settle();

@@ -8,6 +8,7 @@
 
 // These only enable features, and Cargo would report them as unused; see `Cargo.toml`.
 use crc32fast as _;
+use futures_core as _;
 use log as _;
 
 pub mod clock_faults;

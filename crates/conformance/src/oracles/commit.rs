@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::NodeId;
 use faultscope_protocol::commit::{
     Commit, Decision, Message, Note, PARTICIPANT, Params, Participant, ParticipantDisk, ParticipantRecord,
-    Stable, TransactionId,
+    ParticipantTransaction, Stable, TransactionId,
 };
 use faultscope_sim::{Node, Status, Step, TypedStep, World};
 
@@ -127,8 +127,9 @@ impl Oracle for Transfers {
         let banks = |test: &dyn Fn(&Node) -> bool| servers(world, |it| it.role() == PARTICIPANT && test(it));
         let deciders = |it: &Transfer, decision| banks(&|node| it.decisions.get(&node.id) == Some(&decision));
         let of_transfer = |read: &dyn Fn(&Transfer) -> Figure| Some(self.current(world).map(read).collect());
-        let is_blocked =
-            |node: &Node| bank(node).is_some_and(|it| it.transactions.values().any(|it| it.is_blocked()));
+        let is_blocked = |node: &Node| {
+            bank(node).is_some_and(|it| it.transactions.values().any(ParticipantTransaction::is_blocked))
+        };
         let only = match name {
             "run.committed" => return of_transfer(&|it| count(deciders(it, Decision::Commit))),
             "run.aborted" => return of_transfer(&|it| count(deciders(it, Decision::Abort))),

@@ -124,7 +124,7 @@ impl Oracle for Changes {
             "run.added.len" => count(added()),
             "run.added_keys" => figure([added().map(owned).sum::<usize>()]),
             "which role = member" => figure(view.members().iter().filter(|&&id| id != COORDINATOR)),
-            "node.keys" => figure(subject.node.and_then(items).map(|it| it.len())),
+            "node.keys" => figure(subject.node.and_then(items).map(Items::len)),
             "node.owned_keys" => figure(subject.node.map(owned)),
 
             "joined" => figure(new.iter().filter(|id| !old.contains(id))),

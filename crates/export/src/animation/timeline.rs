@@ -379,7 +379,7 @@ impl Section {
     /// Returns the shots of a lesson step, which has the index `section`. Each lasts at least one frame.
     fn plan(&self, section: usize, options: &RenderOptions, frame_ms: u32) -> Vec<Shot> {
         let frame_us = u64::from(frame_ms) * 1_000;
-        let last = self.beats.iter().rposition(|beat| beat.is_shown_without_controls());
+        let last = self.beats.iter().rposition(PlayedBeat::is_shown_without_controls);
         let (mut shots, mut start_us) = (Vec::new(), 0);
         for (index, (beat, timing)) in self.beats.iter().zip(self.transition.timings()).enumerate() {
             let mut add = |moment, real_us: u64| {

@@ -4,7 +4,7 @@ use faultscope_controller::panel_facts::PanelFact;
 use faultscope_framework::render::spacetime::{CutFrontier, TimeWindow};
 use faultscope_sim::MAX_TIME_US;
 
-use super::ViewState;
+use super::{ViewState, default_window};
 use crate::prelude::*;
 
 impl ViewState {
@@ -31,7 +31,11 @@ impl ViewState {
 
     /// Reports whichever of them differs from the link's.
     pub(super) fn write_link(&self, session: &Session, on_intent: &Callback<Intent>) {
-        let window = self.window.filter(|_| self.is_window_chosen).map(|it| vec![it.from_us, it.until_us]);
+        // The window stays while the cursor moves within it, whereas a fresh page would place it around the cursor.
+        let is_needed = |window: &TimeWindow| {
+            self.is_window_chosen || !self.is_playing && *window != default_window(self, session)
+        };
+        let window = self.window.filter(is_needed).map(|it| vec![it.from_us, it.until_us]);
         let cut_times_us = |cut: &CutFrontier| session.world().nodes().map(|it| cut.time_at(it.id)).collect();
         let cut = self.frontier.as_ref().map(cut_times_us);
         for (fact, numbers) in [(PanelFact::Window, window), (PanelFact::Cut, cut)] {

@@ -64,10 +64,8 @@ impl LiveFigure {
         match comparison.handle.write(edit) {
             Ok(kind) => self.second.record(kind, &comparison.handle.read(), state),
             Err(error) => {
-                _ = self
-                    .second
-                    .narrated
-                    .set_refusal(Some(Refusal::Gesture(error.message(state.environment.lang))))
+                let refusal = Refusal::Gesture(error.message(state.environment.lang));
+                self.second.narrated.set_refusal(Some(refusal));
             }
         }
         state.run.edit(|main| main.set_comparison(Some(comparison.versus())));

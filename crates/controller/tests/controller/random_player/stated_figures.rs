@@ -26,7 +26,7 @@ const MEANINGS: &[(&str, &str, &str)] = &[
     ("won term {FROM.term}", "FROM.term", "node.won_term"),
     ("{N} has joined", "N", "joined"),
     ("{N} has left", "N", "left"),
-    ("and took", "run.moved_keys", "node.owned_keys"),
+    ("has joined, and took", "run.moved_keys", "node.owned_keys"),
     ("and owns", "run.moved_keys", "node.owned_keys"),
     ("It owns {", "run.moved_keys", "node.owned_keys"),
     ("{run.mover_position}", "run.mover_position", "node.position"),

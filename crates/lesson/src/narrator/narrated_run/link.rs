@@ -31,6 +31,9 @@ const REQUEST_AFTER_FAULT: u64 = 2;
 
 const LEADS: [Lead; 3] = [Lead::Move, Lead::Button, Lead::Earlier];
 
+/// The label that a figure's button shows, and the one that its author has given it, if any.
+type ButtonLabels = (String, Option<String>);
+
 impl NarratedRun {
     /// Adds the facts with which a fresh page tells the same.
     pub fn write_view(&self, view: &mut View) {
@@ -77,13 +80,12 @@ impl NarratedRun {
         }
     }
 
-    /// Takes over the link's press of a figure's button. `labels` returns the label that the button at an index shows, and the one
-    /// that its author has given it, if any.
+    /// Takes over the link's press of a figure's button. `labels` returns those of the button at an index.
     pub fn resume_linked_figure_press(
         &mut self,
         view: &View,
         session: &mut Session,
-        labels: &dyn Fn(usize, &Session) -> Option<(String, Option<String>)>,
+        labels: &dyn Fn(usize, &Session) -> Option<ButtonLabels>,
     ) {
         let (Some(index), Some(&[_, lead, is_series, has_steps])) = (pressed_button(view), view.get(PRESSED))
         else {

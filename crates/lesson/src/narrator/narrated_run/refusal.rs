@@ -157,7 +157,7 @@ impl NarratedRun {
         let is_play = self.presentation == Presentation::Play;
         match &mut refused.reason {
             Reason::Press { place: place @ Place::SentenceUntilResult, .. } if has_come_to_rest => {
-                *place = Place::Aside
+                *place = Place::Aside;
             }
             Reason::Given(Refusal::Gesture(reason)) if has_come_to_rest => {
                 let is_unread = is_play && refused.real_us.is_some() && shown_us < reading_us(reason);
@@ -165,7 +165,7 @@ impl NarratedRun {
             }
             // The reason for refusing a gesture cannot be tested again, and may have passed.
             Reason::Given(Refusal::Gesture(reason)) if is_play && shown_us > 2 * reading_us(reason) => {
-                self.refused = None
+                self.refused = None;
             }
             _ => {}
         }
