@@ -141,11 +141,11 @@ fn moves_in_the_home_figure_reach_a_fresh_page() {
 fn moves_in_an_essay_reach_a_fresh_page() {
     let inside = "embed.shadowRoot.querySelector('iframe').contentDocument";
     let shown = format!(
-        "[embed.currentRun, embed.currentTime, {inside}.querySelector('.block-sentence p')?.textContent].join()"
+        "[embed.currentRun, embed.currentTime, {inside}.querySelector('.figure-sentence, .block-sentence p')?.textContent].join()"
     );
     for (line, use_block) in [
         ("control crash-leader", format!("{inside}.querySelector('.direct-controls .btn').click()")),
-        ("setup none", format!("{inside}.querySelector('.setup-target button').click()")),
+        ("setup none", format!("{inside}.querySelectorAll('.setup-target button')[1].click()")),
         ("raft/two-leaders", "void embed.act('fire.n1.0')".to_owned()),
     ] {
         let mut page = open_chapter("raft.html", View::DESKTOP);

@@ -44,7 +44,11 @@ fn cards_switch_the_figure_and_the_first_lesson() {
                 "document.querySelector('.figure-sentence').textContent !== {opening}"
             ));
         }
-        assert_eq!(final_hash(&mut page), "#home:commit");
+        let address = final_hash(&mut page);
+        assert!(
+            address.starts_with("#home:commit&state=commit:") && address.contains("crash.n1"),
+            "{address}"
+        );
         let scrolls = "document.body.dispatchEvent(new KeyboardEvent('keydown', { key: ' ', bubbles: true, cancelable: true }))";
         assert_eq!(page.eval(scrolls), true, "the figure should leave the page's keys alone");
         page.click(".topic-cards [data-topic=ring]");
