@@ -16,6 +16,7 @@ use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::block::Figure;
 use faultscope_lesson::exercise::attempt::AttemptState;
 use faultscope_lesson::lesson::progress::LessonProgress;
+use faultscope_lesson::narrator::SLICE_STEPS;
 use faultscope_scene::HitTarget;
 use faultscope_sim::RunSpec;
 
@@ -166,14 +167,32 @@ impl Controller {
     /// Handles an input and returns what the page must do.
     pub fn handle(&mut self, input: Input) -> Vec<Effect> {
         if input == Input::Slice {
-            self.is_slice_pending = false;
-            self.activity.work(&mut self.state);
-        }
-        // Only the last slice changes what is shown.
-        if input != Input::Slice || !self.activity.has_work(&self.state) {
+            self.run_slice();
+        } else {
             self.process(input);
         }
         self.take_effects()
+    }
+
+    /// Continues the activity's work, or else the preparation of the link.
+    fn run_slice(&mut self) {
+        self.is_slice_pending = false;
+        if self.activity.has_work(&self.state) {
+            self.activity.work(&mut self.state);
+            // Only the last slice changes what is shown.
+            if !self.activity.has_work(&self.state) {
+                self.process(Input::Slice);
+            }
+        } else if self.is_link_due() {
+            self.state.run.handle.write(|session| session.prepare_link(session.step_budget(SLICE_STEPS)));
+        }
+    }
+
+    /// Returns whether the address will need steps of *Play*'s run that have not been simulated. That could take several frames.
+    fn is_link_due(&self) -> bool {
+        self.state.shows_play_panel()
+            && self.state.opening.is_none()
+            && !self.state.run.read().is_link_prepared()
     }
 
     fn process(&mut self, input: Input) {
@@ -242,7 +261,8 @@ impl Controller {
         if let Some((id, text)) = self.state.lesson.available_text.take() {
             self.process(Input::LessonLoaded(id, Ok(text)));
         }
-        if self.activity.has_work(&self.state) && !std::mem::replace(&mut self.is_slice_pending, true) {
+        let has_work = self.activity.has_work(&self.state) || self.is_link_due();
+        if has_work && !std::mem::replace(&mut self.is_slice_pending, true) {
             self.state.effects.push(Effect::RequestSlice);
         }
         std::mem::take(&mut self.state.effects)

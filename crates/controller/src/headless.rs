@@ -127,7 +127,7 @@ impl Page {
         }
     }
 
-    /// Runs the requested slice of a forecast. Returns whether there was one.
+    /// Runs the requested slice of work. Returns whether there was one.
     pub fn slice(&mut self) -> bool {
         let was_requested = std::mem::take(&mut self.is_slice_requested);
         if was_requested {

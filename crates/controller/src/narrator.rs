@@ -153,7 +153,8 @@ impl Narrator {
 
         let Telling { sentence, remarks, is_finished, refusal } = narrated.telling().clone();
         let is_refused = sentence.as_ref().is_some_and(|it| it.kind == RemarkKind::Refusal);
-        let advice = refusal.map(Advice::Refusal);
+        let waiting = if is_playing { None } else { narrated.describe_waiting_press(session, lang) };
+        let advice = refusal.or(waiting).map(Advice::Refusal);
         let mut view =
             NarratorView { sentence, remarks, is_finished, advice, ..self.lab_view(session, lang) };
         if let Some(story) = narrated.story() {

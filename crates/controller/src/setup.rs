@@ -73,8 +73,6 @@ pub struct SetupForm {
     drafts: Vec<Draft>,
     /// The setup's own [mistake](Setup::mistake).
     mistake: Option<(&'static str, Text)>,
-    /// The key and the value of each field when the form was opened.
-    opened_values: Vec<(&'static str, String)>,
     /// The parts of the opened link on which the answer does not depend.
     unused: UnusedParts,
     /// The keys of the fields that a block shows, or `None` on the full page.
@@ -105,7 +103,6 @@ impl SetupForm {
         let mut form = Self {
             lab,
             editor,
-            opened_values: panel.fields.iter().map(|field| (field.key, field.value.clone())).collect(),
             panel,
             mistake: setup.mistake(),
             unused: UnusedParts::find(lab, editor, &spec, &*setup),
@@ -190,6 +187,10 @@ impl SetupForm {
         (text, error.map(|(_, reason)| reason))
     }
 
+    fn field(&self, key: &str) -> Option<&Field> {
+        self.panel.fields.iter().find(|field| field.key == key)
+    }
+
     fn draft(&self, key: &str) -> Option<&Draft> {
         self.drafts.iter().find(|draft| draft.edit.key == key)
     }
@@ -220,23 +221,17 @@ impl SetupForm {
         remarks
     }
 
-    /// Says what was understood of the fields that the user has typed in, and which values they have left as they were.
+    /// Says what was understood of the fields that the user has typed in, and which other values count.
     fn reading_remarks(&self) -> Vec<Text> {
-        let (typed, mut untouched): (Vec<&Field>, Vec<&Field>) =
+        let (typed, others): (Vec<&Field>, Vec<&Field>) =
             self.fields().partition(|field| self.draft(field.key).is_some());
         let Some(readings) = joined_readings(&typed) else { return Vec::new() };
         let mut remarks = vec![text!(strings::SETUP_READING, readings)];
         // A student who types a case over the example may not notice that the other fields still count.
-        untouched.retain(|field| self.has_opened_value(field));
-        if let Some(readings) = joined_readings(&untouched) {
-            remarks.push(text!(strings::SETUP_UNCHANGED, readings));
+        if let Some(readings) = joined_readings(&others) {
+            remarks.push(text!(strings::SETUP_ALSO_USED, readings));
         }
         remarks
-    }
-
-    /// Returns whether a field still has the value with which the form was opened, or the first part of it.
-    fn has_opened_value(&self, field: &Field) -> bool {
-        self.opened_values.iter().any(|(key, value)| *key == field.key && value.starts_with(&field.value))
     }
 
     /// Returns the answer or, while that [is outdated](Self::is_outdated), a request to correct the input.

@@ -41,7 +41,7 @@ impl LabPage {
                 }
                 Effect::PanelsRefreshed => {
                     self.refresh_timer = None;
-                    let spec = self.controller.state.session().read().spec().to_string();
+                    let spec = self.controller.state.session().read().spec_without_fingerprint().to_string();
                     panic_screen::set_run_spec(&spec);
                     if spec.len() > MAX_PLAIN_LEN {
                         self.request_link_codec(ctx);

@@ -76,9 +76,14 @@ pub(super) fn update(state: &mut SharedState, is_fresh: bool) -> bool {
     if is_fresh && narrated.is_up_to_date(&session) {
         return false;
     }
-    let met = narrator.met.clone();
+    let (met, had_plan) = (narrator.met.clone(), !narrated.plan().is_empty());
     let has_changed =
         narrator.update(narrated, &session, state.player.playback.is_playing(), state.environment.lang);
+    drop(session);
+    // The end of a forecast may add the requests that follow a fault.
+    if !had_plan && !narrated.plan().is_empty() {
+        state.run.edit(|session| narrated.link_plan(session));
+    }
     if narrator.met != met && !state.is_figure {
         state.effects.push(Effect::StoreMetChallenges(narrator.met.clone()));
     }

@@ -57,11 +57,7 @@ impl Activity for Play {
         match event {
             Event::BeforeMove(actions) => self.hasten_fault(state, actions),
             Event::ViewLinked(view) => {
-                let lang = state.environment.lang;
-                state
-                    .run
-                    .handle
-                    .write(|session| state.moves.narrated.resume_linked_press(view, session, lang));
+                state.run.handle.write(|session| state.moves.narrated.resume_linked_press(view, session));
                 state.run.is_edited |= !state.moves.narrated.plan().is_empty();
             }
             Event::Closed => {

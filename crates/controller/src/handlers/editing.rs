@@ -164,7 +164,10 @@ fn act(
         return if has_changed { EditResult::Edited(None) } else { EditResult::NotEdited };
     }
     state.selection.lesson_nodes.clear();
-    if let Err(error) = state.run.edit(|session| session.apply_actions(actions)) {
+    // Simulating the future again can take several frames, and *Play* shows it only in *Inspect*.
+    let is_future_hidden = state.shows_play_panel() && !state.is_inspecting();
+    let end_us = if is_future_hidden { state.run.read().now_us() } else { state.run.read().end_us() };
+    if let Err(error) = state.run.edit(|session| session.apply_actions_until(actions, end_us)) {
         state.report_rejection(&error);
         return EditResult::Edited(None);
     }

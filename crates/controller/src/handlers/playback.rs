@@ -187,6 +187,7 @@ pub(crate) fn advance_playback(
     let task = Task::current(state);
     let real_us = apply_speed_to_lesson(state, task, real_us);
     state.player.playback.set_paced(state.player.is_paced());
+    state.player.playback.set_narrated(state.shows_play_panel() && state.moves.narrated.story().is_some());
     let rate = speed::rate(state.player.speed);
     let clip_end_us = state.upcoming_clip_end_us();
     let watches_for_failure = state.player.is_continuous() && stops_at_failures(state);

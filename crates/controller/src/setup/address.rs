@@ -5,7 +5,7 @@
 //! setup:ring/servers&servers=9.YTox...
 //! ```
 //!
-//! An entry is the text of a field, or a tap. Any text but a single word is [encoded](lesson_link::encode).
+//! An entry is the text of a field, a tap, or the user's spelling of a value that the link has. Any text but a single word is [encoded](lesson_link::encode).
 //!
 //! An editor's own link need not hold everything, and no editor has to say what it omits. Instead, an address is opened in a
 //! second form before it is given out, and is used only if that shows the same. The first one tried is the shortest: the
@@ -18,11 +18,13 @@ use faultscope_practice::setup::{Edit, Field, Setup};
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 
-use super::SetupForm;
+use super::{Draft, SetupForm, edited};
 use crate::strings;
 
 /// What precedes the key of a tap.
 const TAP_PREFIX: &str = "tap.";
+/// What precedes the key of a field whose value is only spelled differently.
+const SPELLING_PREFIX: &str = "as.";
 /// The most entries that an address may have. Each solves the case again.
 const MAX_ENTRIES: usize = 200;
 /// The width at which pictures are compared and taps are looked up, in pixels.
@@ -44,6 +46,8 @@ pub struct Address {
 pub(super) enum Entry {
     Typed(Edit),
     Tapped(Edit),
+    /// A text that means what its field already holds.
+    Spelled(Edit),
 }
 
 /// How much of the form an entry has replaced, from the least to the most.
@@ -99,6 +103,7 @@ impl Trail {
             let (prefix, Edit { key, text }) = match entry {
                 Entry::Typed(edit) => ("", edit),
                 Entry::Tapped(edit) => (TAP_PREFIX, edit),
+                Entry::Spelled(edit) => (SPELLING_PREFIX, edit),
             };
             let text = setup.linked_text(text);
             let text = if is_word(&text) { text } else { lesson_link::encode(&text) };
@@ -183,6 +188,7 @@ impl SetupForm {
             match self.read_entry(entry).filter(|_| index < MAX_ENTRIES) {
                 Some(Entry::Typed(edit)) => self.enter(edit),
                 Some(Entry::Tapped(edit)) => self.tap(&edit),
+                Some(Entry::Spelled(edit)) => self.spell(edit),
                 None => return Err(text!(strings::SETUP_BAD_ENTRY, entry = excerpt(entry))),
             }
         }
@@ -193,9 +199,12 @@ impl SetupForm {
     fn read_entry(&self, entry: &str) -> Option<Entry> {
         let (key, text) = entry.split_once('=')?;
         let text = if is_word(text) { text.to_owned() } else { lesson_link::decode(text)? };
+        if let Some(key) = key.strip_prefix(SPELLING_PREFIX) {
+            let edit = Edit { key: self.field(key)?.key, text };
+            return self.is_spelling(&edit).then_some(Entry::Spelled(edit));
+        }
         let Some(key) = key.strip_prefix(TAP_PREFIX) else {
-            let field = self.panel.fields.iter().find(|field| field.key == key)?;
-            return Some(Entry::Typed(Edit { key: field.key, text }));
+            return Some(Entry::Typed(Edit { key: self.field(key)?.key, text }));
         };
         // A picture may have no target for what is selected, such as a server that is down.
         if let Some(selection) = self.setup.selection().filter(|selection| selection.key == key) {
@@ -206,6 +215,21 @@ impl SetupForm {
         let mut edits =
             self.setup.draw(Lang::En, PICTURE_WIDTH_PX).targets.into_iter().map(|target| target.edit);
         edits.find(|edit| edit.key == key && edit.text == text).map(Entry::Tapped)
+    }
+
+    /// Returns whether `edit` is accepted, and understood as what its field holds.
+    fn is_spelling(&self, edit: &Edit) -> bool {
+        let Some(held) = self.field(edit.key).and_then(reading) else { return false };
+        let is_same = |field: &Field| field.key == edit.key && reading(field).as_ref() == Some(&held);
+        edited(&*self.setup, edit).is_ok_and(|setup| setup.panel().fields.iter().any(is_same))
+    }
+
+    /// Shows a [spelling](Self::is_spelling) in its field, as if the user had typed it, and leaves the case as it is.
+    fn spell(&mut self, edit: Edit) {
+        let accepted_value = self.field(edit.key).map(|field| field.value.clone()).unwrap_or_default();
+        self.drafts.retain(|draft| draft.edit.key != edit.key);
+        self.drafts.push(Draft { edit: edit.clone(), error: None, accepted_value });
+        self.trail.push(Entry::Spelled(edit), Effect::Refused);
     }
 
     /// Remembers the case, unless it has a mistake.
@@ -230,6 +254,13 @@ impl SetupForm {
         for edit in self.refused_edits() {
             other.enter(edit.clone());
         }
+        for Draft { edit, .. } in self.drafts.iter().filter(|draft| draft.error.is_none()) {
+            let linked = Edit { key: edit.key, text: self.setup.linked_text(&edit.text) };
+            let is_entered = other.draft(edit.key).is_some_and(|draft| draft.edit == *edit);
+            if !is_entered && other.is_spelling(&linked) {
+                other.spell(linked);
+            }
+        }
         Some(other)
     }
 
@@ -237,7 +268,7 @@ impl SetupForm {
     fn adopt(&mut self, case: &Case) {
         // An entry may add a field, or change one that came before it.
         for (edit, understood) in case.values.iter().chain(&case.values) {
-            let Some(field) = self.panel.fields.iter().find(|field| field.key == edit.key) else { continue };
+            let Some(field) = self.field(edit.key) else { continue };
             let is_entered = self.draft(edit.key).is_some_and(|draft| draft.edit == *edit);
             // A run spec may hold a text in other words, and a search may have yet to fill one in.
             let is_in_spec = understood.is_some()
@@ -260,7 +291,7 @@ impl SetupForm {
         drafts.filter(|draft| draft.error.is_some()).map(|draft| &draft.edit).collect()
     }
 
-    /// Returns whether two forms show the same case, errors, answer and picture. A search can take seconds, so an answer that
+    /// Returns whether two forms show the same case, typed text, errors, answer and picture. A search can take seconds, so an answer that
     /// is pending in either is not compared.
     fn looks_like(&self, other: &Self) -> bool {
         let [one, two] = [self, other].map(|form| {
@@ -270,9 +301,13 @@ impl SetupForm {
             for (edit, _) in &mut case.values {
                 edit.text = form.setup.linked_text(&edit.text);
             }
+            let typed = form.panel.fields.iter().filter(|field| field.notation().is_some()).map(|field| {
+                let draft = form.draft(field.key)?;
+                Some((form.setup.linked_text(&draft.edit.text), draft.error.is_some()))
+            });
             let refused =
                 form.refused_edits().into_iter().map(|it| (it.key, form.setup.linked_text(&it.text)));
-            (case, Vec::from_iter(refused), form.marked_field())
+            (case, Vec::from_iter(typed), Vec::from_iter(refused), form.marked_field())
         });
         let shown = |form: &Self| {
             let drawing = form.setup.draw(Lang::En, PICTURE_WIDTH_PX);

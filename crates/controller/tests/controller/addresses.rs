@@ -453,8 +453,11 @@ fn pending_fault_strikes_and_is_told_after_a_reload_or_in_another_view() {
                 announced.as_deref(),
                 Some("“Crash the coordinator” takes effect as the run plays on.")
             );
+            page.send(Intent::Pause);
+            assert_eq!(page.refusal(), announced, "the sender should read the same");
             page.reload();
             assert_eq!(page.refusal(), announced);
+            page.send(Intent::Play);
             page.wait_until(|page| page.said().contains("You crashed the coordinator"));
             assert_eq!(page.refusal(), None);
         }
@@ -532,6 +535,13 @@ fn copied_link_names_the_branches_that_it_leaves_out() {
         note.as_deref(),
         Some("The link does not include the other branches, the hints and the challenges that you have met.")
     );
+}
+
+#[test]
+fn link_that_is_copied_in_step_by_step_names_the_places_of_the_cards() {
+    let page = Page::open("raft:basic;r1;s1;manual;psteps");
+    let note = omission_note(&page.session(), ShownProgress::default(), Lang::En);
+    assert_eq!(note.as_deref(), Some("The link does not include the places of the cards."));
 }
 
 #[test]

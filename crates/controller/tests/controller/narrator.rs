@@ -146,7 +146,7 @@ fn link_to_a_run_keeps_it_and_says_what_its_author_did() {
 
     let mut page = play("raft:basic;r1;s5;clients=1;commands=0;@600000do.c1.write.x.9");
     page.send(Intent::SeekTime(600_000));
-    assert!(page.said().starts_with("In this run, someone made a request."), "{}", page.said());
+    assert!(page.said().starts_with("In this run, someone gave a command."), "{}", page.said());
 }
 
 #[test]
@@ -824,7 +824,10 @@ fn assert_says(sentence: &str, parts: &[&str]) {
 #[test]
 fn three_quick_joins_are_told_together() {
     let result = result_of(&mut play("ring"), &vec![Intent::Press(ADD_SERVER); 3]);
-    assert_says(&result, &["You chose “Add server” 3 times.", "The 3 added servers own 5 keys in all."]);
+    assert_says(
+        &result,
+        &["You chose “Add server” 3 times.", "That left the 3 added servers with 5 keys in all."],
+    );
 }
 
 #[test]
@@ -996,7 +999,7 @@ fn two_joins_and_a_leave_name_the_server_that_stays() {
 #[test]
 fn burst_counts_the_presses_of_each_button() {
     let result = result_of(&mut play("commit"), &[TRANSFER, VOTE_NO].map(Intent::Press));
-    assert_says(&result, &["You chose “Transfer”, then “Make a bank vote NO”.", "commits. Then: The one NO"]);
+    assert_says(&result, &["You chose “Transfer”, then “Make a bank vote NO”.", "commits. Then: One NO"]);
     let write = Intent::Press(index_of("raft", "write"));
     let result = result_of(&mut play("raft"), &[write.clone(), write, fault("crash.n5")]);
     assert_says(&result, &["You chose “Send a write” twice, then crashed n5."]);

@@ -138,3 +138,37 @@ fn press_is_acknowledged_before_anything_is_forecast() {
     watch_to_rest(&mut page);
     assert!(sentence(&page).unwrap().contains("new leader"));
 }
+
+#[test]
+fn request_after_a_fault_is_planned_once_the_fault_has_been_forecast() {
+    let mut page = Page::open("play:replication");
+    page.slices_per_input = 0;
+    let writes = |page: &mut Page| page.url().matches("do.c1.write").count();
+    let before = page.session().run().actions().len();
+    page.press("partition");
+    assert!(page.url().contains("cut."), "{}", page.url());
+    assert_eq!(writes(&mut page), before, "the press should not have waited for the forecast");
+    while page.slice() {}
+    assert_eq!(writes(&mut page), before + 1, "{}", page.url());
+    page.slices_per_input = usize::MAX;
+    watch_to_rest(&mut page);
+    assert_eq!(page.session().spec_without_cursor().to_string().matches("do.c1.write").count(), before + 1);
+}
+
+#[test]
+fn move_in_play_leaves_the_future_and_the_links_fingerprint_to_later_slices() {
+    let mut page = Page::open("raft:basic;r1;s7;t60");
+    page.send(Intent::SetViewMode(faultscope_controller::view_mode::ViewMode::Play));
+    assert!(page.session().len() > 500);
+    page.slices_per_input = 0;
+    page.send(Intent::Act(Action::crash(NodeId::server(1))));
+    assert!(page.session().len() < 100, "{} steps were simulated", page.session().len());
+    assert!(!page.session().is_link_prepared());
+    let at_once = page.session().fork().link();
+    while page.slice() {}
+    assert!(page.session().is_link_prepared());
+    assert_eq!(
+        page.session().spec().fingerprint,
+        faultscope_catalogue::open(&at_once).unwrap().spec().fingerprint
+    );
+}

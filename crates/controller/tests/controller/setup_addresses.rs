@@ -46,17 +46,16 @@ const TEXTS: [&str; 30] = [
     "50% / a&b=c #1?).",
 ];
 
-/// Returns what the form shows: its answer, what it has understood of each field, its buttons and its picture.
+/// Returns what the form shows: its answer, the text of each field and what it has understood of that, its buttons and its picture.
 fn shown(form: &SetupForm) -> [String; 4] {
     let fields = form.fields().map(|field| {
         let (text, error) = form.content(field);
         let understood = field.notation().map_or(&field.value, |notation| &notation.reading.en);
-        // A text that was understood may come back with other separators.
-        (field.key, understood, error.map(|error| (text.replace([',', ' ', '\n'], ""), error)))
+        (field.key, understood, form.setup.linked_text(text), error)
     });
     let drawing = form.setup.draw(Lang::Zh, WIDTH_PX);
     [
-        format!("{} {:?} {:?}", form.heading(Lang::En), form.panel.answer, form.setup.remarks()),
+        format!("{} {:?} {:?}", form.heading(Lang::En), form.panel.answer, form.remarks()),
         format!("{:?}", Vec::from_iter(fields)),
         format!("{:?} {:?}", form.panel.play, form.steps_link()),
         format!("{:?} {:?}", drawing.description, drawing.scene),
@@ -189,7 +188,10 @@ fn receiver_gets_the_senders_verdict() {
     form.tap(&Edit { key: "candidate", text: "2".to_owned() });
     assert!(received(&form).heading(Lang::En).contains("n3 cannot win"));
     enter(&mut form, "show", "by-entry");
-    assert_eq!(form.link(), "setup:raft:basic;r1;s1;logs=1.1.2_1.1.2_1.1;t4&show=by-entry&tap.candidate=2");
+    assert_eq!(
+        form.link(),
+        "setup:raft:basic;r1;s1;logs=1.1.2_1.1.2_1.1;t4&show=by-entry&tap.candidate=2&as.logs=15.MSAxIDIKMSAxIDIKMSAx"
+    );
     let (_, figure_8) = editors("raft")[0].examples[2];
     assert!(received(&open(&form.link_with(figure_8))).heading(Lang::En).contains("S5 can win"));
 }
@@ -234,7 +236,16 @@ fn address_holds_no_secret_of_a_pasted_config() {
 
 #[test]
 fn damaged_entry_is_refused() {
-    for entry in ["logs", "lgos=1", "logs=30.MSAx", "tap.candidate=9", "tap.entry=5.OTkgOTk", "tap.x=1"] {
+    for entry in [
+        "logs",
+        "lgos=1",
+        "logs=30.MSAx",
+        "tap.candidate=9",
+        "tap.entry=5.OTkgOTk",
+        "tap.x=1",
+        "as.logs=1",
+        "as.x=1",
+    ] {
         let error = SetupForm::open(lab("raft").unwrap(), &format!("setup:raft/logs&{entry}")).err();
         assert!(error.is_some_and(|error| error.en.contains(entry)), "{entry}");
     }

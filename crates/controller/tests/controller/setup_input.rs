@@ -225,7 +225,7 @@ fn reported_input_gets_its_own_answer_or_is_refused() {
 
 #[test]
 fn value_that_is_left_from_the_example_is_named() {
-    const LEAD: &str = "Also used, unchanged: ";
+    const LEAD: &str = "Also used: ";
     for link in every_editor() {
         let example = open(&format!("setup:{link}"));
         assert!(!said(&example).contains(LEAD), "{link}");

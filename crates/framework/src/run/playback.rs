@@ -56,6 +56,8 @@ pub struct Playback {
     is_suspended: bool,
     /// Whether continuous playback is paced by what happens.
     is_paced: bool,
+    /// Whether a narrator finds the effects of each action, and has playback [head for](Self::head_for) them.
+    is_narrated: bool,
     /// The passage that paced continuous playback is in, and the position at which it left the cursor.
     passage: Option<(CursorTransition, CursorPosition)>,
     /// The real time for which the transition or passage has played, in microseconds.
@@ -114,6 +116,11 @@ impl Playback {
     pub fn set_paced(&mut self, is_paced: bool) {
         self.is_paced = is_paced;
         self.passage.take_if(|_| !is_paced);
+    }
+
+    /// Sets whether a narrator finds the effects of each action, so that continuous playback need not search for them.
+    pub const fn set_narrated(&mut self, is_narrated: bool) {
+        self.is_narrated = is_narrated;
     }
 
     /// Makes paced continuous playback go from the session's cursor to `to` within `limits`, instead of planning its own
@@ -279,7 +286,7 @@ impl Playback {
         if current.is_none() {
             self.elapsed_us = 0;
         }
-        let next = || pacing::next_passage(session, self.message_speed);
+        let next = || pacing::next_passage(session, self.message_speed, self.is_narrated);
         let Some(passage) = current.map(|(passage, _)| passage).or_else(next) else { return false };
         self.elapsed_us += aligned_frame_us(real_us, passage.real_us().saturating_sub(self.elapsed_us));
         self.message_speed = passage.message_speed_at(self.elapsed_us);

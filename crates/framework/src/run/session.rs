@@ -95,7 +95,7 @@ pub struct Session {
     tree: BranchTree,
     panels: Vec<String>,
     view: View,
-    planned: Option<links::PlannedRun>,
+    planned: Option<Box<BranchState>>,
     /// The link displayed instead of the run's, which names only a lab or a step of a lesson.
     scenario_link: Option<String>,
     /// One line that the page stores in its history entry, but not in the link.

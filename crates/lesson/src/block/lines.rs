@@ -107,8 +107,7 @@ pub(super) fn parse_link(
     if !fragment.contains([':', '.']) {
         return Ok(None);
     }
-    // The address of *Your case* may end in what is selected there, which a block leaves to its reader.
-    let setup = fragment.strip_prefix("setup:").map(|it| it.split_once("&tap.").map_or(it, |(case, _)| case));
+    let setup = fragment.strip_prefix("setup:").map(case_of_setup);
     let (first, second) = comparison::split(setup.unwrap_or(&fragment));
     let parse = || -> Result<_, OpenError> {
         let spec = link::decode_with_names(first, names)?;
@@ -116,6 +115,16 @@ pub(super) fn parse_link(
         Ok((spec, comparison))
     };
     parse().map(Some).map_err(|error| source.open_error(&error))
+}
+
+/// Returns the address of *Your case* without the selection and the spellings at its end, which are no part of a run.
+fn case_of_setup(mut address: &str) -> &str {
+    while let Some((case, entry)) = address.rsplit_once('&')
+        && (entry.starts_with("tap.") || entry.starts_with("as."))
+    {
+        address = case;
+    }
+    address
 }
 
 /// Returns whether a value seems to end in a comment, unlike `Server #2`.

@@ -240,7 +240,7 @@ impl Acknowledgement {
 }
 
 /// Returns a sentence for each move of a burst that has a request without a button, if the script has brief words for every such
-/// request. The general words could only say "made a request".
+/// request. The general words could only say "gave a command".
 fn quote_burst(script: &Script, forecast: &Forecast<'_>) -> Option<LocalizedString> {
     let session = forecast.session();
     let burst = forecast.burst();

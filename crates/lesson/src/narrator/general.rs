@@ -343,13 +343,13 @@ fn describe_presses(label: LocalizedText, count: usize, session: &Session, lang:
     }
 }
 
-/// Returns a phrase for a move of a burst that is made `count` times in a row. Only requests are repeated.
+/// Returns a phrase for a move of a burst that is made `count` times in a row. Only commands are repeated.
 fn describe_without_button(made: &Move, count: usize, session: &Session, lang: Lang) -> String {
     if count > 1 {
-        return fill!(strings::NARRATOR_MADE_REQUESTS, lang, count);
+        return fill!(strings::NARRATOR_GAVE_COMMANDS, lang, count);
     }
     if has_command(made.actions()) {
-        return strings::NARRATOR_MADE_REQUEST.get(lang).to_owned();
+        return strings::NARRATOR_GAVE_COMMAND.get(lang).to_owned();
     }
     let before = session.run().state_after(step_before(made, session));
     let phrases: Vec<String> =

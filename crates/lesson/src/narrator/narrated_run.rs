@@ -222,6 +222,7 @@ impl NarratedRun {
     }
 
     fn tell(&mut self, script: &Script, session: &Session, lang: Lang) {
+        self.plan_awaited_requests(script, session);
         let Some(story) = self.forecaster.told_story() else { return };
         let is_finished = self.press.plan.is_empty() && story.next_stop(session).is_none();
         let remarks = story.remarks(script, session, lang);

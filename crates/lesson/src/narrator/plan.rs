@@ -6,6 +6,9 @@
 //! For example, *Crash the coordinator* shows nothing in an idle system. The script's `control` entry says to start a
 //! transfer `before`, and to wait `until` the votes are in. The plan is then the transfer now, and the crash at that
 //! later position.
+//!
+//! A request `after` a fault waits until the fault's effects have been told. In *Play*, a fault that is made at once leaves it to be
+//! planned when those have been forecast, so that the press need not simulate them.
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::buttons;
@@ -37,6 +40,8 @@ pub struct PlannedMove {
     pub is_chosen: bool,
     /// Whether such a request comes after what the reader asked for.
     pub(super) follows_fault: bool,
+    /// Whether the requests after this fault have [yet to be planned](Script::plan_later_requests).
+    pub(super) awaits_requests: bool,
     /// The label of the button that such a request goes with.
     pub(super) button: LocalizedString,
 }
@@ -109,6 +114,7 @@ impl Script {
             pressed,
             is_chosen: true,
             follows_fault: false,
+            awaits_requests: false,
             button: LocalizedString::default(),
         })
     }
@@ -122,10 +128,34 @@ impl Script {
         let plain = if rule.is_some() && is_at_rest { None } else { self.plain_press(session, index) };
         match (plain, rule) {
             (None, Some(rule)) => {
-                plan(self, session, &button, &control_label(session, index).unwrap_or_default(), rule)
+                let label = control_label(session, index).unwrap_or_default();
+                let Some(mut planner) = plan_fault(self, session, &button, &label, rule) else {
+                    return Vec::new();
+                };
+                if let [fault] = &mut planner.moves[..] {
+                    fault.awaits_requests = !rule.after.is_empty();
+                    return planner.moves;
+                }
+                planner.finish(rule)
             }
             (plain, _) => plain.into_iter().collect(),
         }
+    }
+
+    /// Returns the requests that follow the fault of the lab's button at `index`. That is the session's latest move, and has
+    /// this `story`.
+    pub(super) fn plan_later_requests(
+        &self,
+        session: &Session,
+        index: usize,
+        story: &Story,
+    ) -> Vec<PlannedMove> {
+        let Some(rule) = self.button_rule(session, index) else { return Vec::new() };
+        let mut planner = Planner::new(self, session, control_label(session, index).unwrap_or_default());
+        if rule.after.first().is_some_and(waits_for_rest) {
+            planner.go_to_rest(story);
+        }
+        planner.finish(rule)
     }
 }
 
@@ -137,28 +167,36 @@ pub(crate) fn plan(
     label: &LocalizedString,
     rule: &ControlRule,
 ) -> Vec<PlannedMove> {
+    plan_fault(script, session, button, label, rule).map(|planner| planner.finish(rule)).unwrap_or_default()
+}
+
+/// Plans a press up to its fault, unless the button cannot act.
+fn plan_fault<'a>(
+    script: &'a Script,
+    session: &Session,
+    button: Button<'_>,
+    label: &LocalizedString,
+    rule: &ControlRule,
+) -> Option<Planner<'a>> {
     let waits = rule.until.is_some() || actions_of(button(session.world())).is_empty();
-    // Makes the `requests`, presses the button once `until` holds, and then makes the rule's later requests.
+    // Makes the `requests`, and presses the button once `until` holds.
     let attempt = |requests: &[Instruction], until: Option<&Predicate>| {
-        let mut planner =
-            Planner { script, session: session.fork(), button: label.clone(), moves: Vec::new() };
+        let mut planner = Planner::new(script, session, label.clone());
         planner.make_requests(requests)?;
         if !waits {
             planner.rest();
         }
         planner.press_when(button, until)?;
         planner.moves.last_mut()?.is_chosen = true;
-        // The fault stands even if it leaves nobody to make the request.
-        _ = planner.make_requests(&rule.after);
-        Some(planner.moves)
+        Some(planner)
     };
     let until = rule.until.as_ref().and_then(|until| until.resolve(&[]).ok());
     // A request may already be under way, so that the moment comes without another.
-    if waits && let Some(moves) = attempt(&[], until.as_ref()) {
-        return moves;
+    if waits && let Some(planner) = attempt(&[], until.as_ref()) {
+        return Some(planner);
     }
     // Another fault may keep the moment from coming at all. The button then acts as soon as it can.
-    attempt(&rule.before, until.as_ref()).or_else(|| attempt(&[], None)).unwrap_or_default()
+    attempt(&rule.before, until.as_ref()).or_else(|| attempt(&[], None))
 }
 
 /// Returns the moves of an author's own button, or why one of its instructions cannot be followed.
@@ -167,8 +205,7 @@ pub(crate) fn plan_sequence(
     session: &Session,
     instructions: &[Instruction],
 ) -> Result<Vec<PlannedMove>, LessonError> {
-    let mut planner =
-        Planner { script, session: session.fork(), button: LocalizedString::default(), moves: Vec::new() };
+    let mut planner = Planner::new(script, session, LocalizedString::default());
     let mut bindings = Vec::new();
     for instruction in instructions {
         instruction.execute(&mut planner, &mut bindings)?;
@@ -185,14 +222,34 @@ struct Planner<'a> {
     moves: Vec<PlannedMove>,
 }
 
-impl Planner<'_> {
+/// Returns whether a request waits until the move before it has been told, unless a line before it says when.
+const fn waits_for_rest(request: &Instruction) -> bool {
+    matches!(request.kind, InstructionKind::Do(_) | InstructionKind::Press(_))
+}
+
+impl<'a> Planner<'a> {
+    fn new(script: &'a Script, session: &Session, button: LocalizedString) -> Self {
+        Self { script, session: session.fork(), button, moves: Vec::new() }
+    }
+
+    /// Adds the requests that follow the rule's fault, and returns all moves.
+    fn finish(mut self, rule: &ControlRule) -> Vec<PlannedMove> {
+        let first_request = self.moves.len();
+        // The fault stands even if it leaves nobody to make the request.
+        _ = self.make_requests(&rule.after);
+        for request in &mut self.moves[first_request..] {
+            request.follows_fault = true;
+        }
+        self.moves
+    }
+
     /// Follows a control's `before` or `after` lines. Unless they say when, each move waits until the one before it has been
     /// told. Returns `None` if one is impossible.
     fn make_requests(&mut self, requests: &[Instruction]) -> Option<()> {
         let mut bindings = Vec::new();
         let mut has_waited = false;
         for request in requests {
-            if matches!(request.kind, InstructionKind::Do(_) | InstructionKind::Press(_)) && !has_waited {
+            if waits_for_rest(request) && !has_waited {
                 self.rest();
             }
             request.execute(self, &mut bindings).ok()?;
@@ -218,11 +275,16 @@ impl Planner<'_> {
     fn rest(&mut self) {
         if !self.moves.is_empty() {
             let story = Story::new(self.script, &MoveLog::default(), &self.session, &|_| true);
-            while let Some(stop) = story.next_stop(&self.session) {
-                self.session.go_to(stop, u64::MAX);
-            }
-            self.show_state();
+            self.go_to_rest(&story);
         }
+    }
+
+    /// Moves on to the last sentence of `story`.
+    fn go_to_rest(&mut self, story: &Story) {
+        while let Some(stop) = story.next_stop(&self.session) {
+            self.session.go_to(stop, u64::MAX);
+        }
+        self.show_state();
     }
 }
 
@@ -235,13 +297,13 @@ impl Actor for Planner<'_> {
         let position = self.session.cursor_position();
         let pressed = button_with(actions, &self.session, self.session.world());
         self.session.apply_actions(actions).map_err(LessonErrorKind::Run)?;
-        let follows_fault = self.moves.iter().any(|it| it.is_chosen);
         self.moves.push(PlannedMove {
             position,
             actions: actions.to_vec(),
             pressed,
             is_chosen: false,
-            follows_fault,
+            follows_fault: false,
+            awaits_requests: false,
             button: self.button.clone(),
         });
         Ok(())

@@ -42,6 +42,8 @@ fn missing_versions(world: World<'_>, id: NodeId, store: &Store) -> Vec<(u8, boo
     // Without tombstones, a replica that lacks a key may be the one that is up to date.
     let has_tombstones = world.params().is_some_and(|params| params.is_enabled(Rule::Tombstone));
     let compare = |key: u8| {
+        // Placing a key takes longer than finding that no server has it.
+        world.nodes().filter_map(storage).find(|(store, _)| store.contains_key(&key))?;
         let replicas = || query::replicas(world, key);
         replicas().find(|&replica| replica == id)?;
         let mut others = replicas().filter_map(|other| storage(world.node(other)?)?.0.get(&key));

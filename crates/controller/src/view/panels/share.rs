@@ -34,6 +34,7 @@ pub fn omission_note(session: &Session, progress: ShownProgress, lang: Lang) -> 
         (progress.has_met_challenges, strings::LINK_OMITS_CHALLENGES),
         (session.traits().has_editor && !session.settings().needs_file(), strings::LINK_OMITS_DRAFT),
         (session.panels().iter().any(|panel| panel == RECORDER_PARAM), strings::LINK_OMITS_RECORDING),
+        (session.world().is_manual(), strings::LINK_OMITS_CARD_PLACES),
         (!session.link_holds_view(), strings::LINK_OMITS_VIEW),
     ];
     let omitted = parts.iter().filter(|(applies, _)| *applies).map(|(_, part)| part.get(lang).to_owned());
@@ -61,7 +62,7 @@ pub fn default_window(session: &Session) -> TimeWindow {
 
 /// Returns the run and the attributes of a clip that starts before the first move and ends at the cursor.
 pub fn clip(session: &Session) -> (String, Attributes) {
-    let spec = RunSpec { cursor: None, fingerprint: None, panels: Vec::new(), ..session.spec() };
+    let spec = RunSpec { cursor: None, panels: Vec::new(), ..session.spec_without_fingerprint() };
     let time = |at_us: u64| format!("{}ms", format_scaled(at_us, 3));
     let start_us = first_move_us(session).unwrap_or(0).saturating_sub(LEAD_IN_US);
     let mut options = Attributes::new();

@@ -92,6 +92,8 @@ pub(super) struct Game {
     checked_view: Rc<NarratorView>,
     /// The headline when the run last came to rest, unless the user has since looked at something else.
     headline: Option<Headline>,
+    /// The headline before the latest move, if that was made after a result but before the rest. "As before" then refers to it.
+    headline_before_move: Option<Headline>,
     /// Whether the next move follows the last so closely that they form a burst.
     is_hasty: bool,
     outcome: GameReport,
@@ -117,6 +119,7 @@ impl Game {
             moves: Vec::new(),
             checked_view: Rc::default(),
             headline: None,
+            headline_before_move: None,
             is_hasty: false,
             outcome: GameReport::default(),
         };
@@ -166,8 +169,13 @@ impl Game {
         self.screen.page.send(Intent::Select(Selection::Nothing));
         let before = self.screen.page.session().fork();
         let selected = self.screen.page.controller.state.selection().in_picture.clone();
-        if self.screen.page.controller.state.narrator_view().is_finished && !self.is_hasty {
+        let view = self.screen.page.controller.state.narrator_view();
+        let is_pending = |it: &Remark| matches!(it.kind, RemarkKind::Move | RemarkKind::Refusal);
+        if view.is_finished && !self.is_hasty {
             self.note_headline();
+        } else if !self.is_hasty && !view.sentence.as_ref().is_none_or(is_pending) {
+            self.screen.paint();
+            self.headline_before_move = Some(Headline::of(&self.screen.surface.scene));
         }
         let is_stepping =
             made.is_step_by_step() && self.screen.page.controller.state.narrator_view().can_step;
@@ -303,6 +311,7 @@ impl Game {
         let is_covered =
             headline.is_empty() && !self.screen.page.controller.state.selection().in_picture.is_empty();
         self.headline = (!is_covered).then_some(headline);
+        self.headline_before_move = None;
     }
 
     fn check_headline(&mut self) {
@@ -312,7 +321,10 @@ impl Game {
             matches!(it.status, MonitorStatus::Triggered { step, .. } if sentence.kind == RemarkKind::Event(step))
         });
         let headline = Headline::of(&self.screen.surface.scene);
-        let problem = headline.problem(self.headline.as_ref(), sentence, tells_violation, session.lab().id);
+        let before_move =
+            self.headline_before_move.as_ref().filter(|_| sentence.kind == RemarkKind::Unchanged);
+        let before = self.headline.as_ref().map(|at_rest| before_move.unwrap_or(at_rest));
+        let problem = headline.problem(before, sentence, tells_violation, session.lab().id);
         drop(session);
         problem.into_iter().for_each(|problem| self.report(problem));
     }

@@ -270,7 +270,7 @@ fn each_kind_of_false_figure_is_found() {
     for (lab, buttons, falsehoods) in [
         ("raft", &["crash-leader"][..], &[("3 of 5", "4 of 5"), ("of 5", "of 4"), ("term 2", "term 3")][..]),
         ("raft", &["crash-leader"], &[("n2 times out", "n3 times out")]),
-        ("ring", &["add-server"; 3], &[("own 5 keys", "own 6 keys"), ("cache-6 has", "cache-5 has")]),
+        ("ring", &["add-server"; 3], &[("with 5 keys", "with 6 keys"), ("cache-6 has", "cache-5 has")]),
         ("ring", &["remove-server"], &[("to cache-2", "to cache-1"), ("only its ", "only its 1")]),
         ("ring", &[], &[("is on cache-3", "is on cache-1"), ("hashes to ", "hashes to 1")]),
         ("commit", &["crash-coordinator"], &[("Bank A, Bank B and", "Bank B and")]),

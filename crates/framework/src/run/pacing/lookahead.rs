@@ -49,12 +49,16 @@ pub fn last_effect(session: &Session, limit_us: u64) -> CursorPosition {
 /// Plans the next few seconds of continuous playback: the effects of the action just taken or of starting an
 /// untested protocol, if any, and otherwise whatever comes next. Returns `None` if the run has ended or is scheduled manually.
 ///
-/// See [`CursorTransition::towards`] for `entry_speed`.
-pub(in crate::run) fn next_passage(session: &Session, entry_speed: Option<f64>) -> Option<CursorTransition> {
-    Some(plan_passage(session)?.into_passage(entry_speed))
+/// See [`CursorTransition::towards`] for `entry_speed`. If the run `is_narrated`, an action's effects are left to the narrator.
+pub(in crate::run) fn next_passage(
+    session: &Session,
+    entry_speed: Option<f64>,
+    is_narrated: bool,
+) -> Option<CursorTransition> {
+    Some(plan_passage(session, is_narrated)?.into_passage(entry_speed))
 }
 
-fn plan_passage(session: &Session) -> Option<CursorTransition> {
+fn plan_passage(session: &Session, is_narrated: bool) -> Option<CursorTransition> {
     let (world, from) = (session.world(), session.cursor_position());
     if world.is_manual() {
         return None;
@@ -65,7 +69,9 @@ fn plan_passage(session: &Session) -> Option<CursorTransition> {
     let mut run = session.run().clone();
     let last_step = from.step.checked_sub(1).and_then(|index| run.index().get(index as usize));
     let has_acted = last_step.is_some_and(|entry| entry.is_action() && entry.at_us == from.now_us);
-    if has_acted || (traits.is_untested && from.now_us == 0) {
+    // A narrator ignores the later actions of a link.
+    let is_told = is_narrated && session.state().actions_applied() == run.actions().len();
+    if (has_acted && !is_told) || (traits.is_untested && from.now_us == 0) {
         let limit_us = (2 * liveness_timeout_us(session.variant(), session.settings())).min(MAX_EFFECT_US);
         let max_steps =
             if traits.restores_by_replay || is_crowded { MAX_COSTLY_EFFECT_STEPS } else { MAX_EFFECT_STEPS };

@@ -17,12 +17,21 @@ pub(super) struct BranchState {
     pub(super) epochs: Vec<EpochSpan>,
     /// The cached step and fingerprint at the end of the span simulated on opening.
     initial_span_end: OnceLock<(u64, u64)>,
+    /// A copy of the run that has been simulated part of the way there.
+    towards_span_end: Option<Box<Run>>,
 }
 
 impl BranchState {
     pub(super) fn new(run: Run) -> Self {
         let cursor = run.state_after(0);
-        Self { run, cursor, now_us: 0, epochs: Vec::new(), initial_span_end: OnceLock::new() }
+        Self {
+            run,
+            cursor,
+            now_us: 0,
+            epochs: Vec::new(),
+            initial_span_end: OnceLock::new(),
+            towards_span_end: None,
+        }
     }
 
     /// Wraps a run that shares this one's config and prefix. The cursor is at the start.
@@ -103,13 +112,29 @@ impl BranchState {
         self.run.truncate(step);
         self.epochs.retain(|epoch| epoch.step <= step);
         self.initial_span_end = OnceLock::new();
+        self.towards_span_end = None;
     }
 
     /// Returns the step and fingerprint at `until_us` or after `max_steps` steps, whichever comes first.
     pub(super) fn initial_span_end(&self, until_us: u64, max_steps: u64) -> (u64, u64) {
         *self.initial_span_end.get_or_init(|| {
-            let world = self.run.state_at(until_us, max_steps).world;
+            let world =
+                self.towards_span_end.as_deref().unwrap_or(&self.run).state_at(until_us, max_steps).world;
             (world.steps(), world.fingerprint())
         })
+    }
+
+    /// Returns whether [`Self::initial_span_end`] would simulate nothing.
+    pub(super) fn knows_initial_span_end(&self) -> bool {
+        self.initial_span_end.get().is_some()
+    }
+
+    /// Does at most `slice_steps` steps of the simulation for [`Self::initial_span_end`].
+    pub(super) fn approach_initial_span_end(&mut self, until_us: u64, max_steps: u64, slice_steps: u64) {
+        let run = self.towards_span_end.get_or_insert_with(|| Box::new(self.run.clone()));
+        if run.play_until(until_us, slice_steps.min(max_steps.saturating_sub(run.len()))) < slice_steps {
+            self.initial_span_end(until_us, max_steps);
+            self.towards_span_end = None;
+        }
     }
 }

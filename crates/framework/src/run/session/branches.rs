@@ -247,10 +247,18 @@ impl Session {
     /// # Errors
     /// Returns [`OpenError`] if any action names an unknown node or an invalid command. None is then applied.
     pub fn apply_actions(&mut self, actions: &[Action]) -> Result<(), OpenError> {
+        self.apply_actions_until(actions, self.end_us())
+    }
+
+    /// Like [`Self::apply_actions`], but simulates the new future only up to `end_us`, and not as far as the old one had been.
+    ///
+    /// # Errors
+    /// See [`Self::apply_actions`].
+    pub fn apply_actions_until(&mut self, actions: &[Action], end_us: u64) -> Result<(), OpenError> {
         let mut edit = None;
         let result = actions.iter().try_for_each(|action| {
             validate_action(self.world().config(), action, |id| self.world().node(id).is_some())?;
-            let (position, end_us) = (self.active.position(), self.active.end_us());
+            let position = self.active.position();
             edit.get_or_insert_with(|| self.begin_edit());
             self.write_action(position, end_us, action.clone());
             Ok(())

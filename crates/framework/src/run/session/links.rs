@@ -1,6 +1,6 @@
 //! The link of a session: its run with the moves that are still to come, its cursor, its panels and its view.
 
-use faultscope_sim::{MAX_TIME_US, RunSpec, ScheduledAction};
+use faultscope_sim::{MAX_TIME_US, RunSpec};
 
 use super::{CursorPosition, MAX_LOOKAHEAD_STEPS, Session};
 use crate::run::view::View;
@@ -9,26 +9,28 @@ use crate::run::{comparison, link};
 /// The fact that gives the cursor's virtual time in microseconds, if that is later than its step.
 pub(super) const TIME_FACT: &str = "at";
 
-/// The run as it will be once the page has made the moves that it has promised.
-#[derive(Clone)]
-pub(super) struct PlannedRun {
-    actions: Vec<ScheduledAction>,
-    /// The last step that opening it simulates, and the fingerprint after that.
-    initial_span_end: (u64, u64),
-}
-
 impl Session {
     /// Returns the full run spec, including any [planned moves](Self::set_planned_run), the cursor, the panels and a
     /// fingerprint for detecting behaviour changes.
     pub fn spec(&self) -> RunSpec {
-        let mut spec = RunSpec { panels: self.panels.clone(), ..self.spec_at_cursor() };
-        if let Some(PlannedRun { actions, initial_span_end: (step, fingerprint) }) = &self.planned {
-            spec.actions.clone_from(actions);
+        let mut spec = self.spec_without_fingerprint();
+        if let Some(planned) = &self.planned {
+            let (step, fingerprint) =
+                planned.initial_span_end(self.initial_span_end_us(planned), MAX_LOOKAHEAD_STEPS);
             // Up to the cursor, both runs are the same.
-            let is_within_span = self.link_cursor() <= *step;
-            spec.fingerprint = Some(if is_within_span { *fingerprint } else { self.end_fingerprint() });
+            let is_within_span = self.link_cursor() <= step;
+            spec.fingerprint = Some(if is_within_span { fingerprint } else { self.end_fingerprint() });
         } else if !self.is_loading() {
             spec.fingerprint = Some(self.end_fingerprint());
+        }
+        spec
+    }
+
+    /// Like [`Self::spec`], but without the fingerprint, so that it simulates nothing.
+    pub fn spec_without_fingerprint(&self) -> RunSpec {
+        let mut spec = RunSpec { panels: self.panels.clone(), ..self.spec_at_cursor() };
+        if let Some(planned) = &self.planned {
+            spec.actions = planned.run.actions().to_vec();
         }
         spec
     }
@@ -77,12 +79,20 @@ impl Session {
     /// Makes the link name the actions of `planned`, which is a fork with further actions after the cursor. A fault that is
     /// still to strike is then part of the link. `None` returns to the session's own actions.
     pub fn set_planned_run(&mut self, planned: Option<&Self>) {
-        self.planned = planned.map(|planned| PlannedRun {
-            actions: planned.run().actions().to_vec(),
-            initial_span_end: planned
-                .active
-                .initial_span_end(planned.initial_span_end_us(&planned.active), MAX_LOOKAHEAD_STEPS),
-        });
+        self.planned = planned.map(|planned| Box::new(planned.active.clone()));
+    }
+
+    /// Returns whether the link can be written without simulating ahead. Its fingerprint is that of a step at least a second after
+    /// the last action.
+    pub fn is_link_prepared(&self) -> bool {
+        self.is_loading() || self.planned.as_deref().unwrap_or(&self.active).knows_initial_span_end()
+    }
+
+    /// Simulates at most `max_steps` further steps for the link's fingerprint, on a copy of the run. `max_steps` must be positive.
+    pub fn prepare_link(&mut self, max_steps: u64) {
+        let until_us = self.initial_span_end_us(self.planned.as_deref().unwrap_or(&self.active));
+        let linked = self.planned.as_deref_mut().unwrap_or(&mut self.active);
+        linked.approach_initial_span_end(until_us, MAX_LOOKAHEAD_STEPS, max_steps);
     }
 
     /// Lets the cursor's time pass until `now_us`, in microseconds, but not beyond that of the next step.

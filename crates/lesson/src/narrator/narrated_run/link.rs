@@ -7,17 +7,15 @@
 use faultscope_framework::run::move_log::applied_actions;
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_framework::run::view::View;
-use faultscope_lab::i18n::{Lang, LocalizedString, fill};
+use faultscope_lab::i18n::LocalizedString;
 use faultscope_sim::Action;
 
+use super::NarratedRun;
 use super::press::{Lead, Press};
-use super::refusal::shown_label;
-use super::{NarratedRun, Refusal};
 use crate::narrator::answer::Presentation;
 use crate::narrator::control::control_label;
 use crate::narrator::plan::{PlannedMove, button_with};
 use crate::narrator::told_moves::ToldMoves;
-use crate::strings;
 
 /// The index of the button that was pressed last. In a figure, there follow the index of its [`LEADS`], and 1 or 0 for
 /// [`Press::is_series`] and for [`Press::has_steps`].
@@ -70,14 +68,11 @@ impl NarratedRun {
         self.linked = ToldMoves::read(view, session);
     }
 
-    /// Takes over the link's press of one of the lab's buttons in *Play*, and announces its fault if that is still to strike.
-    pub fn resume_linked_press(&mut self, view: &View, session: &mut Session, lang: Lang) {
+    /// Takes over the link's press of one of the lab's buttons in *Play*.
+    pub fn resume_linked_press(&mut self, view: &View, session: &mut Session) {
         let Some(index) = pressed_button(view) else { return };
         let Some(label) = control_label(session, index) else { return };
         self.take_over_plan(view, session, index, &label);
-        if let Some(label) = self.waiting_button().and_then(|index| shown_label(session, index, lang)) {
-            self.set_refusal(Some(Refusal::Earlier(fill!(strings::STILL_TO_STRIKE, lang, label))));
-        }
     }
 
     /// Takes over the link's press of a figure's button. `labels` returns those of the button at an index.
@@ -135,6 +130,7 @@ fn read_plan(view: &View, session: &Session, label: &LocalizedString) -> Option<
             actions,
             is_chosen: kind == CHOSEN,
             follows_fault: kind == REQUEST_AFTER_FAULT,
+            awaits_requests: false,
             button: label.clone(),
         });
         start += scheduled.len();

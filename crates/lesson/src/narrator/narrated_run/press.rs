@@ -28,6 +28,8 @@ pub(super) struct Press {
     /// The move that its owner is applying.
     pub(super) taken: Option<PlannedMove>,
     urgency: Urgency,
+    /// Whether its fault has been made, and the requests after that have yet to be planned.
+    awaits_requests: bool,
     /// Whether a link's author made the press.
     pub(super) is_linked: bool,
     /// The label of a figure's button, if it is the author's.
@@ -83,6 +85,10 @@ impl Press {
         let clause = fill!(strings::NARRATOR_PRESSED, lang, label = self.label.as_ref()?);
         Some(Remark::of_move(&fill!(strings::NARRATOR_SENTENCE, lang, clause)))
     }
+}
+
+fn is_after_last_action(session: &Session) -> bool {
+    applied_actions(session).len() == session.run().actions().len()
 }
 
 fn is_chosen_command(planned: &PlannedMove) -> bool {
@@ -190,8 +196,20 @@ impl NarratedRun {
         } else {
             Lead::Move
         };
+        press.awaits_requests = next.awaits_requests;
         press.taken = Some(next.clone());
         Some(next)
+    }
+
+    /// Plans the requests that follow the press's fault, once that has been forecast.
+    pub(super) fn plan_awaited_requests(&mut self, script: &Script, session: &Session) {
+        if self.press.awaits_requests
+            && is_after_last_action(session)
+            && let Some(story) = self.forecaster.story()
+        {
+            self.press.awaits_requests = false;
+            self.press.plan = script.plan_later_requests(session, self.press.button, story);
+        }
     }
 
     /// Makes a pending fault due, before the user's next move in *Play*, which has `actions`, could cancel it. The cursor will skip
@@ -200,8 +218,7 @@ impl NarratedRun {
         use Action::{Delay, Deliver, Drop, Duplicate, Fire, Hold};
         let is_own_move = self.press.taken.is_some();
         // A user who has gone back in time is choosing another future.
-        let is_current = applied_actions(session).len() == session.run().actions().len();
-        if is_own_move || !is_current || !self.press.has_pending_fault() {
+        if is_own_move || !is_after_last_action(session) || !self.press.has_pending_fault() {
             return;
         }
         self.hastened.push((session.spec_at_cursor(), self.press.clone()));

@@ -84,7 +84,7 @@ impl RefusedMove {
 }
 
 /// Returns the label of the lab's control at `index`, with the user's names for nodes.
-pub(super) fn shown_label(session: &Session, index: usize, lang: Lang) -> Option<String> {
+fn shown_label(session: &Session, index: usize, lang: Lang) -> Option<String> {
     Some(session.with_custom_names(control_label(session, index)?.get(lang), lang))
 }
 
@@ -123,6 +123,12 @@ impl NarratedRun {
         let reason = Reason::Press { index, place };
         self.refused = Some(RefusedMove { reason, real_us: Some(real_us), played_us: self.played_us });
         self.told_step = None;
+    }
+
+    /// Says why a press in *Play* has had no effect so far, if its fault is still to strike.
+    pub fn describe_waiting_press(&self, session: &Session, lang: Lang) -> Option<String> {
+        let index = self.waiting_button().filter(|_| self.presentation == Presentation::Play)?;
+        Some(fill!(strings::STILL_TO_STRIKE, lang, label = shown_label(session, index, lang)?))
     }
 
     /// Returns the index of the lab's button whose press has been refused since the latest move, if any.
