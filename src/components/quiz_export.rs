@@ -1,14 +1,16 @@
 //! A disclosure that downloads a lab's questions, as `faultscope quiz` writes them.
 
 use std::ops::Range;
+use std::pin::pin;
 
 use faultscope_catalogue::skills;
 use faultscope_practice::export::Quiz;
 
+use crate::platform::slices::Job;
 use crate::platform::{files, styles};
 use crate::prelude::*;
 
-/// The greatest number of questions per skill. They are generated on the main thread.
+/// The greatest number of questions per skill.
 const MAX_COUNT: u64 = 100;
 
 #[derive(Properties)]
@@ -23,7 +25,7 @@ impl PartialEq for QuizExportProps {
     }
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 enum Format {
     Worksheet,
     Key,
@@ -58,14 +60,14 @@ impl Form {
         Ok(first..first + count)
     }
 
-    fn download(&self, lab: &'static Lab, format: Format, lang: Lang) -> Result<(), String> {
+    async fn download(&self, lab: &'static Lab, format: Format, lang: Lang) -> Result<(), String> {
         let has_one = skills(lab.id).iter().any(|skill| skill.id == self.skill);
         let chosen = skills(lab.id).iter().filter(|skill| !has_one || skill.id == self.skill);
-        let quiz = Quiz::generate(lab, chosen, self.seeds(lang)?).map_err(|error| error.to_string())?;
+        let quiz = Quiz::generate(lab, chosen, self.seeds(lang)?).await.map_err(|error| error.to_string())?;
         let (extension, text) = match format {
-            Format::Worksheet => ("html", quiz.worksheet(lang)),
-            Format::Key => ("html", quiz.key(lang)),
-            Format::Moodle => ("xml", quiz.moodle_xml(lang).map_err(|error| error.to_string())?),
+            Format::Worksheet => ("html", quiz.worksheet(lang).await),
+            Format::Key => ("html", quiz.key(lang).await),
+            Format::Moodle => ("xml", quiz.moodle_xml(lang).await.map_err(|error| error.to_string())?),
         };
         let name = format!("{}-{}.{extension}", lab.id, format.id());
         files::download_text(&name, &format!("text/{extension}"), &text)
@@ -80,11 +82,25 @@ pub(crate) fn QuizExport(props: &QuizExportProps) -> Html {
     let QuizExportProps { lab, lang } = *props;
     let form = use_state(|| Form { skill: String::new(), count: "2".to_owned(), first_seed: "0".to_owned() });
     let error = use_state(|| None::<String>);
+    let running = use_state_eq(|| None::<Format>);
     let button = |format: Format, label: &'static str| {
-        let form = form.clone();
-        let error = error.setter();
-        let onclick = move |_: MouseEvent| error.set(form.download(lab, format, lang).err());
-        html! { <button type="button" class="btn" data-export={format.id()} {onclick}>{ label }</button> }
+        let is_busy = *running == Some(format);
+        let (form, error, running) = (form.clone(), error.setter(), running.setter());
+        let onclick = move |_: MouseEvent| {
+            if is_busy {
+                return;
+            }
+            let (form, error, running) = (Form::clone(&form), error.clone(), running.clone());
+            running.set(Some(format));
+            spawn_local(async move {
+                let saved = Job::default().run(pin!(form.download(lab, format, lang))).await;
+                running.set(None);
+                error.set(saved.and_then(Result::err));
+            });
+        };
+        html! {
+            <button type="button" class="btn" data-export={format.id()} aria-busy={is_busy.then_some("true")} {onclick}>{ label }</button>
+        }
     };
     html! {
         <details class="quiz-export">

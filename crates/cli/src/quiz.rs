@@ -6,6 +6,7 @@ use faultscope_framework::run::link::encode_link;
 use faultscope_lab::i18n::excerpt;
 use faultscope_practice::export::{Entry, Quiz};
 use faultscope_practice::{Answer, Question, Skill, Text};
+use futures_lite::future::block_on;
 
 use crate::arguments::{QuizArgs, QuizFormat};
 use crate::prelude::*;
@@ -22,7 +23,7 @@ pub(crate) fn execute(args: &QuizArgs, out: &mut dyn Write) -> Result<CliOutcome
             "--seeds: a quiz has at most {MAX_SEEDS} seeds; use a shorter range"
         )));
     }
-    let quiz = Quiz::generate(lab, select_skills(lab, &args.skill)?, args.seeds.clone())
+    let quiz = block_on(Quiz::generate(lab, select_skills(lab, &args.skill)?, args.seeds.clone()))
         .map_err(|error| CliError::Input(error.to_string()))?;
     let lang = Lang::from(args.lang);
     match args.format {
@@ -32,10 +33,14 @@ pub(crate) fn execute(args: &QuizArgs, out: &mut dyn Write) -> Result<CliOutcome
         QuizFormat::Text => {
             quiz.entries().iter().try_for_each(|entry| write_entry(entry, args.answers, lang, out))
         }
-        QuizFormat::Worksheet => write!(out, "{}", quiz.worksheet(lang)),
-        QuizFormat::Key => write!(out, "{}", quiz.key(lang)),
+        QuizFormat::Worksheet => write!(out, "{}", block_on(quiz.worksheet(lang))),
+        QuizFormat::Key => write!(out, "{}", block_on(quiz.key(lang))),
         QuizFormat::Moodle => {
-            write!(out, "{}", quiz.moodle_xml(lang).map_err(|error| CliError::Input(error.to_string()))?)
+            write!(
+                out,
+                "{}",
+                block_on(quiz.moodle_xml(lang)).map_err(|error| CliError::Input(error.to_string()))?
+            )
         }
     }?;
     Ok(CliOutcome::Passed)

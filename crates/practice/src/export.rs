@@ -1,4 +1,6 @@
 //! A set of questions as plain text, a worksheet, its key or a Moodle question bank.
+//!
+//! The `async` functions yield after each question, so that the page can handle input meanwhile.
 
 mod moodle;
 mod worksheet;
@@ -8,6 +10,7 @@ use std::ops::Range;
 use askama::Template;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
+use futures_lite::future::yield_now;
 
 pub use self::moodle::TooManyCorrectChoices;
 use crate::text::Localize;
@@ -36,7 +39,7 @@ impl Quiz {
     ///
     /// # Errors
     /// Returns [`GenerateError`] if a skill does.
-    pub fn generate(
+    pub async fn generate(
         lab: &'static Lab,
         skills: impl IntoIterator<Item = &'static Skill>,
         seeds: Range<u64>,
@@ -46,6 +49,7 @@ impl Quiz {
             for seed in seeds.clone() {
                 let link = PracticeLink::question(lab.id, skill.id, seed);
                 entries.push(Entry { skill, seed, link, question: skill.generate(lab, seed)? });
+                yield_now().await;
             }
         }
         Ok(Self { lab, entries })

@@ -4,6 +4,7 @@ use askama::Template;
 use base64ct::{Base64, Encoding};
 use faultscope_lab::i18n::Lang;
 use faultscope_scene::{SvgOptions, Theme, svg};
+use futures_lite::future::yield_now;
 
 use super::{Entry, Quiz, distinct_mistakes, list};
 use crate::{Answer, Choice, Picture, PracticeLink, strings};
@@ -61,17 +62,19 @@ impl Quiz {
     ///
     /// # Errors
     /// Returns [`TooManyCorrectChoices`] if Moodle would reject a question.
-    pub fn moodle_xml(&self, lang: Lang) -> Result<String, TooManyCorrectChoices> {
+    pub async fn moodle_xml(&self, lang: Lang) -> Result<String, TooManyCorrectChoices> {
         let mut categories = Vec::new();
         for entries in self.entries.chunk_by(|left, right| left.skill.id == right.skill.id) {
             // A single slash separates categories.
             let titles =
                 [self.lab.title, entries[0].skill.title].map(|title| title.get(lang).replace('/', "//"));
-            let questions = entries
-                .iter()
-                .map(|entry| question(entry, lang).ok_or_else(|| TooManyCorrectChoices(entry.link.clone())));
-            categories
-                .push(Category { path: titles.join("/"), questions: questions.collect::<Result<_, _>>()? });
+            let mut questions = Vec::new();
+            for entry in entries {
+                questions
+                    .push(question(entry, lang).ok_or_else(|| TooManyCorrectChoices(entry.link.clone()))?);
+                yield_now().await;
+            }
+            categories.push(Category { path: titles.join("/"), questions });
         }
         Ok(Bank { categories }.to_string())
     }

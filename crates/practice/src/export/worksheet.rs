@@ -4,6 +4,7 @@ use askama::Template;
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_scene::{SvgOptions, Theme, svg};
 use faultscope_sim::hash_text;
+use futures_lite::future::yield_now;
 
 use super::{Entry, Quiz, distinct_mistakes, list};
 use crate::{Answer, Picture, Question, strings, text};
@@ -44,13 +45,13 @@ enum Ending {
 
 impl Quiz {
     /// Renders the questions with room for answers. It omits their seeds, which would lead to the answers.
-    pub fn worksheet(&self, lang: Lang) -> String {
-        self.document(strings::WORKSHEET_TITLE, lang, false)
+    pub async fn worksheet(&self, lang: Lang) -> String {
+        self.document(strings::WORKSHEET_TITLE, lang, false).await
     }
 
     /// Renders the worksheet's questions with their answers, explanations and links.
-    pub fn key(&self, lang: Lang) -> String {
-        self.document(strings::KEY_TITLE, lang, true)
+    pub async fn key(&self, lang: Lang) -> String {
+        self.document(strings::KEY_TITLE, lang, true).await
     }
 
     /// Returns four digits by which a teacher can match a worksheet with its key.
@@ -59,19 +60,23 @@ impl Quiz {
         1_000 + hash_text(&links) % 9_000
     }
 
-    fn document(&self, title: LocalizedText, lang: Lang, is_solved: bool) -> String {
-        let sections = self.entries.iter().zip(1_u32..).map(|(entry, number)| Section {
-            title: entry.skill.title.get(lang),
-            statement: entry.statement(lang),
-            svg: picture(&entry.question, lang, is_solved, &format!("q{number}-")),
-            ending: if is_solved {
-                solution(entry, lang)
-            } else {
-                answer_space(&entry.question.answer, lang)
-            },
-        });
+    async fn document(&self, title: LocalizedText, lang: Lang, is_solved: bool) -> String {
+        let mut sections = Vec::new();
+        for (entry, number) in self.entries.iter().zip(1_u32..) {
+            sections.push(Section {
+                title: entry.skill.title.get(lang),
+                statement: entry.statement(lang),
+                svg: picture(&entry.question, lang, is_solved, &format!("q{number}-")),
+                ending: if is_solved {
+                    solution(entry, lang)
+                } else {
+                    answer_space(&entry.question.answer, lang)
+                },
+            });
+            yield_now().await;
+        }
         let title = text!(title, lab = self.lab.title, code = self.code());
-        Document { lang, title: title.get(lang), is_solved, sections: sections.collect() }.to_string()
+        Document { lang, title: title.get(lang), is_solved, sections }.to_string()
     }
 }
 

@@ -6,6 +6,7 @@ use std::path::Path;
 use data_encoding::BASE64;
 use faultscope_assignment::{Assignment, AssignmentRoute, Item, Name, Scorecard, TaskList, Work};
 use faultscope_practice::export::Quiz;
+use futures_lite::future::block_on;
 use tempfile::TempDir;
 
 use super::exports::{CAPTURE_DOWNLOADS_JS, download};
@@ -26,16 +27,16 @@ const OFFLINE: &str = "You are offline, so the platform did not save your work. 
 
 fn quizzes_equal_the_native_ones() {
     let (lab, lang) = (raft(), Lang::En);
-    let quiz = Quiz::generate(lab, faultscope_catalogue::skills(lab.id), 0..2).unwrap();
+    let quiz = block_on(Quiz::generate(lab, faultscope_catalogue::skills(lab.id), 0..2)).unwrap();
     let mut page = Page::open(&format!("#practice:{}", lab.id), View::DESKTOP);
     page.click(".practice-overview ul a");
     page.eval(CAPTURE_DOWNLOADS_JS);
     page.click(".practice-tools > summary");
     page.click(".quiz-export summary");
     for (format, expected) in [
-        ("worksheet", quiz.worksheet(lang)),
-        ("key", quiz.key(lang)),
-        ("moodle", quiz.moodle_xml(lang).unwrap()),
+        ("worksheet", block_on(quiz.worksheet(lang))),
+        ("key", block_on(quiz.key(lang))),
+        ("moodle", block_on(quiz.moodle_xml(lang)).unwrap()),
     ] {
         assert!(download(&mut page, format).1 == expected, "{format} differs");
     }
