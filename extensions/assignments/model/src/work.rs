@@ -106,8 +106,8 @@ impl Work {
         self.has_owner_of(earlier) && earlier.attempts.iter().all(is_kept)
     }
 
-    /// Returns whether both are one person's: they share an attempt that was made at a recorded time, or one has all of the
-    /// other but for a program that was submitted again.
+    /// Returns whether both are one person's: they share an attempt that was made at a recorded time, or an undated program and all
+    /// other undated answers of one, or one has all of the other but for a program that was submitted again.
     pub(crate) fn has_common_origin(&self, other: &Self) -> bool {
         let covers = |one: &Self, two: &Self| {
             let is_resubmitted =
@@ -116,7 +116,13 @@ impl Work {
                 && two.attempts.iter().all(|it| one.has_answer_of(it) || is_resubmitted(it))
         };
         let shares_attempt = self.attempts.iter().any(|it| it.time_s > 0 && other.attempts.contains(it));
-        self.has_owner_of(other) && (shares_attempt || covers(self, other) || covers(other, self))
+        // Namesakes often choose the same answers, but do not write the same program.
+        let continues_undated = |one: &Self, two: &Self| {
+            let mut undated = two.attempts.iter().filter(|it| it.time_s == 0);
+            undated.clone().any(is_undated_program) && undated.all(|it| one.has_answer_of(it))
+        };
+        let descends = |one: &Self, two: &Self| covers(one, two) || continues_undated(one, two);
+        self.has_owner_of(other) && (shares_attempt || descends(self, other) || descends(other, self))
     }
 }
 

@@ -299,3 +299,20 @@ fn tab_of_the_earlier_release_adds_its_answers_after_the_known_ones() {
     assert_eq!(totals(&grade(&list, &[old_tabs.to_string(), card.work().to_file()])), ["Ada 1"]);
     assert!(saved.encode().text().contains(&old_tabs.to_string()), "that release should still find its work");
 }
+
+#[test]
+fn files_that_continue_one_undated_program_on_two_devices_are_graded_together() {
+    let list = tasks(&format!("{CHALLENGE} skill.ring.owner.2"));
+    let [failing, _] = programs(&list);
+    let continued = |earlier: Answer, task: usize| {
+        let work = Work::from_file(undated(&list, &[earlier]).to_string().as_bytes()).unwrap();
+        let mut card = graded(&list, work);
+        answer(&mut card, task, true);
+        card.work().to_file()
+    };
+    let files = [1, 2].map(|task| continued(failing.clone(), task));
+    assert_eq!(totals(&grade(&list, &files)), ["Ada 2"]);
+    // Namesakes may both have looked at the solution.
+    let files = [1, 2].map(|task| continued(Answer::SolutionShown, task));
+    assert_eq!(totals(&grade(&list, &files)), ["Ada 1", "Ada 1"]);
+}
