@@ -158,6 +158,7 @@ impl Oracle for Transfers {
             "run.down_in_doubt" => figure(banks(&|it| it.status == Status::Down && !in_doubt(it).is_empty())),
             "run.unreachable" => figure(banks(&|it| !can_answer(world, it.id, COORDINATOR))),
             "which refuse_next = true" => figure(banks(&|it| bank(it).is_some_and(|it| it.refuse_next))),
+            "run.unsaved" => figure(servers(world, |it| it.status != Status::Down && it.has_lost_disk())),
             "run.total" => figure([self.total(world)]),
             _ => status_figure(world, name)?,
         };

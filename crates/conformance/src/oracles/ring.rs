@@ -164,6 +164,22 @@ impl Oracle for Changes {
                 world.node(id).is_some_and(|it| it.status == Status::Down && it.has_lost_disk())
             }),
 
+            "run.unsaved" => members(&|id| {
+                world.node(id).is_some_and(|it| it.status != Status::Down && it.has_lost_disk())
+            }),
+            "run.held" => count(world.messages_in_flight().filter(|message| message.held)),
+            "run.queued" => {
+                let coordinator = world.node(COORDINATOR)?;
+                match coordinator.machine::<Ring>() {
+                    Some(machine) => count(machine.as_store()?.coordinator()?.queue()),
+                    None => count(&coordinator.durable::<Stable>()?.store.as_ref()?.queue),
+                }
+            }
+            "run.load_bound" => {
+                let allowed_percent = params.key_ids().count() * params.scheme().bound_percent as usize;
+                figure([allowed_percent.div_ceil(100 * view.members().len().min(new.len()))])
+            }
+
             "run.lookup_owner" | "run.read_owner" | "run.read_server" => figure(match stored_key {
                 Some(key) => view.owner(key),
                 None => placement.owner(position).map(|index| serving[index as usize]),
