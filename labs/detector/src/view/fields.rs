@@ -39,6 +39,16 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     merge_fields([value, method_fields])
 }
 
+/// Returns some fields that include `key`. The narrator asks every member whether it hangs, and the others grow with the cluster.
+pub(super) fn partial_state(node: Node<'_>, key: &str) -> Map<String, Value> {
+    match node.machine() {
+        Some(member) if key == "hangs" || key == "unplugged" => {
+            merge_fields([json!({ "hangs": member.hangs, "unplugged": member.is_unplugged })])
+        }
+        _ => state(node),
+    }
+}
+
 /// Returns the members whose process has stopped, and those that a running member suspects.
 pub(super) fn summary(world: World<'_>) -> Map<String, Value> {
     let is_running =

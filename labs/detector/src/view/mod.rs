@@ -29,6 +29,10 @@ impl LabView for DetectorModel {
     const ANSWER_PARTS: &'static [&'static str] = &["errors"];
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch} ?");
 
+    fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, Value> {
+        fields::partial_state(node, key)
+    }
+
     fn summary(&self, world: World<'_>, _: &Observations, _: &Settings) -> Map<String, Value> {
         fields::summary(world)
     }

@@ -1,7 +1,7 @@
 //! The summary of each node: a replica's value and whether it is stale, and a client's operation.
 
 use faultscope_lab::prelude::*;
-use faultscope_protocol::quorum::{Client, MAX_KEYS, Message, Quorum, Rule, dominates};
+use faultscope_protocol::quorum::{Client, Message, Quorum, Rule, dominates};
 
 use super::{epoch_label, newest_epoch};
 use crate::query::{self, Store, storage};
@@ -42,8 +42,6 @@ fn missing_versions(world: World<'_>, id: NodeId, store: &Store) -> Vec<(u8, boo
     // Without tombstones, a replica that lacks a key may be the one that is up to date.
     let has_tombstones = world.params().is_some_and(|params| params.is_enabled(Rule::Tombstone));
     let compare = |key: u8| {
-        // Placing a key takes longer than finding that no server has it.
-        world.nodes().filter_map(storage).find(|(store, _)| store.contains_key(&key))?;
         let replicas = || query::replicas(world, key);
         replicas().find(|&replica| replica == id)?;
         let mut others = replicas().filter_map(|other| storage(world.node(other)?)?.0.get(&key));
@@ -51,7 +49,13 @@ fn missing_versions(world: World<'_>, id: NodeId, store: &Store) -> Vec<(u8, boo
         let unknown = others.filter(|other| !dominates(own, other));
         Some((key, unknown.map(|other| dominates(other, own)).max()?))
     };
-    (1..=MAX_KEYS).filter_map(compare).filter(|&(key, _)| !is_being_written(world, id, key)).collect()
+    let keys = world.servers().filter_map(storage).flat_map(|(store, _)| store.keys().copied());
+    VecSet::from_iter(keys)
+        .iter()
+        .copied()
+        .filter_map(compare)
+        .filter(|&(key, _)| !is_being_written(world, id, key))
+        .collect()
 }
 
 /// Returns whether a write of `key` that its client has not yet completed is on its way to a replica.
