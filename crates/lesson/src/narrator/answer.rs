@@ -6,7 +6,8 @@
 //! 2. [`fit()`] shortens or drops the less important parts until the rest has room.
 //! 3. [`word()`] writes the parts in one language.
 //!
-//! "The large sentence" in `docs/reference/narrator.md` has the same table as [`select()`].
+//! "The large sentence" in `docs/reference/narrator.md` has the same table as [`select()`]. A figure comes here only once its run rests, and
+//! until then tells each event in turn.
 
 mod facts;
 mod fit;

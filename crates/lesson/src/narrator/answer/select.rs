@@ -122,7 +122,7 @@ pub(super) fn select(facts: &Facts) -> Answer {
     Answer { result, sequel, cause: cause(facts, result), addition }
 }
 
-/// Returns the first of the candidates for the result.
+/// Returns the first of the candidates for the result. After the first arm, these are the rows of the reference's table.
 fn result(facts: &Facts) -> Part {
     let is_figure = facts.occasion.presentation == Presentation::Figure;
     // A figure has no room for the situation after a transient outcome.
