@@ -22,6 +22,8 @@ const CARRIED: &str = "carried";
 const NODE: &str = "node";
 /// The id of the message that it shows.
 const MESSAGE: &str = "message";
+/// That *Inspect* shows its further controls.
+const MORE: &str = "more";
 /// That the run's actions come from *Your case*.
 const SETUP: &str = "setup";
 /// Where a lesson's step is paused: the cursor's step, its time in microseconds, the beat, and the number of sentences told.
@@ -118,6 +120,7 @@ impl SharedState {
             moves.narrated.write_view(&mut view);
         }
         if self.is_inspecting() {
+            view.add_if(MORE, layout.shows_more_controls);
             panel_facts.add_to(&mut view, layout.tab.facts());
         }
         view
@@ -185,6 +188,7 @@ impl SharedState {
         } else if let Some(&[id]) = view.get(MESSAGE) {
             self.selection.select(Selection::Message(id), false);
         }
+        self.layout.shows_more_controls |= view.has(MORE);
         self.selection.explanation = Explanation::from_view(&session, &view);
         self.moves.narrated.read_moves(&view, &session);
         drop(session);

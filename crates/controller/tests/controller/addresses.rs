@@ -538,6 +538,15 @@ fn copied_link_names_the_branches_that_it_leaves_out() {
 }
 
 #[test]
+fn further_controls_of_inspect_are_in_the_address() {
+    let mut page = Page::open("raft:basic;r1;s1;t60;pevents");
+    for is_shown in [true, false] {
+        page.send(Intent::ShowMoreControls(is_shown));
+        assert_eq!(Page::open(&page.url()).controller.state.layout().shows_more_controls, is_shown);
+    }
+}
+
+#[test]
 fn link_that_is_copied_in_step_by_step_names_the_places_of_the_cards() {
     let page = Page::open("raft:basic;r1;s1;manual;psteps");
     let note = omission_note(&page.session(), ShownProgress::default(), Lang::En);

@@ -143,6 +143,7 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
                     <p class="note">{ strings::BUILDER_EMPTY.get(lang) }</p>
                 } else {
                     { list.map_or_else(|placeholder| placeholder, |list| chosen_items(&list, &draft, lang, &on_edit)) }
+                    <p class="help">{ strings::BUILDER_NOT_IN_ADDRESS.get(lang) }</p>
                 }
                 <div class="button-row">
                     { button("btn primary create-link", strings::BUILDER_CREATE.get(lang), publish.reform(move |_| current.clone())) }
