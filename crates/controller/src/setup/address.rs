@@ -5,7 +5,8 @@
 //! setup:ring/servers&servers=9.YTox...
 //! ```
 //!
-//! An entry is the text of a field, a tap, or the user's spelling of a value that the link has. Any text but a single word is [encoded](lesson_link::encode).
+//! An entry is the text of a field, a tap, the user's spelling of a value that the link has, or the key of a
+//! field whose text the user has not typed. Any text but a single word is [encoded](lesson_link::encode).
 //!
 //! An editor's own link need not hold everything, and no editor has to say what it omits. Instead, an address is opened in a
 //! second form before it is given out, and is used only if that shows the same. The first one tried is the shortest: the
@@ -25,6 +26,8 @@ use crate::strings;
 const TAP_PREFIX: &str = "tap.";
 /// What precedes the key of a field whose value is only spelled differently.
 const SPELLING_PREFIX: &str = "as.";
+/// The key of an entry that names a field which was filled in for the user.
+const UNTYPED_KEY: &str = "untyped";
 /// The most entries that an address may have. Each solves the case again.
 const MAX_ENTRIES: usize = 200;
 /// The width at which pictures are compared and taps are looked up, in pixels.
@@ -48,6 +51,8 @@ pub(super) enum Entry {
     Tapped(Edit),
     /// A text that means what its field already holds.
     Spelled(Edit),
+    /// The key of a field that keeps its value, but no longer counts as typed.
+    Untyped(&'static str),
 }
 
 /// How much of the form an entry has replaced, from the least to the most.
@@ -100,10 +105,11 @@ impl Trail {
     fn fragment(&self, setup: &dyn Setup) -> Option<String> {
         let mut fragment = self.start.clone();
         for (entry, _) in &self.entries {
-            let (prefix, Edit { key, text }) = match entry {
-                Entry::Typed(edit) => ("", edit),
-                Entry::Tapped(edit) => (TAP_PREFIX, edit),
-                Entry::Spelled(edit) => (SPELLING_PREFIX, edit),
+            let (prefix, key, text) = match entry {
+                Entry::Typed(edit) => ("", edit.key, edit.text.as_str()),
+                Entry::Tapped(edit) => (TAP_PREFIX, edit.key, edit.text.as_str()),
+                Entry::Spelled(edit) => (SPELLING_PREFIX, edit.key, edit.text.as_str()),
+                Entry::Untyped(field) => ("", UNTYPED_KEY, *field),
             };
             let text = setup.linked_text(text);
             let text = if is_word(&text) { text } else { lesson_link::encode(&text) };
@@ -131,9 +137,19 @@ impl SetupForm {
             None => self.link_to(self.editor),
         };
         let shortest = self.rebuilt_from(&start).and_then(|other| other.trail.fragment(&*self.setup));
-        let is_faithful =
-            |fragment: &String| Self::open(self.lab, fragment).is_ok_and(|it| self.looks_like(&it));
-        match shortest.into_iter().chain(self.trail.fragment(&*self.setup)).find(is_faithful) {
+        let mut found = None;
+        for fragment in shortest.into_iter().chain(self.trail.fragment(&*self.setup)) {
+            let Some(fresh) = Self::open(self.lab, &fragment).ok().filter(|it| self.looks_like(it)) else {
+                continue;
+            };
+            if fresh.typed_texts() == self.typed_texts() {
+                found = Some(fragment);
+                break;
+            }
+            // The case matters more than its spelling.
+            found.get_or_insert(fragment);
+        }
+        match found {
             Some(fragment) => {
                 let mut texts = self.panel.fields.iter().map(|field| self.content(field).0);
                 let is_reduced = texts.any(|text| self.setup.linked_text(text) != text);
@@ -189,6 +205,7 @@ impl SetupForm {
                 Some(Entry::Typed(edit)) => self.enter(edit),
                 Some(Entry::Tapped(edit)) => self.tap(&edit),
                 Some(Entry::Spelled(edit)) => self.spell(edit),
+                Some(Entry::Untyped(key)) => self.untype(key),
                 None => return Err(text!(strings::SETUP_BAD_ENTRY, entry = excerpt(entry))),
             }
         }
@@ -199,6 +216,10 @@ impl SetupForm {
     fn read_entry(&self, entry: &str) -> Option<Entry> {
         let (key, text) = entry.split_once('=')?;
         let text = if is_word(text) { text.to_owned() } else { lesson_link::decode(text)? };
+        if key == UNTYPED_KEY {
+            let draft = self.draft(&text).filter(|draft| draft.error.is_none())?;
+            return Some(Entry::Untyped(draft.edit.key));
+        }
         if let Some(key) = key.strip_prefix(SPELLING_PREFIX) {
             let edit = Edit { key: self.field(key)?.key, text };
             return self.is_spelling(&edit).then_some(Entry::Spelled(edit));
@@ -232,6 +253,12 @@ impl SetupForm {
         self.trail.push(Entry::Spelled(edit), Effect::Refused);
     }
 
+    /// Forgets that the accepted text of a field was typed.
+    fn untype(&mut self, key: &'static str) {
+        self.drafts.retain(|draft| draft.edit.key != key);
+        self.trail.push(Entry::Untyped(key), Effect::Refused);
+    }
+
     /// Remembers the case, unless it has a mistake.
     pub(super) fn note_case(&mut self) {
         if self.mistake.is_none() {
@@ -253,6 +280,12 @@ impl SetupForm {
         other.adopt(&self.case());
         for edit in self.refused_edits() {
             other.enter(edit.clone());
+        }
+        for field in self.panel.fields.iter().filter(|field| field.notation().is_some()) {
+            if self.draft(field.key).is_none() && other.draft(field.key).is_some_and(|it| it.error.is_none())
+            {
+                other.untype(field.key);
+            }
         }
         for Draft { edit, .. } in self.drafts.iter().filter(|draft| draft.error.is_none()) {
             let linked = Edit { key: edit.key, text: self.setup.linked_text(&edit.text) };
@@ -285,13 +318,19 @@ impl SetupForm {
         }
     }
 
+    /// Returns what has been typed in each text field, as far as a link may hold it.
+    fn typed_texts(&self) -> Vec<Option<String>> {
+        let fields = self.panel.fields.iter().filter(|field| field.notation().is_some());
+        fields.map(|field| Some(self.setup.linked_text(&self.draft(field.key)?.edit.text))).collect()
+    }
+
     /// Returns the refused texts of the fields, in the order of those.
     fn refused_edits(&self) -> Vec<&Edit> {
         let drafts = self.panel.fields.iter().filter_map(|field| self.draft(field.key));
         drafts.filter(|draft| draft.error.is_some()).map(|draft| &draft.edit).collect()
     }
 
-    /// Returns whether two forms show the same case, typed text, errors, answer and picture. A search can take seconds, so an answer that
+    /// Returns whether two forms show the same case, errors, answer and picture. A search can take seconds, so an answer that
     /// is pending in either is not compared.
     fn looks_like(&self, other: &Self) -> bool {
         let [one, two] = [self, other].map(|form| {
@@ -301,13 +340,9 @@ impl SetupForm {
             for (edit, _) in &mut case.values {
                 edit.text = form.setup.linked_text(&edit.text);
             }
-            let typed = form.panel.fields.iter().filter(|field| field.notation().is_some()).map(|field| {
-                let draft = form.draft(field.key)?;
-                Some((form.setup.linked_text(&draft.edit.text), draft.error.is_some()))
-            });
             let refused =
                 form.refused_edits().into_iter().map(|it| (it.key, form.setup.linked_text(&it.text)));
-            (case, Vec::from_iter(typed), Vec::from_iter(refused), form.marked_field())
+            (case, Vec::from_iter(refused), form.marked_field())
         });
         let shown = |form: &Self| {
             let drawing = form.setup.draw(Lang::En, PICTURE_WIDTH_PX);

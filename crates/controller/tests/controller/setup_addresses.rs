@@ -245,6 +245,7 @@ fn damaged_entry_is_refused() {
         "tap.x=1",
         "as.logs=1",
         "as.x=1",
+        "untyped=logs",
     ] {
         let error = SetupForm::open(lab("raft").unwrap(), &format!("setup:raft/logs&{entry}")).err();
         assert!(error.is_some_and(|error| error.en.contains(entry)), "{entry}");
