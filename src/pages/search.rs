@@ -114,7 +114,7 @@ struct Results {
 impl Results {
     fn new(query: &str, mut hits: Vec<Target<'_>>, lang: Lang) -> Self {
         let count = hits.len();
-        let exact_term = take_exact_term(&mut hits, query).map(|term| result_item(&term, lang));
+        let exact_term = take_exact_term(&mut hits).map(|term| result_item(&term, lang));
         let sections = SECTIONS.iter().map(|&(kind, title)| section(&hits, kind, title, lang)).collect();
         Self { query: query.to_owned(), count, exact_term, sections }
     }

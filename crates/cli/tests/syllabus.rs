@@ -35,6 +35,22 @@ fn queries_find_their_lab_among_the_first_three_results() {
 }
 
 #[test]
+fn question_or_another_spelling_names_a_term() {
+    let named = |query| {
+        let term = INDEX.search(query).into_iter().find(|hit| hit.kind == Kind::Term && hit.is_named);
+        term.map(|term| term.title[0].to_lowercase())
+    };
+    for query in ["split brain", "split-brain", "what is split brain?", "Split Brains", "什么是脑裂？"]
+    {
+        assert_eq!(named(query).as_deref(), Some("split brain"), "{query}");
+    }
+    assert_eq!(named("what is a quorum").as_deref(), Some("quorum"));
+    for query in ["split", "split brain in raft", "quorum vs split brain"] {
+        assert_eq!(named(query), None, "{query}");
+    }
+}
+
+#[test]
 fn command_prints_the_results_of_the_page_with_the_best_lab_first() {
     let (printed, results) = (search("Dynamo"), INDEX.search("Dynamo"));
     assert!(printed.starts_with("lab quorum: "), "{printed}");

@@ -58,9 +58,9 @@ pub fn search_index() -> Result<Index, GlossaryError> {
                 kind: Kind::Term,
                 lab: lab.id,
                 lesson: term.lesson.unwrap_or_default(),
-                is_core: false,
                 title: term.name.each_ref().map(String::as_str),
                 definition: term.definition.each_ref().map(String::as_str),
+                ..Target::default()
             };
             index.add(&Document { target, names: term.forms.clone(), ..Document::default() });
         }

@@ -46,6 +46,8 @@ pub struct Target<'a> {
     pub lesson: &'a str,
     /// Whether the lesson is on its lab's core path.
     pub is_core: bool,
+    /// Whether the query asks for exactly the title, apart from spelling and words such as "what is". Only a search sets this.
+    pub is_named: bool,
     /// The title in English and Chinese.
     pub title: [&'a str; 2],
     /// A term's definition, or the title of a lab's essay, in English and Chinese.
@@ -70,7 +72,7 @@ pub struct Document<'a> {
 impl Document<'_> {
     /// Returns the document's line in the index file.
     pub(crate) fn to_line(&self) -> String {
-        let Target { kind, lab, lesson, is_core, title, definition } = self.target;
+        let Target { kind, lab, lesson, is_core, is_named: _, title, definition } = self.target;
         let core = if is_core { "core" } else { "" };
         let mut line = String::new();
         for column in [kind.name(), lab, lesson, core].into_iter().chain(title).chain(definition) {
@@ -104,6 +106,7 @@ impl<'a> Entry<'a> {
             lab: next()?,
             lesson: next()?,
             is_core: !next()?.is_empty(),
+            is_named: false,
             title: [next()?, next()?],
             definition: [next()?, next()?],
         };

@@ -113,6 +113,11 @@ impl Index {
     ) -> Vec<Target<'a>> {
         let query = query::parse(text, vocabulary).await;
         let mut targets = rank::best_targets(entries, &query).await;
+        let subject = query::only_subject(&query);
+        for target in &mut targets {
+            let titles = target.title.map(normalize);
+            target.is_named = titles.iter().any(|title| title == text || Some(title.as_str()) == subject);
+        }
         let lessons: Vec<Target<'_>> = targets.iter().copied().filter(|it| it.kind == Kind::Lesson).collect();
         for target in targets.iter_mut().filter(|it| it.kind == Kind::Lab) {
             yield_now().await;

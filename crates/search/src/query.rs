@@ -66,6 +66,13 @@ pub(crate) async fn parse(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<Vec<Co
     parts.map(|part| concepts(part, generic, vocabulary)).collect()
 }
 
+/// Returns the pattern of a [parsed](parse) query's concept, if it has only one.
+pub(crate) fn only_subject(subjects: &[Vec<Concept>]) -> Option<&str> {
+    let [concepts] = subjects else { return None };
+    let [only] = &concepts[..] else { return None };
+    Some(&only.pattern)
+}
+
 /// Returns whether the index knows every word of the normalised `text`.
 pub(crate) async fn is_understood(text: &str, vocabulary: &Vocabulary<'_>) -> bool {
     segment(text, vocabulary).await.iter().all(|segment| segment.role.is_some())

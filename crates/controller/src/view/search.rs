@@ -29,10 +29,9 @@ pub fn fragment_for(query: &str) -> String {
     fragment
 }
 
-/// Removes and returns the best term whose name is the whole query, which the page shows first.
-pub fn take_exact_term<'a>(hits: &mut Vec<Target<'a>>, query: &str) -> Option<Target<'a>> {
-    let is_query = |name: &&str| name.eq_ignore_ascii_case(query.trim());
-    let index = hits.iter().position(|hit| hit.kind == Kind::Term && hit.title.iter().any(is_query))?;
+/// Removes and returns the best term that the query names, which the page shows first.
+pub fn take_exact_term<'a>(hits: &mut Vec<Target<'a>>) -> Option<Target<'a>> {
+    let index = hits.iter().position(|hit| hit.kind == Kind::Term && hit.is_named)?;
     Some(hits.remove(index))
 }
 
@@ -55,10 +54,10 @@ mod tests {
 
     #[test]
     fn only_a_term_with_the_name_of_the_query_comes_first() {
-        let term = Target { kind: Kind::Term, title: ["Quorum", ""], ..Target::default() };
-        let others = [Target { kind: Kind::Lab, ..term }, Target { title: ["Sloppy quorum", ""], ..term }];
+        let term = Target { kind: Kind::Term, is_named: true, ..Target::default() };
+        let others = [Target { kind: Kind::Lab, ..term }, Target { is_named: false, ..term }];
         let mut hits = vec![others[0], others[1], term];
-        assert_eq!(take_exact_term(&mut hits, "quorum "), Some(term));
+        assert_eq!(take_exact_term(&mut hits), Some(term));
         assert_eq!(hits, others);
     }
 
