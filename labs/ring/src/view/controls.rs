@@ -53,14 +53,13 @@ fn start_server(world: World<'_>, server: NodeId) -> Vec<Action> {
     actions
 }
 
-/// Returns the place of a new server on a ring whose positions the user chose, one for each server. A hash could fall
+/// Returns the place of a new server on a ring whose positions the user chose. A hash could fall
 /// right beside one of them. Returns `None` if the user has also chosen the place of `server`.
 fn middle_of_widest_arc(world: World<'_>, server: NodeId) -> Option<u32> {
     let (layout, view) = (&world.params().filter(|it| it.accepts_tokens())?.layout, newest_view(world)?);
     let points = view.placement().points();
     if layout.tokens.is_empty()
         || (!layout.joining_tokens.is_empty() && usize::from(server.number()) == layout.tokens.len() + 1)
-        || points.len() != view.members_next().len()
         || world.node(COORDINATOR)?.status != Status::Up
     {
         return None;

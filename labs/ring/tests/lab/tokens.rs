@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_conformance::testing::{body_of, is_satisfied, observe, play, random_trial, violations_of};
+use faultscope_lab::control::ControlKind;
 use faultscope_protocol::ring::{RejectReason, Reply, RingSize};
 use faultscope_sim::{KeyedRandom, StepKind};
 use lab_ring::LAB;
@@ -17,6 +18,20 @@ fn position_ends_at_its_token() {
     for position in 0..SIZE.0 {
         assert_eq!(SIZE.position_of(SIZE.hash_at(position)), position);
         assert_eq!(SIZE.position_of(SIZE.hash_at(position) + 1), (position + 1) % SIZE.0);
+    }
+}
+
+#[test]
+fn added_server_splits_the_widest_arc_however_many_tokens_the_others_have() {
+    for (positions, middle) in
+        [("0_20_35_50", 65), ("0.10_20.30_35.40_45.50", 65), ("5.70_20.60_10_15.75", 40)]
+    {
+        let spec = format!("ring:ring;r1;s1;size=80;positions={positions};join_after_us=0;leave_after_us=0");
+        let session = play(&LAB, &spec, 200_000);
+        let controls = session.variant().controls(session.world(), session.settings());
+        let add = controls.into_iter().find(|control| control.id == "add-server").unwrap();
+        let ControlKind::Button(actions) = add.kind else { panic!("{positions}") };
+        assert_eq!(actions.last().unwrap().to_string(), format!("do.n1.add.n5.{middle}"), "{positions}");
     }
 }
 
