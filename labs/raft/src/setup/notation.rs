@@ -151,7 +151,8 @@ fn parse_line_of_terms(line: &str, all_lines: &[String]) -> Result<Vec<u64>, Tex
         return Ok(line.bytes().map(|digit| u64::from(digit - b'0')).collect());
     }
     let mut spaced = line.replace('_', " ");
-    let can_dots_separate = words(line).count() == 1 && !line.ends_with('.');
+    // `1..4` may be a range.
+    let can_dots_separate = words(line).count() == 1 && !line.ends_with('.') && !line.contains("..");
     if can_dots_separate {
         spaced = spaced.replace('.', " ");
     }
