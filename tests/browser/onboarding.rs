@@ -15,6 +15,7 @@ checks![
     Once(note_on_omitted_moves_is_in_view_on_a_phone),
     Once(drawer_is_persisted_and_reversible),
     Once(page_keys_drive_lesson_in_presentation_mode),
+    Once(projector_view_omits_challenges_and_hints),
     Once(first_question_fits_smallest_phone),
     Once(first_time_visitor_completes_goal_on_phone, MainPath)
 ];
@@ -240,6 +241,17 @@ fn drawer_is_persisted_and_reversible() {
     page.finish();
 }
 
+fn projector_view_omits_challenges_and_hints() {
+    const VISIBLE: &str = "['.challenges', '.click-hint', '.copy-link']
+        .filter(it => document.querySelector(it)?.checkVisibility()).length";
+    let mut page = Page::open("#play:raft", View { width: 1280, height: 720, ..View::DESKTOP });
+    page.wait_for(&format!("{VISIBLE} === 3"));
+    page.key("w");
+    page.wait_for("document.querySelector('main.view-presentation .direct-controls')");
+    assert_eq!(page.eval(VISIBLE), 0);
+    page.finish();
+}
+
 fn page_keys_drive_lesson_in_presentation_mode() {
     let view = View { width: 1280, height: 720, ..View::DESKTOP };
     let mut page = Page::open("#raft", view);
@@ -258,6 +270,20 @@ fn page_keys_drive_lesson_in_presentation_mode() {
     // The lesson opens with an exercise. The key plays its solution, skips to the end of that, and moves on.
     page.key("PageDown");
     page.wait_for("document.querySelector('.goal-status.shown')");
+    // The title stays whole while the text scrolls.
+    let (scroll_px, title_px): (f64, f64) = serde_json::from_value(page.eval(
+        "(() => {
+            const pane = document.querySelector('.lesson-pane');
+            pane.style.height = '300px';
+            pane.scrollTop = 20;
+            const top = pane.getBoundingClientRect().top + pane.clientTop;
+            const found = [pane.scrollTop, pane.querySelector('.step-header h2').getBoundingClientRect().top - top];
+            pane.style.height = '';
+            return found;
+        })()",
+    ))
+    .unwrap();
+    assert!(scroll_px > 0.0 && title_px >= 0.0, "{scroll_px} px scrolled, title at {title_px} px");
     page.key("PageDown");
     page.key("PageDown");
     page.wait_for("document.querySelectorAll('.lesson .step-dots .visited').length === 1");
