@@ -41,7 +41,7 @@ const KEY_SUBJECTS: [&str; 3] = ["run.lookup_key", "run.read_key", "setting.look
 /// The endings of the placeholders that stand for words. All others with a value are numbers or nodes.
 const WORDS: [&str; 5] = ["_key", "_names", "look_up", "body.key", "without_coordinator"];
 
-/// The figures that no oracle works out. None is a count, an owner or a winner.
+/// The figures that no oracle works out.
 const UNCHECKED: &[&str] = &[
     // These are causes, or say what a request, a message or an entry was.
     "node.blocked_commit_index",
