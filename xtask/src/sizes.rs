@@ -36,7 +36,7 @@ const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 10] = [
 ];
 
 /// Budget for what a link to any lab but the playground receives before its diagram is live, after gzip compression.
-const LIVE_DIAGRAM_BUDGET_BYTES: usize = 899_600;
+const LIVE_DIAGRAM_BUDGET_BYTES: usize = 899_000;
 
 /// Budget for the `<fault-scope>` script plus one poster or first frame, after Brotli compression.
 const EMBED_BUDGET_BYTES: usize = 25_000;

@@ -72,6 +72,7 @@ thread_local! {
 
 #[wasm_split(panels, fallible)]
 fn load_panels_chunk() -> Result<&'static dyn Views, ChunkLoadError> {
+    styles::adopt("projector", include_str!("../../../static/css/projector.css"));
     ACTIVITIES.with_borrow_mut(LoadedActivities::add_exercises);
     SVG_WRITER.set(Some(faultscope_scene::svg));
     Ok(&Panels)
