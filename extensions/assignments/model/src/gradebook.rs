@@ -94,7 +94,9 @@ impl Gradebook {
                 return Err(Error::Duplicate(name, row.file.clone()));
             }
         }
-        let is_related = |old: &Work, new: &Work| is_later_copy(new, old) || new.has_common_origin(old);
+        let is_provided = |source: &str| is_provided_program(&self.list, source);
+        let is_related =
+            |old: &Work, new: &Work| is_later_copy(new, old) || new.has_common_origin(old, &is_provided);
         while let Some(index) = self.rows.iter().position(|row| is_related(row.card.work(), card.work())) {
             let row = self.rows.remove(index);
             let old = row.card.work();
@@ -226,6 +228,15 @@ fn redirect(refused: &mut [RefusedFile], row: &Row, file: &str) {
             file.clone_into(graded);
         }
     }
+}
+
+/// Returns whether `source` is the starter or the reference solution of one of the challenges, apart from layout.
+fn is_provided_program(list: &TaskList, source: &str) -> bool {
+    list.tasks.iter().any(|task| {
+        let TaskKind::Challenge(variant, _) = task.kind else { return false };
+        let provided = variant.coding_task().into_iter().flat_map(|it| [it.starter, it.solution]);
+        provided.map(program_hash).any(|hash| hash == program_hash(source))
+    })
 }
 
 fn program_hash(source: &str) -> u64 {

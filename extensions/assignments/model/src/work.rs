@@ -107,8 +107,9 @@ impl Work {
     }
 
     /// Returns whether both are one person's: they share an attempt that was made at a recorded time, or an undated program and all
-    /// other undated answers of one, or one has all of the other but for a program that was submitted again.
-    pub(crate) fn has_common_origin(&self, other: &Self) -> bool {
+    /// other undated answers of one, or one has all of the other but for a program that was submitted again. `is_provided`
+    /// tells whether a program is one that the page gives to every student.
+    pub(crate) fn has_common_origin(&self, other: &Self, is_provided: &dyn Fn(&str) -> bool) -> bool {
         let covers = |one: &Self, two: &Self| {
             let is_resubmitted =
                 |it: &Attempt| is_undated_program(it) && !one.attempts_at(it.task).is_empty();
@@ -119,7 +120,9 @@ impl Work {
         // Namesakes often choose the same answers, but do not write the same program.
         let continues_undated = |one: &Self, two: &Self| {
             let mut undated = two.attempts.iter().filter(|it| it.time_s == 0);
-            undated.clone().any(is_undated_program) && undated.all(|it| one.has_answer_of(it))
+            let is_own_program =
+                |it: &Attempt| matches!(&it.answer, Answer::Program(source) if !is_provided(source));
+            undated.clone().any(is_own_program) && undated.all(|it| one.has_answer_of(it))
         };
         let descends = |one: &Self, two: &Self| covers(one, two) || continues_undated(one, two);
         self.has_owner_of(other) && (shares_attempt || descends(self, other) || descends(other, self))

@@ -312,7 +312,14 @@ fn files_that_continue_one_undated_program_on_two_devices_are_graded_together() 
     };
     let files = [1, 2].map(|task| continued(failing.clone(), task));
     assert_eq!(totals(&grade(&list, &files)), ["Ada 2"]);
-    // Namesakes may both have looked at the solution.
-    let files = [1, 2].map(|task| continued(Answer::SolutionShown, task));
-    assert_eq!(totals(&grade(&list, &files)), ["Ada 1", "Ada 1"]);
+    // Namesakes may both have looked at the solution, or submitted a program that the page gave them.
+    let provided = list.tasks[0].lab.variant("echo").unwrap().coding_task().unwrap();
+    for (earlier, total) in [
+        (Answer::SolutionShown, "Ada 1"),
+        (Answer::Program(provided.starter.to_owned()), "Ada 1"),
+        (Answer::Program(format!("// Mine\n{}", provided.solution)), "Ada 2"),
+    ] {
+        let files = [1, 2].map(|task| continued(earlier.clone(), task));
+        assert_eq!(totals(&grade(&list, &files)), [total; 2]);
+    }
 }
