@@ -197,6 +197,20 @@ fn receiver_gets_the_senders_verdict() {
 }
 
 #[test]
+fn address_holds_the_moment_of_a_crash_while_a_field_is_marked() {
+    let mut form = open("setup:commit/crash");
+    enter(&mut form, "variant", "rollback-on-error");
+    form.tap(&Edit { key: "moment", text: "6".to_owned() });
+    let names = "A 150\nB 200\nC 100-300";
+    for end in 0..=names.len() {
+        enter(&mut form, "names", &names[..end]);
+    }
+    enter(&mut form, "votes", "yes no");
+    enter(&mut form, "votes", "yes no no");
+    check(&mut form, &[]);
+}
+
+#[test]
 fn text_that_is_too_long_for_an_address_stays_in_the_history_entry() {
     let (mut form, keys) = (open("setup:ring/servers"), "a-long-key ".repeat(30_000));
     enter(&mut form, "keys", &keys);

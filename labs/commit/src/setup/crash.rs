@@ -163,6 +163,11 @@ impl Setup for CrashSetup {
         Some(spec)
     }
 
+    fn selection(&self) -> Option<Edit> {
+        // A case with a mistake is linked by the run spec of the last one without.
+        self.mistake().map(|_| Edit { key: MOMENT, text: self.selected.to_string() })
+    }
+
     fn folded_keys(&self) -> &'static [&'static str] {
         &[NAMES]
     }
