@@ -24,6 +24,8 @@ pub(super) struct Changes {
     written: Vec<(u32, NodeId)>,
     /// The servers that the current scan has asked.
     asked: BTreeSet<NodeId>,
+    /// The servers to which the client has last sent a request.
+    called: Vec<NodeId>,
     /// The numbers of keys and of servers in the latest scan.
     scan: Option<(usize, usize)>,
 }
@@ -55,6 +57,11 @@ impl Oracle for Changes {
     fn observe(&mut self, world: &World, step: &Step) {
         let typed = TypedStep::<Ring>::from(step);
         self.asked.extend(typed.sent().filter(|it| matches!(it.body, Message::Scan { .. })).map(|it| it.to));
+        let requests = typed.sent().filter(|it| matches!(it.body, Message::Get { .. } | Message::Put { .. }));
+        let called = Vec::from_iter(requests.map(|it| it.to));
+        if step.node == Some(CLIENT) && !called.is_empty() {
+            self.called = called;
+        }
         if let Some(&Message::Put { key, .. }) = typed.delivered()
             && step.writes > 0
         {
@@ -186,6 +193,7 @@ impl Oracle for Changes {
             }),
             "run.lookup_replica" => figure(stored_key.and_then(reader)),
             "run.lookup_position" => figure([params.layout.size.position_of(position)]),
+            "run.call_target" => return Some(Vec::from_iter(self.called.iter().map(|id| figure([id])))),
             "holder" => {
                 return Some(Vec::from_iter(
                     stored_key.map(copies).unwrap_or_default().iter().map(|id| figure([id])),
