@@ -7,6 +7,9 @@ use faultscope_sim::hash_text;
 
 use crate::{Answer, Assignment, Attempt, Name, TaskId};
 
+/// The number of equal attempts that namesakes are unlikely to have made, and no other, by the time of an update.
+const MIN_SHARED_ATTEMPTS: usize = 3;
+
 /// Everything that one student has done for one assignment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Work {
@@ -106,9 +109,12 @@ impl Work {
         self.has_owner_of(earlier) && earlier.attempts.iter().all(is_kept)
     }
 
-    /// Returns whether both are one person's: they share an attempt that was made at a recorded time, or an undated program and all
-    /// other undated answers of one, or one has all of the other but for a program that was submitted again. `is_provided`
-    /// tells whether a program is one that the page gives to every student.
+    /// Returns whether both are one person's. `is_provided` tells whether the page gives a program to every student. They are if
+    ///
+    /// - they share an attempt that was made at a recorded time;
+    /// - one has all of the other, but for a program that was submitted again;
+    /// - one has all undated attempts of the other, and those include a program of the student's own;
+    /// - or both have the same undated attempts, and at least [`MIN_SHARED_ATTEMPTS`].
     pub(crate) fn has_common_origin(&self, other: &Self, is_provided: &dyn Fn(&str) -> bool) -> bool {
         let covers = |one: &Self, two: &Self| {
             let is_resubmitted =
@@ -117,15 +123,22 @@ impl Work {
                 && two.attempts.iter().all(|it| one.has_answer_of(it) || is_resubmitted(it))
         };
         let shares_attempt = self.attempts.iter().any(|it| it.time_s > 0 && other.attempts.contains(it));
-        // Namesakes often choose the same answers, but do not write the same program.
-        let continues_undated = |one: &Self, two: &Self| {
-            let mut undated = two.attempts.iter().filter(|it| it.time_s == 0);
-            let is_own_program =
-                |it: &Attempt| matches!(&it.answer, Answer::Program(source) if !is_provided(source));
-            undated.clone().any(is_own_program) && undated.all(|it| one.has_answer_of(it))
+        let has_undated_of = |one: &Self, two: &Self| two.undated().all(|it| one.has_answer_of(it));
+        let is_own_program =
+            |it: &Attempt| matches!(&it.answer, Answer::Program(source) if !is_provided(source));
+        let descends = |one: &Self, two: &Self| {
+            covers(one, two) || (has_undated_of(one, two) && two.undated().any(is_own_program))
         };
-        let descends = |one: &Self, two: &Self| covers(one, two) || continues_undated(one, two);
-        self.has_owner_of(other) && (shares_attempt || descends(self, other) || descends(other, self))
+        let has_same_start = has_undated_of(self, other)
+            && has_undated_of(other, self)
+            && self.undated().count() >= MIN_SHARED_ATTEMPTS;
+        self.has_owner_of(other)
+            && (shares_attempt || has_same_start || descends(self, other) || descends(other, self))
+    }
+
+    /// Returns the attempts from version 1 of the hand-in's format.
+    fn undated(&self) -> impl Iterator<Item = &Attempt> {
+        self.attempts.iter().filter(|attempt| attempt.time_s == 0)
     }
 }
 

@@ -323,3 +323,21 @@ fn files_that_continue_one_undated_program_on_two_devices_are_graded_together() 
         assert_eq!(totals(&grade(&list, &files)), [total; 2]);
     }
 }
+
+#[test]
+fn files_that_continue_the_same_undated_answers_on_two_devices_are_graded_together() {
+    let list = tasks("skill.ring.owner.5");
+    let continued = |undated_count: usize, task: usize| {
+        let mut card = start(&list, "Ada");
+        (0..undated_count).for_each(|task| answer(&mut card, task, true));
+        let mut work = card.work().clone();
+        work.attempts.iter_mut().for_each(|attempt| attempt.time_s = 0);
+        let mut card = graded(&list, work);
+        answer(&mut card, task, true);
+        card.work().to_file()
+    };
+    assert_eq!(totals(&grade(&list, &[continued(3, 3), continued(3, 4)])), ["Ada 5"]);
+    // Namesakes may agree on a few answers, or on all that the slower one has given.
+    assert_eq!(totals(&grade(&list, &[continued(2, 3), continued(2, 4)])), ["Ada 3", "Ada 3"]);
+    assert_eq!(totals(&grade(&list, &[continued(3, 3), continued(2, 4)])).len(), 2);
+}
