@@ -156,6 +156,15 @@ fn request_after_a_fault_is_planned_once_the_fault_has_been_forecast() {
 }
 
 #[test]
+fn request_follows_a_fault_that_replaces_its_own_button() {
+    let mut page = Page::open("play:crdt");
+    page.press("disconnect");
+    watch_to_rest(&mut page);
+    let last = page.session().run().actions().last().unwrap().action.clone();
+    assert!(matches!(last, Action::Command { .. }), "{last}");
+}
+
+#[test]
 fn move_in_play_leaves_the_future_and_the_links_fingerprint_to_later_slices() {
     let mut page = Page::open("raft:basic;r1;s7;t60");
     page.send(Intent::SetViewMode(faultscope_controller::view_mode::ViewMode::Play));

@@ -40,8 +40,9 @@ pub struct PlannedMove {
     pub is_chosen: bool,
     /// Whether such a request comes after what the reader asked for.
     pub(super) follows_fault: bool,
-    /// Whether the requests after this fault have [yet to be planned](Script::plan_later_requests).
-    pub(super) awaits_requests: bool,
+    /// The id of this fault's button, if the requests after it have [yet to be planned](Script::plan_later_requests). The fault may
+    /// put another button in its place.
+    pub(super) unfinished_button: Option<&'static str>,
     /// The label of the button that such a request goes with.
     pub(super) button: LocalizedString,
 }
@@ -85,7 +86,10 @@ impl ControlRule {
 
 impl Script {
     fn button_rule<'a>(&'a self, session: &'a Session, index: usize) -> Option<&'a ControlRule> {
-        let id = lab_controls(session, session.world()).get(index)?.id;
+        self.rule_of(session, lab_controls(session, session.world()).get(index)?.id)
+    }
+
+    fn rule_of<'a>(&'a self, session: &'a Session, id: &str) -> Option<&'a ControlRule> {
         self.control_rules(session).find(|rule| rule.ids.iter().any(|it| it == id))
     }
 
@@ -114,7 +118,7 @@ impl Script {
             pressed,
             is_chosen: true,
             follows_fault: false,
-            awaits_requests: false,
+            unfinished_button: None,
             button: LocalizedString::default(),
         })
     }
@@ -133,7 +137,8 @@ impl Script {
                     return Vec::new();
                 };
                 if let [fault] = &mut planner.moves[..] {
-                    fault.awaits_requests = !rule.after.is_empty();
+                    fault.unfinished_button =
+                        button(session.world()).map(|it| it.id).filter(|_| !rule.after.is_empty());
                     return planner.moves;
                 }
                 planner.finish(rule)
@@ -142,16 +147,17 @@ impl Script {
         }
     }
 
-    /// Returns the requests that follow the fault of the lab's button at `index`. That is the session's latest move, and has
-    /// this `story`.
+    /// Returns the requests that follow `fault`, which is the session's latest move and has this `story`.
     pub(super) fn plan_later_requests(
         &self,
         session: &Session,
-        index: usize,
+        fault: &PlannedMove,
         story: &Story,
     ) -> Vec<PlannedMove> {
-        let Some(rule) = self.button_rule(session, index) else { return Vec::new() };
-        let mut planner = Planner::new(self, session, control_label(session, index).unwrap_or_default());
+        let Some(rule) = fault.unfinished_button.and_then(|id| self.rule_of(session, id)) else {
+            return Vec::new();
+        };
+        let mut planner = Planner::new(self, session, fault.button.clone());
         if rule.after.first().is_some_and(waits_for_rest) {
             planner.go_to_rest(story);
         }
@@ -303,7 +309,7 @@ impl Actor for Planner<'_> {
             pressed,
             is_chosen: false,
             follows_fault: false,
-            awaits_requests: false,
+            unfinished_button: None,
             button: self.button.clone(),
         });
         Ok(())

@@ -130,7 +130,7 @@ fn read_plan(view: &View, session: &Session, label: &LocalizedString) -> Option<
             actions,
             is_chosen: kind == CHOSEN,
             follows_fault: kind == REQUEST_AFTER_FAULT,
-            awaits_requests: false,
+            unfinished_button: None,
             button: label.clone(),
         });
         start += scheduled.len();

@@ -28,8 +28,8 @@ pub(super) struct Press {
     /// The move that its owner is applying.
     pub(super) taken: Option<PlannedMove>,
     urgency: Urgency,
-    /// Whether its fault has been made, and the requests after that have yet to be planned.
-    awaits_requests: bool,
+    /// Its fault, if that has been made and the requests after it have yet to be planned.
+    unfinished: Option<PlannedMove>,
     /// Whether a link's author made the press.
     pub(super) is_linked: bool,
     /// The label of a figure's button, if it is the author's.
@@ -196,19 +196,17 @@ impl NarratedRun {
         } else {
             Lead::Move
         };
-        press.awaits_requests = next.awaits_requests;
+        press.unfinished = next.unfinished_button.map(|_| next.clone());
         press.taken = Some(next.clone());
         Some(next)
     }
 
     /// Plans the requests that follow the press's fault, once that has been forecast.
     pub(super) fn plan_awaited_requests(&mut self, script: &Script, session: &Session) {
-        if self.press.awaits_requests
-            && is_after_last_action(session)
-            && let Some(story) = self.forecaster.story()
+        if let Some(story) = self.forecaster.story()
+            && let Some(fault) = self.press.unfinished.take_if(|_| is_after_last_action(session))
         {
-            self.press.awaits_requests = false;
-            self.press.plan = script.plan_later_requests(session, self.press.button, story);
+            self.press.plan = script.plan_later_requests(session, &fault, story);
         }
     }
 
