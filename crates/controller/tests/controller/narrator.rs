@@ -997,6 +997,19 @@ fn two_joins_and_a_leave_name_the_server_that_stays() {
 }
 
 #[test]
+fn outcome_of_a_transfer_that_a_burst_has_replaced_is_marked_as_earlier() {
+    let mut page = Page::open(
+        "commit:2pc;r1;s7;participants=3;clients=1;inquiry_us=400000;accounts=1;transfers=0;think_us=60000-80000;\
+         @10000do.c1.transfer.20.n2.n3.n4;@230070do.c1.transfer.20.n3.n2.n4;@314473+1do.n3.refuse;\
+         @314473+2do.c1.transfer.20.n4.n2.n3;@343839crash.n1;t79;\
+         pview.moves_0_1_5_0_1_0_76534_0_1_4_0_2_0_26380_0_0_2.moves_0_1_0_95178.at_743143",
+    );
+    page.settle();
+    let sentence = page.controller.state.narrator_view().sentence.as_ref().unwrap().text();
+    assert_says(&sentence, &["In an earlier request: Every bank", "commits. Then: Having voted YES"]);
+}
+
+#[test]
 fn burst_counts_the_presses_of_each_button() {
     let result = result_of(&mut play("commit"), &[TRANSFER, VOTE_NO].map(Intent::Press));
     assert_says(&result, &["You chose “Transfer”, then “Make a bank vote NO”.", "commits. Then: One NO"]);

@@ -58,10 +58,10 @@ enum Prefix {
     Scope(LocalizedString),
     /// It happened before the move, in the replay.
     Replay,
-    /// Likewise, and the user has made another request since.
-    ReplacedRequest,
     /// Likewise, and it is a violation whose state has not lasted.
     PastViolation,
+    /// The user has made another request since, which the picture shows instead.
+    ReplacedRequest,
 }
 
 /// Something that happened at one step, or equally at several that are close together.

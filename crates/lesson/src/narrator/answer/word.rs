@@ -63,6 +63,7 @@ pub(super) fn word(
             {
                 Some(strings::NARRATOR_NEXT)
             }
+            (Some(Part::Event(EventId::Second)), _) => Some(strings::NARRATOR_NEXT),
             _ if answer.sequel == Some(part) => Some(strings::NARRATOR_NEXT),
             (Some(Part::Move(_)), Part::Situation(Novelty::Unchanged)) => Some(strings::NARRATOR_AS_BEFORE),
             _ => None,

@@ -8,7 +8,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::run::move_log::Move;
 
-use super::replay::step_before_last_action;
+use super::replay::{mark_replaced_requests, step_before_last_action};
 use super::scan::scan;
 use super::{Event, Prefix};
 use crate::narrator::condition::{Line, Trigger};
@@ -76,7 +76,8 @@ impl Candidates<'_> {
     async fn second_outcome_of_burst(&self, main_line: Option<usize>) -> Option<Event> {
         let session = self.forecast.session();
         let earlier_steps = self.forecast.rest_step()..self.forecast.before().world.steps();
-        let earlier = scan(self.forecast, self.lines, session.run(), earlier_steps).await.events;
+        let mut earlier = scan(self.forecast, self.lines, session.run(), earlier_steps).await.events;
+        mark_replaced_requests(&mut earlier, self.forecast, self.lines);
         let all = earlier.iter().chain(&self.replaced).chain(&self.events);
         let consequences: Vec<&Event> =
             all.filter(|it| !it.is_among(&self.unrelated) && !it.is_violation).collect();

@@ -45,23 +45,28 @@ pub(super) async fn explain(forecast: &Forecast<'_>, lines: &[&Line], request: &
     if let Some(step) = reply_step {
         events.extend(scan(forecast, lines, session.run(), step - 1..step).await.events.into_iter().next());
     }
-    // A lab with `scope` lines draws only the latest request, so the picture no longer shows the events of an earlier one.
+    mark_replaced_requests(&mut events, forecast, lines);
+    for event in &mut events {
+        event.is_routine = request.step <= step_before_last_action(forecast);
+        event.prefix.get_or_insert(Prefix::Replay);
+    }
+    events
+}
+
+/// Marks the events from before the latest request in a lab with `scope` lines, whose picture shows only that request.
+pub(super) fn mark_replaced_requests(events: &mut [Event], forecast: &Forecast<'_>, lines: &[&Line]) {
+    if !lines.iter().any(|line| line.role == Role::Scope) {
+        return;
+    }
     let history = forecast.made().map_or(&[][..], |made| &made.history);
     let is_request = |action: &Action| {
         matches!(action, Action::Command { .. }) && action.nodes().iter().any(|node| node.is_client())
     };
     let latest = history.iter().rposition(|it| is_request(&it.action));
-    let latest_step = latest.map_or(0, |index| session.run().common_prefix_len(&history[..index]));
-    let has_scopes = lines.iter().any(|line| line.role == Role::Scope);
-    for event in &mut events {
-        event.is_routine = request.step <= step_before_last_action(forecast);
-        if has_scopes && event.step() <= latest_step {
-            event.prefix = Some(Prefix::ReplacedRequest);
-        } else {
-            event.prefix.get_or_insert(Prefix::Replay);
-        }
+    let latest_step = latest.map_or(0, |index| forecast.session().run().common_prefix_len(&history[..index]));
+    for event in events.iter_mut().filter(|event| event.step() <= latest_step) {
+        event.prefix = Some(Prefix::ReplacedRequest);
     }
-    events
 }
 
 /// Returns the step before the run's last action. The picture shows what followed that, so nothing earlier in a replay is its
