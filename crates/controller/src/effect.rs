@@ -3,7 +3,6 @@
 use faultscope_lab::Lab;
 use faultscope_sim::RunSpec;
 
-use crate::highlight::ResolvedHighlight;
 use crate::intent::Intent;
 use crate::panes::Pane;
 use crate::progress::CompletedLessons;
@@ -51,8 +50,6 @@ pub enum Effect {
     FocusQuestion,
     /// Collapses or expands a pane.
     TogglePane(Pane),
-    /// Highlights items in the space-time diagram.
-    HighlightSpacetime(ResolvedHighlight),
     /// Marks steps of a run in the space-time diagram.
     MarkSteps(Vec<u64>, Box<RunSpec>),
 }

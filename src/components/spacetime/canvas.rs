@@ -383,10 +383,9 @@ impl SpacetimeCanvas {
         }
     }
 
-    /// Highlights an item and dims the rest.
+    /// Highlights an item and dims the rest, from the next paint on.
     pub(crate) fn set_highlight(&self, highlight: ResolvedHighlight) {
         self.state.borrow_mut().highlight = highlight;
-        self.repaint_if_loaded();
     }
 
     /// Marks the steps cited by an explanation of `run`, until the run changes.

@@ -9,7 +9,7 @@ mod gesture;
 mod legend;
 
 pub(crate) use canvas::{DragHandle, SpacetimeCanvas};
-use faultscope_controller::highlight::Highlight;
+use faultscope_controller::highlight::{Highlight, ResolvedHighlight};
 use faultscope_controller::view::spacetime::gesture::{Gesture, GestureTracker};
 use faultscope_framework::render::spacetime::LanePlacement;
 use faultscope_scene::Point;
@@ -134,7 +134,9 @@ impl Component for SpaceTime {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
-        let SpaceTimeProps { handle, lang, theme, is_playing, spacetime, on_intent, .. } = ctx.props();
+        let SpaceTimeProps { handle, lang, theme, is_playing, highlight, spacetime, on_intent, .. } =
+            ctx.props();
+        spacetime.set_highlight(ResolvedHighlight::resolve(*highlight, &handle.read()));
         spacetime.on_intent.replace(on_intent.clone());
         let surface = self.surface.cast::<Element>();
         if self.wheel_listener.as_ref().map(|(element, _)| element) != surface.as_ref() {

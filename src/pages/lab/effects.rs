@@ -87,7 +87,6 @@ impl LabPage {
                 }
                 Effect::FocusQuestion => focus::set_by_id("question"),
                 Effect::TogglePane(pane) => panes::toggle(pane),
-                Effect::HighlightSpacetime(highlight) => self.timeline.spacetime.set_highlight(highlight),
                 Effect::MarkSteps(steps, run) => self.timeline.spacetime.mark_steps(steps, *run),
             }
         }

@@ -9,7 +9,6 @@ use super::playback::{self, search};
 use super::{gestures, other_runs};
 use crate::activity::Activity;
 use crate::effect::Effect;
-use crate::highlight::ResolvedHighlight;
 use crate::intent::{Intent, LessonIntent};
 use crate::lesson::LessonState;
 use crate::notice::Notice;
@@ -126,13 +125,7 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         Intent::Select(item) => state.selection.select(item, true),
         Intent::SelectWithoutPopover(item) => state.selection.select(item, false),
         Intent::Tool(tool) => state.selection.tool = tool,
-        Intent::Highlight(highlight) if highlight == state.selection.highlight => {}
-        Intent::Highlight(highlight) => {
-            state.selection.highlight = highlight;
-            state
-                .effects
-                .push(Effect::HighlightSpacetime(ResolvedHighlight::resolve(highlight, &state.run.read())));
-        }
+        Intent::Highlight(highlight) => state.selection.highlight = highlight,
         Intent::Explain(property) => {
             state.selection.explanation = property.map(|id| Explanation::new(&state.run.read(), id));
         }

@@ -7,6 +7,7 @@ use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_framework::run::view::View;
 
 use super::{Explanation, SelectionState, SharedState};
+use crate::highlight::Highlight;
 use crate::intent::Selection;
 use crate::lesson::LessonState;
 use crate::view_mode::ViewMode;
@@ -22,6 +23,8 @@ const CARRIED: &str = "carried";
 const NODE: &str = "node";
 /// The id of the message that it shows.
 const MESSAGE: &str = "message";
+/// The colour index of the messages that have been chosen in the space-time diagram's legend.
+const LIT: &str = "lit";
 /// That *Inspect* shows its further controls.
 const MORE: &str = "more";
 /// That the run's actions come from *Your case*.
@@ -72,6 +75,7 @@ impl SharedState {
         let SelectionState {
             item,
             explanation,
+            highlight,
             // See `add_picked`.
             in_picture: _,
             is_carried: _,
@@ -79,7 +83,6 @@ impl SharedState {
             lesson_nodes: _,
             // These last only while the user points at something.
             shows_popover: _,
-            highlight: _,
             tool: _,
         } = selection;
         if environment.is_embedded {
@@ -98,6 +101,10 @@ impl SharedState {
             Selection::Node(id) if self.is_inspecting() => view.add(NODE, &[id.code().into()]),
             Selection::Message(id) if self.is_inspecting() => view.add(MESSAGE, &[id]),
             _ => {}
+        }
+        // Any other highlight lasts only while the user points at something.
+        if let Highlight::MessageKind(color) = *highlight {
+            view.add(LIT, &[color.into()]);
         }
         let session = self.run.read();
         if self.is_inspecting() || session.traits().has_editor {
@@ -187,6 +194,9 @@ impl SharedState {
             self.selection.select(Selection::Node(node.id), false);
         } else if let Some(&[id]) = view.get(MESSAGE) {
             self.selection.select(Selection::Message(id), false);
+        }
+        if let Some(&[color]) = view.get(LIT) {
+            self.selection.highlight = color.try_into().map_or(Highlight::Nothing, Highlight::MessageKind);
         }
         self.layout.shows_more_controls |= view.has(MORE);
         self.selection.explanation = Explanation::from_view(&session, &view);

@@ -538,6 +538,16 @@ fn copied_link_names_the_branches_that_it_leaves_out() {
 }
 
 #[test]
+fn messages_that_the_legend_highlights_are_in_the_address() {
+    use faultscope_controller::highlight::Highlight;
+    let mut page = Page::open("raft:basic;r1;s1;t60;pspacetime");
+    for highlight in [Highlight::MessageKind(2), Highlight::Nothing] {
+        page.send(Intent::Highlight(highlight));
+        assert_eq!(Page::open(&page.url()).controller.state.selection().highlight, highlight);
+    }
+}
+
+#[test]
 fn further_controls_of_inspect_are_in_the_address() {
     let mut page = Page::open("raft:basic;r1;s1;t60;pevents");
     for is_shown in [true, false] {
