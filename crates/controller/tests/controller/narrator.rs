@@ -1102,7 +1102,7 @@ fn violation_that_is_over_is_followed_by_the_present() {
     let mut page = play("election");
     result_of(&mut page, &[fault("pause.n5")]);
     let result = result_of(&mut page, &[Intent::Press(index_of("election", "heal"))]);
-    assert_says(&result, &["Then: n5 is the only leader"]);
+    assert_says(&result, &["At present: n5 is the only leader"]);
 }
 
 #[test]
@@ -1153,7 +1153,7 @@ fn disagreement_that_has_ended_is_not_told_as_the_present() {
     let result = result_of(&mut page, &[press("heal"), press("crash-leader")]);
     assert_says(&result, &["For a while", "n5"]);
     assert!(
-        result.contains("Then: ") && result.ends_with(&page.remarks().last().unwrap().text()),
+        result.contains("At present: ") && result.ends_with(&page.remarks().last().unwrap().text()),
         "{result}"
     );
 }

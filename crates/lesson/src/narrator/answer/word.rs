@@ -63,8 +63,10 @@ pub(super) fn word(
             {
                 Some(strings::NARRATOR_NEXT)
             }
-            (Some(Part::Event(EventId::Second)), _) => Some(strings::NARRATOR_NEXT),
-            _ if answer.sequel == Some(part) => Some(strings::NARRATOR_NEXT),
+            (Some(Part::Event(EventId::Second)), Part::Event(_)) => Some(strings::NARRATOR_NEXT),
+            // A situation may recall what preceded the event, such as an election, so its link states no order.
+            (Some(Part::Event(EventId::Second)), _) => Some(strings::NARRATOR_AT_PRESENT),
+            _ if answer.sequel == Some(part) => Some(strings::NARRATOR_AT_PRESENT),
             (Some(Part::Move(_)), Part::Situation(Novelty::Unchanged)) => Some(strings::NARRATOR_AS_BEFORE),
             _ => None,
         };
