@@ -4,9 +4,10 @@ use faultscope_lab::prelude::*;
 
 use super::appearance::key_count;
 use super::cluster::{Cluster, tint};
-use super::hash_ring::{self, RingGeometry};
+use super::hash_ring;
 use super::ownership::KeyTable;
 use super::panel;
+use super::ring_geometry::RingGeometry;
 use super::servers::NodePositions;
 use crate::strings;
 

@@ -12,7 +12,9 @@ use super::cluster::{Cluster, KeyLookup, tint};
 use super::gestures::{Drag, Gestures};
 use super::ownership::{ArcOwners, KeyOwners, KeyTable, MAX_ARCS};
 use super::parts::owned_by;
+use super::ring_geometry::RingGeometry;
 use super::servers::{NodePositions, ServerDisc};
+use super::tokens;
 use crate::strings;
 
 /// The smallest width and height at which keys are named, in pixels.
@@ -23,40 +25,7 @@ const MIN_DOT_AREA: f64 = 13.0;
 const MAX_DOTS: usize = 2_000;
 const NOTE_FONT: TextStyle = TextStyle::serif(15.0);
 
-/// The geometry of a ring, in pixels.
-#[derive(Clone, Copy)]
-pub(super) struct RingGeometry {
-    bounds: Rect,
-    pub(super) center: Point,
-    /// The radius of the centre line of the arcs.
-    pub(super) radius: f64,
-    /// The thickness of the arcs.
-    width: f64,
-    /// The thickness of the band of dots outside the arcs.
-    band: f64,
-}
-
 impl RingGeometry {
-    /// Fits a ring into `bounds`, with space around it for named keys or for dots.
-    pub(super) fn new(bounds: Rect, has_names: bool) -> Self {
-        let half = bounds.width.min(bounds.height) / 2.0;
-        let (width, band) = ((half / 22.0).clamp(4.0, 11.0), (half / 5.5).clamp(12.0, 44.0));
-        let radius = match has_names {
-            true => (bounds.width / 2.0 - 56.0).min(bounds.height / 2.0 - 36.0),
-            false => half - band - width / 2.0 - 4.0,
-        };
-        Self { bounds, center: bounds.center(), radius, width, band }
-    }
-
-    /// Returns the radius within which servers are placed if they are not on the ring.
-    pub(super) fn inner_radius(self) -> f64 {
-        self.radius - self.width / 2.0 - (self.radius / 7.5).clamp(8.0, 30.0)
-    }
-
-    fn turns(self, pixels: f64) -> f64 {
-        pixels / (TAU * self.radius)
-    }
-
     /// Draws some `keys` of a table as dots at their hashes. Keys that change owner are large, and hollow until they
     /// arrive. Lost keys are hollow too.
     pub(super) fn draw_dots(
@@ -121,7 +90,10 @@ impl RingGeometry {
     ) {
         let owner = cluster.serving(arc.before, arc.after);
         let is_pending = cluster.is_down(owner);
-        let color = if is_pending { Tint::Neutral } else { tint(owner) };
+        // While a server with many tokens is selected, only its arcs have a colour.
+        let selected = diagram.options.selected.filter(|id| cluster.members().contains(id));
+        let is_unlit = !cluster.has_single_points() && selected.is_some_and(|id| id != owner);
+        let color = if is_pending || is_unlit { Tint::Neutral } else { tint(owner) };
         let whole = HashRingArc { start: arc.start, sweep: arc.sweep, tint: color, is_pending };
         // An arc ends in an arrowhead at its server, which shows the direction of a lookup.
         let is_at_end = |disc: &ServerDisc| {
@@ -332,31 +304,6 @@ impl RingGeometry {
         free
     }
 
-    /// Draws a label `depth` pixels inside the ring, as near to the angle `turn` as it fits. Returns whether it does.
-    fn draw_inner_label(
-        self,
-        diagram: &mut Diagram<'_>,
-        turn: f64,
-        depth: f64,
-        text: &str,
-        style: (TextStyle, ColorToken),
-    ) -> bool {
-        let (width, height) = (style.0.width_of(text), 1.2 * f64::from(style.0.size));
-        let place = |(extra, shift): (f64, f64)| {
-            let outwards = self.center.direction(self.center.polar(1.0, turn + self.turns(shift)));
-            let reach = (outwards.x.abs() * width + outwards.y.abs() * height) / 2.0;
-            Rect::from_center(self.center + outwards * (self.radius - depth - extra - reach), width, height)
-        };
-        let nearby = [(0.0, 0.0), (0.0, -14.0), (0.0, 14.0), (16.0, 0.0), (16.0, -28.0), (16.0, 28.0)];
-        let is_inside =
-            |rect: &Rect| rect.corners().iter().all(|corner| corner.distance(self.center) < self.radius);
-        let free = nearby.into_iter().map(place).find(|rect| is_inside(rect) && diagram.is_free(*rect));
-        if let Some(rect) = free {
-            diagram.widgets(None).text(rect, text, style.0.middle(), style.1);
-        }
-        free.is_some()
-    }
-
     /// Returns the flattest curve inside the ring to the node at `to` that avoids all others, which would seem to be involved.
     fn route(self, diagram: &Diagram<'_>, from: Point, to: Point) -> Option<Vec<Segment>> {
         let is_clear = |at: Point| {
@@ -452,76 +399,6 @@ impl RingGeometry {
                 self.draw_inner_label(diagram, middle, depth + 6.0, text, style);
             }
         });
-    }
-
-    /// Continues a lookup clockwise, from the key's owner to each server that keeps a copy.
-    fn draw_copies(
-        self,
-        cluster: &Cluster<'_>,
-        diagram: &mut Diagram<'_>,
-        lookup: &KeyLookup,
-        places: &NodePositions,
-    ) {
-        let Some(key) = lookup.key else { return };
-        let turn_of = |server: NodeId| places.discs.iter().find(|disc| disc.server == server)?.turn;
-        let turns: Vec<f64> = cluster.replicas(key).into_iter().filter_map(turn_of).collect();
-        let (depth, rim) = (self.width + 10.0, self.turns(places.diameter / 2.0 + 8.0));
-        let radius = self.radius - depth;
-        let text = fill!(strings::COPY_OF, diagram.lang(), key = lookup.name);
-        for pair in turns.windows(2) {
-            let (start, sweep) = (pair[0] + rim, (pair[1] - pair[0]).rem_euclid(1.0) - 2.0 * rim);
-            let end = start + sweep;
-            if sweep > self.turns(10.0) {
-                let [from, tip] = [end - self.turns(8.0), end].map(|turn| self.center.polar(radius, turn));
-                let dashed = Style::stroke(ColorToken::Accent, 1.5).dashed(5.0, 3.0);
-                let mut widgets = diagram.widgets(None).behind();
-                let mut pen = widgets.pen();
-                pen.arc(self.center, radius, start, sweep - self.turns(4.0), dashed);
-                pen.arrowhead(from, tip, 8.0, 7.0, Style::fill(ColorToken::Accent));
-            }
-            let style = (font::TITLE, ColorToken::Accent);
-            self.draw_inner_label(diagram, end - self.turns(20.0), depth + 6.0, &text, style);
-        }
-    }
-
-    /// Marks and numbers the chosen positions of servers that stand inside the ring.
-    fn draw_token_numbers(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
-        for point in cluster.placement().points() {
-            let (turn, number) =
-                (cluster.ownership.turn(point.position), cluster.position_of(point.position));
-            if let Some(&server) = cluster.members().get(point.node as usize) {
-                let style = Style::fill(tint(server).stroke()).with_stroke(ColorToken::Sheet, 1.5);
-                let at = self.center.polar(self.radius, turn);
-                diagram.widgets(None).behind().pen().diamond(at, self.width + 2.0, style);
-            }
-            self.draw_inner_label(
-                diagram,
-                turn,
-                self.width + 1.0,
-                &number.to_string(),
-                (font::BODY, ColorToken::Ink),
-            );
-        }
-    }
-
-    /// Names the owners of long arcs, so that colour is not the only cue.
-    fn draw_arc_labels(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
-        let depth = self.width / 2.0 + if cluster.is_switched() { 3.0 } else { self.width + 1.0 };
-        for arc in cluster.ownership.arcs(cluster.params).iter().filter(|arc| arc.sweep > self.turns(26.0)) {
-            let owner = cluster.serving(arc.before, arc.after);
-            let color = if cluster.is_down(owner) { ColorToken::Danger } else { ColorToken::Quiet };
-            let middle = arc.start + arc.sweep / 2.0;
-            let name = diagram.wording().value(&cluster.params.server_name(owner));
-            // Beside another server, the name would read as its caption.
-            let at = self.center.polar(self.radius - depth, middle);
-            let clearance = places.diameter / 2.0 + font::CAPTION.width_of(&name) + 16.0;
-            if places.discs.iter().any(|disc| disc.server != owner && disc.center.distance(at) < clearance) {
-                continue;
-            }
-            owned_by(diagram, owner, arc.before != arc.after, &mut |diagram| {
-                self.draw_inner_label(diagram, middle, depth, &name, (font::CAPTION, color));
-            });
-        }
     }
 
     /// Explains the arcs that change owner. Applies only without virtual nodes.
@@ -649,8 +526,9 @@ pub(super) fn draw(
     diagram.encloses_partitions = true;
     let on_ring = NodePositions::on_ring(actual, diagram, bounds, geometry.radius);
     let is_on_ring = on_ring.is_some();
-    let mut places =
-        on_ring.unwrap_or_else(|| NodePositions::inside(actual, geometry.center, geometry.inner_radius()));
+    let token_diameter = tokens::diameter(actual, geometry).filter(|_| !is_on_ring);
+    let inner_radius = geometry.inner_radius() - token_diameter.map_or(0.0, |diameter| diameter / 2.0);
+    let mut places = on_ring.unwrap_or_else(|| NodePositions::inside(actual, geometry.center, inner_radius));
     if !is_on_ring && diagram.accepts_gestures() {
         places.move_out_departed(actual, bounds, geometry.radius);
     }
@@ -672,6 +550,9 @@ pub(super) fn draw(
     diagram.part("positions", |diagram| {
         geometry.draw_origins(cluster, diagram, &places);
         geometry.draw_positions(cluster, diagram, &places);
+        if let Some(diameter) = token_diameter {
+            tokens::draw(cluster, diagram, geometry, diameter);
+        }
     });
     diagram.part("keys", |diagram| draw_keys(cluster, diagram, geometry, has_names));
     if !cluster.is_switched() && !cluster.is_preview && !diagram.has_focus() && !diagram.is_step_by_step() {
@@ -683,8 +564,9 @@ pub(super) fn draw(
     }
     if let Some(lookup) = &cluster.lookup {
         geometry.draw_lookup(cluster, diagram, lookup, &places);
-        if is_on_ring {
-            diagram.part("clockwise", |diagram| geometry.draw_copies(cluster, diagram, lookup, &places));
+        if let Some(diameter) = if is_on_ring { Some(places.diameter) } else { token_diameter } {
+            diagram
+                .part("clockwise", |diagram| tokens::draw_walk(cluster, diagram, geometry, lookup, diameter));
         }
     }
     if is_on_ring || cluster.shows_positions(diagram) {
@@ -699,11 +581,8 @@ pub(super) fn draw(
             diagram.part("moving", |diagram| geometry.draw_handover(cluster, diagram, &places));
         }
     } else {
-        if !cluster.params.layout.tokens.is_empty() {
-            diagram.part("positions", |diagram| geometry.draw_token_numbers(cluster, diagram));
-        }
-        if geometry.radius >= 120.0 {
-            diagram.part("arcs", |diagram| geometry.draw_arc_labels(cluster, diagram, &places));
+        if token_diameter.is_some() {
+            diagram.part("moving", |diagram| tokens::draw_transfers(cluster, diagram, geometry));
         }
         if cluster.is_changing() {
             diagram.part("moving", |diagram| RingGeometry::draw_flows(diagram, cluster.table, &places));

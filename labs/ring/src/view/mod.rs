@@ -12,8 +12,10 @@ mod hash_ring;
 mod ownership;
 mod panel;
 mod parts;
+mod ring_geometry;
 mod servers;
 mod summary;
+mod tokens;
 
 use faultscope_lab::prelude::*;
 use faultscope_protocol::ring::{Client, Command, Message, Note, Phase, Ring, View};

@@ -1,7 +1,7 @@
 //! Tests that the figures in the diagram agree with the nodes' state, and that it stays legible.
 
 use faultscope_conformance::testing::{
-    diagram_at, observe, play, render_options, session_at, texts_at, texts_of,
+    DESKTOP, diagram_at, marks_of, observe, play, render_options, session_at, texts_at, texts_of,
 };
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
@@ -660,5 +660,27 @@ fn dotted_pictures_state_the_number_of_copies() {
                 |mark: &Mark| matches!(&mark.shape, Shape::Text(text) if *text.content == *remark);
             assert_eq!(scene.marks().any(is_remark), copies > 1, "{spec}");
         }
+    }
+}
+
+#[test]
+fn walk_numbers_the_copies_and_skips_a_server_that_has_one() {
+    let spec = "ring:ring;r1;s1;size=100;positions=10.55_25.40_70.85;replication_factor=2;key_names=numbers;keys=12;\
+        look_up=18;n1=a;n2=b;n3=c";
+    let scene = diagram_at(&session_at(&LAB, spec, 100_000), DESKTOP);
+    let place = |wanted: &str| {
+        let is_text =
+            |mark: &&Mark| matches!(&mark.shape, Shape::Text(text) if text.content.ends_with(wanted));
+        scene.marks().find(is_text).unwrap_or_else(|| panic!("no {wanted}")).bounds().center()
+    };
+    for (label, token) in [("copy 1", "25"), ("skipped", "40"), ("copy 2", "55")] {
+        let nearest = ["25", "40", "55", "70", "85"]
+            .into_iter()
+            .min_by_key(|it| place(it).distance(place(label)) as u32);
+        assert_eq!(nearest, Some(token), "{label}");
+    }
+    let names = texts_of(marks_of(&scene, None));
+    for token in [["55", "a"], ["25", "b"], ["40", "b"], ["85", "c"]] {
+        assert!(names.windows(2).any(|pair| pair == token), "{token:?} in {names:?}");
     }
 }
