@@ -317,7 +317,23 @@ fn parse_field(
     }
 }
 
+/// Writes the capitals of a typed name as the escapes that a link has, so that `S1` becomes `_0053_1`.
+fn escape_capitals(name: &str) -> String {
+    let mut escaped = String::new();
+    for run in name.as_bytes().chunk_by(|one, other| one.is_ascii_uppercase() == other.is_ascii_uppercase()) {
+        if run.iter().all(u8::is_ascii_uppercase) {
+            escaped.push('_');
+            escaped.extend(run.iter().map(|byte| format!("{byte:04x}")));
+            escaped.push('_');
+        } else {
+            escaped.push_str(&String::from_utf8_lossy(run));
+        }
+    }
+    escaped
+}
+
 fn add_name(spec: &mut RunSpec, node: NodeId, name: &str) -> Result<(), ParseErrorKind> {
+    let name = &if name.contains('_') { name.to_owned() } else { escape_capitals(name) };
     if spec.names.iter().any(|(named, _)| *named == node) {
         return Err(ParseErrorKind::DuplicateField(node.to_string()));
     }
@@ -328,7 +344,7 @@ fn add_name(spec: &mut RunSpec, node: NodeId, name: &str) -> Result<(), ParseErr
         return Err(ParseErrorKind::TooManySettings(MAX_SETTINGS));
     }
     if name.len() > MAX_VALUE_WORD_LEN || !is_setting_value(name) {
-        return Err(ParseErrorKind::BadArguments("n1=short+name, n1=_004f_slo (Oslo)"));
+        return Err(ParseErrorKind::BadArguments("n1=Oslo, n1=short+name"));
     }
     spec.names.push((node, name.to_owned()));
     Ok(())
